@@ -9,14 +9,14 @@ import { beginRun } from "../support/run";
 import { run } from "./objectstorage/mocks";
 import { bucketProvider, deploymentProvider } from "../support/providers";
 
-/** What a program asks the engine for. */
+/** A resource registration. */
 interface Asked {
-  /** As the engine gets them. */
+  /** In the engine's format. */
   readonly inputs: Properties;
   readonly ignoreChanges: readonly string[];
 }
 
-/** @returns What a program registers, by `<type> <name>`. */
+/** @returns Registered resources, by `<type> <name>`. */
 async function askedBy(program: () => void, preview = false): Promise<Map<string, Asked>> {
   const options = new Map<string, string[]>();
   const inputs = new Map<string, Properties>();
@@ -44,7 +44,7 @@ async function askedBy(program: () => void, preview = false): Promise<Map<string
   );
 }
 
-/** As the engine does it before a check: what stands at the path in the old inputs is put into the new ones. */
+/** Copies the old input at the path into the new inputs, as the engine does before a check. */
 function reset(path: string, olds: unknown, news: unknown): void {
   const [key = "", ...below] = path.split(".");
   if (typeof news !== "object" || news === null) return;
@@ -78,7 +78,7 @@ async function planOf(
   return { olds: decodeState(olds), checked: decodeState(checked), changes };
 }
 
-describe("what ignoreChanges names", function () {
+describe("a property in ignoreChanges", function () {
   this.timeout(120_000);
 
   const endpoint = "unix:///run/cosi/cosi.sock";
@@ -106,7 +106,7 @@ describe("what ignoreChanges names", function () {
   ] as const) {
     for (const [before, now] of [
       [undefined, "Retain"],
-      // The word that says what the class says.
+      // An explicit policy equal to the class's.
       [undefined, "Delete"],
       ["Retain", "Delete"],
       ["Retain", undefined],
@@ -116,7 +116,7 @@ describe("what ignoreChanges names", function () {
         const { olds, checked, changes } = await planOf(provider, type, program(before), ignoring);
         assert.equal(changes, false);
         assert.deepEqual(checked, olds);
-        // Without the option there is one.
+        // Without the option, an update is planned.
         assert.equal((await planOf(provider, type, program(before), program(now))).changes, true);
       });
     }
@@ -130,7 +130,7 @@ describe("what ignoreChanges names", function () {
     );
   };
 
-  it("stays secret for the provider, which else would tell the old value", async () => {
+  it("stays secret, so that the provider does not expose the old value", async () => {
     const ignoring = bucket("none", { ignoreChanges: ["parameters"] });
     const before = bucket(pulumi.secret("t0ken"));
     const { checked, changes } = await planOf(bucketProvider, "cosi:Bucket", before, ignoring);
@@ -145,7 +145,7 @@ describe("what ignoreChanges names", function () {
     assert.equal(changes, false);
   });
 
-  it("is no property that is kept in a text, where no path leads", async () => {
+  it("is never stored in a serialized string, which paths cannot address", async () => {
     const asked = await askedBy(() => {
       for (const [index, { ignorable, make }] of everyComponent(cosi).entries()) {
         const opts = ignorable.map((argument) => ({ ignoreChanges: [argument] }));

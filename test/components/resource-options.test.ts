@@ -5,7 +5,7 @@ import { everyComponent, type Maker } from "../support/components/every-componen
 import { requireTable } from "../support/docs/table";
 import { run } from "./objectstorage/mocks";
 
-/** A registration, as the SDK asks the engine for it. */
+/** A registration request from the SDK to the engine. */
 interface Asked {
   readonly type: string;
   readonly name: string;
@@ -17,16 +17,16 @@ interface Asked {
   readonly own: readonly string[];
 }
 
-/** A resource of the package that a test makes. */
+/** A resource under test. */
 interface Instance {
   readonly maker: Maker;
   readonly opts: pulumi.ComponentResourceOptions;
 }
 
 /**
- * Runs a program as a preview does.
+ * Previews a program.
  *
- * @returns What each resource has asked for: a component its children, another one itself.
+ * @returns The registrations of each resource: its children for a component, otherwise its own.
  */
 async function askedBy(
   instances: (makers: readonly Maker[]) => Instance[],
@@ -39,7 +39,7 @@ async function askedBy(
       made = instances(everyComponent(cosi));
       for (const [index, { maker, opts }] of made.entries()) maker.make(`made-${index}`, opts);
     },
-    // What is no input is not known yet, as in a first preview.
+    // Only inputs are known, as in a first preview.
     { preview: true, answer: ({ name, inputs }) => ({ id: name, state: inputs as object }) },
   );
   return made.map((instance, index) => {
@@ -74,7 +74,7 @@ function recordRegistrations(asked: Asked[]): void {
   };
 }
 
-/** Type in short: an object of the cluster by its kind, a resource of the package as a preview shows it. */
+/** Short type name: the kind of a Kubernetes object, or the type that a preview shows. */
 const kindOf = (type: string): string => {
   const kind = type.slice(type.lastIndexOf(":") + 1);
   return type.startsWith("kubernetes:") ? `the ${kind} object` : kind;
@@ -83,7 +83,7 @@ const kindOf = (type: string): string => {
 describe("the options of components", function () {
   this.timeout(120_000);
 
-  it("are given to no child by a component's own list: all that reaches one comes through its parent", async () => {
+  it("reach children only by inheritance from the parent", async () => {
     const opts = { aliases: [{ name: "before" }], transforms: [() => undefined], retainOnDelete: true };
     const found = await askedBy((makers) =>
       makers.filter(({ what }) => what.includes(".")).map((maker) => ({ maker, opts })),
@@ -105,7 +105,7 @@ describe("the options of components", function () {
     }
   });
 
-  it("leave what ignoreChanges names out of the changes of whatever carries it, as the table says", async () => {
+  it("apply ignoreChanges to every child that carries the property, as the table lists", async () => {
     const found = await askedBy((makers) =>
       makers.flatMap((maker) =>
         maker.ignorable.map((argument) => ({ maker, opts: { ignoreChanges: [argument] } })),
@@ -131,7 +131,7 @@ describe("the options of components", function () {
     ]);
   });
 
-  it("hand on what stands below an argument", async () => {
+  it("forward nested ignoreChanges paths", async () => {
     const found = await askedBy((makers) =>
       makers
         .filter(({ what }) => what === "objectstorage.BucketClaim")
@@ -141,7 +141,7 @@ describe("the options of components", function () {
     assert.ok(paths.includes("metadata.labels.team"), paths.join());
   });
 
-  it("refuse deletedWith, by which nobody would be told of a delete", async () => {
+  it("reject deletedWith, which would skip the delete calls", async () => {
     await run(
       () => {
         const makers = everyComponent(cosi).filter(({ what }) => what !== "Driver");
@@ -161,7 +161,7 @@ describe("the options of components", function () {
     );
   });
 
-  it("refuse in ignoreChanges what is not changed in place, and tell what is", async () => {
+  it("reject ignoreChanges for properties not updated in place, and list the supported ones", async () => {
     await assert.rejects(
       askedBy((makers) =>
         makers

@@ -11,7 +11,7 @@ const modules = {
 };
 
 describe("the types of components", () => {
-  it("stand on their classes, by which a policy pack recognises them", () => {
+  it("are exposed on their classes, so that a policy pack can recognize them", () => {
     let count = 0;
     for (const [module, exported] of Object.entries(modules)) {
       for (const [name, value] of Object.entries(exported)) {

@@ -42,11 +42,11 @@ const access = {
   made: { accountId: "bucketaccess-web-shop", granted: { protocol: "S3", secrets: {} }, drift: null },
 };
 
-describe("a class of the proposal of 2020-07-08 that goes to another driver", () => {
+describe("a 2020-07-08 class whose driver changes", () => {
   beforeEach(beginRun);
 
   for (const [what, { provider, inputs, made }] of Object.entries({ bucket, access })) {
-    it(`moves no ${what} that was made by it [K07-059]`, async () => {
+    it(`does not move an existing ${what} [K07-059]`, async () => {
       const { inputs: olds } = await provider.check({}, { ...inputs, driver: here });
       beginRun();
       const { inputs: news } = await provider.check(olds, { ...inputs, driver: elsewhere });
@@ -55,7 +55,7 @@ describe("a class of the proposal of 2020-07-08 that goes to another driver", ()
       assert.deepEqual([changes, replaces], [false, []]);
     });
 
-    it(`keeps the keys of the driver that the ${what} stays at secret in the state`, async () => {
+    it(`keeps the keys of the ${what}'s original driver secret in the state`, async () => {
       const keys = {
         environment: { AWS_SECRET_ACCESS_KEY: "hush" },
         tls: { key: "PEM", serverName: "here" },
@@ -77,7 +77,7 @@ describe("a class of the proposal of 2020-07-08 that goes to another driver", ()
       assert.deepEqual(kept["tls"], { key: secretOutput("PEM"), serverName: "here" });
     });
 
-    it(`follows the driver of the ${what} where that is moved, and misleads no other`, async () => {
+    it(`follows the ${what}'s original driver to a new endpoint without affecting others`, async () => {
       const { inputs: olds } = await provider.check({}, { ...inputs, driver: here });
       beginRun();
       const drivers = new Lifecycle(driverProvider);
@@ -93,7 +93,7 @@ describe("a class of the proposal of 2020-07-08 that goes to another driver", ()
       assert.equal(ctx.drivers.current(here).endpoint, moved.endpoint);
     });
 
-    it(`takes the ${what} of another class along`, async () => {
+    it(`moves the ${what} to the new driver if the class name changes too`, async () => {
       const { inputs: olds } = await provider.check({}, { ...inputs, driver: here });
       beginRun();
       const name = what === "bucket" ? "bucketClassName" : "bucketAccessClassName";
@@ -103,7 +103,7 @@ describe("a class of the proposal of 2020-07-08 that goes to another driver", ()
     });
   }
 
-  it("says nothing of a class of the living API, whose driver the bucket follows", async () => {
+  it("does not affect the current API, where a bucket follows its class's driver", async () => {
     const inputs = { ...bucket.inputs, objects: { ...common, model: "objectstorage.k8s.io/v1alpha1" } };
     const { inputs: olds } = await bucket.provider.check(
       {},
@@ -119,7 +119,7 @@ describe("a class of the proposal of 2020-07-08 that goes to another driver", ()
   });
 });
 
-describe("what only the contract of 2020-07-08 has a field for", () => {
+describe("an input specific to the 2020-07-08 contract", () => {
   beforeEach(beginRun);
 
   const failuresOf = async (
@@ -131,7 +131,7 @@ describe("what only the contract of 2020-07-08 has a field for", () => {
   };
   const old = driverReference("unix:///old.sock");
 
-  it("is refused in the preview for another contract", async () => {
+  it("is rejected in the preview for another contract", async () => {
     const text = /^\[InvalidArgument\] (\w+) is not supported .*cosi\.v1alpha1/;
     const cases = [
       [bucket, { anonymousAccess: "ro" }],
@@ -146,7 +146,7 @@ describe("what only the contract of 2020-07-08 has a field for", () => {
     }
   });
 
-  it("is judged by its value, too", async () => {
+  it("has its value validated", async () => {
     assert.match(
       (await failuresOf(bucket, { anonymousAccess: "all" })).join(),
       /^\[InvalidArgument\] anonymousAccess is "all"\. Use one of: private, ro, wo, rw$/,
@@ -157,7 +157,7 @@ describe("what only the contract of 2020-07-08 has a field for", () => {
     );
   });
 
-  it("replaces an access where it changes", async () => {
+  it("replaces an access when it changes", async () => {
     const { inputs: olds } = await access.provider.check({}, { ...access.inputs, driver: here });
     for (const change of [
       { policyActions: { deny: ["write"] }, bucketAccessClassName: "others" },

@@ -14,7 +14,7 @@ type Rule = "retry" | "three" | "final" | "done";
 
 const rpcs: readonly Rpc[] = ["getInfo", "create", "grant", "delete", "revoke"];
 
-/** The table of section 9, written out; a code stands in the order of `rpcs`. 17 and 99 stand for any other number. */
+/** The table from section 9, with columns in the order of `rpcs`. 17 and 99 represent unknown codes. */
 const table: Readonly<Record<number, readonly [Rule, Rule, Rule, Rule, Rule]>> = {
   1: ["retry", "retry", "retry", "retry", "retry"],
   2: ["three", "three", "three", "three", "three"],
@@ -36,7 +36,7 @@ const table: Readonly<Record<number, readonly [Rule, Rule, Rule, Rule, Rule]>> =
   99: ["three", "three", "three", "three", "three"],
 };
 
-/** Codes after which nobody but the driver knows whether a call had its effect. Source: section 1. */
+/** Codes that leave the outcome of a call unknown. Source: section 1. */
 const outcomeUnknown: readonly number[] = [1, 2, 4, 13, 14, 17, 99];
 
 const meaning: Readonly<Record<Rule, string>> = {
@@ -48,10 +48,10 @@ const meaning: Readonly<Record<Rule, string>> = {
 
 const numberOfAttempts: Readonly<Record<Rule, number>> = { retry: 4, three: 3, final: 1, done: 1 };
 
-/** What became of a step. */
+/** The result of a step. */
 interface Outcome {
   readonly error: unknown;
-  /** What the state keeps as failed. */
+  /** The state of the failed resource. */
   readonly entry: Properties | undefined;
   readonly outputs: Properties;
   readonly warnings: readonly string[];
@@ -59,7 +59,7 @@ interface Outcome {
 
 forEachContract("each code on each RPC", (contract) => {
   const { bucket, access, obligingDriver, driverReference, say, ids } = contract;
-  /** The one warning of a column, where the table has one. */
+  /** The column's expected warning, if any. */
   const codeWarning: Partial<Record<Rpc, RegExp>> = {
     grant: /^warning: access grant-.*: credentials may exist at driver fake\.example\.com$/,
     delete: say(/^warning: bucket delete-.*NOT_FOUND/),
@@ -99,7 +99,7 @@ forEachContract("each code on each RPC", (contract) => {
     bucketId: "b1",
   });
 
-  /** Runs one step of a resource whose other steps go well. */
+  /** Runs one step of a resource whose other steps succeed. */
   const steps: Readonly<Record<Rpc, (settings: DriverReference) => Promise<() => Promise<Properties>>>> = {
     getInfo: (settings) => {
       const { driverName, seed, ...connection } = settings;
@@ -128,7 +128,7 @@ forEachContract("each code on each RPC", (contract) => {
 
   const attempts = (rpc: Rpc): number => fake.calls.filter(({ path }) => path === paths[rpc]).length;
 
-  /** After a failure the driver is mended, and the resource is removed with what the state has of it. */
+  /** After a failure, restores the driver and deletes the resource using its stored state. */
   async function assertStillRemovable(rpc: Rpc, { entry }: Outcome): Promise<void> {
     const ok = okAnswers();
     fake.on(paths[rpc], () => ok[rpc]);
@@ -153,7 +153,7 @@ forEachContract("each code on each RPC", (contract) => {
         const unknown = outcomeUnknown.includes(code);
         const makes = rpc === "create" || rpc === "grant";
 
-        it(`${codeName} is answered by ${meaning[rule]} ${ids("[GRPC-063] [OS1-063]", "[DEP-054]")}`, async () => {
+        it(`${codeName} results in ${meaning[rule]} ${ids("[GRPC-063] [OS1-063]", "[DEP-054]")}`, async () => {
           name = `${rpc.toLowerCase()}-${number}`;
           // A driver that recovers at the fourth attempt shows which codes are retried beyond the third.
           const outcome = await run(rpc, reference, (earlier) =>
@@ -167,7 +167,7 @@ forEachContract("each code on each RPC", (contract) => {
             assert.equal(outcome.error, undefined);
           } else {
             assert.ok(outcome.error instanceof Error);
-            // GRPC-124: a driver without DriverGetInfo is told by what else it serves, not by its words.
+            // GRPC-124: a driver without DriverGetInfo is identified by its other services, not its message.
             const words = rpc === "getInfo" && code === 12 ? "does not serve" : "no luck";
             assert.match(outcome.error.message, new RegExp(`${codeName}: .*${words}.*\\]\\. [A-Z]`, "s"));
             assert.equal(outcome.entry !== undefined, makes && unknown);
@@ -177,7 +177,7 @@ forEachContract("each code on each RPC", (contract) => {
         });
 
         if (rule !== "retry") continue;
-        it(`${codeName} ends when the time for retries is spent ${ids("[GRPC-063]", "[DEP-054]")}`, async () => {
+        it(`${codeName} fails when the retry budget is exhausted ${ids("[GRPC-063]", "[DEP-054]")}`, async () => {
           name = `${rpc.toLowerCase()}-${number}-spent`;
           const settings = { ...reference, retryBudgetSeconds: 0.001, connectTimeoutSeconds: 0.2 };
           const outcome = await run(rpc, settings, () => ({ code, message: "no luck" }));
@@ -191,7 +191,7 @@ forEachContract("each code on each RPC", (contract) => {
     });
   }
 
-  describe("a removal that failed", () => {
+  describe("a failed deletion", () => {
     it("can be run again, and sends the same call", async () => {
       for (const rpc of ["delete", "revoke"] as const) {
         name = `again-${rpc}`;
@@ -214,10 +214,10 @@ forEachContract("each code on each RPC", (contract) => {
     });
   });
 
-  describe("a code that DriverGetInfo answers", () => {
+  describe("an error code from DriverGetInfo", () => {
     const final = [3, 5, 6, 7, 9, 11, 12, 15, 16];
 
-    it(`is never read as an answer to the call that was to follow, so nothing is lost ${ids("[GRPC-063]", "[DEP-054]")}`, async () => {
+    it(`is never treated as the response to the following call ${ids("[GRPC-063]", "[DEP-054]")}`, async () => {
       name = "guarded";
       const made = (await bucket.create(bucketInputs())).outputs;
       const granted = (await access.create({ ...accessInputs(), revokeNotFound: "ignore" })).outputs;

@@ -13,10 +13,10 @@ forEachContract("calls for different buckets", (contract) => {
   beforeEach(beginRun);
   afterEach(closeConnections);
 
-  it(`run side by side: a driver that answers nobody before all have come serves them all ${ids("[GRPC-038]", "[DEP-036]")}`, async () => {
+  it(`run concurrently against a driver that responds only after all have arrived ${ids("[GRPC-038]", "[DEP-036]")}`, async () => {
     const driver = obligingDriver();
     const arrived = (path: string) => driver.calls.filter((call) => call.path === path).length;
-    // One behind the other they would wait for ever, that is until their deadline.
+    // Sequential calls would block until their deadline.
     const together = (path: string, answer: (body: Buffer) => Answer) => {
       const all = Promise.withResolvers<undefined>();
       driver.on(path, async (body) => {

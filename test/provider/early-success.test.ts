@@ -7,7 +7,7 @@ import { lost, type StrictDriver } from "../support/strict-driver";
 
 const taken = { code: status.ALREADY_EXISTS, message: "taken" };
 
-/** A driver that does what it is asked, loses its reply, and says to the repeat that it was done before. */
+/** A driver that applies a call, loses the response and reports the retry as already done. */
 forEachContract("an answer that speaks of an earlier attempt", (contract) => {
   const { bucket, access, strictDriver, driverReference, say, ids } = contract;
   const alreadyExists = say(/^\[\w+AlreadyExists\] DriverCreateBucket: ALREADY_EXISTS: /);
@@ -30,7 +30,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     driver.fake.stop();
   });
 
-  /** The state that an `up` leaves whose only attempt had its effect, and whose answer was lost. */
+  /** The state after an `up` whose only attempt took effect but lost its response. */
   async function lostCreate(changes: Properties): Promise<Properties> {
     driver.answer("create", lost);
     const once = { ...driverReference(driver.fake.endpoint), retryBudgetSeconds: 0.001 };
@@ -40,7 +40,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     return wire(failed.properties);
   }
 
-  it(`makes a create under a computed name done, with its name as its id and a warning ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
+  it(`completes a create with a computed name, using the name as ID, with a warning ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
     driver.answer("create", lost);
     let outputs: Properties = {};
     const lines = await printed(async () => {
@@ -56,7 +56,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     assert.equal(driver.buckets.size, 0, "it is ours, and deleted as such");
   });
 
-  it(`fails a create under a user's name, and says what it may be and how to take it over ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
+  it(`fails a create with an explicit name and explains the possible cause and how to adopt ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
     driver.answer("create", lost);
     const news = ofBucket({ name: "mine" });
     const failed = await failedResource(bucket.create(news));
@@ -69,7 +69,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     assert.equal(takenOver["bucketId"], "mine");
   });
 
-  it(`deletes a bucket under a computed name whose create was lost, by the name as its id ${ids("[GRPC-054] [GRPC-039] [OS1-074]", "[DEP-049] [DEP-038]")}`, async () => {
+  it(`deletes an unconfirmed bucket with a computed name, using the name as ID ${ids("[GRPC-054] [GRPC-039] [OS1-074]", "[DEP-049] [DEP-038]")}`, async () => {
     const olds = await lostCreate({ logicalName: "computed" });
     beginRun();
     const lines = await printed(() => bucket.delete(olds));
@@ -80,7 +80,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     assert.match(line, say(/^warning: bucket computed-\w+: .*response was lost/));
   });
 
-  it(`never deletes a bucket under a user's name whose create was lost, and says how to drop the entry ${ids("[GRPC-054] [GRPC-039]", "[DEP-049] [DEP-038]")}`, async () => {
+  it(`never deletes an unconfirmed bucket with an explicit name, and explains how to remove the entry ${ids("[GRPC-054] [GRPC-039]", "[DEP-049] [DEP-038]")}`, async () => {
     const olds = await lostCreate({ name: "mine" });
     beginRun();
     await assert.rejects(bucket.delete(olds), /mine may exist.*ALREADY_EXISTS.*pulumi state delete/s);
@@ -88,7 +88,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     assert.equal(driver.buckets.size, 1, "it may be somebody else's");
   });
 
-  it(`fails a grant, and says what it may be and how to go on ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
+  it(`fails a grant and explains the possible cause and remedy ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
     driver.answer("grant", lost);
     const news = ofAccess({ name: "reader" });
     const failed = await failedResource(access.create(news));
@@ -100,7 +100,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     assert.equal((await access.update(wire(failed.properties), news))["accountId"], "reader");
   });
 
-  it(`makes a delete and a revoke done ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
+  it(`completes a delete and a revoke ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
     const made = await bucket.create(ofBucket({ deletionPolicy: "Delete" }));
     const granted = await access.create(ofAccess({ logicalName: "done" }));
     beginRun();
@@ -120,7 +120,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     assert.equal(driver.buckets.size, 0);
   });
 
-  it("makes a create done whose attempts an earlier run had, by the entry that it left [OS1-060]", async () => {
+  it("completes a create that an earlier run attempted and stored [OS1-060]", async () => {
     driver.answer("create", lost, lost, lost, lost, lost, lost, lost, lost, lost, lost, lost, lost);
     const brief = { ...driverReference(driver.fake.endpoint), retryBudgetSeconds: 0.05 };
     const news = ofBucket({ driver: brief, logicalName: "later" });
@@ -138,7 +138,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     ["the Driver is another resource", { driver: { seed: "ab".repeat(16) } }],
     ["an empty map stands for none", { parameters: {} }],
   ] as const) {
-    it(`makes a create under a computed name done when ${what} by then ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
+    it(`completes a create with a computed name even if ${what} ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
       driver.answer("create", lost);
       const brief = { ...driverReference(driver.fake.endpoint), retryBudgetSeconds: 0.001 };
       const failed = await failedResource(bucket.create(ofBucket({ driver: brief, logicalName: what })));
@@ -155,7 +155,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     });
   }
 
-  it("finds out by the name itself whether it was computed, in a state of an early version, with no change for it", async () => {
+  it("infers from the name whether it was computed in an older state, without a diff", async () => {
     const { outputs } = await bucket.create(ofBucket({ logicalName: "early" }));
     for (const [logicalName, name, done] of [
       ["early", outputs["name"], true],
@@ -173,7 +173,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     }
   });
 
-  it("as the first one is final, and shows the ways on [OS1-060] [CASE-C01]", async () => {
+  it("is final on the first attempt, and the error lists remedies [OS1-060] [CASE-C01]", async () => {
     driver.answer("create", taken, taken);
     driver.answer("grant", taken);
     await assert.rejects(bucket.create(ofBucket({ name: "mine" })), (error: unknown) => {

@@ -10,11 +10,11 @@ import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider 
 
 type Rpc = keyof typeof paths;
 
-/** What no text may show. */
+/** A secret that no message may contain. */
 const marker = "m4rk3d/s3cr3t+value";
 
 const hex = (text: string): Buffer => Buffer.from(text, "hex");
-/** Field 14 with a text, which no message has. */
+/** String field 14, which no message defines. */
 const extraField = hex("720178");
 const garbage: Readonly<Record<string, Buffer>> = {
   "bytes that are no message": hex("ffffff"),
@@ -23,7 +23,7 @@ const garbage: Readonly<Record<string, Buffer>> = {
   "the field number 0": hex("0001"),
 };
 
-describe("a reply that is not as it should be", () => {
+describe("a malformed response", () => {
   const bucket = new Lifecycle(bucketProvider);
   const access = new Lifecycle(accessProvider);
   const driver = new Lifecycle(driverProvider);
@@ -56,7 +56,7 @@ describe("a reply that is not as it should be", () => {
     revoke: async () => (await access.delete(granted), {}),
   };
 
-  /** What becomes of the step whose call is answered so. */
+  /** The result of a step that gets this response. */
   const outcome = async (rpc: Rpc, answer: Answer) => {
     beginRun();
     if (rpc === "getInfo") await closeConnections();
@@ -75,7 +75,7 @@ describe("a reply that is not as it should be", () => {
     if (rpc === "getInfo") await closeConnections();
     return { error, outputs, lines };
   };
-  /** The error, which is one of ours. */
+  /** Returns the error, which must be one of the package's own. */
   const failure = async (rpc: Rpc, answer: Answer): Promise<Error> => {
     const { error } = await outcome(rpc, answer);
     assert.ok(isOurs(error), `${rpc}: ${String(error)}`);
@@ -100,7 +100,7 @@ describe("a reply that is not as it should be", () => {
     assert.deepEqual(rejections.splice(0), []);
   });
 
-  it("but empty, is a clear error where an id or a name is due, and fine elsewhere [OS1-062] [OS1-090]", async () => {
+  it("that is empty fails clearly only if an ID or name is required [OS1-062] [OS1-090]", async () => {
     const nothing = Buffer.alloc(0);
     assert.match(
       (await failure("getInfo", nothing)).message,
@@ -116,7 +116,7 @@ describe("a reply that is not as it should be", () => {
     }
   });
 
-  it("but has more fields than we know, is read as if it had not [OS1-090]", async () => {
+  it("has its unknown fields ignored [OS1-090]", async () => {
     for (const [rpc, fine] of Object.entries(fineAnswers())) {
       const answer = Buffer.concat([bytes(fine), extraField]);
       const { error, outputs = {} } = await outcome(rpc as Rpc, answer);
@@ -126,14 +126,14 @@ describe("a reply that is not as it should be", () => {
     }
   });
 
-  it("but has a number that an enum of ours does not know, is read without it [OS1-090]", async () => {
+  it("has its unknown enum values ignored [OS1-090]", async () => {
     // bucket_id "b1", s3 of region "r" with the signature version 77.
     const { outputs } = await outcome("create", hex("0a02623112070a050a0172104d"));
     assert.deepEqual(outputs?.["bucketInfo"], { protocol: "S3", region: "r", signatureVersion: null });
   });
 
   for (const [what, answer] of Object.entries(garbage)) {
-    it(`but ${what}, is a clear error on every RPC [OS1-090]`, async () => {
+    it(`fails clearly on every RPC: ${what} [OS1-090]`, async () => {
       for (const rpc of Object.keys(paths) as Rpc[]) {
         const { message } = await failure(rpc, answer);
         assert.match(
@@ -145,13 +145,13 @@ describe("a reply that is not as it should be", () => {
     });
   }
 
-  it("but an id or a name that is no UTF-8, is a clear error and no other id [OS1-090]", async () => {
+  it("with invalid UTF-8 in an ID or name fails clearly instead of altering the ID [OS1-090]", async () => {
     for (const rpc of ["getInfo", "create", "grant"] as const) {
       assert.match((await failure(rpc, hex("0a02c328"))).message, /response of 4 bytes cannot be decoded/);
     }
   });
 
-  it("but anything at all, ends in a success or an error of ours, which shows no secret [OS1-090]", async function () {
+  it("with arbitrary bytes succeeds or causes an expected error that shows no secret [OS1-090]", async function () {
     this.timeout(120_000);
     const wellFormed = Object.values(fineAnswers()).map(bytes);
     const cut = fc
@@ -178,7 +178,7 @@ describe("a reply that is not as it should be", () => {
   });
 });
 
-/** What a driver says when all is well, the marked secret in it. */
+/** Valid responses that contain the marker secret. */
 function fineAnswers(): Readonly<Record<Rpc, Answer>> {
   return {
     getInfo: answers.info(driverName),
@@ -193,7 +193,7 @@ function bytes(answer: Answer): Uint8Array {
   return answer instanceof Uint8Array ? answer : assert.fail("a status");
 }
 
-/** True for an error that was made for a user to read, and not by a fault of the program. */
+/** True for a user-facing error, as opposed to a bug. */
 function isOurs(error: unknown): error is Error {
   return error instanceof Error && /^\[[A-Z]\w+\] /.test(error.message) && error.message.length > 20;
 }

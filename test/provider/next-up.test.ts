@@ -6,7 +6,7 @@ import type { FakeDriver } from "../support/fake-driver";
 import type { Lifecycle, Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
 
-/** A refusal is final for the run that gets it; the next one sends what the program says by then. */
+/** A rejection is final for the current run. The next run sends the program's current inputs. */
 forEachContract("after a refusal", (contract) => {
   const { bucket, access, obligingDriver, driverReference, say, ids } = contract;
   let driver: FakeDriver;
@@ -27,7 +27,7 @@ forEachContract("after a refusal", (contract) => {
     driver.stop();
   });
 
-  /** The text of a step that is refused for good: one call, no entry in the state. */
+  /** Returns the error message of a rejected step, which makes one call and stores nothing. */
   async function refusal(
     resource: Lifecycle,
     news: Properties,
@@ -48,7 +48,7 @@ forEachContract("after a refusal", (contract) => {
     return error.message;
   }
 
-  /** The next run, with a driver that has no objection any more. */
+  /** Starts the next run with a driver that accepts the call. */
   async function nextUp(resource: Lifecycle, news: Properties, path: string): Promise<void> {
     driver.on(path, () => (path === paths.create ? answers.created("b1") : answers.granted("a1")));
     const before = driver.calls.length;
@@ -65,7 +65,7 @@ forEachContract("after a refusal", (contract) => {
     [status.DATA_LOSS, /data loss/, "[GRPC-076]", "[DEP-062]"],
     [status.PERMISSION_DENIED, /Grant this permission/, "[GRPC-068]", "[DEP-058]"],
   ] as const) {
-    it(`by ${status[code]} the run ends, and the next one sends what is given then ${ids(cosi, deployment)}`, async () => {
+    it(`with ${status[code]}, the run fails and the next run sends the current inputs ${ids(cosi, deployment)}`, async () => {
       for (const [resource, path, inputs] of [
         [bucket, paths.create, ofBucket],
         [access, paths.grant, ofAccess],
@@ -83,7 +83,7 @@ forEachContract("after a refusal", (contract) => {
     });
   }
 
-  it(`without words of the driver the run says what there is to say ${ids("[GRPC-062]", "[DEP-053]")}`, async () => {
+  it(`without a driver message, the error reports the available details ${ids("[GRPC-062]", "[DEP-053]")}`, async () => {
     for (const code of [status.INVALID_ARGUMENT, status.PERMISSION_DENIED, status.UNAUTHENTICATED]) {
       const text = await refusal(bucket, ofBucket(), paths.create, code, "");
       assert.match(
@@ -98,7 +98,7 @@ forEachContract("after a refusal", (contract) => {
     }
   });
 
-  it(`by ALREADY_EXISTS the ways on are shown, and nothing is recorded ${ids("[GRPC-066]", "[DEP-057]")}`, async () => {
+  it(`with ALREADY_EXISTS, remedies are shown and nothing is stored ${ids("[GRPC-066]", "[DEP-057]")}`, async () => {
     const ofCreate = await refusal(
       bucket,
       ofBucket({ name: "b" }),
@@ -115,7 +115,7 @@ forEachContract("after a refusal", (contract) => {
     assert.equal(driver.bodies("DriverCreateBucket").length, 1);
   });
 
-  it(`by UNAUTHENTICATED the secrets are not tried again, and new ones are ${ids("[GRPC-069]", "[DEP-059]")}`, async () => {
+  it(`with UNAUTHENTICATED, only new secrets are tried ${ids("[GRPC-069]", "[DEP-059]")}`, async () => {
     const [before, after] = ["old-secret-of-the-store", "new-secret-of-the-store"];
     const secret = (token: string): Properties => ({ parameters: { token }, secretParameters: true });
     const refused = `token ${before} has expired`;
@@ -142,7 +142,7 @@ forEachContract("after a refusal", (contract) => {
     );
   });
 
-  it("to delete, the resource stays, and the next run sends the same call", async () => {
+  it("to delete, the resource is retained and the next run sends the same call", async () => {
     const { outputs } = await bucket.create(ofBucket({ deletionPolicy: "Delete" }));
     driver.on(paths.delete, (_, earlier) =>
       earlier === 0 ? { code: status.FAILED_PRECONDITION, message: "3 objects" } : answers.deleted(),

@@ -25,8 +25,8 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
   });
 
   /**
-   * Replaces a resource as the engine does: check and diff against the state, a second check without it, then the old
-   * one is deleted and the new one made. Under `--replace` there is no diff.
+   * Replaces a resource as the engine does: check and diff against the state, check again without it, delete, then
+   * create. `--replace` skips the diff.
    */
   async function replace(
     resource: Lifecycle,
@@ -52,14 +52,14 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
   ] as const) {
     const named = name === undefined ? {} : { name };
 
-    it(`ends with one bucket under ${what} when the parameters change ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+    it(`leaves one bucket under ${what} when the parameters change ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const { outputs } = await bucket.create(inputs({ ...named, parameters: { tier: "1" } }));
       const after = await replace(bucket, outputs, inputs({ ...named, parameters: { tier: "2" } }));
       assert.deepEqual([...driver.buckets.keys()], [after["bucketId"]]);
       assert.deepEqual(driver.rpcs(), ["Create", "Delete", "Create"]);
     });
 
-    it(`ends with one bucket under ${what} with --replace, which asks for no diff ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+    it(`leaves one bucket under ${what} with --replace, which skips diff ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const { outputs } = await bucket.create(inputs({ ...named, parameters: { tier: "1" } }));
       for (const parameters of [{ tier: "1" }, { tier: "2" }]) {
         const after = await replace(bucket, outputs, inputs({ ...named, parameters }), { asked: false });
@@ -108,7 +108,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     for (const line of lines) assert.match(line, /^warning: .* shared.*only removed from the state$/);
   });
 
-  it(`sends no Delete for a bucket that a brownfield resource of the same run keeps by its id ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`sends no Delete for a bucket that another resource adopts by ID in the same run ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const { outputs } = await bucket.create(inputs({ name: "handed-on" }));
     beginRun();
     const brownfield = { driver: reference, logicalName: "taken", existingBucketId: "handed-on" };
@@ -117,7 +117,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     assert.deepEqual([...driver.buckets.keys()], ["handed-on"]);
   });
 
-  it("by the bucket's own id, as one that exists already, sends no Delete for it", async () => {
+  it("that adopts the same bucket by ID sends no Delete", async () => {
     const { outputs } = await bucket.create(inputs({ name: "mine" }));
     const brownfield = { driver: reference, logicalName: "photos", existingBucketId: "mine" };
     let taken: Properties = {};
@@ -130,7 +130,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     assert.deepEqual(driver.rpcs(), ["Create"]);
   });
 
-  it(`is refused where the engine asks for no diff, unless diff has let it pass ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`is rejected if the engine skips diff, unless an earlier diff allowed it ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const again = async (olds: Properties, news: Properties): Promise<string> => {
       beginRun();
       await bucket.check(olds, news);
@@ -161,7 +161,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     assert.deepEqual((await bucket.check({}, other)).failures, []);
   });
 
-  it(`is refused while it would delete data, with bucket and property, and sends nothing ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`is rejected before any call if it would delete data, naming the bucket and property ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const safe = { deletionPolicy: "Delete", protectData: undefined };
     const { outputs } = await bucket.create(inputs({ ...safe, name: "precious" }));
     beginRun();
@@ -180,7 +180,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     assert.equal(driver.fake.calls.length, calls);
   });
 
-  it(`is none for a new socket path: an update without a create, grant, revoke or delete ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`is not needed for a new socket path, which updates without a create, grant, revoke or delete ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const made = await bucket.create(inputs());
     const ofIt = { logicalName: "rw", bucketName: made.id, bucketId: made.id };
     const granted = await access.create({ driver: reference, ...ofIt });

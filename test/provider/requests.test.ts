@@ -32,7 +32,7 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
 
   const sent = (rpc: string) => driver.bodies(rpc).map((body) => Buffer.from(body, "hex"));
 
-  it(`has the parameters of create and grant in the contexts, whatever became of the classes ${ids("[GRPC-034] [CASE-C37]", "[DEP-033]")}`, async () => {
+  it(`has the create and grant parameters in the contexts, even after the classes change ${ids("[GRPC-034] [CASE-C37]", "[DEP-033]")}`, async () => {
     const gold = { bucketClassName: "gold", parameters: { tier: "1", " k ": "" }, deletionPolicy: "Delete" };
     const keys = { bucketAccessClassName: "keys", parameters: { mode: "ro" }, authenticationType: "Key" };
     const made = (await bucket.create(ofBucket(gold))).outputs;
@@ -57,7 +57,7 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
     assert.deepEqual(Object.fromEntries(remove?.deleteContext ?? []), gold.parameters);
   });
 
-  it(`has every required field filled, with and without inputs of the user's ${ids("[GRPC-045]", "[DEP-042]")}`, async () => {
+  it(`has every required field set, with and without user inputs ${ids("[GRPC-045]", "[DEP-042]")}`, async () => {
     for (const named of [{}, { name: "n" }]) {
       const made = await bucket.create(ofBucket({ ...named, deletionPolicy: "Delete" }));
       const ofIt = { bucketName: made.id, bucketId: made.outputs["bucketId"], ...named };
@@ -90,7 +90,7 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
     assert.ok(required.every((value) => value !== "" && value !== 0));
   });
 
-  it("says with create and grant alone for whom it asks, in a way that tells nothing else", async () => {
+  it("includes an opaque owner only in create and grant", async () => {
     const owners: unknown[] = [];
     for (const seed of ["first", "second", "first"]) {
       const reference = driverReference(driver.endpoint, { seed });
@@ -120,13 +120,13 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
     assert.notEqual(owners[0], owners[1]);
   });
 
-  it(`is nothing where a required field would be empty: check refuses, and names the input ${ids("[GRPC-045]", "[DEP-042]")}`, async () => {
+  it(`never has an empty required field: check rejects the input by name ${ids("[GRPC-045]", "[DEP-042]")}`, async () => {
     for (const [resource, inputs, text] of [
       [bucket, ofBucket({ existingBucketId: "" }), say(/^\[InvalidArgument\] existingBucketId is empty/)],
       [bucket, ofBucket({ name: "" }), /^\[InvalidArgument\] name is empty/],
       [access, ofAccess({ name: "" }), /^\[InvalidArgument\] name is empty/],
       [access, ofAccess({ bucketId: "" }), say(/^\[InvalidArgument\] bucketId is empty/)],
-      // What a bucket has for an id whose create ended in nothing that is known.
+      // The ID of a bucket whose create has an unknown outcome.
       [access, ofAccess({ bucketId: null }), say(/^\[InvalidArgument\] bucketId is missing.*"photos-1"/)],
     ] as const) {
       const { failures } = await resource.check({}, inputs);

@@ -71,7 +71,7 @@ describe("secret parameters that were copied from a class", () => {
       assert.equal((await lifecycle.diff(outputs, wire(inputs))).changes, false);
     });
 
-    it(`become secret for a(n) ${what} when the program marks what was copied, and nothing else of the class`, async () => {
+    it(`become secret for a(n) ${what} only when the program marks a copied value as secret`, async () => {
       const { outputs } = await lifecycle.create(inputsOf({ parameters: { password } }));
       const markedNow = await lifecycle.check(outputs, inputsOf(secret));
       assert.equal(markedNow.inputs["secretParameters"], true);
@@ -86,7 +86,7 @@ describe("secret parameters that were copied from a class", () => {
     });
   }
 
-  it("stay secret in the state through update and refresh, and masked in what the driver says", async () => {
+  it("stay secret in the state through update and refresh, and are masked in driver messages", async () => {
     driver.on(paths.delete, () => ({ code: status.PERMISSION_DENIED, message: `wrong: ${password}` }));
     const { outputs } = await bucket.create(bucketOf(secret));
     const news = wire((await checkOf(bucketProvider)(outputs, bucketOf(edited))).inputs);

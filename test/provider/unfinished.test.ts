@@ -22,7 +22,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     beginRun();
     driver = await strictDriver().start();
     driver.buckets.set("b1", "{}");
-    // One attempt per call: its answer is lost, and its outcome is not known.
+    // One attempt per call, so a lost response leaves the outcome unknown.
     reference = driverReference(driver.fake.endpoint, { retryBudgetSeconds: 0.001 });
     ofBucket = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
     const ofIt = { bucketName: "b1", bucketId: "b1" };
@@ -40,7 +40,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
       return [bucketId, accountId];
     });
 
-  it("as a create is repeated to learn the id and deleted under Delete, and named under Retain [OS1-074]", async () => {
+  it("a create is repeated to recover the ID and delete the bucket under Delete, and reported under Retain [OS1-074]", async () => {
     driver.answer("create", lost);
     const news = ofBucket({ deletionPolicy: "Delete" });
     const failed = await failedResource(bucket.create(news));
@@ -59,7 +59,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     assert.match(lines.join(), say(/^warning: bucket retained-\w+: .*no cleanup was attempted/));
   });
 
-  it(`as a grant is repeated to learn the account, then revoked ${ids("[GRPC-055] [OS1-074]", "[DEP-049]")}`, async () => {
+  it(`a grant is repeated to recover the account, then revoked ${ids("[GRPC-055] [OS1-074]", "[DEP-049]")}`, async () => {
     driver.answer("grant", lost);
     const failed = await failedResource(access.create(ofAccess()));
     assert.equal(driver.accounts.size, 1);
@@ -70,7 +70,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     assert.equal(driver.accounts.size, 0);
   });
 
-  it("of an access that was never granted leaves no entry, hence no Revoke [OS1-074]", async () => {
+  it("an access that was never granted leaves no entry and needs no Revoke [OS1-074]", async () => {
     driver.answer("grant", refused);
     await assert.rejects(access.create(ofAccess()), (error: unknown) => !("properties" in Object(error)));
     driver.answer("grant", lost, refused);
@@ -80,14 +80,14 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     assert.deepEqual(driver.rpcs(), ["Grant", "Grant", "Grant"]);
   });
 
-  it(`keeps an account whose reply is unusable and whose revoke fails, and revokes it first the next time ${ids("[GRPC-055]", "[DEP-049]")}`, async () => {
+  it(`an unusable account whose revoke fails is stored and revoked first in the next run ${ids("[GRPC-055]", "[DEP-049]")}`, async () => {
     driver.answer("grant", answers.granted("u", {}));
     driver.answer("revoke", denied);
     const failed = await failedResource(access.create(ofAccess()));
     assert.equal(failed.properties["accountId"], "u");
     driver.answer("revoke", answers.revoked());
     beginRun();
-    // The driver has moved since: the recorded account is revoked where the program says that the driver is now.
+    // The driver has moved, so the recorded account is revoked at the program's current endpoint.
     const moved = await strictDriver().start();
     try {
       moved.buckets.set("b1", "{}");
@@ -105,7 +105,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     assert.deepEqual(pairs().at(-1), ["b1", "u"]);
   });
 
-  it(`as an account that only a repeated grant tells is named when its revoke fails ${ids("[GRPC-055]", "[DEP-049]")}`, async () => {
+  it(`an account recovered by a repeated grant is reported if its revoke fails ${ids("[GRPC-055]", "[DEP-049]")}`, async () => {
     driver.answer("grant", lost, answers.granted("acct/7"));
     driver.answer("revoke", denied);
     const failed = await failedResource(access.create(ofAccess({ name: "reader" })));
@@ -117,7 +117,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     assert.deepEqual(pairs(), [["b1", "acct/7"]]);
   });
 
-  it(`as an account that was revoked leaves the state, whatever becomes of the next grant ${ids("[GRPC-055]", "[DEP-049]")}`, async () => {
+  it(`a revoked account is removed from the state, regardless of the next grant's result ${ids("[GRPC-055]", "[DEP-049]")}`, async () => {
     const half = answers.granted("u", {});
     for (const next of [half, denied]) {
       driver.answer("grant", half, next);
@@ -139,7 +139,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     }
   });
 
-  it(`as a revoke that fails for good leaves the access as it was: the next up sends nothing ${ids("[GRPC-015]", "[DEP-017]")}`, async () => {
+  it(`a permanently failed revoke leaves the access unchanged, and the next up sends nothing ${ids("[GRPC-015]", "[DEP-017]")}`, async () => {
     const { outputs } = await access.create(ofAccess());
     driver.answer("revoke", denied);
     beginRun();
@@ -153,7 +153,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     assert.equal(driver.rpcs().length, calls);
   });
 
-  it(`is revoked with the recorded pair, whatever was changed of bucket and access since ${ids("[GRPC-015]", "[DEP-017]")}`, async () => {
+  it(`an account is revoked with the recorded IDs, despite later changes to bucket and access ${ids("[GRPC-015]", "[DEP-017]")}`, async () => {
     const { outputs } = await access.create(ofAccess({ name: "reader", parameters: { a: "1" } }));
     beginRun();
     const changed = ofAccess({

@@ -17,7 +17,7 @@ import {
 
 type Refusal = [what: string, changes: Program, message: RegExp, code?: ErrorCode];
 
-describe("the arguments of the components of the proposal of 2020-02-27", function () {
+describe("arguments of the 2020-02-27 components", function () {
   this.timeout(60_000);
 
   const protocols = '"azureBlob", "gcs", "s3"';
@@ -242,26 +242,26 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     ],
   ];
   for (const [what, changes, message, code = "InvalidArgument"] of refused) {
-    it(`refuse ${what}, in a preview and at up`, async () => {
+    it(`reject ${what}, in preview and up`, async () => {
       for (const preview of [true, false])
         await assert.rejects(program(changes, { preview }), errorWith(code, message));
     });
   }
 
-  describe("of a class that is named, at up", () => {
+  describe("with a class referenced by name, during up", () => {
     const named = (bucketClassName: string, driver?: "given", requestProtocol = "s3") =>
       run(() => {
         const given = driver === undefined ? {} : { driver: makeDriver() };
         new cosi20200227.Bucket("photos", { namespace: "shop", requestProtocol, bucketClassName, ...given });
       });
 
-    it("take a driver for one that is managed, and none for a static one", async () => {
+    it("accept a managed class with a driver and a static class without one", async () => {
       await named("green", "given");
       await named("brown", "given");
       await named("static");
     });
 
-    it("refuse what does not fit", async () => {
+    it("reject a mismatched class", async () => {
       await assert.rejects(
         named("green"),
         errorWith("IncompatibleClass", /driver is missing.* BucketClass green is greenfield/),
@@ -281,7 +281,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     });
   });
 
-  it("refuse a group that is no domain, and to install twice", async () => {
+  it("reject an invalid group and a second installation", async () => {
     const install = (group: string) =>
       run(() => {
         cosi20200227.install({ group });
@@ -296,7 +296,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     await assert.rejects(twice, /cosi20200227\.install was called after/);
   });
 
-  describe("that have no effect, or a large one", () => {
+  describe("that are ignored or have a large effect", () => {
     const told: [string, Program, RegExp[]][] = [
       ["say nothing where there is nothing to say", {}, []],
       [

@@ -12,8 +12,8 @@ const bucketClass = {
   parameters: {},
 } as const;
 
-describe("a class that a Bucket keeps", () => {
-  it("is judged by a driver that the Bucket is given, and not by the one that the class has now [K02-046]", () => {
+describe("a Bucket's stored class", () => {
+  it("is validated against the Bucket's explicit driver, not the class's current driver [K02-046]", () => {
     const wanted = { protocol: "s3", isManaged: true } as const;
     assert.equal(matchClass(bucketClass, { ...wanted, driverName: undefined }).bucketCase, "greenfield");
     assert.equal(

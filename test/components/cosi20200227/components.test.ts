@@ -23,7 +23,7 @@ import {
   type Run,
 } from "./mocks";
 
-/** The fields of an object, without what every object has. */
+/** An object's fields, excluding those common to all objects. */
 function fieldsOf(made: Run, kind: string): Record<string, unknown> {
   const common = ["metadata", "apiVersion", "kind"];
   return Object.fromEntries(
@@ -31,7 +31,7 @@ function fieldsOf(made: Run, kind: string): Record<string, unknown> {
   );
 }
 
-/** Types of a component's children, in short. */
+/** Short type names of a component's children. */
 function childrenOf({ placed }: Run, component: string): string[] {
   return placed
     .filter(({ parent }) => parent === component)
@@ -43,7 +43,7 @@ const photos = "cosi:cosi20200227:Bucket::photos";
 const managed = ["Bucket", "Bucket", "BucketBinding", "ContentBinding", "NameGuard", "SourceSecret"];
 const withoutDriver = ["Bucket", "BucketBinding", "ContentBinding", "NameGuard"];
 
-/** A Bucket of a class that the program names. */
+/** A Bucket that references its class by name. */
 const ofNamed = (bucketClassName: string, driver?: "given", preview = false) =>
   run(
     () => {
@@ -59,10 +59,10 @@ const ofNamed = (bucketClassName: string, driver?: "given", preview = false) =>
     { preview },
   );
 
-describe("the components of the proposal of 2020-02-27", function () {
+describe("the 2020-02-27 components", function () {
   this.timeout(60_000);
 
-  it("write a class with its fields at the top and each default in full [K02-013] [K02-052] [K02-053] [K02-113]", async () => {
+  it("write a class with top-level fields and explicit defaults [K02-013] [K02-052] [K02-053] [K02-113]", async () => {
     const made = await program();
     assert.equal(custom(made, "BucketClass").inputs["apiVersion"], "cosi.io/v1alpha1");
     assert.deepEqual(fieldsOf(made, "BucketClass"), {
@@ -75,7 +75,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     assert.deepEqual(fieldsOf(empty, "BucketClass"), fieldsOf(made, "BucketClass"));
   });
 
-  it("write what a class is given as it is given [K02-051] [K02-055] [K02-058]", async () => {
+  it("write class arguments unchanged [K02-051] [K02-055] [K02-058]", async () => {
     const given = {
       supportedProtocols: ["swift", "S3"],
       accessMode: "wo",
@@ -88,13 +88,13 @@ describe("the components of the proposal of 2020-02-27", function () {
     assert.equal(fieldsOf(deleting, "BucketClass")["releasePolicy"], "Delete");
   });
 
-  it("apply a BucketClass alone by a manager that stays, as its fields exclude each other", async () => {
+  it("use a fixed field manager only for BucketClass, whose fields are mutually exclusive", async () => {
     const made = await program();
     assert.equal(fieldManagerOf(custom(made, "BucketClass")), "pulumi-cosi-program");
     assert.equal(fieldManagerOf(custom(made, "Bucket")), undefined);
   });
 
-  it("write a static class that has no provisioner, with the Secret of its metadata [K02-050] [K02-057]", async () => {
+  it("write a static class with its metadata Secret and no provisioner [K02-050] [K02-057]", async () => {
     let found: unknown;
     const made = await run(() => {
       const keys = new k8s.core.v1.Secret("keys", { metadata: { name: "keys", namespace: "vault" } });
@@ -118,7 +118,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     assert.ok(waitsFor(made, "ContentBinding", "photos").includes("Secret::keys"));
   });
 
-  it("tell a class's case from the two fields, whatever is known of their values [K02-060] [K02-061] [K02-062]", async () => {
+  it("derive a class's case from its two fields, even if their values are unknown [K02-060] [K02-061] [K02-062]", async () => {
     const cases: [string, Partial<cosi20200227.BucketClassArgs>, string[]][] = [
       ["greenfield", {}, managed],
       ["greenfield", { bucketIdentifier: {} }, managed],
@@ -140,7 +140,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     }
   });
 
-  it("write a Bucket as the program has it, with the name of its Secret in full [K02-021] [K02-022] [K02-025] [K02-113]", async () => {
+  it("write a Bucket as declared, with an explicit Secret name [K02-021] [K02-022] [K02-025] [K02-113]", async () => {
     const plain = await program({ bucket: { requestProtocol: "S3" } });
     assert.deepEqual(fieldsOf(plain, "Bucket"), {
       spec: { requestProtocol: "s3", bucketClassName: "gold", secretName: "photos" },
@@ -185,7 +185,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     }
   });
 
-  it("settle a Bucket by all that its class says", async () => {
+  it("pass all class settings to the Bucket's binding", async () => {
     const made = await program({
       bucketClass: { ...brownfield, accessMode: "ro", parameters: { tier: "hot" } },
       bucket: {
@@ -219,7 +219,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     assert.deepEqual([ofBucket["protectData"], ofBucket["revokeNotFound"]], [false, "ignore"]);
   });
 
-  it("keep secret what a class says in secret, and no more", async () => {
+  it("mark only the class's secret values as secret", async () => {
     const secrets = [
       { parameters: pulumi.secret({ key: "s3cr3t" }) },
       { bucketIdentifier: { bucketName: "archive", key: pulumi.secret("s3cr3t") } },
@@ -240,7 +240,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     assert.equal(dynamic(made, "Bucket").inputs["name"], uid);
   });
 
-  it("ask the driver for a new bucket by prefix and UID, with what the class says [K02-022] [K02-060]", async () => {
+  it("create a bucket named by prefix and UID, with the class's settings [K02-022] [K02-060]", async () => {
     const made = await program({
       bucketClass: { releasePolicy: "Delete", accessMode: "wo", parameters: { tier: "hot" } },
       bucket: { bucketPrefix: "YosemitePhotos-" },
@@ -263,7 +263,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     assert.equal(dynamic(plain, "Bucket").inputs["name"], uid);
   });
 
-  it("ask the driver for access to a bucket that was there before, by the fields of its protocol [K02-056] [K02-061]", async () => {
+  it("request access to an existing bucket using its protocol fields [K02-056] [K02-061]", async () => {
     const cases: [requestProtocol: string, identifier: Record<string, string>, fields: string[]][] = [
       [
         "s3",
@@ -295,7 +295,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     }
   });
 
-  it("write what the driver has issued to the source Secret, and copy that", async () => {
+  it("write issued credentials to the source Secret and copy it", async () => {
     const made = await program({ bucket: { secretName: "creds" } });
     const source = dynamic(made, "SourceSecret").inputs;
     assert.deepEqual(revealed(source["data"]), credentials);
@@ -312,7 +312,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     );
   });
 
-  it("copy the admin's Secret for a static Bucket, and call nobody [K02-062]", async () => {
+  it("copy the admin's Secret for a static Bucket without calling a driver [K02-062]", async () => {
     const made = await program({ bucketClass: staticClass, isDriverGiven: true });
     assert.deepEqual(childrenOf(made, photos), withoutDriver);
     const bound = dynamic(made, "BucketBinding").inputs;
@@ -321,7 +321,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     assert.equal("provisioner" in dynamic(made, "ContentBinding").inputs, false);
   });
 
-  it("tell where the bucket is, and what its objects are called", async () => {
+  it("output the bucket's location and object names", async () => {
     const cases: [Program, unknown][] = [
       [{}, `${uid}-there`],
       [{ bucketClass: brownfield }, "archive-there"],
@@ -351,7 +351,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     }
   });
 
-  it("show in a preview what a class of the program says", async () => {
+  it("show a declared class's settings in the preview", async () => {
     const made = await program(
       { bucketClass: { ...brownfield, accessMode: "ro", parameters: { tier: "hot" } } },
       { preview: true },
@@ -369,8 +369,8 @@ describe("the components of the proposal of 2020-02-27", function () {
     });
   });
 
-  describe("for a class that a program names", () => {
-    it("do at up what the class says", async () => {
+  describe("with a class referenced by name", () => {
+    it("apply the class's settings during up", async () => {
       const green = dynamic(await ofNamed("green", "given"), "Bucket").inputs;
       assert.deepEqual(
         [green["name"], green["existingBucketId"], green["deletionPolicy"], green["parameters"]],
@@ -383,7 +383,7 @@ describe("the components of the proposal of 2020-02-27", function () {
       assert.deepEqual(dynamic(made, "BucketBinding").inputs["source"], { namespace: "vault", name: "keys" });
     });
 
-    it("name it to the binding, with the driver that is given", async () => {
+    it("pass the class name and the given driver to the binding", async () => {
       const {
         bucketClass,
         bucketClassName,
@@ -398,7 +398,7 @@ describe("the components of the proposal of 2020-02-27", function () {
       assert.equal(dynamic(made, "ContentBinding").inputs["isManaged"], false);
     });
 
-    it("make nothing up in a preview", async () => {
+    it("do not guess values in a preview", async () => {
       const made = await ofNamed("green", "given", true);
       const inputs = dynamic(made, "Bucket").inputs;
       for (const key of ["existingBucketId", "parameters", "deletionPolicy"]) {
@@ -411,7 +411,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     });
   });
 
-  it("put source Secrets where the class says, else where the installation does [K02-020]", async () => {
+  it("put source Secrets in the class's namespace, falling back to the installation's [K02-020]", async () => {
     const namespaces = (args: cosi20200227.InstallArgs, ofClass?: string) =>
       run(() => {
         cosi20200227.install(args);
@@ -439,8 +439,8 @@ describe("the components of the proposal of 2020-02-27", function () {
     );
   });
 
-  describe("in their order", () => {
-    it("go through class, Bucket, BucketContent, call, source Secret and the app's", async () => {
+  describe("dependency order", () => {
+    it("is class, Bucket, BucketContent, driver call, source Secret, app Secret", async () => {
       const made = await program();
       for (const [type, before] of [
         ["BucketClass", "NameGuard::gold"],
@@ -458,12 +458,12 @@ describe("the components of the proposal of 2020-02-27", function () {
       assert.ok(called?.dependsOn.some((urn) => urn.endsWith(":ContentBinding::photos")));
     });
 
-    it("let a static Bucket's Secret wait for the BucketContent", async () => {
+    it("puts a static Bucket's Secret after the BucketContent", async () => {
       const made = await program({ bucketClass: staticClass });
       assert.ok(waitsFor(made, "BucketBinding", "photos").includes("ContentBinding::photos"));
     });
 
-    it("let a workload wait until the app's Secret is there", async () => {
+    it("puts a workload after the app Secret", async () => {
       const made = await program({
         more: ({ bucket }) => {
           new k8s.core.v1.ConfigMap("named", { data: { secret: bucket.secretName } });
@@ -476,7 +476,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     });
   });
 
-  it("replace a class with its provisioner, identifier and parameters, and a Bucket with all but its Secret's name [K02-029] [K02-059]", async () => {
+  it("replace a class on provisioner, identifier or parameter changes, and a Bucket on any but its Secret name [K02-029] [K02-059]", async () => {
     const triggers = new Map<string, unknown>();
     await run(() => {
       const driver = makeDriver();
@@ -506,7 +506,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     assert.deepEqual(keysOf("Bucket"), ["bucketClassName", "bucketPrefix", "requestProtocol"]);
   });
 
-  it("are of the cluster and the options that a component is given", async () => {
+  it("use the component's cluster and options", async () => {
     const made = await run(() => {
       const cluster = { context: "other" };
       const parent = new pulumi.ComponentResource("shop:Storage", "storage");
@@ -530,7 +530,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     }
   });
 
-  it("take another group, and share what is set up [K02-014]", async () => {
+  it("accept a custom group and share the installation [K02-014]", async () => {
     const made = await run(() => {
       cosi20200227.install({ group: "february.cosi.io" });
       const driver = makeDriver();
@@ -551,7 +551,7 @@ describe("the components of the proposal of 2020-02-27", function () {
     }
   });
 
-  it("take the namespace of the stack's connection where none is given [K02-013]", async () => {
+  it("default to the namespace of the stack's connection [K02-013]", async () => {
     pulumi.runtime.setAllConfig({ "kubernetes:namespace": "team-b" });
     try {
       const made = await program({ bucket: { namespace: nothing } });

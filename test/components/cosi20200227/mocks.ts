@@ -9,7 +9,7 @@ export { custom, dynamic, revealed, waitsFor, warnings, type Run } from "../cosi
 /** Any name will do: the proposal has no pattern. */
 export const provisioner = "S3 of Example/v1";
 
-/** UID that the cluster gives to a Bucket. */
+/** UID that the cluster assigns to a Bucket. */
 export const uid = "0b7e9a3c-1111-4000-8000-000000000001";
 
 export const credentials = { protocol: "s3", accessKeyId: "AKIA", secretKey: "s3cr3t" };
@@ -24,7 +24,7 @@ const common = {
   parameters: {},
 };
 
-/** Classes as the cluster has them, for what a program names by its name. */
+/** Classes in the cluster, for lookups by name. */
 export const clusterClasses: Readonly<Record<string, typeof common | object>> = {
   green: { ...common, name: "green", releasePolicy: "Delete", parameters: { tier: "cold" } },
   brown: { ...common, name: "brown", bucketIdentifier: { bucketName: "archive" } },
@@ -37,7 +37,7 @@ export const clusterClasses: Readonly<Record<string, typeof common | object>> = 
   },
 };
 
-/** What is told at `up` only: a preview hands back the inputs as `check` left them. */
+/** Outputs available only during `up`. A preview returns the checked inputs. */
 function lookedUp<T>(value: T): T | null {
   return pulumi.runtime.isDryRun() ? null : value;
 }
@@ -59,7 +59,7 @@ const answer: Answer = ({ type, inputs }) => {
         bucketClassName?: string;
       };
       const copy = bucketClass ?? lookedUp(clusterClasses[bucketClassName]);
-      // One with a secret in it comes wrapped.
+      // A value that contains a secret is wrapped.
       const className = bucketClass?.name ?? bucketClass?.value?.name ?? bucketClassName;
       const id = `${className}-${bucket.uid}`;
       return { id, state: { ...own, bucketClass: copy } };
@@ -77,7 +77,7 @@ const answer: Answer = ({ type, inputs }) => {
   }
 };
 
-/** Runs a program without engine, providers and cluster. @throws what the program, or a judgement, throws. */
+/** Runs a program with mocks. @throws Program and validation errors. */
 export function run(program: () => void, options: { preview?: boolean } = {}): Promise<Run> {
   return runWith(program, { ...options, answer });
 }
@@ -86,9 +86,9 @@ export interface Program {
   driver?: Partial<ConstructorParameters<typeof Driver>[1]>;
   bucketClass?: Partial<cosi20200227.BucketClassArgs>;
   bucket?: Partial<cosi20200227.BucketArgs>;
-  /** The Bucket is given the driver. */
+  /** Whether to pass the driver to the Bucket. */
   isDriverGiven?: boolean;
-  /** What comes after. */
+  /** Declares additional resources. */
   more?: (made: {
     driver: Driver;
     bucketClass: cosi20200227.BucketClass;
@@ -96,7 +96,7 @@ export interface Program {
   }) => void;
 }
 
-/** A class and a Bucket, with changes; without any, a greenfield one. */
+/** Declares a class and a Bucket, greenfield by default. */
 export function program(
   { driver: driverArgs, bucketClass, bucket, isDriverGiven = false, more }: Program = {},
   options?: { preview: boolean },
@@ -120,10 +120,10 @@ export function makeDriver(args: Program["driver"] = {}, name = "store"): Driver
   return new Driver(name, { endpoint, contract: "cosi-2020-02", driverName: provisioner, ...args });
 }
 
-/** What makes a class brownfield, and what static. */
+/** Arguments for brownfield and static classes. */
 export const brownfield = { bucketIdentifier: { bucketName: "archive" } };
 export const staticClass = { ...brownfield, secretRef: { name: "keys", namespace: "vault" } };
 
-/** In place of an argument that is left out, or of another type than a program with types may give. */
+/** Bypasses type checking for a missing or mistyped argument. */
 export const untyped = (value: unknown) => value as never;
 export const nothing = untyped(undefined);

@@ -5,13 +5,13 @@ import type { ErrorCode } from "../../../provider/util/errors";
 import { errorWith } from "../../support/errors";
 import { greenfield, makeDriver, provisioner, run, warnings, type Program } from "./mocks";
 
-/** What a program without types may give. */
+/** Simulates input from an untyped program. */
 const untyped = (value: unknown) => value as never;
 const nothing = untyped(undefined);
 
 type Refusal = [what: string, changes: Program, message: RegExp, code?: ErrorCode];
 
-describe("the arguments of the components of the proposal of 2020-07-08", function () {
+describe("arguments of the 2020-07-08 components", function () {
   this.timeout(60_000);
 
   const protocols = '"azureBlob", "gcs", "s3"';
@@ -230,7 +230,7 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     ],
   ];
   for (const [what, changes, message, code = "InvalidArgument"] of refused) {
-    it(`refuse ${what}, in a preview and at up`, async () => {
+    it(`reject ${what}, in preview and up`, async () => {
       for (const preview of [true, false])
         await assert.rejects(greenfield(changes, { preview }), errorWith(code, message));
     });
@@ -301,14 +301,14 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
       ["a wrong mode", { anonymousAccessMode: "all" }, /anonymousAccessMode is "all"/],
     ];
     for (const [what, args, message] of refusedThere) {
-      it(`refuse ${what}, in a preview and at up`, async () => {
+      it(`reject ${what}, in preview and up`, async () => {
         for (const preview of [true, false])
           await assert.rejects(bucket(args, preview), errorWith("InvalidArgument", message));
       });
     }
   });
 
-  describe("for the driver of a class that is named", () => {
+  describe("for the driver of a class referenced by name", () => {
     const named = (drivers: number, driver?: "given") =>
       run(() => {
         const made = Array.from({ length: drivers }, (_, index) =>
@@ -326,19 +326,19 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
         });
       });
 
-    it("take the only one of the program, or the one that is given", async () => {
+    it("use the given driver or the program's only driver", async () => {
       await named(1);
       await named(0, "given");
       await named(2, "given");
     });
 
-    it("refuse to guess", async () => {
+    it("fail if the driver is ambiguous", async () => {
       await assert.rejects(named(0), /BucketRequest photos: driver is missing.* 0 drivers/);
       await assert.rejects(named(2), /BucketRequest photos: driver is missing.* 2 drivers/);
     });
   });
 
-  it("refuse two default classes for a request that names none", async () => {
+  it("reject two default classes for a request without a class", async () => {
     const program = run(() => {
       const driver = makeDriver();
       const common = { driver, protocol: "s3", isDefaultBucketClass: true };
@@ -349,7 +349,7 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     await assert.rejects(program, errorWith("DefaultClassConflict", "2 default", '"s3"'));
   });
 
-  it("refuse a group that is no domain, and to install twice", async () => {
+  it("reject an invalid group and a second installation", async () => {
     const install = (group: string) =>
       run(() => {
         cosi20200708.install({ group });
@@ -364,7 +364,7 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     await assert.rejects(twice, /cosi20200708\.install was called after/);
   });
 
-  describe("that have no effect, or a large one", () => {
+  describe("that are ignored or have a large effect", () => {
     const told: [string, Program, RegExp[]][] = [
       ["say nothing where there is nothing to say", {}, []],
       [

@@ -24,13 +24,13 @@ function specOf(made: Run, kind: string): unknown {
   return custom(made, kind).inputs["spec"];
 }
 
-/** The fields of an object that is a class. */
+/** The fields of a class object. */
 function topLevel({ inputs }: { inputs: Record<string, unknown> }): Record<string, unknown> {
   const common = ["metadata", "apiVersion", "kind"];
   return Object.fromEntries(Object.entries(inputs).filter(([field]) => !common.includes(field)));
 }
 
-/** Types of a component's children, in short. */
+/** Short type names of a component's children. */
 function childrenOf({ placed }: Run, component: string): string[] {
   return placed
     .filter(({ parent }) => parent === component)
@@ -38,10 +38,10 @@ function childrenOf({ placed }: Run, component: string): string[] {
     .sort();
 }
 
-describe("the components of the proposal of 2020-07-08", function () {
+describe("the 2020-07-08 components", function () {
   this.timeout(60_000);
 
-  it("write classes with their fields at the top and each default in full", async () => {
+  it("write classes with top-level fields and explicit defaults", async () => {
     const made = await greenfield();
     assert.deepEqual(topLevel(custom(made, "BucketClass")), {
       provisioner,
@@ -54,7 +54,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     assert.equal(custom(made, "BucketClass").inputs["apiVersion"], "cosi.io/v1alpha1");
   });
 
-  it("write what a class is given as the proposal stores it", async () => {
+  it("write class arguments in the proposal's format", async () => {
     const made = await greenfield({
       bucketClass: {
         protocol: "S3",
@@ -82,7 +82,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     });
   });
 
-  it("hang what a request and an access are made of below them", async () => {
+  it("register the resources of a request and an access as their children", async () => {
     const made = await greenfield();
     assert.deepEqual(childrenOf(made, "cosi:cosi20200708:BucketRequest::photos"), [
       "Bucket",
@@ -101,7 +101,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     ]);
   });
 
-  it("write requests as the program has them, and fill in the Bucket of an access", async () => {
+  it("write requests as declared and fill in the Bucket of an access", async () => {
     const made = await greenfield({ request: { bucketPrefix: "photos-", secretName: "keys" } });
     assert.deepEqual(specOf(made, "BucketRequest"), {
       protocol: "s3",
@@ -116,13 +116,13 @@ describe("the components of the proposal of 2020-07-08", function () {
     });
   });
 
-  it("apply a BucketAccessRequest alone by a manager that stays, as its fields exclude each other", async () => {
+  it("use a fixed field manager only for BucketAccessRequest, whose fields are mutually exclusive", async () => {
     const made = await greenfield();
     assert.equal(fieldManagerOf(custom(made, "BucketAccessRequest")), "pulumi-cosi-program");
     assert.equal(fieldManagerOf(custom(made, "BucketRequest")), undefined);
   });
 
-  it("ask the driver for the prefix and the request's UID, with what the class says", async () => {
+  it("create a bucket named by prefix and request UID, with the class's settings", async () => {
     const made = await greenfield({
       bucketClass: { releasePolicy: "Delete", anonymousAccessMode: "wo", parameters: { tier: "hot" } },
       request: { bucketPrefix: "photos-", protectData: false, deleteTimeoutSeconds: 20, secretName: "keys" },
@@ -148,7 +148,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     assert.equal(secretName, "keys");
   });
 
-  it("grant what the class allows to an account called as the BucketAccess", async () => {
+  it("grant the class's permissions to an account named after the BucketAccess", async () => {
     const made = await greenfield({
       accessClass: { policyActions: { allow: ["read"], deny: ["delete"] }, parameters: { quota: "1" } },
     });
@@ -164,7 +164,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     assert.equal(secretName, "photos-creds");
   });
 
-  it("write two Secrets alike, one for the provisioner and one for the workload, each with its owner", async () => {
+  it("write identical provisioner and workload Secrets, each with its own owner", async () => {
     const made = await greenfield({ access: { secretLabels: { app: "shop" } } });
     const source = dynamic(made, "Secret", "web-source").inputs;
     const copy = dynamic(made, "Secret", "web").inputs;
@@ -199,7 +199,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     assert.deepEqual([source["moves"], copy["moves"], copy["labels"]], [undefined, true, { app: "shop" }]);
   });
 
-  it("add to the workload's Secret, where they are asked to, how the bucket is reached, and overwrite no key", async () => {
+  it("add connection details to the workload's Secret on request, without overwriting keys", async () => {
     const made = await greenfield({
       access: { connectionKeys: true },
     });
@@ -212,7 +212,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     assert.deepEqual(revealed(dynamic(made, "Secret", "web-source").inputs["data"]), credentials);
   });
 
-  it("make no Secret for a ServiceAccount", async () => {
+  it("create no Secret for a ServiceAccount", async () => {
     let names: unknown;
     const made = await greenfield({
       access: { accessSecretName: undefined as never, serviceAccountName: "web" },
@@ -236,7 +236,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     });
   });
 
-  it("make no bucket where a request names a Bucket, and grant for that one's", async () => {
+  it("grant access to the Bucket that a request names, without creating a bucket", async () => {
     const made = await run(() => {
       const driver = makeDriver();
       const archive = new cosi20200708.Bucket("archive", {
@@ -266,7 +266,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     assert.ok(waitsFor(made, "BucketAccessRequest", "web").includes("RequestBinding::archive"));
   });
 
-  it("write an admin's Bucket of one protocol, which keeps what it stands for", async () => {
+  it("write an admin's Bucket with one protocol and retain its backend bucket", async () => {
     const made = await run(() => {
       new cosi20200708.Bucket("legacy", {
         name: "legacy-archive",
@@ -295,7 +295,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     assert.deepEqual([parameters, written], [{ tier: "cold" }, provisioner]);
   });
 
-  it("look up classes that a program names, by the driver that it gives", async () => {
+  it("look up classes by name with the given driver", async () => {
     const nothing = undefined as never;
     const named: Program = {
       request: { bucketClass: nothing, bucketClassName: "silver" },
@@ -322,7 +322,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     assert.equal(dynamic(preview, "Secret", "web-source").inputs["namespace"], "stores");
   });
 
-  it("ask by the Bucket's name alone for access to what another stack's request is for", async () => {
+  it("request access to another stack's bucket by Bucket name alone", async () => {
     const made = await run(() => {
       const driver = makeDriver();
       const readers = new cosi20200708.BucketAccessClass("readers", { driver, protocol: "s3" });
@@ -360,7 +360,7 @@ describe("the components of the proposal of 2020-07-08", function () {
         { preview },
       );
 
-    it("use the one of the program by reference, and leave the request's field blank", async () => {
+    it("reference the program's default class and leave the request's field blank", async () => {
       const made = await withDefault({ isDefaultBucketClass: true, parameters: { tier: "hot" } }, true);
       assert.deepEqual(specOf(made, "BucketRequest"), { protocol: "s3" });
       assert.ok(waitsFor(made, "BucketRequest", "photos").includes("BucketClass::gold"));
@@ -374,7 +374,7 @@ describe("the components of the proposal of 2020-07-08", function () {
       assert.deepEqual([parameters, bucketClassName], [{ tier: "hot" }, "gold"]);
     });
 
-    it("leave it to `up` where the program has none, and wait for what may turn out to be one", async () => {
+    it("defer the lookup to `up` if the program has none, and wait for possible defaults", async () => {
       const without = await withDefault({});
       const { bucketClass, bucketClassName, byDefault } = dynamic(without, "RequestBinding").inputs;
       assert.deepEqual([bucketClass, bucketClassName, byDefault], [undefined, undefined, true]);
@@ -385,7 +385,7 @@ describe("the components of the proposal of 2020-07-08", function () {
       assert.ok(waitsFor(later, "BucketRequest", "photos").includes("BucketClass::gold"));
     });
 
-    it("guard only what may be one", async () => {
+    it("guard only possible default classes", async () => {
       const guarded = ({ registered }: Run) =>
         registered.filter(({ type }) => type.endsWith(":DefaultClassGuard")).map(({ name }) => name);
       assert.deepEqual(guarded(await withDefault({ isDefaultBucketClass: false })), ["azure"]);
@@ -396,8 +396,8 @@ describe("the components of the proposal of 2020-07-08", function () {
     });
   });
 
-  describe("in their order", () => {
-    it("make bucket, account, Secrets and binding one after the other", async () => {
+  describe("dependency order", () => {
+    it("is bucket, account, Secrets, binding", async () => {
       const made = await greenfield();
       for (const [type, name, before] of [
         ["RequestBinding", "photos", "BucketRequest::photos"],
@@ -414,7 +414,7 @@ describe("the components of the proposal of 2020-07-08", function () {
       }
     });
 
-    it("let a workload that takes the Secret's name wait until access is bound", async () => {
+    it("makes a workload that uses the Secret's name wait until the access is bound", async () => {
       const made = await greenfield({
         more: ({ access }) => {
           new k8s.core.v1.ConfigMap("workload", { data: { secret: access.secretName } });
@@ -424,7 +424,7 @@ describe("the components of the proposal of 2020-07-08", function () {
       assert.ok(after.includes("BucketBinding::web") && after.includes("Secret::web"));
     });
 
-    it("let the provisioner's Secret of the program wait for no call, and every call for it", async () => {
+    it("puts the program's provisioner Secret before every driver call", async () => {
       const made = await run(() => {
         const driver = makeDriver();
         const keys = new k8s.core.v1.Secret("keys", { metadata: { name: "keys", namespace: "stores" } });
@@ -458,7 +458,7 @@ describe("the components of the proposal of 2020-07-08", function () {
     });
   });
 
-  it("take another group, and share what is set up", async () => {
+  it("accept a custom group and share the installation", async () => {
     const made = await run(() => {
       cosi20200708.install({ group: "july.cosi.io" });
       const driver = makeDriver();

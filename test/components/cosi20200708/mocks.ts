@@ -5,14 +5,14 @@ import { only, run as runWith, type Answer, type Registered } from "../objectsto
 
 export const provisioner = "stores/s3.example.com";
 
-/** UIDs of the objects that the cluster gives. */
+/** UIDs that the cluster assigns. */
 export const uids = {
   request: "0b7e9a3c-1111-4000-8000-000000000001",
   accessRequest: "0b7e9a3c-2222-4000-8000-000000000002",
   access: "0b7e9a3c-3333-4000-8000-000000000003",
 };
 
-/** Classes as the cluster has them, for what a program names by its name. */
+/** Classes in the cluster, for lookups by name. */
 export const clusterClasses = {
   bucket: {
     name: "silver",
@@ -32,7 +32,7 @@ export const clusterClasses = {
   },
 };
 
-/** What is told at `up` only: a preview hands back the inputs as `check` left them. */
+/** Outputs available only during `up`. A preview returns the checked inputs. */
 function lookedUp<T>(value: T): T | null {
   return pulumi.runtime.isDryRun() ? null : value;
 }
@@ -86,7 +86,7 @@ const answer: Answer = ({ type, name, inputs }) => {
   }
 };
 
-/** A resource, with what it waits for and what it hangs below. */
+/** A resource with its dependencies and parent. */
 export interface Placed {
   readonly type: string;
   readonly name: string;
@@ -96,13 +96,13 @@ export interface Placed {
   readonly dependsOn: readonly string[];
 }
 
-/** What a program registered, in order. */
+/** Registered resources, in order. */
 export interface Run {
   readonly registered: Registered[];
   readonly placed: Placed[];
 }
 
-/** Runs a program without engine, providers and cluster. @throws what the program, or a judgement, throws. */
+/** Runs a program with mocks. @throws Program and validation errors. */
 export async function run(
   program: () => void,
   options: { preview?: boolean; answer?: Answer } = {},
@@ -118,7 +118,7 @@ export async function run(
   return { registered, placed };
 }
 
-/** What the mocks of Pulumi do not tell of: parents and dependencies. */
+/** Parents and dependencies, which Pulumi's mocks do not expose. */
 function watchRegistrations(placed: Placed[]): void {
   const monitor = pulumi.runtime.getMonitor();
   if (monitor === undefined) throw new Error("there is no monitor");
@@ -146,7 +146,7 @@ export interface Program {
   accessClass?: Partial<cosi20200708.BucketAccessClassArgs>;
   request?: Partial<cosi20200708.BucketRequestArgs>;
   access?: Partial<cosi20200708.BucketAccessRequestArgs>;
-  /** What comes after. */
+  /** Declares additional resources. */
   more?: (made: {
     driver: Driver;
     request: cosi20200708.BucketRequest;
@@ -154,7 +154,7 @@ export interface Program {
   }) => void;
 }
 
-/** A bucket, an access and a Secret, with changes. */
+/** Declares a bucket, an access and a Secret, with overrides. */
 export function greenfield(
   { driver: driverArgs, bucketClass, accessClass, request, access, more }: Program = {},
   options?: { preview: boolean },
@@ -193,7 +193,7 @@ export function custom({ registered }: Run, kind: string): Registered {
   );
 }
 
-/** The one dynamic resource of a type, of several the one of that name. */
+/** Finds a dynamic resource by type, and by name if there are several. */
 export function dynamic({ registered }: Run, type: string, name?: string): Registered {
   return only(
     registered.filter(
@@ -204,7 +204,7 @@ export function dynamic({ registered }: Run, type: string, name?: string): Regis
   );
 }
 
-/** What a resource that is no component waits for, by the ends of types and names. */
+/** Dependencies of a non-component resource, as type and name suffixes. */
 export function waitsFor({ placed }: Run, type: string, name: string): string[] {
   const found = placed.find(
     (entry) => entry.type.endsWith(`:${type}`) && entry.name === name && !entry.type.startsWith("cosi:"),
@@ -218,7 +218,7 @@ export function warnings({ registered }: Run): string[] {
   return registered.flatMap(({ inputs }) => (inputs["warnings"] ?? []) as string[]);
 }
 
-/** A value that Pulumi was told is secret, without its wrapping. */
+/** Unwraps a Pulumi secret. */
 export function revealed(value: unknown): unknown {
   return (value as { value: unknown }).value;
 }

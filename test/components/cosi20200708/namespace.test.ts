@@ -16,7 +16,7 @@ contexts:
 current-context: first
 `;
 
-describe("the namespace of a request that gives none", function () {
+describe("the default namespace of a request", function () {
   this.timeout(60_000);
 
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "namespace-"));
@@ -51,7 +51,7 @@ describe("the namespace of a request that gives none", function () {
     return request.namespace;
   };
 
-  it("is that of the context, of the environment's kubeconfig or of a given one [K07-011]", async () => {
+  it("comes from the context of the ambient or given kubeconfig [K07-011]", async () => {
     assert.equal(await namespaceOf({}), "team-a");
     assert.equal(await namespaceOf({}, false), "team-a");
     process.env["KUBECONFIG"] = path.join(folder, "none");
@@ -59,7 +59,7 @@ describe("the namespace of a request that gives none", function () {
     assert.equal(await namespaceOf({ kubeconfig: pulumi.secret(kubeconfig) }), "team-a");
   });
 
-  it("is `default` where the context has none, or nothing can be read", async () => {
+  it("is `default` if the context has none or cannot be read", async () => {
     assert.equal(await namespaceOf({ context: "second" }), "default");
     process.env["KUBECONFIG"] = path.join(folder, "none");
     assert.equal(await namespaceOf({}), "default");

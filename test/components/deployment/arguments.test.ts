@@ -5,12 +5,12 @@ import * as objectstorage from "../../../components/objectstorage";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { custom, dynamic, postgres, program, runs, type Changes } from "./mocks";
 
-/** What a program without types may give. */
+/** Simulates input from an untyped program. */
 const untyped = (value: unknown) => value as never;
 const nothing = untyped(undefined);
 const laterNothing = untyped(pulumi.output(undefined));
 
-describe("the arguments of the components of platform.plural.sh/v1alpha1", function () {
+describe("arguments of the platform.plural.sh/v1alpha1 components", function () {
   this.timeout(60_000);
 
   const refused: [string, Changes, RegExp][] = [
@@ -88,12 +88,12 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     ],
   ];
   for (const [what, changes, message] of refused) {
-    it(`refuse ${what}, in a preview and at up`, async () => {
+    it(`reject ${what}, in preview and up`, async () => {
       for (const preview of [true, false]) await assert.rejects(program(changes, { preview }), message);
     });
   }
 
-  it("refuse a class and an existing Deployment together", async () => {
+  it("reject a class and an existing Deployment together", async () => {
     const source = () => {
       const deploymentClass = new deployment.DeploymentClass("small", { driver: postgres() });
       const existingDeployment = new deployment.Deployment("ledger", {
@@ -108,14 +108,14 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     );
   });
 
-  it("take a driver of the sister package", async () => {
+  it("accept a driver of the sister package", async () => {
     await runs(() => {
       const driver = new Driver("db", { contract: "database.v1alpha1", endpoint: "unix:///run/db/db.sock" });
       new deployment.DeploymentClass("small", { driver });
     });
   });
 
-  it("refuse a driver that makes buckets, and those of buckets one that makes deployments", async () => {
+  it("reject a bucket driver, as bucket components reject a deployment driver", async () => {
     const buckets = () => new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
     const makesBuckets =
       /Class of-buckets: driver has the contract cosi\.v1alpha1, which provisions buckets\. Use cosi\.Bucket/;
@@ -137,7 +137,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     for (const [source, message] of wrong) await assert.rejects(runs(source), message);
   });
 
-  it("refuse a class of another driver than the deployment's", async () => {
+  it("reject a class whose driver differs from the deployment's", async () => {
     const source = () => {
       const driver = postgres();
       const small = new deployment.DeploymentClass("small", { driver });
@@ -146,7 +146,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
         deploymentClass: small,
       });
       const other = new deployment.DeploymentAccessClass("other", { driver, authenticationType: "Key" });
-      // As it is where the driver of a class is another one.
+      // Simulates a class with a different driver.
       Object.assign(other, { driverName: pulumi.output("other.example.com") });
       new deployment.DeploymentAccess("orders-rw", {
         namespace: "shop",
@@ -161,7 +161,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     );
   });
 
-  it("refuse a group that is no domain, and a second installation", async () => {
+  it("reject an invalid group and a second installation", async () => {
     await assert.rejects(
       program({ install: { group: "Plural" } }),
       /deployment\.install: group is "Plural".* a domain such as "deployment\.example\.com"/,
@@ -173,7 +173,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     await assert.rejects(twice, /deployment\.install was called after the same cluster had been set up/);
   });
 
-  it("accept KEY, and say so where the name is looked up [DEP-005]", async () => {
+  it("accept KEY with a warning [DEP-005]", async () => {
     const registered = await program({ accessClass: { authenticationType: "KEY" } });
     assert.equal(custom(registered, "DeploymentAccessClass").inputs["authenticationType"], "Key");
     assert.equal(dynamic(registered, "DeploymentAccess").inputs["authenticationType"], "Key");

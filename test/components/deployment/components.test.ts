@@ -7,7 +7,7 @@ import { custom, dynamic, postgres, program, runs, specOf, uids } from "./mocks"
 const requestUid = uids["DeploymentRequest"];
 const accessUid = uids["DeploymentAccess"];
 
-/** A secret as the engine gets it. */
+/** A secret in the engine's format. */
 const asSecret = (value: unknown) => ({
   "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
   value,
@@ -20,7 +20,7 @@ function withoutMetadata({ inputs }: Registered): object {
 describe("the components of platform.plural.sh/v1alpha1", function () {
   this.timeout(60_000);
 
-  it("write the classes without a spec, the policy in full [DEP-091]", async () => {
+  it("write classes without a spec and with an explicit policy [DEP-091]", async () => {
     const registered = await program({ deploymentClass: { deletionPolicy: undefined } as never });
     assert.deepEqual(withoutMetadata(custom(registered, "DeploymentClass")), {
       apiVersion: "platform.plural.sh/v1alpha1",
@@ -38,7 +38,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     });
   });
 
-  it("write request and access with every field that they have, and hand on what the Deployment says", async () => {
+  it("write every field of the request and access, and pass on the Deployment's values", async () => {
     const registered = await program();
     assert.deepEqual(specOf(custom(registered, "DeploymentRequest")), { deploymentClassName: "small" });
     const { request, deploymentFields } = dynamic(registered, "RequestBinding").inputs;
@@ -51,13 +51,13 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     });
   });
 
-  it("apply a DeploymentRequest alone by a manager that stays, as its fields exclude each other", async () => {
+  it("use a fixed field manager only for DeploymentRequest, whose fields are mutually exclusive", async () => {
     const registered = await program();
     assert.equal(fieldManagerOf(custom(registered, "DeploymentRequest")), "pulumi-cosi-program");
     assert.equal(fieldManagerOf(custom(registered, "DeploymentAccess")), undefined);
   });
 
-  it("write them in another group, and record it with all that writes into them [DEP-091]", async () => {
+  it("write objects in a custom group and record it in every resource that updates them [DEP-091]", async () => {
     const group = "deployment.example.com";
     const registered = await program({ install: { group } });
     for (const kind of [
@@ -80,14 +80,14 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     assert.equal(owner.apiVersion, `${group}/v1alpha1`);
   });
 
-  it("take all names from the UIDs of request and access [DEP-092]", async () => {
+  it("derive all names from the request and access UIDs [DEP-092]", async () => {
     const registered = await program();
     const name = `deployment-${requestUid}`;
     assert.equal(dynamic(registered, "Deployment").inputs["name"], name);
     assert.equal(dynamic(registered, "DeploymentAccess").inputs["name"], `da-${accessUid}`);
   });
 
-  it("give requests of one name in two namespaces a deployment each [DEP-092]", async () => {
+  it("create separate deployments for same-named requests in two namespaces [DEP-092]", async () => {
     const registered = await runs(() => {
       const deploymentClass = new deployment.DeploymentClass("small", { driver: postgres() });
       for (const namespace of ["shop", "office"]) {
@@ -104,7 +104,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     assert.deepEqual(sent.sort(), [`deployment-${requestUid}`, `deployment-office-${requestUid}`]);
   });
 
-  it("hand what the request copied from its class to the driver, and the class by its name [DEP-092]", async () => {
+  it("pass the copied class values and the class name to the driver [DEP-092]", async () => {
     const registered = await program();
     const { deploymentClass } = dynamic(registered, "RequestBinding").inputs;
     assert.deepEqual(deploymentClass, {
@@ -125,7 +125,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     );
   });
 
-  it("tell the driver's resources of their objects, by the words that every model has", async () => {
+  it("pass object references to the driver resources under model-independent keys", async () => {
     const registered = await program();
     const kubernetes = { stackId: "stack-id" };
     const bucket = { name: `deployment-${requestUid}`, uid: uids["Deployment"] };
@@ -150,7 +150,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     });
   });
 
-  it("wait for a deployment only where the request says so, as long as it says", async () => {
+  it("wait for a deployment only on request, with the requested timeout", async () => {
     const quiet = dynamic(await program(), "Deployment").inputs;
     assert.deepEqual(["waitUntilReady" in quiet, "readyTimeoutSeconds" in quiet], [false, false]);
     const waiting = await program({ request: { waitUntilReady: true, readyTimeoutSeconds: 60 } });
@@ -158,7 +158,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     assert.deepEqual([waitUntilReady, readyTimeoutSeconds], [true, 60]);
   });
 
-  it("let the request's own policy go before that of the class, on the object and at the driver", async () => {
+  it("let the request's policy override the class's, in the object and for the driver", async () => {
     const policies = (registered: Registered[]) => {
       const { deploymentFields } = dynamic(registered, "RequestBinding").inputs;
       const { deletionPolicy } = deploymentFields as { deletionPolicy: string };
@@ -173,7 +173,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     assert.deepEqual(policies(await program()), ["Delete", "Delete", undefined]);
   });
 
-  it("hand the options of an access on to its account and its Secret", async () => {
+  it("pass access options to the account and the Secret", async () => {
     const existingAccount = { accountId: "old", credentials: { cred: { DB_USER: "u" } } };
     const registered = await program({
       access: {
@@ -200,7 +200,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     const dataOf = async (credentials: Record<string, Record<string, string>>) =>
       dynamic(await program({ credentials }), "Secret").inputs["data"];
 
-    it("beside it, owned by it, and held until it is to go [DEP-094]", async () => {
+    it("in its namespace, owned by it and protected until deletion [DEP-094]", async () => {
       const { namespace, name, owner, finalizer, model } = dynamic(await program(), "Secret").inputs;
       assert.deepEqual([namespace, name], ["shop", "orders-login"]);
       assert.deepEqual(owner, {
@@ -213,7 +213,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       assert.equal(model, "deployment-v1alpha1:platform.plural.sh");
     });
 
-    it("with the keys of a single entry as they are, those of several after their entry [DEP-088] [DEP-094]", async () => {
+    it("with unchanged keys for one entry and prefixed keys for several [DEP-088] [DEP-094]", async () => {
       assert.deepEqual(
         await dataOf({ cred: { DB_USER: "u", DB_PASSWORD: "" } }),
         asSecret({ DB_USER: "u", DB_PASSWORD: "" }),
@@ -221,11 +221,11 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       const several = { admin: { user: "a" }, app: { user: "b", url: "c" } };
       const prefixed = { "admin.user": "a", "app.user": "b", "app.url": "c" };
       assert.deepEqual(await dataOf(several), asSecret(prefixed));
-      // IAM: the platform's own account has none.
+      // IAM: a platform account has no keys.
       assert.deepEqual(await dataOf({}), asSecret({}));
     });
 
-    it("and refuse a key that no Secret can have, by its name [DEP-088]", async () => {
+    it("and reject an invalid Secret key by name [DEP-088]", async () => {
       await assert.rejects(dataOf({ cred: { "a b": "hidden-value" } }), (error: Error) => {
         assert.match(error.message, /\[InvalidSecretContent\] DeploymentAccess orders-rw: .*key "a b"/);
         assert.ok(!error.message.includes("hidden-value"));
@@ -234,7 +234,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     });
   });
 
-  describe("take a deployment over by a static Deployment", () => {
+  describe("adopt a deployment through a static Deployment", () => {
     const ledger = (
       args: Partial<deployment.DeploymentArgs> = {},
       request: Partial<deployment.DeploymentRequestArgs> = {},
@@ -265,7 +265,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
         });
       });
 
-    it("which is always kept, whatever its class says, and asks the driver to make none [DEP-095]", async () => {
+    it("which is retained regardless of its class and sends no create [DEP-095]", async () => {
       const registered = await ledger({ deploymentRequest: { namespace: "shop", name: "books" } });
       assert.deepEqual(specOf(custom(registered, "Deployment")), {
         driverName: "cosi.example.com",
@@ -275,7 +275,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
         existingDeploymentID: "ledger-2019",
         parameters: { size: "s" },
       });
-      // The only one: that of the request is the static one's.
+      // There is only one: the request uses the static Deployment's resource.
       const taken = dynamic(registered, "Deployment").inputs;
       assert.deepEqual(
         [taken["existingDeploymentId"], taken["name"], "deletionPolicy" in taken],
@@ -290,7 +290,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       assert.equal(staticBucket, true);
     });
 
-    it("which need not name its request, and has its own parameters where it gives them", async () => {
+    it("which need not name its request and may have its own parameters", async () => {
       const registered = await ledger({ parameters: { size: "l" }, name: "ledger-prod" });
       const spec = specOf(custom(registered, "Deployment")) as Record<string, unknown>;
       assert.deepEqual(["deploymentRequest" in spec, spec["parameters"]], [false, { size: "l" }]);
@@ -310,7 +310,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       );
     });
 
-    it("and refuse to wait for what no create is sent for", async () => {
+    it("and reject waiting for it, since no create is sent", async () => {
       await assert.rejects(
         ledger({}, { waitUntilReady: true }),
         /\[InvalidArgument\] .*DeploymentRequest books: waitUntilReady .*existingDeployment/,
@@ -321,7 +321,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       );
     });
 
-    it("and refuse one without an id, or without a class", async () => {
+    it("and reject one without an id, or without a class", async () => {
       const nothing = undefined as never;
       await assert.rejects(
         ledger({ existingDeploymentId: nothing }),

@@ -2,17 +2,17 @@ import * as deployment from "../../../components/deployment";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { only, run, type Answer, type Registered } from "../objectstorage/mocks";
 
-/** UIDs by which the objects of a program are known; a second request, or access, has that of its name. */
+/** Object UIDs. Additional requests and accesses derive theirs from their names. */
 export const uids: Readonly<Record<string, string>> = {
   DeploymentRequest: "7e900000-0000-4000-8000-000000000001",
   Deployment: "de900000-0000-4000-8000-000000000002",
   DeploymentAccess: "acce5500-0000-4000-8000-000000000003",
 };
 
-/** What a driver gives for an account. */
+/** Credentials that the driver returns. */
 export type Entries = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** What the providers of these components would answer. */
+/** Mock provider responses. */
 function answers(credentials: Entries): Answer {
   return ({ type, name, inputs }) => {
     const own = inputs as Record<string, unknown>;
@@ -53,7 +53,7 @@ function answers(credentials: Entries): Answer {
   };
 }
 
-/** Changes of the program that tests run, and what its driver gives. */
+/** Overrides for the test program and its driver's responses. */
 export interface Changes {
   readonly deploymentClass?: Partial<deployment.DeploymentClassArgs>;
   readonly accessClass?: Partial<deployment.DeploymentAccessClassArgs>;
@@ -70,7 +70,7 @@ export function postgres(): Driver {
   });
 }
 
-/** A class of each kind, a request, and an access to it; with changes. */
+/** Declares a class of each kind, a request and an access, with overrides. */
 export function program(changes: Changes = {}, options?: { preview: boolean }): Promise<Registered[]> {
   return runs(
     () => {

@@ -35,25 +35,25 @@ describe("the kubernetes provider of a component's cluster", function () {
   };
   const clusterIdentifier = "pulumi-cosi";
 
-  it("has what the component says, and an identifier by which a renewed authority replaces nothing", async () => {
+  it("has the component's settings and a cluster identifier, so that CA renewal replaces nothing", async () => {
     assert.deepEqual(await providerOf({ kubeconfig: "path/of/a", context: "blue" }), {
       provider: { kubeconfig: "path/of/a", context: "blue", clusterIdentifier },
       kubernetes: { kubeconfig: "path/of/a", context: "blue" },
     });
   });
 
-  it("has the stack's kubeconfig beside a context, as dynamic resources have", async () => {
+  it("combines a context with the stack's kubeconfig, as dynamic resources do", async () => {
     pulumi.runtime.setAllConfig({ "kubernetes:kubeconfig": "path/of/stack", "kubernetes:context": "green" });
     const { provider } = await providerOf({ context: "blue" });
     assert.deepEqual(provider, { kubeconfig: "path/of/stack", context: "blue", clusterIdentifier });
   });
 
-  it("takes nothing of the environment into the state", async () => {
+  it("stores nothing from the environment in the state", async () => {
     const { provider } = await providerOf({ context: "blue" });
     assert.deepEqual(provider, { kubeconfig: undefined, context: "blue", clusterIdentifier });
   });
 
-  it("is none for a component that says nothing; what sends Pulumi's default one elsewhere is refused", async () => {
+  it("is omitted without cluster settings, and settings that redirect the default provider are rejected", async () => {
     const registered = await makeClass({});
     assert.deepEqual(
       registered.filter(({ type }) => type === "pulumi:providers:kubernetes"),

@@ -6,7 +6,7 @@ import { dynamic, makeDriver, run, type Run } from "./mocks";
 
 type DriverArgs = Parameters<typeof makeDriver>[0];
 
-/** A claim of a class of the program. */
+/** A claim whose class is declared in the program. */
 function claimProgram(args: Partial<ObjectBucketClaimArgs>, driver: DriverArgs = {}): Promise<Run> {
   return run(() => {
     new ObjectBucketClaim("photos", {
@@ -18,17 +18,17 @@ function claimProgram(args: Partial<ObjectBucketClaimArgs>, driver: DriverArgs =
   });
 }
 
-describe("options of an ObjectBucketClaim that do not go together", () => {
+describe("option validation of an ObjectBucketClaim", () => {
   const february: DriverArgs = { contract: "cosi-2020-02", driverName: "store.example.com" };
 
-  it("are a rotation and adoption, which leaves the account as it is", async () => {
+  it("rejects rotation with adoption, which leaves the account unchanged", async () => {
     await assert.rejects(
       claimProgram({ adopt: true, rotation: { trigger: 1 } }),
       /\[InvalidArgument\] .*rotation .*adopt/,
     );
   });
 
-  it("are adoption and a way to change settings, as nothing is sent and nothing may replace the claim", async () => {
+  it("rejects configChange with adoption, which neither calls the driver nor replaces the claim", async () => {
     for (const configChange of ["replace", "resend"] as const) {
       await assert.rejects(
         claimProgram({ adopt: true, configChange }),
@@ -37,14 +37,14 @@ describe("options of an ObjectBucketClaim that do not go together", () => {
     }
   });
 
-  it("are a resend and a driver whose repeated create ends the keys in use [OBC-076]", async () => {
+  it("rejects resend if the driver's repeated create revokes active keys [OBC-076]", async () => {
     await assert.rejects(
       claimProgram({ configChange: "resend" }, february),
       /\[InvalidArgument\] .*configChange is "resend".*keys.* "replace"/,
     );
   });
 
-  it("are a bucket's changed settings and no resend, which has them refused [OBC-076]", async () => {
+  it("makes the bucket reject parameter changes unless configChange is resend [OBC-076]", async () => {
     for (const [configChange, expected] of [
       ["resend", "resend"],
       ["replace", "refuse"],
@@ -55,7 +55,7 @@ describe("options of an ObjectBucketClaim that do not go together", () => {
     }
   });
 
-  it("are not a rotation, or adoption, alone", async () => {
+  it("accepts rotation or adoption alone", async () => {
     const rotated = await claimProgram({ rotation: { trigger: 1 } });
     assert.equal(dynamic(rotated, "Claim").inputs["adopt"], false);
     const adopted = await claimProgram({ adopt: true });

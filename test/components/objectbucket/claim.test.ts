@@ -6,7 +6,7 @@ import { secretOutput } from "../../../provider/util/values";
 import type { Answer } from "../objectstorage/mocks";
 import { dynamic, makeDriver, run, untyped, type Run } from "./mocks";
 
-/** A program of a claim, with changes of its arguments. */
+/** Declares a claim with argument overrides. */
 function claimProgram(
   args: Partial<ObjectBucketClaimArgs> = {},
   driver: Parameters<typeof makeDriver>[0] = {},
@@ -60,23 +60,23 @@ describe("arguments of an ObjectBucketClaim", () => {
     ],
   ];
   for (const [title, args, expected] of wrong) {
-    it(`are refused for ${title}`, async () => {
+    it(`are rejected for ${title}`, async () => {
       await assert.rejects(claimProgram(args), expected);
     });
   }
 
-  it("need a class, and a driver for one of the cluster [OBC-019]", async () => {
+  it("require a class, and a driver for a class in the cluster [OBC-019]", async () => {
     await assert.rejects(claimProgram({}, {}, false), /storageClass and storageClassName are both missing/);
   });
 
-  it("need a driver for one of the cluster", async () => {
+  it("require a driver for a class in the cluster", async () => {
     await assert.rejects(
       claimProgram({ storageClassName: "gold" }, {}, false),
       /\[InvalidArgument\] .*driver is missing.*storageClassName/,
     );
   });
 
-  it("have no rotation and no adoption where a bucket comes with its account", async () => {
+  it("exclude rotation and adoption if the bucket is created with its account", async () => {
     const february = { contract: "cosi-2020-02" as const, driverName: "store.example.com" };
     await assert.rejects(
       claimProgram({ rotation: { trigger: 1 } }, february),
@@ -103,14 +103,14 @@ describe("resources of an ObjectBucketClaim", () => {
   });
 
   const signed = "https://store.example.com/c?sv=2024&sig=hunter2hunter2";
-  /** What the provider of an access tells whose driver gave such an address. */
+  /** Access outputs for a driver that returned this address. */
   const tellsSigned: Answer = ({ type, inputs }) =>
     type.endsWith(":BucketAccess")
       ? { id: "access", state: { ...(inputs as object), ...secretAddress(), accountId: "a" } }
       : undefined;
   const secretAddress = (): object => ({ endpoint: secretOutput(signed), accessKeyId: "A", region: null });
 
-  it("have a driver's address with a signature in none of them: it is refused, and not repeated [OBC-050]", async () => {
+  it("reject a signed address from the driver without exposing it [OBC-050]", async () => {
     await assert.rejects(claimProgram({}, {}, true, tellsSigned), (error: Error) => {
       assert.match(error.message, /\[InvalidArgument\] .*endpoint .*query/);
       assert.ok(!error.message.includes("hunter2"), error.message);
@@ -118,7 +118,7 @@ describe("resources of an ObjectBucketClaim", () => {
     });
   });
 
-  it("have the program's address in plain sight, whatever the driver told [OBC-051]", async () => {
+  it("contain the program's address in plain text, regardless of the driver's [OBC-051]", async () => {
     const made = await claimProgram({ endpoint: "https://s3.example.com" }, {}, true, tellsSigned);
     const { data } = dynamic(made, "ConfigMap").inputs as { data: Record<string, string> };
     assert.equal(data["BUCKET_HOST"], "s3.example.com");

@@ -16,7 +16,7 @@ const answer: Answer = ({ type, inputs }) =>
       ? { id: "adopted", state: { ...(inputs as object), secretData: {} } }
       : undefined;
 
-/** Runs a program without engine, providers and cluster. @throws what the program, or a judgement, throws. */
+/** Runs a program with mocks. @throws Program and validation errors. */
 export function run(
   program: () => void,
   { answer: other, ...options }: { preview?: boolean; answer?: Answer } = {},
@@ -31,21 +31,21 @@ export function makeDriver(args: Partial<ConstructorParameters<typeof Driver>[1]
 /** Options of an object that @pulumi/kubernetes writes, by its kind. */
 export type ObjectOptions = ReadonlyMap<string, pulumi.CustomResourceOptions>;
 
-/** A class that was made, and the options of what it has written. */
+/** A created class and the options of its objects. */
 export interface MadeClass {
   readonly made: Run;
   readonly storageClass: StorageClass;
   readonly options: ObjectOptions;
 }
 
-/** How a class is made, beside its arguments. */
+/** Test options other than the class's arguments. */
 export interface ClassOptions {
   readonly preview?: boolean;
   /** Arguments of its driver; `none` for a class without one. @default a driver of cosi.v1alpha1 */
   readonly driver?: Parameters<typeof makeDriver>[0] | "none";
 }
 
-/** A class, with changes; without any, a greenfield one. */
+/** Declares a class, greenfield by default. */
 export async function classProgram(
   args: Partial<StorageClassArgs> = {},
   { driver, ...options }: ClassOptions = {},
@@ -65,6 +65,6 @@ export async function classProgram(
   return { made, storageClass, options: found };
 }
 
-/** In place of an argument that is left out, or of another type than a program with types may give. */
+/** Bypasses type checking for a missing or mistyped argument. */
 export const untyped = (value: unknown) => value as never;
 export const nothing = untyped(undefined);

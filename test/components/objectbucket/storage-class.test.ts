@@ -17,7 +17,7 @@ import {
   type ClassOptions,
 } from "./mocks";
 
-/** The fields of the class's object, without what every object has. */
+/** The class object's fields, excluding those common to all objects. */
 async function fieldsOf(args: Partial<StorageClassArgs>): Promise<Record<string, unknown>> {
   const { made } = await classProgram(args);
   const common = ["metadata", "apiVersion", "kind"];
@@ -31,7 +31,7 @@ const own = `cosi.objectbucket.io/${driverName}`;
 describe("a StorageClass of object buckets", function () {
   this.timeout(60_000);
 
-  it("is one of storage.k8s.io/v1, with its provisioner and the policy Retain in full [OBC-032] [OBC-036]", async () => {
+  it("is a storage.k8s.io/v1 object with a provisioner and an explicit Retain policy [OBC-032] [OBC-036]", async () => {
     const { made } = await classProgram({ labels: { team: "shop" }, annotations: { note: "x" } });
     const { apiVersion, kind, metadata, ...fields } = custom(made, "StorageClass").inputs;
     assert.deepEqual([apiVersion, kind], ["storage.k8s.io/v1", "StorageClass"]);
@@ -50,7 +50,7 @@ describe("a StorageClass of object buckets", function () {
     assert.deepEqual(warnings(made), []);
   });
 
-  it("has policy and parameters as they are given, those that are not known by name too [OBC-032] [OBC-033]", async () => {
+  it("has the given policy and parameters, including unrecognized ones [OBC-032] [OBC-033]", async () => {
     const parameters = { objectStore: "a", tier: "hot", endpoint: "h:80", region: "eu-1", bucketName: "" };
     assert.deepEqual(await fieldsOf({ reclaimPolicy: "Delete", parameters }), {
       provisioner: own,
@@ -64,7 +64,7 @@ describe("a StorageClass of object buckets", function () {
     });
   });
 
-  it("has a provisioner of Rook's operator where no driver serves it [OBC-035]", async () => {
+  it("uses a Rook operator provisioner if it has no driver [OBC-035]", async () => {
     const cases: [Partial<StorageClassArgs>, string][] = [
       [{}, "rook-ceph.ceph.rook.io/bucket"],
       [{ operatorNamespace: "rook-ceph-system" }, "rook-ceph-system.ceph.rook.io/bucket"],
@@ -84,7 +84,7 @@ describe("a StorageClass of object buckets", function () {
     }
   });
 
-  it("warns of a provisioner of the design, which no released operator serves [OBC-035]", async () => {
+  it("warns about a provisioner from the design that no released operator serves [OBC-035]", async () => {
     const { made } = await classProgram({ provisioner: "ceph.rook.io/object" });
     assert.deepEqual(warnings(made), [
       'provisioner "ceph.rook.io/object" appears in Rook\'s design document, but no released operator serves it. ' +
@@ -93,12 +93,12 @@ describe("a StorageClass of object buckets", function () {
     assert.deepEqual(dynamic(made, "NameGuard").inputs["warnings"], warnings(made));
   });
 
-  it("has an operator's provisioner beside a driver where the program allows it [OBC-036]", async () => {
+  it("combines an operator's provisioner with a driver if the program allows it [OBC-036]", async () => {
     const given = { provisioner: "rook-ceph.ceph.rook.io/bucket", allowOperatorProvisioner: true };
     assert.equal((await fieldsOf(given))["provisioner"], given.provisioner);
   });
 
-  it("is replaced, the old object first, by a change of provisioner, parameters or policy alone [OBC-039]", async () => {
+  it("is deleted and replaced only when its provisioner, parameters or policy change [OBC-039]", async () => {
     const { options } = await classProgram({ parameters: { tier: "hot" } });
     const trigger: unknown = options.get("StorageClass")?.replacementTrigger;
     assert.ok(isRecord(trigger));
@@ -106,7 +106,7 @@ describe("a StorageClass of object buckets", function () {
     assert.equal(options.get("StorageClass")?.deleteBeforeReplace, true);
   });
 
-  it("hands on to claims what they copy, none of it an output of another resource [OBC-039]", async () => {
+  it("passes values to claims without depending on another resource's outputs [OBC-039]", async () => {
     const seen: unknown[] = [];
     const made = await run(() => {
       const parameters = { key: pulumi.secret("s3cr3t"), bucketName: "archive" };
@@ -134,7 +134,7 @@ describe("a StorageClass of object buckets", function () {
     });
   });
 
-  it("allows two keys of additionalConfig, or those that it is given, and writes them nowhere [OBC-079]", async () => {
+  it("allows two additionalConfig keys unless given a list, and does not write the list [OBC-079]", async () => {
     const plain = await classProgram();
     assert.deepEqual(plain.storageClass.allowedAdditionalConfig, ["maxObjects", "maxSize"]);
     const { made, storageClass } = await classProgram({ allowedAdditionalConfig: ["bucketPolicy"] });
@@ -262,12 +262,12 @@ describe("a StorageClass of object buckets", function () {
     ],
   ];
   for (const [what, args, message, driver] of refused) {
-    it(`is refused in a preview with ${what}`, async () => {
+    it(`is rejected in a preview with ${what}`, async () => {
       await assert.rejects(classProgram(args, { preview: true, ...driver }), message);
     });
   }
 
-  it("has roles for those who may see it, and none without them [OBC-038]", async () => {
+  it("creates roles only if it has viewers [OBC-038]", async () => {
     const { made } = await classProgram({
       name: "fast",
       labels: { team: "shop" },
@@ -295,7 +295,7 @@ describe("a StorageClass of object buckets", function () {
       assert.deepEqual([apiVersion, found, labels], [`${apiGroup}/v1`, name, { team: "shop" }]);
       assert.equal(annotations?.["pulumi-cosi/owner"], "organization/shop/test");
     }
-    // A foreign role of the name stops the run: each object has a guard of its own.
+    // Each object has its own guard, so an unrelated role with the same name stops the run.
     for (const object of ["ClusterRole", "ClusterRoleBinding"]) {
       const logicalName = object === "ClusterRole" ? "gold-viewers" : "gold-viewers-binding";
       assert.ok(waitsFor(made, object, logicalName).includes(`NameGuard::${logicalName}`), object);
@@ -313,7 +313,7 @@ describe("the role of users who claim buckets", function () {
   this.timeout(60_000);
   const subjects = [{ kind: "Group", name: "shop" }];
 
-  it("is of their namespace and of claims alone [OBC-038]", async () => {
+  it("is limited to claims in their namespace [OBC-038]", async () => {
     const made = await run(() => {
       const role = new ClaimUserRole("users", { namespace: "shop", subjects });
       new k8s.core.v1.ConfigMap("named", { data: { role: role.roleName, namespace: role.namespace } });
@@ -345,7 +345,7 @@ describe("the role of users who claim buckets", function () {
     ["a namespace that is none", { namespace: "Shop", subjects }, /users: namespace is "Shop".*DNS label/],
   ];
   for (const [what, args, message] of refused) {
-    it(`is refused in a preview with ${what}`, async () => {
+    it(`is rejected in a preview with ${what}`, async () => {
       const program = () => {
         new ClaimUserRole("users", untyped(args));
       };

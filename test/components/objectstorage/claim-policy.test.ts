@@ -24,7 +24,7 @@ describe("the deletion policy of a claim", function () {
     return [deletionPolicy, bucket["deletionPolicy"], bucket["ownDeletionPolicy"]];
   };
 
-  it("goes before that of the class, on the Bucket object and at the driver", async () => {
+  it("overrides the class's, in the Bucket object and for the driver", async () => {
     assert.deepEqual(policies(await program("Retain")), ["Retain", "Retain", true]);
     assert.deepEqual(policies(await program()), ["Delete", "Delete", undefined]);
   });
@@ -36,7 +36,7 @@ describe("the deletion policy of a claim", function () {
     );
   });
 
-  it("has no place beside a static Bucket, which is always kept [OS1-068]", async () => {
+  it("is rejected with a static Bucket, which is always retained [OS1-068]", async () => {
     const program = run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
       const bucketClass = new objectstorage.BucketClass("gold", { driver });

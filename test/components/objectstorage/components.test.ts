@@ -18,7 +18,7 @@ interface Program {
   opts?: pulumi.ComponentResourceOptions;
 }
 
-/** The program of the README, with changes. */
+/** The README program, with overrides. */
 function program(
   { bucketClass, accessClass, claim, access, opts }: Program = {},
   options?: { preview: boolean },
@@ -76,7 +76,7 @@ function dynamic(registered: readonly Registered[], type: string): Registered {
 describe("the components of objectstorage.k8s.io/v1alpha1", function () {
   this.timeout(60_000);
 
-  it("write the classes without a spec, the policy in full [OS1-007] [OS1-012]", async () => {
+  it("write classes without a spec and with an explicit policy [OS1-007] [OS1-012]", async () => {
     const registered = await program({
       bucketClass: { deletionPolicy: undefined } as Program["bucketClass"] & object,
     });
@@ -95,7 +95,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     });
   });
 
-  it("hand on what the Bucket object says, from claim and class", async () => {
+  it("pass claim and class values on for the Bucket object", async () => {
     const registered = await program();
     const { claim, bucketClass, bucketFields } = dynamic(registered, "ClaimBinding").inputs;
     assert.deepEqual(claim, { namespace: "shop", name: "photos", uid: claimUid });
@@ -112,7 +112,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     });
   });
 
-  it("take all names from the UIDs [OS1-032]", async () => {
+  it("derive all names from the UIDs [OS1-032]", async () => {
     const registered = await program();
     assert.equal(dynamic(registered, "Bucket").inputs["name"], `bucket-${claimUid}`);
     assert.equal(dynamic(registered, "BucketAccess").inputs["name"], `ba-${accessUid}`);
@@ -120,7 +120,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     assert.ok(data.includes(`bc-${accessUid}`));
   });
 
-  it("mark each custom resource as this stack's, to be deleted without a garbage collector", async () => {
+  it("annotate each custom resource with its stack, for deletion without a garbage collector", async () => {
     const registered = await program({ claim: { annotations: { team: "a" }, labels: { app: "shop" } } });
     const { metadata } = custom(registered, "BucketClaim").inputs;
     assert.deepEqual(metadata, {
@@ -138,7 +138,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     });
   });
 
-  it("look up each name before the object is written, after the definitions", async () => {
+  it("look up each name after installing the CRDs and before writing the object", async () => {
     const registered = await program();
     const position = (suffix: string, name: string) =>
       registered.findIndex(
@@ -152,7 +152,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     }
   });
 
-  it("share one set of definitions and, with a kubeconfig, one provider", async () => {
+  it("share one set of CRDs and, with a kubeconfig, one provider", async () => {
     const kubeconfig = "path/of/kubeconfig";
     const registered = await program({
       bucketClass: { kubeconfig },
@@ -172,7 +172,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
         super("my:App", "app", {}, opts);
       }
     }
-    /** A class of a program with a provider for another cluster than the stack's. */
+    /** Declares a class with a provider for a cluster other than the stack's. */
     const classWith = (
       options: (provider: k8s.Provider) => pulumi.ComponentResourceOptions,
       cluster: objectstorage.ClusterArgs = {},
@@ -184,7 +184,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
       });
     const inherited = (provider: k8s.Provider) => ({ parent: new App({ providers: [provider] }) });
 
-    it("are refused unless kubeconfig or context says which cluster it is, of their own or of a parent", async () => {
+    it("reject an explicit or inherited provider unless kubeconfig or context identifies its cluster", async () => {
       const refused = /\[InvalidArgument\] BucketClass gold: .*kubeconfig and context are missing/;
       for (const options of [
         (provider: k8s.Provider) => ({ provider }),
@@ -196,7 +196,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
       }
     });
 
-    it("write custom resources by their own, else by the kubeconfig's", async () => {
+    it("write custom resources with the explicit provider, falling back to the kubeconfig's", async () => {
       const kubeconfig = "path/of/b";
       const providerOf = async (options: Parameters<typeof classWith>[0]) =>
         custom(await classWith(options, { kubeconfig }), "BucketClass").provider;
@@ -206,7 +206,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     });
   });
 
-  it("tell apart what components of one name under different parents write", async () => {
+  it("distinguish the objects of same-named components under different parents", async () => {
     const registered = await run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
       const parent = new pulumi.ComponentResource("my:App", "app");
@@ -220,7 +220,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     assert.equal(metadata.annotations["pulumi-cosi/resource"], urn);
   });
 
-  it("keep the text of a kubeconfig as a secret", async () => {
+  it("keep an inline kubeconfig secret", async () => {
     const registered = await program({ access: { kubeconfig: "apiVersion: v1\nkind: Config\n" } });
     assert.deepEqual(dynamic(registered, "Secret").inputs["kubernetes"], {
       "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
@@ -228,7 +228,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     });
   });
 
-  it("take a bucket over by a static Bucket, with the class's parameters and without a policy to delete [OS1-057]", async () => {
+  it("adopt a bucket through a static Bucket, with the class's parameters and no deletion policy [OS1-057]", async () => {
     const registered = await run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
       const gold = new objectstorage.BucketClass("gold", { driver, parameters: { tier: "hot" } });
@@ -273,7 +273,7 @@ describe("a BucketMirror", function () {
       use(new objectstorage.BucketMirror("photos", args));
     });
 
-  it("writes a Bucket object named as the bucket's id, which no sidecar makes or deletes a bucket for", async () => {
+  it("writes a Bucket object named after the bucket ID, for which no sidecar creates or deletes a bucket", async () => {
     const registered = await mirror(() => undefined, { secret: "admin" });
     const object = custom(registered, "Bucket");
     assert.equal((object.inputs["metadata"] as { name: string }).name, "photos-prod");
@@ -288,7 +288,7 @@ describe("a BucketMirror", function () {
     });
   });
 
-  it("gives a bucket that is made its name, and one that exists its id", async () => {
+  it("supplies the name of a new bucket or the ID of an existing one", async () => {
     const made = await mirror(({ greenfield }) => new DriverBucket("photos", greenfield), {
       secret: "admin",
     });
@@ -308,7 +308,7 @@ describe("a BucketMirror", function () {
 describe("the arguments of the components", function () {
   this.timeout(60_000);
 
-  /** What a program without types may give. */
+  /** Simulates input from an untyped program. */
   const untyped = (value: unknown) => value as never;
   const nothing = untyped(undefined);
   const laterNothing = untyped(pulumi.output(undefined));
@@ -425,12 +425,12 @@ describe("the arguments of the components", function () {
     ],
   ];
   for (const [what, changes, message] of refused) {
-    it(`refuse ${what}, in a preview and at up`, async () => {
+    it(`reject ${what}, in preview and up`, async () => {
       for (const preview of [true, false]) await assert.rejects(program(changes, { preview }), message);
     });
   }
 
-  it("refuse a class and an existing Bucket together [OS1-016]", async () => {
+  it("reject a class and an existing Bucket together [OS1-016]", async () => {
     await assert.rejects(
       run(() => {
         const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
@@ -447,7 +447,7 @@ describe("the arguments of the components", function () {
     );
   });
 
-  it("refuse to delete a bucket that was there before [OS1-068] [CASE-C23]", async () => {
+  it("refuse to delete a pre-existing bucket [OS1-068] [CASE-C23]", async () => {
     await assert.rejects(
       run(() => {
         const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
@@ -498,7 +498,7 @@ describe("the arguments of the components", function () {
     ],
   ];
   for (const [what, changes, read, expected, warning] of corrected) {
-    it(`accept ${what}, and say so where the name is looked up`, async () => {
+    it(`accept ${what} with a warning`, async () => {
       const registered = await program(changes);
       assert.deepEqual(read(registered), expected);
       const warnings = registered.flatMap(({ inputs }) => (inputs["warnings"] ?? []) as string[]);

@@ -5,10 +5,10 @@ import * as objectstorage from "../../../components/objectstorage";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { run } from "./mocks";
 
-describe("the error of an argument", function () {
+describe("an invalid argument error", function () {
   this.timeout(60_000);
 
-  it("is inspected without its component, since Pulumi inspects every error of a program and a component is large", async () => {
+  it("omits its large component when inspected, since Pulumi inspects every program error", async () => {
     const failing = run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
       new objectstorage.BucketClass("gold", { driver, deletionPolicy: pulumi.output("delete") });

@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { decodeState } from "../../../provider/pulumi/state-properties";
 
-/** A resource that a program registered, with its inputs under their own names. */
+/** A registered resource with decoded inputs. */
 export interface Registered {
   readonly type: string;
   readonly name: string;
@@ -27,10 +27,10 @@ const credentials = {
   expiry: null,
 };
 
-/** What a provider would answer to the registration of a resource; `undefined`: what is usual. */
+/** A mock response to a registration. `undefined` selects the default. */
 export type Answer = (args: pulumi.runtime.MockResourceArgs) => { id: string; state: object } | undefined;
 
-/** What the providers would answer; dynamic ones are not called in a unit test. */
+/** Mock provider responses. Unit tests do not call dynamic providers. */
 function outputsOf({ type, inputs }: pulumi.runtime.MockResourceArgs): { id: string; state: object } {
   const own = inputs as Record<string, unknown>;
   switch (type) {
@@ -69,11 +69,11 @@ function outputsOf({ type, inputs }: pulumi.runtime.MockResourceArgs): { id: str
 }
 
 /**
- * Runs a program without engine, providers and cluster.
+ * Runs a program with mocks.
  *
- * @param options `preview`: as `pulumi preview` does; `answer`: what its own providers answer.
- * @returns What it registered, in the order of registration.
- * @throws What the program, or the judgement of an argument, throws.
+ * @param options `preview` simulates `pulumi preview`; `answer` overrides provider responses.
+ * @returns Registered resources, in order.
+ * @throws Program and validation errors.
  */
 export async function run(
   program: () => void,
@@ -99,7 +99,7 @@ export async function run(
     "organization",
   );
   const failures: unknown[] = [];
-  // A resource whose inputs fail is how a program ends that an argument is refused in.
+  // An invalid argument surfaces as a resource whose inputs fail.
   const note = (error: unknown) => failures.push(error);
   process.on("unhandledRejection", note);
   try {
@@ -116,7 +116,7 @@ export async function run(
   return registered;
 }
 
-/** The one resource of a kind, a type's last part. */
+/** Finds the only resource of a kind (the last part of its type). */
 export function only(registered: readonly Registered[], kind: string): Registered {
   const found = registered.filter(({ type }) => type.endsWith(`:${kind}`));
   const [first, ...others] = found;

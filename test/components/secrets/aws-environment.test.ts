@@ -44,7 +44,7 @@ describe("the keys of the AWS environment", () => {
     }
   });
 
-  it("are none unless asked for", () => {
+  it("are omitted unless requested", () => {
     assert.deepEqual(extraKeys([], access()), {});
   });
 
@@ -59,7 +59,7 @@ describe("the keys of the AWS environment", () => {
     [{ protocol: "Azure" }, /InvalidSecretContent.*Azure/],
   ];
   for (const [changes, message] of missing) {
-    it(`refuse by name what is missing: ${JSON.stringify(changes)}`, () => {
+    it(`fail with the name of the missing value: ${JSON.stringify(changes)}`, () => {
       assert.throws(
         () => extraKeys(["aws-environment"], access(changes)),
         (error) =>

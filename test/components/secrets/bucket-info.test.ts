@@ -32,7 +32,7 @@ const s3 = access({
   region: "eu-1",
 });
 
-describe("the layout BucketInfo", () => {
+describe("the BucketInfo layout", () => {
   const cases: [keyof typeof writtenByGo, GrantedAccess][] = [
     ["s3", s3],
     [
@@ -59,7 +59,7 @@ describe("the layout BucketInfo", () => {
     assert.match(bucketInfo(s3)["BucketInfo"] ?? "", /"protocols":\["S3"\]/);
   });
 
-  it("has the backend's id beside the Bucket object's name, or in its place if asked to", () => {
+  it("has the backend ID in addition to the Bucket object's name, or instead of it on request", () => {
     const names = (text: string | undefined) => {
       const { spec } = JSON.parse(text ?? "") as { spec: { bucketName: string; bucketID: string } };
       return [spec.bucketName, spec.bucketID];
@@ -68,14 +68,14 @@ describe("the layout BucketInfo", () => {
     assert.deepEqual(names(bucketInfo(s3, { bucketInfoName: "id" })["BucketInfo"]), ["id/1", "id/1"]);
   });
 
-  it("names the protocol of an identity of the platform as the API does, without keys", () => {
+  it("uses the API's protocol name and no keys for a platform identity", () => {
     const { spec } = JSON.parse(
       bucketInfo(access({ protocol: "GCS" }, { authenticationType: "IAM" }))["BucketInfo"] ?? "",
     ) as { spec: Record<string, unknown> };
     assert.deepEqual([spec["protocols"], spec["secretS3"], spec["secretAzure"]], [["GCP"], null, null]);
   });
 
-  it("refuses credentials that it has no place for", () => {
+  it("rejects credentials that it cannot represent", () => {
     assert.throws(() => bucketInfo(access({ protocol: "GCS" })), /InvalidSecretContent.*GCS/);
   });
 });

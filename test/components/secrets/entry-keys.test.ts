@@ -3,7 +3,7 @@ import { entryKeys } from "../../../components/secrets/driver-keys";
 import { LayoutError } from "../../../provider/resources/bucket-access/secret-layouts";
 
 describe("the keys of a deployment's account in a Secret", () => {
-  it("are those of a single entry as they are, and those of several after their entry [DEP-088]", () => {
+  it("are unchanged for one entry and prefixed for several [DEP-088]", () => {
     assert.deepEqual(entryKeys({ cred: { DB_USER: "u", empty: "" } }), { DB_USER: "u", empty: "" });
     assert.deepEqual(entryKeys({ a: { user: "1" }, b: { user: "2" } }), { "a.user": "1", "b.user": "2" });
     assert.deepEqual(entryKeys({}), {});
@@ -18,7 +18,7 @@ describe("the keys of a deployment's account in a Secret", () => {
     ["that of another entry", { "a.b": { c: "hidden" }, a: { "b.c": "hidden" } }, /"a\.b\.c".*unique/],
   ];
   for (const [what, credentials, message] of refused) {
-    it(`are refused with ${what}, and no value is told`, () => {
+    it(`are rejected with ${what}, without exposing values`, () => {
       assert.throws(
         () => entryKeys(credentials),
         (error) =>

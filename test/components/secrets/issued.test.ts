@@ -3,7 +3,7 @@ import { LayoutError } from "../../../provider/resources/bucket-access/secret-la
 import { connectionKeys, issuedKeys } from "../../../components/secrets/driver-keys";
 
 describe("the Secret of issued credentials", () => {
-  it("has a key for each field that the driver filled, of every form", () => {
+  it("has a key for each populated field of every credential type", () => {
     assert.deepEqual(issuedKeys([{ kind: "s3", values: { id: "AKIA", permission: "", owner: "web" } }]), {
       id: "AKIA",
       owner: "web",
@@ -21,7 +21,7 @@ describe("the Secret of issued credentials", () => {
     });
   });
 
-  it("tells several apart by their position", () => {
+  it("distinguishes multiple credentials by position", () => {
     const keys = issuedKeys([
       { kind: "s3", values: { id: "A" } },
       { kind: "generic", values: { id: "B", token: "C" } },
@@ -30,7 +30,7 @@ describe("the Secret of issued credentials", () => {
     assert.deepEqual(issuedKeys([]), {});
   });
 
-  it("refuses a key that no Secret can have, and tells no value", () => {
+  it("rejects an invalid Secret key without exposing values", () => {
     for (const key of ["access key", "a/b", "ü", ""]) {
       assert.throws(
         () => issuedKeys([{ kind: "generic", values: { [key]: "hidden-value" } }]),
@@ -44,7 +44,7 @@ describe("the Secret of issued credentials", () => {
 });
 
 describe("the keys of a connection", () => {
-  it("are those by which a bucket is reached, and have a value", () => {
+  it("are the bucket's non-empty connection details", () => {
     assert.deepEqual(
       connectionKeys("s3", {
         bucketName: "photos",

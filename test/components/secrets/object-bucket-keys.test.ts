@@ -45,7 +45,7 @@ describe("the keys of a claim's Secret", () => {
     assert.deepEqual(secretKeys(["seed", "rook", "rook"], keys), { ...ofRook, ...ofSeed });
   });
 
-  it("are of one set or more, and of no other [OBC-041]", () => {
+  it("require at least one set and reject unknown sets [OBC-041]", () => {
     for (const sets of choices) assert.equal(keySetProblem(sets), undefined);
     for (const value of [[], ["aws"], ["rook", 1], "rook", null, undefined, {}]) {
       assert.equal(
@@ -57,14 +57,14 @@ describe("the keys of a claim's Secret", () => {
 });
 
 describe("the keys of a claim's ConfigMap", () => {
-  it("are exactly those of the chosen sets, ten of both [OBC-047]", () => {
+  it("are exactly those of the chosen sets, ten with both [OBC-047]", () => {
     assert.deepEqual(configMapKeys(["rook"], connection), rookMap);
     assert.deepEqual(configMapKeys(["seed"], connection), seedMap);
     assert.deepEqual(configMapKeys(keySets, connection), { ...rookMap, ...seedMap });
     assert.equal(Object.keys(configMapKeys(keySets, connection)).length, 10);
   });
 
-  it("are there where they are empty, and all of them are texts [OBC-047] [OBC-048]", () => {
+  it("are strings and are present even when empty [OBC-047] [OBC-048]", () => {
     const bare = { endpoint: endpointOf("h"), bucketName: "b", region: "", subRegion: "" };
     const map = configMapKeys(keySets, bare);
     assert.deepEqual(map, {
@@ -91,7 +91,7 @@ describe("the keys of a claim's ConfigMap", () => {
     ["[::1]:9000", "[::1]", "9000", "no"],
   ];
   for (const [endpoint, host, port, ssl] of endpoints) {
-    it(`say ${host}, ${port} and ${ssl} for ${endpoint} [OBC-049]`, () => {
+    it(`contain ${host}, ${port} and ${ssl} for ${endpoint} [OBC-049]`, () => {
       const map = configMapKeys(keySets, { ...connection, endpoint: endpointOf(endpoint) });
       for (const [key, value] of [
         ["BUCKET_HOST", host],
@@ -107,7 +107,7 @@ describe("the keys of a claim's ConfigMap", () => {
 });
 
 describe("the keys of a claim for envFrom", () => {
-  it("are names of environment variables, whatever is chosen [OBC-068]", () => {
+  it("are valid environment variable names for every selection [OBC-068]", () => {
     const form = /^[A-Za-z_][A-Za-z0-9_]*$/;
     const extra = { AWS_REGION: "region", _Extra1: "accessKeyId" } as const;
     assert.equal(extraKeysProblem(keySets, extra, "secret"), undefined);
@@ -130,7 +130,7 @@ describe("the keys of a claim for envFrom", () => {
   });
 });
 
-describe("further keys of a claim", () => {
+describe("additional keys of a claim", () => {
   it("hold named outputs in the Secret or the ConfigMap [OBC-046]", () => {
     const ofBucket = {
       AWS_ENDPOINT_URL: "endpointUrl",
@@ -162,7 +162,7 @@ describe("further keys of a claim", () => {
     }
   });
 
-  it("have no name of a key that is there already [OBC-046]", () => {
+  it("cannot reuse an existing key name [OBC-046]", () => {
     const clash = /^has the key "(.*)", which keySets already defines. Remove or rename it.$/;
     for (const key of Object.keys({ ...ofRook, ...ofSeed })) {
       assert.match(extraKeysProblem(keySets, { [key]: "region" }, "secret") ?? "", clash, key);
@@ -170,12 +170,12 @@ describe("further keys of a claim", () => {
     for (const key of Object.keys({ ...rookMap, ...seedMap })) {
       assert.match(extraKeysProblem(keySets, { [key]: "region" }, "configMap") ?? "", clash, key);
     }
-    // One of a set that is not chosen, and one of the other object.
+    // A key from an unselected set, and a key from the other object.
     assert.equal(extraKeysProblem(["rook"], { ACCESS_KEY_ID: "accessKeyId" }, "secret"), undefined);
     assert.equal(extraKeysProblem(keySets, { BUCKET_NAME: "bucketName" }, "secret"), undefined);
   });
 
-  it("hold no other outputs, and none that is secret in a ConfigMap [OBC-046]", () => {
+  it("cannot hold other outputs, or secret outputs in a ConfigMap [OBC-046]", () => {
     for (const output of ["endpoint", "", 1, null, "toString"]) {
       assert.match(
         extraKeysProblem(keySets, { A: output }, "secret") ?? "",

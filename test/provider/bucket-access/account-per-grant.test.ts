@@ -6,7 +6,7 @@ import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
 import { bucketProvider, bucketAccessProvider as accessProvider } from "../../support/providers";
 
-describe("a driver that gives every grant an account of its own", () => {
+describe("a driver that creates a new account for every grant", () => {
   const access = new Lifecycle(accessProvider);
   let driver: StoringDriver;
   let inputs: (changes?: Properties) => Properties;
@@ -34,7 +34,7 @@ describe("a driver that gives every grant an account of its own", () => {
 
   const live = (): string[] => [...driver.accounts.keys()];
   const rotating = (): Properties => inputs({ rotation: { trigger: 1 } });
-  /** What the engine asks of an access that it will replace because the user says so. */
+  /** Simulates the engine's calls for a forced replacement. */
   const forced = async (state: Properties, news: Properties, asksDiff: boolean): Promise<void> => {
     beginRun();
     const { inputs: known } = await access.check(state, news);
@@ -45,7 +45,7 @@ describe("a driver that gives every grant an account of its own", () => {
     ["--replace, which asks for no diff", false],
     ["replaceOnChanges, whose diff says that it stays", true],
   ] as const) {
-    it(`leaves the last one with ${how}, made before the old one goes`, async () => {
+    it(`keeps only the new account with ${how}, when creating before deleting`, async () => {
       const old = (await access.create(rotating())).outputs;
       await forced(old, rotating(), asksDiff);
       const made = (await access.create(rotating())).outputs;
@@ -54,7 +54,7 @@ describe("a driver that gives every grant an account of its own", () => {
       assert.deepEqual(live(), [made["accountId"]]);
     });
 
-    it(`leaves the last one with ${how}, made when the old one has gone`, async () => {
+    it(`keeps only the new account with ${how}, when deleting before creating`, async () => {
       const old = (await access.create(inputs())).outputs;
       await forced(old, inputs(), asksDiff);
       await access.check({}, inputs());
@@ -64,7 +64,7 @@ describe("a driver that gives every grant an account of its own", () => {
     });
   }
 
-  it("leaves the last one also when the run has ended between the grant and the revoke", async () => {
+  it("keeps only the new account if the run stopped between grant and revoke", async () => {
     const old = (await access.create(rotating())).outputs;
     await forced(old, rotating(), false);
     const made = (await access.create(rotating())).outputs;
@@ -74,7 +74,7 @@ describe("a driver that gives every grant an account of its own", () => {
     assert.deepEqual(live(), [made["accountId"]]);
   });
 
-  it("leaves the one of a resource that was renamed without an alias, under a user's name", async () => {
+  it("keeps the account of an explicitly named resource that was renamed without an alias", async () => {
     const old = (await access.create(inputs({ name: "reader" }))).outputs;
     beginRun();
     const made = (await access.create(inputs({ name: "reader", logicalName: "new" }))).outputs;
@@ -82,7 +82,7 @@ describe("a driver that gives every grant an account of its own", () => {
     assert.deepEqual(live(), [made["accountId"]]);
   });
 
-  it("is asked once more for none, where the old entry knows no account and the name has one", async () => {
+  it("gets no repeated grant for a failed entry whose name another access now uses", async () => {
     const off = driver.on("done", () => Promise.resolve({ code: status.UNAVAILABLE, message: "lost" }));
     const failed = await failedResource(access.create(inputs({ name: "reader" })));
     off();
@@ -93,7 +93,7 @@ describe("a driver that gives every grant an account of its own", () => {
     assert.match(lines.join(), /only removed from the state/);
   });
 
-  it("or one to all of a name: what old and new have in common stays, however it is replaced", async () => {
+  it("gets no revoke in a replacement if it returns the same account for the same name", async () => {
     driver.accountIdOf = (name) => `id of ${name}`;
     for (const asksDiff of [false, true]) {
       const old = (await access.create(rotating())).outputs;

@@ -18,7 +18,7 @@ const unknown = pulumi.runtime.unknownValue;
 const grantRpc = "DriverGrantBucketAccess";
 const revokeRpc = "DriverRevokeBucketAccess";
 
-/** Ids as drivers give them; nothing in them means anything to us. */
+/** Driver IDs are opaque. */
 const oddIds = [
   "eu/lab/force",
   "fsn1:cosi-x",
@@ -60,7 +60,7 @@ forEachContract("BucketAccess", (contract) => {
     driver.bodies(revokeRpc).map((body) => DriverRevokeBucketAccessRequest.decode(hex(body)));
 
   describe("check", () => {
-    it("needs no driver, and fails on no unknown value", async () => {
+    it("needs no driver and accepts unknown values", async () => {
       driver.stop();
       const everything = {
         driver: { ...driverReference(driver.endpoint), driverName: unknown, seed: unknown },
@@ -79,7 +79,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(partly.inputs["name"], unknown);
     });
 
-    it(`takes Key and IAM in any case, Key for nothing, and refuses the rest before any call ${ids("[GRPC-005]", "[DEP-005]")}`, async () => {
+    it(`accepts Key and IAM case-insensitively, defaults to Key and rejects other types before any call ${ids("[GRPC-005]", "[DEP-005]")}`, async () => {
       for (const [given, sent] of [
         [undefined, 1],
         [null, 1],
@@ -137,7 +137,7 @@ forEachContract("BucketAccess", (contract) => {
       ],
       ["an empty name", { name: "" }, /^\[InvalidArgument\] name is empty/],
     ] as const) {
-      it(`refuses ${what}, and sends nothing`, async () => {
+      it(`rejects ${what}, and sends nothing`, async () => {
         const { failures } = await access.check({}, inputs(changes));
         assert.equal(failures.length, 1);
         assert.match(failures[0] ?? "", text);
@@ -145,7 +145,7 @@ forEachContract("BucketAccess", (contract) => {
       });
     }
 
-    it("takes null for left out", async () => {
+    it("treats null as omitted", async () => {
       const nothing = {
         name: null,
         parameters: null,
@@ -158,7 +158,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.deepEqual(checked, (await access.check({}, inputs())).inputs);
     });
 
-    it("computes a name from everything that a driver tells accounts apart by", async () => {
+    it("computes the name from all inputs that identify an account", async () => {
       const nameOf = async (changes: Properties) => (await access.check({}, inputs(changes))).inputs["name"];
       const name = await nameOf({});
       assert.match(String(name), /^photos-rw-[0-9a-f]{16}$/);
@@ -175,7 +175,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(new Set([name, ...others]).size, others.length + 1);
     });
 
-    it("keeps name, parent and class copy that are in the state", async () => {
+    it("preserves the stored name, parent and class copy", async () => {
       const classed = { bucketAccessClassName: "keys", parameters: { k: "1" }, authenticationType: "IAM" };
       const { outputs } = await access.create(inputs(classed));
       const edited = {
@@ -193,7 +193,7 @@ forEachContract("BucketAccess", (contract) => {
   });
 
   describe("create", () => {
-    it("sends what the program says as it says it", async () => {
+    it("sends the inputs unchanged", async () => {
       const parameters = { a: " x ", b: '{"a":1}', c: "01", d: "true", e: "" };
       const { id } = await access.create(inputs({ name: "A.1", parameters }));
       assert.equal(id, "A.1");
@@ -203,7 +203,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.deepEqual(Object.fromEntries(request.parameters), parameters);
     });
 
-    it(`keeps ids byte for byte, and sends them back so, of buckets and of accounts ${ids("[GRPC-031]", "[DEP-031]")}`, async () => {
+    it(`stores and resends bucket and account IDs byte for byte ${ids("[GRPC-031]", "[DEP-031]")}`, async () => {
       for (const [n, id] of oddIds.entries()) {
         driver.on(paths.create, () => answers.created(id)).on(paths.grant, () => answers.granted(id));
         const bucketInputs = { logicalName: `b${n}`, deletionPolicy: "Delete" };
@@ -229,7 +229,7 @@ forEachContract("BucketAccess", (contract) => {
       }
     });
 
-    it("gives every declared output, null where there is none, all inputs, and marks what is secret", async () => {
+    it("returns all inputs and declared outputs, with null for missing values and secrets marked", async () => {
       const news = inputs({ parameters: { k: "v" } });
       const { outputs, raw } = await access.create(news);
       const expected: Properties = {
@@ -265,7 +265,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.ok(!JSON.stringify(failed.reasons).includes(secretKey));
     });
 
-    it("fails with the driver's words, and leaves no entry, when the driver refuses for sure", async () => {
+    it("fails with the driver's message and stores nothing after a definite rejection", async () => {
       for (const code of [status.NOT_FOUND, status.PERMISSION_DENIED, status.INVALID_ARGUMENT]) {
         driver.on(paths.grant, () => ({ code, message: "no such thing" }));
         await assert.rejects(access.create(inputs()), (error: unknown) => {
@@ -281,7 +281,7 @@ forEachContract("BucketAccess", (contract) => {
       }
     });
 
-    it("does not repeat a grant that answers ALREADY_EXISTS, and says why [CASE-C04]", async () => {
+    it("does not retry a grant that returns ALREADY_EXISTS, and explains why [CASE-C04]", async () => {
       driver.on(paths.grant, () => ({ code: status.ALREADY_EXISTS, message: "taken" }));
       await assert.rejects(access.create(inputs()), /ALREADY_EXISTS: taken.*its keys cannot be read again/s);
       assert.equal(driver.bodies(grantRpc).length, 1);
@@ -332,7 +332,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(new Set(driver.bodies(grantRpc)).size, 1);
     });
 
-    it(`warns once of an earlier credential when a lost reply made it ask again ${ids("[GRPC-056]", "[DEP-050]")}`, async () => {
+    it(`warns once about an earlier credential after retrying a lost response ${ids("[GRPC-056]", "[DEP-050]")}`, async () => {
       driver.on(paths.grant, (_, earlier) =>
         earlier === 0
           ? { code: status.UNAVAILABLE, message: "reply lost" }
@@ -346,14 +346,14 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(lines.length, 1);
       assert.match(lines[0] ?? "", /^warning: access twice-\w+: .*may exist at driver fake\.example\.com$/);
 
-      // A grant that answered is never repeated, however it answered.
+      // A grant that got any response is never repeated.
       driver.on(paths.grant, () => ({ code: status.FAILED_PRECONDITION, message: "not now" }));
       const before = driver.bodies(grantRpc).length;
       await assert.rejects(access.create(inputs({ logicalName: "once" })), /FAILED_PRECONDITION/);
       assert.equal(driver.bodies(grantRpc).length, before + 1);
     });
 
-    it("fails a grant that met ALREADY_EXISTS after a lost reply, and keeps the entry", async () => {
+    it("fails and keeps the entry on ALREADY_EXISTS after a lost response", async () => {
       driver.on(paths.grant, (_, earlier) =>
         earlier === 0 ? { code: status.UNAVAILABLE } : { code: status.ALREADY_EXISTS, message: "taken" },
       );
@@ -363,7 +363,7 @@ forEachContract("BucketAccess", (contract) => {
   });
 
   describe("credentials", () => {
-    it(`of a Key grant that are missing make one revoke and an error; of an IAM grant a warning ${ids("[GRPC-048]", "[DEP-045]")}`, async () => {
+    it(`that are missing cause one revoke and an error for Key, and a warning for IAM ${ids("[GRPC-048]", "[DEP-045]")}`, async () => {
       driver.on(paths.grant, () => hex("0a0175"));
       await assert.rejects(access.create(inputs()), (error: unknown) => {
         assert.ok(error instanceof Error && !("properties" in error));
@@ -406,7 +406,7 @@ forEachContract("BucketAccess", (contract) => {
     });
 
     if (!credentialsAreFree) {
-      it("are read in any spelling, filled in from elsewhere, or missed with their names [GRPC-125] [CASE-C07]", async () => {
+      it("are read in any spelling, filled in from fallbacks, or reported as missing by name [GRPC-125] [CASE-C07]", async () => {
         const answer = (secrets: Record<string, string>) => {
           driver.on(paths.grant, () => answers.granted("u", secrets));
         };
@@ -467,7 +467,7 @@ forEachContract("BucketAccess", (contract) => {
     }
 
     if (!credentialsAreFree) {
-      it("of several protocols are taken by the one that is asked for", async () => {
+      it("for several protocols are selected by the requested protocol", async () => {
         const both = new Map([
           ["s3", { secrets: new Map(Object.entries(s3Secrets())) }],
           ["azure", { secrets: new Map([["accessToken", secretKey]]) }],
@@ -520,7 +520,7 @@ forEachContract("BucketAccess", (contract) => {
   });
 
   describe("read", () => {
-    it("sends nothing, and leaves an unchanged program without a change", async () => {
+    it("sends nothing and causes no diff for an unchanged program", async () => {
       const news = inputs({ parameters: { k: "v" }, bucketInfo: { protocol: "Azure", storageAccount: "a" } });
       const { outputs } = await access.create(news);
       const calls = driver.calls.length;
@@ -534,13 +534,13 @@ forEachContract("BucketAccess", (contract) => {
   });
 
   describe("diff", () => {
-    it("takes an unknown id of a bucket with an equal name for the same bucket [CASE-U09]", async () => {
+    it("treats a bucket with an unknown ID and the same name as unchanged [CASE-U09]", async () => {
       const { outputs } = await access.create(inputs());
       const preview = await access.check(outputs, inputs({ bucketId: unknown, bucketInfo: unknown }));
       assert.deepEqual(await access.diff(outputs, preview.inputs), { changes: false, replaces: [] });
     });
 
-    it("takes an unknown name of the bucket for a replacement, as the old account goes with the old bucket", async () => {
+    it("plans a replacement for an unknown bucket name, since the account belongs to the old bucket", async () => {
       const { outputs } = await access.create(inputs());
       const preview = await access.check(outputs, inputs({ bucketName: unknown, bucketId: unknown }));
       const { replaces, deleteBeforeReplace } = await access.diff(outputs, preview.inputs);
@@ -556,7 +556,7 @@ forEachContract("BucketAccess", (contract) => {
       ["other parameters", { parameters: { k: "w" } }, ["parameters"]],
       ["another protocol", { protocol: "S3" }, ["protocol"]],
     ] as const) {
-      it(`plans a replacement, the old one first, for ${what}`, async () => {
+      it(`plans a delete-before-replace for ${what}`, async () => {
         const { outputs } = await access.create(inputs({ parameters: { k: "v" } }));
         const { inputs: news } = await access.check(outputs, inputs({ parameters: { k: "v" }, ...changes }));
         const expected = { changes: true, replaces: [...replaces], deleteBeforeReplace: true };
@@ -574,7 +574,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.deepEqual(await access.diff(outputs, updated), { changes: true, replaces: [] });
     });
 
-    it("takes any other unknown value for a possible change", async () => {
+    it("treats any other unknown value as a possible change", async () => {
       const { outputs } = await access.create(inputs());
       for (const changes of [
         { parameters: unknown },
@@ -589,7 +589,7 @@ forEachContract("BucketAccess", (contract) => {
 
   if (!credentialsAreFree) {
     describe("update", () => {
-      it("takes over endpoint and region without a call", async () => {
+      it("applies endpoint and region without a call", async () => {
         driver.on(paths.grant, () =>
           answers.granted("u", { accessKeyID: "AK1", accessSecretKey: secretKey }),
         );
@@ -619,7 +619,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.deepEqual(Object.fromEntries(request?.revokeAccessContext ?? []), { k: "v" });
     });
 
-    it("of a grant without a known outcome repeats it, then revokes", async () => {
+    it("repeats a grant with an unknown outcome, then revokes", async () => {
       driver.on(paths.grant, (_, earlier) =>
         earlier < 3 ? { code: status.UNKNOWN } : answers.granted("u-9"),
       );
@@ -631,7 +631,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(new Set(driver.bodies(grantRpc)).size, 1);
     });
 
-    it("of a grant that is then refused as such ends without a revoke; another failure keeps the entry", async () => {
+    it("skips the revoke if the repeated grant is rejected, and keeps the entry on other failures", async () => {
       driver.on(paths.grant, (_, earlier) =>
         earlier < 3 ? { code: status.UNKNOWN } : { code: status.INVALID_ARGUMENT, message: "never made" },
       );
@@ -673,7 +673,7 @@ forEachContract("BucketAccess", (contract) => {
       }
     });
 
-    it("reads NOT_FOUND after a revoke without an answer as its own success", async () => {
+    it("treats NOT_FOUND after an unanswered revoke as success", async () => {
       driver.on(paths.revoke, (_, earlier) =>
         earlier === 0 ? { code: status.UNAVAILABLE } : { code: status.NOT_FOUND },
       );
@@ -683,7 +683,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(revokes().length, 2);
     });
 
-    it("drops only the entry when another resource of the run has the account now", async () => {
+    it("only removes the state entry if another resource now owns the account", async () => {
       const fixed = { name: "fixed" };
       const { outputs } = await access.create(inputs(fixed));
       beginRun();
@@ -693,7 +693,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.ok(!driver.paths().includes(revokeRpc));
     });
 
-    it("of an entry without a known outcome leaves the account to the resource that was granted it since", async () => {
+    it("does not revoke an unconfirmed account that was since granted to another resource", async () => {
       driver.on(paths.grant, (_, earlier) =>
         earlier < 3 ? { code: status.UNKNOWN } : answers.granted("account-1"),
       );
@@ -705,7 +705,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(driver.calls.length, calls);
     });
 
-    it("revokes what a refresh of the same run has compared before", async () => {
+    it("revokes after a refresh and diff in the same run", async () => {
       const { outputs } = await access.create(inputs());
       beginRun();
       const read = await access.read(outputs);
@@ -714,7 +714,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(revokes().length, 1);
     });
 
-    it("sends nothing to a driver of another name", async () => {
+    it("sends nothing to a driver with a different name", async () => {
       const { outputs } = await access.create(inputs());
       beginRun();
       const other = await obligingDriver("other.example.com").start();
@@ -740,7 +740,7 @@ function hexByte(value: number): string {
   return value.toString(16).padStart(2, "0");
 }
 
-/** Fails if a secret stands in the raw properties anywhere but inside Pulumi's wrapper of secrets. */
+/** Fails if the raw properties contain a secret outside Pulumi's secret wrapper. */
 function assertSecretsMarked(properties: Readonly<Record<string, unknown>>): void {
   const open = JSON.stringify(properties, (_, value: unknown) =>
     typeof value === "object" && value !== null && pulumi.runtime.specialSigKey in value ? "[secret]" : value,

@@ -47,7 +47,7 @@ describe("the credentials of a grant", () => {
     throw new Error("nothing was refused");
   }
 
-  it("are those of the wanted protocol among several entries [GRPC-126]", async () => {
+  it("are selected by the requested protocol [GRPC-126]", async () => {
     grants({ s3: s3Secrets(), azure, foo: { bar: secretKey } });
     const s3 = (await access.create(inputs({ protocol: "S3" }))).outputs;
     assert.deepEqual([s3["accessKeyId"], s3["accessToken"]], ["AKEXAMPLE", null]);
@@ -56,7 +56,7 @@ describe("the credentials of a grant", () => {
     assert.equal(blob["expiry"], azure.expiryTs);
   });
 
-  it("are refused with the entries found where none fits, and no value; the account is revoked [GRPC-126]", async () => {
+  it("are rejected and revoked if no entry matches, with an error that lists entries but no values [GRPC-126]", async () => {
     for (const [entries, changes, text] of [
       [{ s3: s3Secrets(), azure }, { protocol: "GCS" }, /no credentials for GCS.*entries: "s3", "azure"/],
       [{ foo: { "a b": secretKey } }, {}, /entries: "foo"/],
@@ -70,7 +70,7 @@ describe("the credentials of a grant", () => {
     }
   });
 
-  it("of Azure have no expiry where the driver tells none that can be read [GRPC-126]", async () => {
+  it("have no Azure expiry unless the driver returns a valid one [GRPC-126]", async () => {
     for (const expiryTs of [undefined, "", "next week"]) {
       grants({ azure: { accessToken: token, ...(expiryTs === undefined ? {} : { expiryTs }) } });
       await printed(async () => {
@@ -80,7 +80,7 @@ describe("the credentials of a grant", () => {
     }
   });
 
-  it("may have any key, which is refused only as the key of a Secret [GRPC-126]", async () => {
+  it("may have any key name until it is used in a Secret [GRPC-126]", async () => {
     const odd = { ...s3Secrets(), "a b": secretKey };
     grants({ s3: odd });
     const { outputs } = await access.create(inputs());
@@ -96,7 +96,7 @@ describe("the credentials of a grant", () => {
     assert.deepEqual(passed.failures, []);
   });
 
-  it("are asked for by a type in any spelling, with a warning in the run that grants", async () => {
+  it("accept any spelling of the authentication type, with a warning at grant time", async () => {
     grants({ s3: s3Secrets() });
     const news = inputs({ logicalName: "spelled", authenticationType: "KEY" });
     let outputs: Properties = {};

@@ -14,7 +14,7 @@ const existingAccount = {
   accessSecretKey: "secret-of-the-existing-account",
 };
 
-describe("an access with an account that exists", () => {
+describe("an access with an existing account", () => {
   const access = new Lifecycle(accessProvider);
   let driver: FakeDriver;
   let inputs: (changes?: Properties) => Properties;
@@ -38,7 +38,7 @@ describe("an access with an account that exists", () => {
     driver.stop();
   });
 
-  it("has its credentials as outputs, secret ones, and sends nothing from create to delete", async () => {
+  it("outputs its credentials as secrets and never calls the driver", async () => {
     const { outputs, raw } = await access.create(inputs());
     assert.equal(outputs["accountId"], "made-by-hand");
     assert.equal(outputs["accessKeyId"], "AKIAEXISTING");
@@ -64,7 +64,7 @@ describe("an access with an account that exists", () => {
     assert.deepEqual(driver.calls, []);
   });
 
-  it("hands over to one of the driver's with a rotation, and stays itself", async () => {
+  it("rotates to a driver-issued account without revoking the existing one", async () => {
     const old = (await access.create(inputs({ rotation: { trigger: 1 } }))).outputs;
     beginRun();
     const rotated = inputs({ rotation: { trigger: 2 } });
@@ -79,7 +79,7 @@ describe("an access with an account that exists", () => {
     assert.ok(driver.paths().includes("DriverRevokeBucketAccess"));
   });
 
-  describe("which has given way to one of the driver's", () => {
+  describe("after rotating to a driver-issued account", () => {
     const grants = (): number => driver.bodies("DriverGrantBucketAccess").length;
     let rotated: Properties;
 
@@ -94,7 +94,7 @@ describe("an access with an account that exists", () => {
       beginRun();
     });
 
-    /** The engine's question for what goes with the bucket, with the inputs of the state. */
+    /** Simulates the engine's diff of the bucket's dependents, which uses the stored inputs. */
     const askedWithBucket = async (olds: Properties) => {
       const { replaces } = await access.diff(olds, { ...olds, bucketName: unknown, bucketId: unknown });
       assert.deepEqual(replaces, ["bucketName"]);
@@ -105,7 +105,7 @@ describe("an access with an account that exists", () => {
       ["with the same trigger", { trigger: 2 }],
       ["without a rotation any more", undefined],
     ] as const) {
-      it(`stays so when the access goes with its bucket, ${what}`, async () => {
+      it(`does not revert when replaced with its bucket, ${what}`, async () => {
         await askedWithBucket(rotated);
         await access.delete(rotated);
         const { outputs } = await access.create(inputs({ ...ofNewBucket, rotation }));
@@ -114,7 +114,7 @@ describe("an access with an account that exists", () => {
         assert.equal(grants(), 2);
       });
 
-      it(`stays so when the access is replaced, asked for by diff or by --replace, ${what}`, async () => {
+      it(`does not revert when replaced by diff or --replace, ${what}`, async () => {
         for (const [changes, isAsked] of [
           [{ parameters: { mode: "ro" } }, true],
           [{}, false],
@@ -129,13 +129,13 @@ describe("an access with an account that exists", () => {
       });
     }
 
-    it("gives way once more where the trigger changes with the bucket", async () => {
+    it("rotates again if the trigger and the bucket both change", async () => {
       await askedWithBucket(rotated);
       const { inputs: news } = await access.check({}, inputs({ ...ofNewBucket, rotation: { trigger: 3 } }));
       assert.equal((news["rotation"] as Properties)["generation"], 2);
     });
 
-    it("gives way where its first trigger comes with another bucket", async () => {
+    it("rotates if its first trigger is set together with a new bucket", async () => {
       const { outputs } = await access.create(inputs({ logicalName: "other" }));
       beginRun();
       await askedWithBucket(outputs);
@@ -143,7 +143,7 @@ describe("an access with an account that exists", () => {
       assert.notEqual((await access.create(news)).outputs["accountId"], "made-by-hand");
     });
 
-    it("is nothing to another access, which takes its account as it is", async () => {
+    it("does not affect another access that uses the existing account", async () => {
       await askedWithBucket(rotated);
       const { outputs } = await access.create(inputs({ logicalName: "other", rotation: { trigger: 1 } }));
       assert.equal(outputs["accountId"], "made-by-hand");
@@ -164,7 +164,7 @@ describe("an access with an account that exists", () => {
       existingAccount: { ...existingAccount, accountId },
     });
 
-    it("works on", async () => {
+    it("keeps the account working", async () => {
       const olds = await granted();
       beginRun();
       const news = inputs(taken(olds));
@@ -178,7 +178,7 @@ describe("an access with an account that exists", () => {
       assert.equal(revokes(), 0);
     });
 
-    it("stays where it gives way in the same change", async () => {
+    it("does not revoke the account when rotating in the same update", async () => {
       const olds = await granted({ rotation: { trigger: 1 } });
       beginRun();
       const news = inputs({ ...taken(olds), rotation: { trigger: 2 } });
@@ -190,7 +190,7 @@ describe("an access with an account that exists", () => {
       assert.equal(revokes(), 0);
     });
 
-    it("stays where it is the one of a rotation", async () => {
+    it("does not revoke an account that came from a rotation", async () => {
       const first = await granted({ rotation: { trigger: 1 } });
       beginRun();
       const rotating = inputs({ existingAccount: undefined, rotation: { trigger: 2 } });
@@ -204,7 +204,7 @@ describe("an access with an account that exists", () => {
     });
   });
 
-  it("asks for no account under its name, which another access gives up", async () => {
+  it("does not block the revoke of another access's account with the same name", async () => {
     const old = (await access.create(inputs({ existingAccount: undefined, name: "app" }))).outputs;
     beginRun();
     await access.check({}, inputs({ logicalName: "taking", name: "app" }));
@@ -214,7 +214,7 @@ describe("an access with an account that exists", () => {
     assert.equal(driver.bodies("DriverRevokeBucketAccess").length, 1);
   });
 
-  it("is another access when the program names another account, or none", async () => {
+  it("is replaced when the existing account is changed or removed", async () => {
     const { outputs } = await access.create(inputs());
     for (const other of [{ ...existingAccount, accountId: "another" }, undefined]) {
       beginRun();
@@ -229,7 +229,7 @@ describe("an access with an account that exists", () => {
     }
   });
 
-  it("is refused in the preview without id or keys, with keys of two kinds, or under another protocol, and no key is shown", async () => {
+  it("rejects a missing ID, missing or mixed keys and a wrong protocol in the preview, without exposing keys", async () => {
     const { accountId, accessKeyId, accessSecretKey } = existingAccount;
     const wrong: [Properties, RegExp][] = [
       [{ existingAccount: { ...existingAccount, accountId: "" } }, /has an empty accountId/],
@@ -249,7 +249,7 @@ describe("an access with an account that exists", () => {
     }
   });
 
-  it("takes a token of Azure", async () => {
+  it("accepts an Azure token", async () => {
     const token = { accountId: "sas-1", accessToken: "sv=2024&sig=abc" };
     const { outputs } = await access.create(inputs({ existingAccount: token }));
     assert.equal(outputs["accessToken"], token.accessToken);

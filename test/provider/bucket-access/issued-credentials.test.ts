@@ -18,7 +18,7 @@ import { message } from "../../support/protobuf";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
 
-/** Credentials as the driver writes them, by the number of their form. */
+/** Encoded credentials, by the field number of their type. */
 const grantee = message([1, message([1, "july-id-1"], [2, "JULY_READ"], [3, "july-owner"])]);
 const other = message([1, message([1, "july-id-2"])]);
 const nothing = message([1, message()]);
@@ -104,14 +104,14 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
     driver.on(paths.grant, () => message(...credentials.map((credential) => [1, credential] as const)));
   }
 
-  /** The driver says no to revokes of these credentials, and OK to all others. */
+  /** Makes the driver reject revokes of only these credentials. */
   function refuses(code: number, ...credentials: readonly Buffer[]): void {
     driver.on(paths.revoke, (body) =>
       credentials.some((credential) => body.equals(revokeOf(credential))) ? { code } : replies.empty(),
     );
   }
 
-  /** The fields that a grant and its revokes have in common, by hand. */
+  /** The fields common to a grant and its revokes, encoded manually. */
   const fields = (name = "web") =>
     [
       [1, "B1"],
@@ -124,26 +124,26 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
   const revokes = (): Buffer[] =>
     driver.calls.filter(({ path }) => path === paths.revoke).map(({ body }) => body);
 
-  /** The next run: a process that knows nothing of the last. */
+  /** Starts a new run with no in-memory state. */
   function nextRun(): void {
     beginRun();
     driver.calls.length = 0;
   }
 
   describe("in calls", () => {
-    it("are revoked one by one, as issued and in that order, beside what the grant had", async () => {
+    it("are revoked one by one in issue order, with the grant's fields", async () => {
       issues(grantee, other);
       const { outputs } = await access.create(inputs());
       assert.deepEqual(driver.calls[0]?.body, message(...fields()));
       nextRun();
-      // What the driver has to say of credentials then is of no use to anybody.
+      // Credentials in a revoke response are ignored.
       driver.on(paths.revoke, () => message([1, other]));
       await access.delete(outputs);
       assert.deepEqual(revokes(), [revokeOf(grantee), revokeOf(other)]);
       assert.deepEqual(driver.paths(), ["RevokeBucketAccess", "RevokeBucketAccess"]);
     });
 
-    it("are not named where none was issued, or the state knows of none", async () => {
+    it("are omitted if none were issued or stored", async () => {
       issues();
       const { outputs } = await access.create(inputs({ authenticationType: "IAM" }));
       assert.deepEqual(outputs["issued"], []);
@@ -155,7 +155,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.deepEqual(revokes(), [revokeOf(), revokeOf()]);
     });
 
-    it("are learned from an equal grant where its first answer was lost", async () => {
+    it("are recovered by repeating a grant whose response was lost", async () => {
       driver.on(paths.grant, () => ({ code: status.UNAVAILABLE }));
       const reference = controllerReference(driver.endpoint, { retryBudgetSeconds: 0.1 });
       const { properties } = await failedResource(access.create(inputs({ driver: reference })));
@@ -166,7 +166,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.deepEqual(revokes(), [revokeOf(grantee), revokeOf(other)]);
     });
 
-    it("are those of the old account when it gives way to a new one", async () => {
+    it("are those of the old account when it is replaced", async () => {
       issues(grantee);
       const old = (await access.create(inputs({ rotation: { trigger: 1 } }))).outputs;
       beginRun();
@@ -184,8 +184,8 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
     });
   });
 
-  describe("of which one cannot be revoked", () => {
-    /** An account that serves nobody: its credentials have no values, and the second cannot be revoked. */
+  describe("when one cannot be revoked", () => {
+    /** An unusable account: its credentials are empty, and the second cannot be revoked. */
     async function halfWithdrawn(): Promise<Properties> {
       issues(nothing, nothing);
       driver.on(paths.revoke, (_, earlier) =>
@@ -198,7 +198,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       return wire(failed.properties);
     }
 
-    it("leave in the state which ones are done after a grant that is of no use, for the next up", async () => {
+    it("record revoke progress for the next up after an unusable grant", async () => {
       const state = await halfWithdrawn();
       assert.deepEqual(state["revoked"], [0]);
       issues(grantee);
@@ -210,12 +210,12 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.deepEqual(revokes(), [revokeOf(grantee)]);
     });
 
-    it("leave in the state which ones are done, for the next destroy", async () => {
+    it("record revoke progress for the next destroy", async () => {
       await access.delete(await halfWithdrawn());
       assert.deepEqual(driver.paths(), ["RevokeBucketAccess"]);
     });
 
-    it("leave in the state which ones are done in an up that has to revoke first", async () => {
+    it("record revoke progress in an up that must revoke first", async () => {
       issues(nothing, nothing, nothing);
       driver.on(paths.revoke, () => ({ code: status.INVALID_ARGUMENT }));
       const first = wire((await failedResource(access.create(inputs()))).properties);
@@ -233,7 +233,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.deepEqual(driver.paths(), ["RevokeBucketAccess", "GrantBucketAccess"]);
     });
 
-    it("are told by a destroy, which changes no state", async () => {
+    it("are reported by destroy, which leaves the state unchanged", async () => {
       issues(grantee, other);
       const { outputs } = await access.create(inputs());
       nextRun();
@@ -245,7 +245,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.equal(revokes().length, 1, "the order is kept");
     });
 
-    it("keep no other alive where the driver says that it is gone, and are told", async () => {
+    it("are all sent for revocation even if one returns NOT_FOUND, which is reported", async () => {
       issues(grantee, other);
       const { outputs } = await access.create(inputs());
       nextRun();
@@ -258,7 +258,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
     });
   });
 
-  describe("of an access whose object notes which are revoked", () => {
+  describe("when the access object records revoke progress", () => {
     const model = { ...objectstorageV1alpha1 };
     let object: FakeAccessObject;
 
@@ -286,7 +286,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.deepEqual(object.annotations, {});
     });
 
-    it("are not named by notes of an earlier grant where they have to be learned", async () => {
+    it("ignore an earlier grant's progress if they must be recovered", async () => {
       driver.on(paths.grant, () => ({ code: status.UNAVAILABLE }));
       const reference = controllerReference(driver.endpoint, { retryBudgetSeconds: 0.1 });
       const failed = await failedResource(access.create(inputs({ objects, driver: reference })));
@@ -297,7 +297,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.equal(revokes().length, 2);
     });
 
-    it("are half revoked where a note cannot be written, and the state knows it in an up", async () => {
+    it("are stored as partly revoked by up if the annotation cannot be written", async () => {
       issues(grantee, other);
       const { outputs } = await access.create(inputs({ objects }));
       nextRun();
@@ -310,7 +310,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
   });
 
   describe("in the state", () => {
-    it("are secret, and make the checksum", async () => {
+    it("are secret and determine the checksum", async () => {
       issues(grantee);
       const { raw, outputs } = await access.create(inputs());
       const marked = raw["issued"] as Properties;
@@ -323,7 +323,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.notEqual((await access.create(inputs())).outputs["checksum"], outputs["checksum"]);
     });
 
-    it("stay what they are in a refresh and an update, which send nothing", async () => {
+    it("are unchanged by refresh and update, which send nothing", async () => {
       issues(grantee);
       const { outputs } = await access.create(inputs());
       nextRun();
@@ -335,7 +335,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.deepEqual(await access.diff(outputs, checked), { changes: false, replaces: [] });
     });
 
-    it("are kept out of what the driver says of them in a later run", async () => {
+    it("are masked in driver messages in a later run", async () => {
       issues(grantee, message([2, message([1, "july-user"])]));
       const { outputs } = await access.create(inputs({ protocol: "GCS" }));
       nextRun();
@@ -347,7 +347,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       await assert.rejects(access.delete(outputs), /\[secret\] and \[secret\] for web/);
     });
 
-    it("are not there for cosi.v1alpha1, whose revoke names none", async () => {
+    it("are absent for cosi.v1alpha1, whose revoke takes no credentials", async () => {
       const older = await obligingDriver().start();
       try {
         const { outputs } = await access.create(inputs({ driver: driverReference(older.endpoint) }));
@@ -375,7 +375,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
         { token: "july-token" },
       ],
     ] as const) {
-      it(`of ${what} need no keys, and nobody is warned`, async () => {
+      it(`of ${what} need no keys and cause no warning`, async () => {
         issues(credential);
         const info = { ...bucketInfo, protocol };
         let outputs: Properties = {};
@@ -388,7 +388,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       });
     }
 
-    it("are keys where the driver gives some", async () => {
+    it("are keys if the driver returns keys", async () => {
       const { outputs } = await access.create(inputs());
       assert.deepEqual(
         [outputs["accessKeyId"], outputs["accessSecretKey"], outputs["endpoint"]],
@@ -396,7 +396,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       );
     });
 
-    it("are all used, of whatever form, unless the program asks for one protocol", async () => {
+    it("are all used, regardless of type, unless the program requests one protocol", async () => {
       issues(grantee, message([2, message([1, "july-user"])]));
       const secrets = (outputs: Properties) => (outputs["granted"] as { secrets: Properties }).secrets;
       const all = await access.create(inputs());
@@ -414,7 +414,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.equal(revokes().length, 2, "what is not used is revoked too");
     });
 
-    it("are missing where a program asks for keys and gets nothing; the access is revoked at once", async () => {
+    it("are reported as missing if requested keys are not returned, and the access is revoked immediately", async () => {
       issues();
       await assert.rejects(access.create(inputs()), /issued no credentials.*Its account was revoked/);
       assert.deepEqual(revokes(), [revokeOf()]);

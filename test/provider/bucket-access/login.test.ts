@@ -3,10 +3,10 @@ import { credentialDetector, loginOf, isSameLogin } from "../../../provider/reso
 import type { AccessOutputs } from "../../../provider/resources/bucket-access/state";
 import { bucketInfo } from "../../../components/secrets/bucket-info";
 
-/** Outputs of an access, as far as they are read. */
+/** The access outputs that the code under test reads. */
 const outputs = (granted: AccessOutputs["granted"]): AccessOutputs => ({ granted }) as AccessOutputs;
 
-describe("what hands an account's credentials out", () => {
+describe("detection of an account's credentials", () => {
   const old = {
     PGHOST: "db.example.com",
     PGUSER: "da-1",
@@ -15,11 +15,11 @@ describe("what hands an account's credentials out", () => {
   };
   const entries = credentialDetector(outputs({ entries: { postgres: old } }));
 
-  it("is, of entries, a Secret with all of them", () => {
+  it("matches a Secret that contains all entries", () => {
     assert.equal(entries([...Object.values(old), "more"]), true);
   });
 
-  it("is, of entries, no Secret of a successor that shares a certificate, and whose name begins alike", () => {
+  it("does not match a replacement's Secret with a shared certificate and name prefix", () => {
     const successor = { ...old, PGUSER: "da-1-r1-abcdef", PGPASSWORD: "new password" };
     assert.equal(entries(Object.values(successor)), false);
     assert.equal(entries([]), false);
@@ -39,7 +39,7 @@ describe("what hands an account's credentials out", () => {
   };
   const first = s3("hpe-ba-1", 's3cr3t/"of"+1');
 
-  it("is, of a protocol, a Secret with one of its keys, in a document too, whatever is escaped there", () => {
+  it("matches a Secret with one of the protocol's keys, even escaped inside a document", () => {
     assert.equal(credentialDetector(outputs(first))(secretOf(first)), true);
     assert.equal(credentialDetector(outputs(first))(['s3cr3t/"of"+1']), true);
     assert.equal(
@@ -48,20 +48,20 @@ describe("what hands an account's credentials out", () => {
     );
   });
 
-  it("is no Secret in which the keys of the successor have those of the account in them", () => {
+  it("does not match a replacement's keys that contain the old keys as substrings", () => {
     const successor = s3("hpe-ba-1-r1-abcdef", 's3cr3t/"of"+1-r1');
     assert.equal(credentialDetector(outputs(first))(secretOf(successor)), false);
     assert.equal(credentialDetector(outputs(first))(["key=hpe-ba-1-r1-abcdef\n"]), false);
   });
 
-  it("is nothing that a driver says beside the keys, such as the bucket", () => {
+  it("ignores values other than keys, such as the bucket name", () => {
     const bucket = { bucket: "photos-of-the-shop", url: "https://photos.example.com" };
     const successor = s3("AKNEWEXAMPLE", "new s3cr3t", bucket);
     const before = credentialDetector(outputs(s3("AKOLDEXAMPLE", "old s3cr3t", bucket)));
     assert.equal(before([...secretOf(successor), bucket.url]), false);
   });
 
-  it("is nothing that the successor has too, where that is known", () => {
+  it("ignores values known to be shared with the replacement", () => {
     const before = s3("AKOLDEXAMPLE", "old s3cr3t", { projectToken: "shared-token" });
     const successor = s3("AKNEWEXAMPLE", "new s3cr3t", { projectToken: "shared-token" });
     const written = [...secretOf(successor), "shared-token"];
@@ -73,7 +73,7 @@ describe("what hands an account's credentials out", () => {
     );
   });
 
-  it("is the same login where all that proves it is the same, and not where key or secret key differ", () => {
+  it("treats logins as equal only if all their credentials match", () => {
     const login = loginOf(s3("AKSHARED", "shared s3cr3t", { accountName: "one" }));
     const proves = (other: ReturnType<typeof s3>) => isSameLogin(login, loginOf(other));
     assert.equal(proves(s3("AKSHARED", "shared s3cr3t", { accountName: "two" })), true);
@@ -82,13 +82,13 @@ describe("what hands an account's credentials out", () => {
     assert.equal(isSameLogin(loginOf(null), loginOf(null)), false);
   });
 
-  it("is a text with a password in it, and any value where no word of a driver is known", () => {
+  it("matches a string that contains a password, or any value if no key name is recognized", () => {
     const dsn = "postgres://da-1:p4ssw0rd@db.example.com/shop";
     assert.deepEqual(loginOf({ entries: { db: { uri: dsn, PGHOST: "db", ca: "-----BEGIN" } } }), [dsn]);
     assert.deepEqual(loginOf({ entries: { db: { opaque: "value", host: "db" } } }), ["value"]);
   });
 
-  it("is nothing where no credentials are known", () => {
+  it("matches nothing if no credentials are known", () => {
     assert.equal(credentialDetector(outputs(null))(["x"]), false);
     assert.equal(credentialDetector(outputs({ entries: {} }))(["x"]), false);
   });

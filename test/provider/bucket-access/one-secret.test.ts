@@ -36,13 +36,13 @@ describe("two accesses with one Secret", () => {
     assert.deepEqual(await failuresOf("writer"), [
       "[DuplicateName] objects Secret shop/creds is also written by the access reader. Use a separate Secret for each access.",
     ]);
-    // Pulumi checks one resource twice where it plans a replacement.
+    // Pulumi checks a resource twice when it plans a replacement.
     assert.deepEqual(await failuresOf("reader"), []);
     beginRun();
     assert.deepEqual(await failuresOf("writer"), []);
   });
 
-  it("are two Secrets in other namespaces, in other clusters, or under other names", async () => {
+  it("do not conflict if the namespace, cluster or name differs", async () => {
     assert.deepEqual(await failuresOf("reader"), []);
     for (const change of [
       { access: { namespace: "bakery", name: "writer", uid: unknown } },

@@ -20,7 +20,7 @@ describe("the permissions of an access at a driver of cosi-2020-07", () => {
   }
 
   for (const key of ["allow", "deny"]) {
-    it(`have no place for a parameter called ${key}, which the preview refuses`, async () => {
+    it(`reject a parameter named ${key} in the preview`, async () => {
       const failures = await failuresOf({ parameters: { tier: "gold", [key]: "x" } });
       assert.equal(failures.length, 1, failures.join());
       assert.match(
@@ -30,7 +30,7 @@ describe("the permissions of an access at a driver of cosi-2020-07", () => {
     });
   }
 
-  it("fail no preview while parameters or contract are not known, or the contract sends none", async () => {
+  it("pass the preview if parameters or contract are unknown, or the contract has no permissions", async () => {
     const unknown = pulumi.runtime.unknownValue;
     for (const changes of [
       { parameters: unknown },
@@ -42,7 +42,7 @@ describe("the permissions of an access at a driver of cosi-2020-07", () => {
     }
   });
 
-  it("are judged once where the parameters are no map", async () => {
+  it("report one failure if the parameters are not a map", async () => {
     assert.equal((await failuresOf({ parameters: "allow" })).length, 1);
   });
 });

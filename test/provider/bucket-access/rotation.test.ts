@@ -41,13 +41,13 @@ describe("the rotation of an access", () => {
     driver.fake.stop();
   });
 
-  /** The beginning of the next run of a program; what it creates then asks `check` a second time, without the state. */
+  /** Starts the next run. A subsequent create calls `check` again, without the state. */
   const nextRun = async (state: Properties, news: Properties) => {
     beginRun();
     return access.diff(state, (await access.check(state, news)).inputs);
   };
 
-  it("is a replacement whose old account goes last, with the trigger as its reason", async () => {
+  it("is a create-before-delete replacement caused by the trigger", async () => {
     const old = (await access.create(inputs({ trigger: "1" }))).outputs;
     const diff = await nextRun(old, inputs({ trigger: "2" }));
     assert.deepEqual(diff, { changes: true, replaces: ["rotation"], deleteBeforeReplace: false });
@@ -65,7 +65,7 @@ describe("the rotation of an access", () => {
     assert.deepEqual(again, { changes: false, replaces: [] });
   });
 
-  it("asks for the same account again after a run that was killed, whatever the trigger is by then", async () => {
+  it("requests the same account after a killed run, regardless of the current trigger", async () => {
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     await nextRun(old, inputs({ trigger: 2 }));
     await access.create(inputs({ trigger: 2 }));
@@ -76,7 +76,7 @@ describe("the rotation of an access", () => {
     assert.deepEqual([...driver.accounts.keys()], [made["accountId"]]);
   });
 
-  it("takes over the account of a killed run whose trigger was taken back, once there is another trigger", async () => {
+  it("adopts a killed run's account on the next trigger, after its own trigger was reverted", async () => {
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     await nextRun(old, inputs({ trigger: 2 }));
     const { outputs: unknownToState } = await access.create(inputs({ trigger: 2 }));
@@ -89,7 +89,7 @@ describe("the rotation of an access", () => {
     assert.deepEqual([...driver.accounts.keys()], [made["accountId"]]);
   });
 
-  it("begins with the first trigger that an access is given, and ends with none", async () => {
+  it("happens when a trigger is first set, but not when it is removed", async () => {
     const old = (await access.create(inputs())).outputs;
     const diff = await nextRun(old, inputs({ trigger: true }));
     assert.deepEqual(diff.replaces, ["rotation"]);
@@ -101,7 +101,7 @@ describe("the rotation of an access", () => {
     assert.deepEqual(back.replaces, []);
   });
 
-  it("makes a name of its own for every account, under a computed name and a user's, of at most 63 characters", async () => {
+  it("derives a unique account name of at most 63 characters from a computed or explicit name", async () => {
     for (const name of [undefined, "reader", "r".repeat(63)]) {
       const changes = name === undefined ? {} : { name };
       const names = new Set<unknown>();
@@ -117,7 +117,7 @@ describe("the rotation of an access", () => {
     }
   });
 
-  it("revokes first where the bucket changes too, as then the old access is of no use", async () => {
+  it("revokes first if the bucket also changes, since the old access is then useless", async () => {
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     const diff = await nextRun(old, inputs({ trigger: 2 }, { bucketName: "photos-2", bucketId: "b2" }));
     assert.deepEqual(diff, { changes: true, replaces: ["bucketName"], deleteBeforeReplace: true });
@@ -136,7 +136,7 @@ describe("the rotation of an access", () => {
     assert.deepEqual([...driver.accounts.keys()], [made["accountId"]]);
   });
 
-  it("is told, and revokes nothing, where the driver gives every access the same account", async () => {
+  it("reports a driver that returns the same account for every access, and revokes nothing", async () => {
     driver.accountIdOf = () => "the-only-one";
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     await nextRun(old, inputs({ trigger: 2 }));
@@ -148,7 +148,7 @@ describe("the rotation of an access", () => {
     assert.ok(!driver.rpcs().includes("revoke"));
   });
 
-  it("revokes no account that the driver gives to old and new, when what it gives with it cannot be used", async () => {
+  it("does not revoke a shared account if the new credentials are unusable", async () => {
     driver.accountIdOf = () => "the-only-one";
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     await nextRun(old, inputs({ trigger: 2 }));
@@ -159,7 +159,7 @@ describe("the rotation of an access", () => {
     assert.ok(driver.accounts.has("the-only-one"));
   });
 
-  it("shows no key of the account in use in what the driver says of the new one", async () => {
+  it("masks the active keys in driver messages about the new account", async () => {
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     beginRun();
     await nextRun(old, inputs({ trigger: 2 }));
@@ -172,7 +172,7 @@ describe("the rotation of an access", () => {
     });
   });
 
-  it("has no trigger where the program gives null, and is none then", async () => {
+  it("treats a null trigger as unset", async () => {
     const old = (await access.create(inputs({ trigger: null }))).outputs;
     assert.deepEqual(await nextRun(old, inputs({})), { changes: false, replaces: [] });
     const made = (await access.create(inputs({ trigger: 1 }, { logicalName: "other" }))).outputs;
@@ -180,7 +180,7 @@ describe("the rotation of an access", () => {
     assert.deepEqual(back.replaces, []);
   });
 
-  it("fails no preview while trigger or schedule are not known", async () => {
+  it("accepts an unknown trigger or schedule in the preview", async () => {
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     for (const rotation of [unknown, { trigger: unknown }, { trigger: 1, everyDays: unknown }]) {
       const diff = await nextRun(old, inputs(rotation));
@@ -189,7 +189,7 @@ describe("the rotation of an access", () => {
     }
   });
 
-  it("is refused in the preview with a trigger or an age that is none", async () => {
+  it("rejects an invalid trigger or age in the preview", async () => {
     const failuresOf = async (rotation: unknown) =>
       (await access.check({}, inputs(rotation))).failures.join();
     assert.match(await failuresOf({ trigger: {} }), /rotation has a trigger that is an object/);
@@ -207,7 +207,7 @@ describe("the rotation of an access", () => {
       return { rotation: { ...rotation, firstName: "a" } };
     };
 
-    it("comes when the days are over, once, and counts anew from then", () => {
+    it("happens once when the interval elapses, and restarts the interval", () => {
       const schedule = { everyDays: 30 };
       const first = planRotation(undefined, schedule, start);
       assert.deepEqual(first, { everyDays: 30, generation: 0, since: start.toISOString() });
@@ -218,12 +218,12 @@ describe("the rotation of an access", () => {
       assert.equal(planRotation(known(second), schedule, after(61))?.generation, 2);
     });
 
-    it("begins to count when it is first given", () => {
+    it("starts counting when first configured", () => {
       const given = planRotation({}, { everyDays: 1 }, start);
       assert.deepEqual(given, { everyDays: 1, generation: 0, since: start.toISOString() });
     });
 
-    it("takes a shorter one into account at once, and none no longer", () => {
+    it("applies a shorter interval immediately and stops when the interval is removed", () => {
       const first = known(planRotation(undefined, { everyDays: 90 }, start));
       assert.equal(planRotation(first, { everyDays: 30 }, after(40))?.generation, 1);
       assert.deepEqual(planRotation(first, undefined, after(400)), {
@@ -234,7 +234,7 @@ describe("the rotation of an access", () => {
     });
   });
 
-  it("never makes one name of two", () => {
+  it("generates no colliding names", () => {
     const names = ["a", "a-r1", "a.", "b".repeat(63), `${"b".repeat(62)}c`].flatMap((name) =>
       [0, 1, 2, 10, 100].map((generation) => rotatedName(name, generation)),
     );

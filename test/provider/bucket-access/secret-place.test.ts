@@ -13,7 +13,7 @@ import { bucketAccessProvider as provider } from "../../support/providers";
 
 const place = "https://s3.internal:9000";
 
-describe("a place of the store that the program marked as secret", () => {
+describe("a store location marked as secret", () => {
   const access = new Lifecycle(provider);
   let driver: FakeDriver;
 
@@ -44,7 +44,7 @@ describe("a place of the store that the program marked as secret", () => {
     ["secretEndpoint", "endpoint", "region"],
     ["secretRegion", "region", "endpoint"],
   ] as const) {
-    it(`is a secret output too, and the other is as it was: ${output}`, async () => {
+    it(`makes only its own output secret: ${output}`, async () => {
       const { id, raw, outputs } = await access.create(inputs({ [mark]: true }));
       assert.deepEqual(raw[output], secretOutput(outputs[output]));
       assert.ok(typeof raw[open] === "string");
@@ -54,14 +54,14 @@ describe("a place of the store that the program marked as secret", () => {
     });
   }
 
-  it("that was none before is an update of the access, and no replacement", async () => {
+  it("updates the access without replacing it if it was not secret before", async () => {
     const { outputs } = await access.create(inputs());
     const { inputs: news } = await access.check(inputs(), inputs({ secretEndpoint: true }));
     const { changes, replaces } = await access.diff(outputs, news);
     assert.deepEqual([changes, replaces], [true, []]);
   });
 
-  it("is told to the provider by the class", async () => {
+  it("is reported to the provider by the resource class", async () => {
     const registered = await run(() => {
       const store = new cosi.Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
       const bucket = new cosi.Bucket("photos", { driver: store });

@@ -9,7 +9,7 @@ import { bucketAccessProvider as accessProvider } from "../../support/providers"
 
 const down = { code: status.UNAVAILABLE, message: "down" };
 
-describe("the account that gives way in a rotation", () => {
+describe("the old account in a rotation", () => {
   const access = new Lifecycle(accessProvider);
   let driver: StoringDriver;
   let old: Properties;
@@ -35,7 +35,7 @@ describe("the account that gives way in a rotation", () => {
     driver.fake.stop();
   });
 
-  /** The next run of a program, up to the moment at which the engine decides. */
+  /** Starts the next run, up to the engine's planning decision. */
   const nextRun = async (state: Properties, news: Properties) => {
     beginRun();
     return access.diff(state, (await access.check(state, news)).inputs);
@@ -50,10 +50,10 @@ describe("the account that gives way in a rotation", () => {
   };
   const live = () => [...driver.accounts.keys()];
 
-  describe("while its successor is not granted, as with --continue-on-error", () => {
+  describe("while its replacement is not granted, as with --continue-on-error", () => {
     const stays = new RegExp("RotationIncomplete.*-r1-.*pulumi up");
 
-    it("is not revoked in the run of the rotation, and is by the up that grants", async () => {
+    it("is not revoked until an up completes the grant", async () => {
       const failed = await failedRotation();
       await assert.rejects(access.delete(old), stays);
       assert.deepEqual(live(), [old["accountId"]]);
@@ -64,7 +64,7 @@ describe("the account that gives way in a rotation", () => {
       assert.deepEqual(live(), [made["accountId"]]);
     });
 
-    it("is not revoked by a later up that fails again, before the grant or in it", async () => {
+    it("is not revoked by a later up that fails before or during the grant", async () => {
       const failed = await failedRotation();
       await nextRun(failed, inputs(2));
       await assert.rejects(access.delete(old), stays);
@@ -75,7 +75,7 @@ describe("the account that gives way in a rotation", () => {
       assert.deepEqual(live(), [old["accountId"]]);
     });
 
-    it("is revoked by a destroy, also one that refreshes first", async () => {
+    it("is revoked by destroy, with or without a refresh", async () => {
       const failed = await failedRotation();
       beginRun();
       await access.diff((await access.read(failed)).outputs, failed);
@@ -84,7 +84,7 @@ describe("the account that gives way in a rotation", () => {
       assert.deepEqual(live(), []);
     });
 
-    it("is revoked where its access has left the program, and where it ends first by another change", async () => {
+    it("is revoked if its access is removed or another change deletes it first", async () => {
       beginRun();
       await access.delete(old);
       assert.deepEqual(live(), []);
@@ -97,7 +97,7 @@ describe("the account that gives way in a rotation", () => {
     });
   });
 
-  describe("at a driver that gives all accounts the same credentials", () => {
+  describe("with a driver that gives all accounts the same credentials", () => {
     const credentials = { ...s3Secrets(), accessKeyID: "AKSHARED" };
     beforeEach(async () => {
       driver.on("done", ({ rpc, request }) =>
@@ -109,7 +109,7 @@ describe("the account that gives way in a rotation", () => {
     });
     const shared = (trigger: number) => inputs(trigger, { logicalName: "shared" });
 
-    it("is not revoked, as that could end what is in use, and a warning says so and what to do", async () => {
+    it("is kept with an actionable warning, since revoking could invalidate active keys", async () => {
       await nextRun(old, shared(2));
       const made = (await access.create(shared(2))).outputs;
       const lines = await printed(() => access.delete(old));
@@ -120,7 +120,7 @@ describe("the account that gives way in a rotation", () => {
       );
       assert.ok(!lines.join("\n").includes("AKSHARED"));
 
-      // Nor by the next run, where this one was killed before the state.
+      // Nor by the next run, if this one was killed before saving the state.
       await nextRun(made, shared(2));
       await printed(() => access.delete(old));
       assert.deepEqual(driver.rpcs(), ["grant"]);
@@ -133,14 +133,14 @@ describe("the account that gives way in a rotation", () => {
     });
   });
 
-  describe("whose revoke is answered with NOT_FOUND", () => {
+  describe("whose revoke returns NOT_FOUND", () => {
     const gone = { code: status.NOT_FOUND, message: "no such user" };
     const rotated = async (): Promise<Properties> => {
       await nextRun(old, inputs(2));
       return (await access.create(inputs(2))).outputs;
     };
 
-    it("is done once the program says revokeNotFound: ignore, which the entry does not, and not before", async () => {
+    it("counts as revoked only once the program sets revokeNotFound: ignore, although the state does not", async () => {
       const made = await rotated();
       driver.refuse("revoke", gone);
       await assert.rejects(
@@ -153,14 +153,14 @@ describe("the account that gives way in a rotation", () => {
       assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
     });
 
-    it("is an error again once the program no longer says so, though the entry does", async () => {
+    it("fails again once the program removes the option, although the state has it", async () => {
       const made = await rotated();
       await nextRun(made, inputs(2));
       driver.refuse("revoke", gone);
       await assert.rejects(access.delete({ ...old, revokeNotFound: "ignore" }), /no such user/);
     });
 
-    it("is told the variable alone where its access has left a program that has others", async () => {
+    it("gets an error that suggests only the environment variable if its access was removed from the program", async () => {
       beginRun();
       await access.check({}, inputs(1, { logicalName: "another" }));
       driver.refuse("revoke", gone);

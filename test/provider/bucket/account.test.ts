@@ -11,7 +11,7 @@ import { bucketAccessProvider as accessProvider, bucketProvider } from "../../su
 
 const bucket = new Lifecycle(bucketProvider);
 
-describe("a bucket that comes with its account, without a cluster (contract cosi-2020-02)", () => {
+describe("a bucket created with its account, without a cluster (contract cosi-2020-02)", () => {
   let driver: StoringHandler;
 
   before(async () => {
@@ -36,7 +36,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     ...changes,
   });
 
-  it("keeps credentials, checksum and what a delete does in its outputs", async () => {
+  it("outputs credentials, checksum and delete behavior", async () => {
     const { outputs } = await bucket.create(inputs({ deletionPolicy: "Retain" }));
     const credentials = outputs["credentials"] as Record<string, string>;
     assert.equal(credentials["accessKeyId"], [...driver.accounts.values()][0]?.accessKeyId);
@@ -52,7 +52,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     ["it was made with", {}],
     ["was granted for a bucket that is there", { existingBucketId: "legacy" }],
   ] as const) {
-    it(`marks the account that ${what} as secret, so that no state shows it [K02-076]`, async () => {
+    it(`marks the account that ${what} as secret in the state [K02-076]`, async () => {
       const { outputs, raw } = await bucket.create(inputs(changes));
       const { accessKeyId = "", secretKey = "" } = [...driver.accounts.values()][0] ?? {};
       const shown = (state: Properties): string =>
@@ -65,21 +65,21 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     });
   }
 
-  it("takes the program's word on NOT_FOUND to the revoke, which an entry that goes does not have", async () => {
+  it("uses the program's revokeNotFound when the old state entry lacks it", async () => {
     const gone = { code: status.NOT_FOUND, message: "no such user" };
     const { outputs } = await bucket.create(inputs());
     beginRun();
     driver.refuse("revoke", gone);
     await assert.rejects(bucket.delete(outputs), /set revokeNotFound to "ignore"/);
     beginRun();
-    // The engine asks so before it replaces, and then deletes what is in the state.
+    // The engine makes this call before a replacement, then deletes using the stored state.
     await bucket.check(outputs, inputs({ accessMode: "ro", revokeNotFound: "ignore" }));
     driver.refuse("revoke", gone);
     const lines = await printed(() => bucket.delete(outputs));
     assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
   });
 
-  it("has an account granted for a bucket that is there, and a repeat gets the same one", async () => {
+  it("grants an account for an existing bucket idempotently", async () => {
     const existing = inputs({ existingBucketId: "legacy", bucketIdentifier: { region: "eu-9" } });
     const { outputs } = await bucket.create(existing);
     await bucket.create(existing);
@@ -92,17 +92,17 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     assert.equal(driver.accounts.size, 0);
   });
 
-  it("leaves an account that another resource of the run has to that one", async () => {
+  it("does not revoke an account that another resource owns", async () => {
     const existing = inputs({ existingBucketId: "legacy" });
     const { outputs } = await bucket.create(existing);
     beginRun();
-    // The same account again: the program has renamed nothing but the entry in the state.
+    // The account is the same: only the resource was renamed.
     await bucket.update(outputs, existing);
     await bucket.delete(outputs);
     assert.deepEqual(driver.rpcs(), ["grant"]);
   });
 
-  it("is revoked where replaceOnChanges makes its bucket anew, though its diff says that it stays", async () => {
+  it("revokes the account when replaceOnChanges recreates the bucket, although diff reports no replacement", async () => {
     const olds = inputs({ existingBucketId: "legacy" });
     const { outputs } = await bucket.create(olds);
     beginRun();
@@ -115,7 +115,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     assert.deepEqual(driver.rpcs(), ["grant", "revoke", "grant"]);
   });
 
-  it("is made anew where its mode or what is known of it changes", async () => {
+  it("is recreated when its mode or bucket details change", async () => {
     const { outputs } = await bucket.create(inputs({ deletionPolicy: "Retain" }));
     for (const [changes, property] of [
       [{ accessMode: "ro" }, "accessMode"],
@@ -127,7 +127,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     }
   });
 
-  it("has another computed name in another mode, and without one the name that it always had [GRPC-016]", async () => {
+  it("includes the mode in its computed name only if one is set [GRPC-016]", async () => {
     const nameOf = async (changes: Properties) => (await bucket.check({}, inputs(changes))).inputs["name"];
     const { driverName, seed } = handlerReference(driver.fake.endpoint);
     const name = await nameOf({});
@@ -145,7 +145,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     assert.deepEqual([...driver.buckets.keys()].sort(), names.slice(1).map(String).sort());
   });
 
-  it("is not made in another mode under a name of the program's while it stays there [GRPC-016]", async () => {
+  it("rejects a mode change that would reuse the explicit name of a retained bucket [GRPC-016]", async () => {
     const { outputs } = await bucket.create(inputs({ name: "legacy" }));
     beginRun();
     const { inputs: checked } = await bucket.check(outputs, inputs({ name: "legacy", accessMode: "ro" }));
@@ -155,10 +155,10 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     );
   });
 
-  describe("whose create lost its answer, and is then told ALREADY_EXISTS", () => {
+  describe("whose create returns ALREADY_EXISTS after a lost response", () => {
     const exists = { code: status.ALREADY_EXISTS, message: "there" };
 
-    /** What the state keeps of it, and what the run says. */
+    /** Returns the stored state and the error message. */
     async function failed(changes: Properties): Promise<{ olds: Properties; text: string }> {
       const off = driver.on("done", () => Promise.resolve({ code: status.UNAVAILABLE, message: "lost" }));
       const quick = { ...handlerReference(driver.fake.endpoint), retryBudgetSeconds: 0.001 };
@@ -177,7 +177,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
       return { olds: wire(properties), text };
     }
 
-    it("is never deleted by a name of the program's, which may be somebody else's bucket", async () => {
+    it("is never deleted by an explicit name, which may belong to someone else", async () => {
       const { olds, text } = await failed({ name: "shared" });
       assert.match(text, /\[BucketAlreadyExists\].*Bucket shared .*Check who owns it.*pulumi state delete/);
       assert.doesNotMatch(text, /Remove the resource from the program/);
@@ -189,7 +189,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
       assert.deepEqual([...driver.buckets.keys()], ["shared"]);
     });
 
-    it("is deleted by a name that nobody else sends [K02-097] [K02-111]", async () => {
+    it("is deleted by a computed name [K02-097] [K02-111]", async () => {
       const { olds, text } = await failed({});
       assert.match(
         text,
@@ -223,14 +223,14 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
       /^\[InvalidArgument\] revokeNotFound is "maybe".*"fail" or "ignore"/,
     ],
   ] as const) {
-    it(`is refused with ${what}`, async () => {
+    it(`is rejected with ${what}`, async () => {
       const { failures } = await bucket.check({}, inputs(changes));
       assert.equal(failures.length, 1, failures.join());
       assert.match(failures[0] ?? "", text);
     });
   }
 
-  it("is refused with inputs that another contract has no use for", async () => {
+  it("has inputs that other contracts reject", async () => {
     const july = controllerReference(driver.fake.endpoint);
     const { failures } = await bucket.check({}, { driver: july, logicalName: "photos", accessMode: "ro" });
     assert.match(
@@ -239,7 +239,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     );
   });
 
-  it("is not mixed with the objects of another API model, nor theirs with another contract", async () => {
+  it("rejects a mismatch between API model and contract", async () => {
     const objects = (model: string): Properties => ({
       model,
       kubernetes: {},
@@ -262,7 +262,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     );
   });
 
-  it("needs no access beside it, which says what to use", async () => {
+  it("rejects a separate access and suggests the alternative", async () => {
     const access = {
       driver: handlerReference(driver.fake.endpoint),
       logicalName: "web",

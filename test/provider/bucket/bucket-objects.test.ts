@@ -15,7 +15,7 @@ const objects = (uid: string): Properties => ({
   bucket: { name: "archive-2019", uid },
 });
 
-describe("a bucket that exists, and has a Bucket object", () => {
+describe("an existing bucket with a Bucket object", () => {
   const inputs = {
     driver: driverReference("unix:///run/absent.sock"),
     logicalName: "archive",
@@ -23,7 +23,7 @@ describe("a bucket that exists, and has a Bucket object", () => {
     objects: objects("uid-1"),
   };
 
-  /** What the state keeps of it. */
+  /** The bucket's stored state. */
   const recorded = async (): Promise<Properties> => {
     const { inputs: checked, failures } = await bucket.check({}, inputs);
     assert.deepEqual(failures, []);
@@ -34,12 +34,12 @@ describe("a bucket that exists, and has a Bucket object", () => {
     return (await bucket.diff(olds, { ...olds, ...change })).replaces;
   };
 
-  it("goes with the object when that will be replaced, which the engine asks with objects that are unknown", async () => {
+  it("is replaced with its object, which the engine signals with unknown objects", async () => {
     assert.deepEqual(await replaces({ objects: unknown, existingBucketId: unknown }), ["existingBucketId"]);
     assert.deepEqual(await replaces({ objects: unknown }), ["existingBucketId"]);
   });
 
-  it("stays while only its id, or the object's UID, is not known yet", async () => {
+  it("is not replaced if only its ID or the object's UID is unknown", async () => {
     assert.deepEqual(await replaces({ existingBucketId: unknown }), []);
     assert.deepEqual(await replaces({ objects: objects(unknown) }), []);
   });

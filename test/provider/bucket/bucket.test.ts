@@ -31,7 +31,7 @@ forEachContract("Bucket", (contract) => {
   });
 
   describe("check", () => {
-    it("needs neither driver nor cluster, and fails on no unknown value", async () => {
+    it("needs no driver or cluster and accepts unknown values", async () => {
       driver.stop();
       const everything = {
         parameters: unknown,
@@ -63,14 +63,14 @@ forEachContract("Bucket", (contract) => {
       for (const other of others) assert.match(String(other), /^[a-z0-9][a-z0-9-]{0,61}[a-z0-9]$/);
     });
 
-    it(`keeps the name that is in the state, whatever the resource is called now ${ids("[GRPC-028]", "[DEP-028]")}`, async () => {
+    it(`keeps the stored name when the resource is renamed ${ids("[GRPC-028]", "[DEP-028]")}`, async () => {
       const { outputs } = await bucket.create(inputs());
       const renamed = await bucket.check(outputs, inputs({ logicalName: "pictures", parent: "urn:new" }));
       assert.equal(renamed.inputs["name"], outputs["name"]);
       assert.deepEqual(await bucket.diff(outputs, renamed.inputs), { changes: false, replaces: [] });
     });
 
-    it("says that a preview does not know whether the bucket stays, where what names it comes from elsewhere", async () => {
+    it("reports a possible replacement if the bucket's name depends on an unknown value", async () => {
       const { outputs } = await bucket.create(inputs({ name: "photos-1" }));
       const said = async (changes: Properties): Promise<string[]> => {
         beginRun();
@@ -87,13 +87,13 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual(await said({ name: "photos-1" }), []);
     });
 
-    it("keeps seed and name of the driver where a preview does not know them", async () => {
+    it("keeps the driver's seed and name if they are unknown in a preview", async () => {
       const { outputs } = await bucket.create(inputs());
       const preview = await bucket.check(outputs, inputs({ driver: unknownReference() }));
       assert.deepEqual(await bucket.diff(outputs, preview.inputs), { changes: false, replaces: [] });
     });
 
-    it("fills in Retain, and says in words what a delete does", async () => {
+    it("defaults to Retain and describes the delete behavior", async () => {
       const retained = (await bucket.check({}, inputs())).inputs;
       assert.equal(retained["deletionPolicy"], "Retain");
       assert.match(String(retained["onDelete"]), say(/^keeps the bucket and its data/));
@@ -134,7 +134,7 @@ forEachContract("Bucket", (contract) => {
         /^\[InvalidArgument\] parameters has 4097 bytes/,
       ],
     ] as const) {
-      it(`refuses ${what}, and sends nothing`, async () => {
+      it(`rejects ${what}, and sends nothing`, async () => {
         const { failures } = await bucket.check({}, inputs(changes));
         assert.equal(failures.length, 1);
         assert.match(failures[0] ?? "", text);
@@ -142,12 +142,12 @@ forEachContract("Bucket", (contract) => {
       });
     }
 
-    it("takes a name of 63 characters and a map of 4096 bytes", async () => {
+    it("accepts a 63-character name and a 4096-byte map", async () => {
       const news = inputs({ name: "n".repeat(63), parameters: { k: "v".repeat(4095) } });
       assert.deepEqual((await bucket.check({}, news)).failures, []);
     });
 
-    it("refuses a name that another bucket of the program sends to the same driver, and names both", async () => {
+    it("rejects a name that another bucket of the program sends to the same driver, and names both", async () => {
       assert.deepEqual((await bucket.check({}, inputs({ name: "one" }))).failures, []);
       assert.deepEqual(
         (await bucket.check({}, inputs({ name: "one" }))).failures,
@@ -162,7 +162,7 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual((await bucket.check({}, inputs({ name: "two", logicalName: "thumbs" }))).failures, []);
     });
 
-    it("keeps what was copied from a class while the class name stays", async () => {
+    it("keeps copied class values while the class name is unchanged", async () => {
       const classed = { bucketClassName: "gold", parameters: { tier: "1" }, deletionPolicy: "Delete" };
       const { outputs } = await bucket.create(inputs(classed));
       const edited = { bucketClassName: "gold", parameters: { tier: "2" }, deletionPolicy: "Retain" };
@@ -190,7 +190,7 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual(Object.fromEntries(request.parameters), parameters);
     });
 
-    it("returns every declared output, null where there is none, and all inputs", async () => {
+    it("returns all inputs and declared outputs, with null for missing values", async () => {
       driver.on(paths.create, () => Buffer.from("0a026231", "hex"));
       const { outputs } = await bucket.create(inputs({ parameters: { k: "v" } }));
       assert.equal(outputs["bucketId"], "b1");
@@ -203,7 +203,7 @@ forEachContract("Bucket", (contract) => {
       }
     });
 
-    it(`takes a bucket over by its id and never creates or deletes it ${ids("[GRPC-012] [CASE-C23] [CASE-C34]", "[DEP-015]")}`, async () => {
+    it(`adopts a bucket by ID and never creates or deletes it ${ids("[GRPC-012] [CASE-C23] [CASE-C34]", "[DEP-015]")}`, async () => {
       const { id, outputs } = await bucket.create(inputs({ existingBucketId: "eu/old" }));
       assert.equal(id, "eu/old");
       assert.equal(outputs["bucketId"], "eu/old");
@@ -233,7 +233,7 @@ forEachContract("Bucket", (contract) => {
       assert.ok(!lines.join().includes(token));
     });
 
-    it("leaves no entry when the driver refuses for sure", async () => {
+    it("stores nothing after a definite rejection", async () => {
       driver.on(paths.create, () => ({ code: status.INVALID_ARGUMENT, message: "nope=1 is unknown" }));
       await assert.rejects(bucket.create(inputs()), (error: unknown) => {
         assert.ok(error instanceof Error);
@@ -256,7 +256,7 @@ forEachContract("Bucket", (contract) => {
       assert.equal(new Set(driver.bodies("DriverCreateBucket")).size, 1);
     });
 
-    it("reads ALREADY_EXISTS as its own success only after an attempt without an answer", async () => {
+    it("treats ALREADY_EXISTS as success only after an unanswered attempt", async () => {
       driver.on(paths.create, (_, earlier) =>
         earlier === 0 ? { code: status.UNAVAILABLE } : { code: status.ALREADY_EXISTS, message: "taken" },
       );
@@ -272,14 +272,14 @@ forEachContract("Bucket", (contract) => {
       );
     });
 
-    it("does not take a user's name for its own after an attempt without an answer", async () => {
+    it("does not assume that it owns an explicit name after an unanswered attempt", async () => {
       driver.on(paths.create, (_, earlier) =>
         earlier === 0 ? { code: status.UNAVAILABLE } : { code: status.ALREADY_EXISTS, message: "taken" },
       );
       await failedResource(bucket.create(inputs({ name: "mine" })));
     });
 
-    it(`keeps a failed entry when OK comes without an id, and sends the same again ${ids("[GRPC-035]", "[DEP-034]")}`, async () => {
+    it(`keeps a failed entry if OK has no ID, and resends the request ${ids("[GRPC-035]", "[DEP-034]")}`, async () => {
       driver.on(paths.create, (_, earlier) => (earlier === 0 ? Buffer.alloc(0) : answers.created("b1")));
       const failed = await failedResource(bucket.create(inputs()));
       assert.match(failed.message, say(/fake\.example\.com returned no bucket_id/));
@@ -300,7 +300,7 @@ forEachContract("Bucket", (contract) => {
       assert.equal(driver.calls.length, calls);
     });
 
-    it("names what forces a replacement, and deletes first", async () => {
+    it("lists the properties that force a replacement, and deletes first", async () => {
       const { outputs } = await bucket.create(inputs());
       const { inputs: news } = await bucket.check(outputs, inputs({ parameters: { k: "v" } }));
       assert.deepEqual(await bucket.diff(outputs, news), {
@@ -310,14 +310,14 @@ forEachContract("Bucket", (contract) => {
       });
     });
 
-    it("updates for another endpoint, and replaces nothing", async () => {
+    it("updates in place when the endpoint changes", async () => {
       const { outputs } = await bucket.create(inputs());
       const moved = driverReference("unix:///elsewhere.sock");
       const { inputs: news } = await bucket.check(outputs, inputs({ driver: moved }));
       assert.deepEqual(await bucket.diff(outputs, news), { changes: true, replaces: [] });
     });
 
-    it("takes an unknown value for a possible change, and an unknown claim for a replacement", async () => {
+    it("treats an unknown value as a possible change and an unknown claim as a replacement", async () => {
       const { outputs } = await bucket.create(inputs());
       const maybe = (await bucket.check(outputs, inputs({ parameters: unknown }))).inputs;
       assert.deepEqual(await bucket.diff(outputs, maybe), { changes: true, replaces: [] });
@@ -326,7 +326,7 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual((await bucket.diff(outputs, orphaned)).replaces, ["name"]);
     });
 
-    it("refuses a replacement that would delete data until protectData is false in the state", async () => {
+    it("rejects a replacement that would delete data until protectData is false in the state", async () => {
       const policy = { deletionPolicy: "Delete" };
       const { outputs } = await bucket.create(inputs(policy));
       const change = async (olds: Properties) =>
@@ -336,7 +336,7 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual((await change(freed)).replaces, ["parameters"]);
     });
 
-    it("protects no data where nothing was made", async () => {
+    it("skips data protection if no bucket was created", async () => {
       const policy = { deletionPolicy: "Delete" };
       const { outputs } = await bucket.create(inputs(policy));
       const olds = { ...outputs, bucketId: null, nothingMade: true };
@@ -348,7 +348,7 @@ forEachContract("Bucket", (contract) => {
   });
 
   describe("delete", () => {
-    it("keeps the bucket unless the program says Delete [CASE-U19]", async () => {
+    it("retains the bucket unless the policy is Delete [CASE-U19]", async () => {
       const { outputs } = await bucket.create(inputs());
       beginRun();
       await bucket.delete(outputs);
@@ -378,14 +378,14 @@ forEachContract("Bucket", (contract) => {
       );
     });
 
-    it("fails with the driver's words while the bucket holds objects", async () => {
+    it("fails with the driver's message if the bucket is not empty", async () => {
       driver.on(paths.delete, () => ({ code: status.FAILED_PRECONDITION, message: "3 objects" }));
       const { outputs } = await bucket.create(inputs({ deletionPolicy: "Delete" }));
       beginRun();
       await assert.rejects(bucket.delete(outputs), say(/FAILED_PRECONDITION: 3 objects.*bucket photos-/));
     });
 
-    it(`learns the id of a bucket whose create had no known outcome by the same create ${ids("[GRPC-054]", "[DEP-049]")}`, async () => {
+    it(`repeats an unconfirmed create to recover the bucket ID ${ids("[GRPC-054]", "[DEP-049]")}`, async () => {
       driver.on(paths.create, (_, earlier) =>
         earlier < 3 ? { code: status.UNKNOWN } : answers.created("b-9"),
       );
@@ -412,7 +412,7 @@ forEachContract("Bucket", (contract) => {
       assert.equal(driver.calls.length, calls);
     });
 
-    it("drops only the entry when another resource of the run has the bucket now", async () => {
+    it("only removes the state entry if another resource now owns the bucket", async () => {
       const fixed = { deletionPolicy: "Delete", name: "fixed" };
       const { outputs } = await bucket.create(inputs(fixed));
       beginRun();
@@ -422,17 +422,17 @@ forEachContract("Bucket", (contract) => {
       assert.ok(!driver.paths().includes("DriverDeleteBucket"));
     });
 
-    it("deletes what a refresh of the same run has compared before", async () => {
+    it("deletes after a refresh and diff in the same run", async () => {
       const { outputs } = await bucket.create(inputs({ deletionPolicy: "Delete" }));
       beginRun();
-      // `destroy --refresh`: the engine reads, then asks for a diff with the inputs of the state, and no check.
+      // `destroy --refresh`: the engine calls read, then diff with the stored inputs, but not check.
       const read = await bucket.read(outputs);
       await bucket.diff(read.outputs, read.inputs);
       await bucket.delete(read.outputs);
       assert.equal(driver.bodies("DriverDeleteBucket").length, 1);
     });
 
-    it("keeps the bucket that another resource of the program has under the same id", async () => {
+    it("retains a bucket whose ID another resource uses", async () => {
       const { outputs } = await bucket.create(inputs({ deletionPolicy: "Delete", name: "twice" }));
       beginRun();
       await bucket.diff(
@@ -443,7 +443,7 @@ forEachContract("Bucket", (contract) => {
       assert.ok(!driver.paths().includes("DriverDeleteBucket"));
     });
 
-    it("tells the same name at another store from its own", async () => {
+    it("distinguishes same-named buckets in different stores", async () => {
       const fixed = { deletionPolicy: "Delete", name: "fixed" };
       const other = await obligingDriver().start();
       try {
@@ -461,7 +461,7 @@ forEachContract("Bucket", (contract) => {
       }
     });
 
-    it("deletes nothing for an entry of unknown outcome whose name another resource of the run has now", async () => {
+    it("does not delete an unconfirmed bucket whose name another resource now uses", async () => {
       const fixed = { deletionPolicy: "Delete", name: "fixed" };
       driver.on(paths.create, (_, earlier) =>
         earlier < 3 ? { code: status.UNKNOWN } : answers.created("b-1"),
@@ -473,7 +473,7 @@ forEachContract("Bucket", (contract) => {
       assert.ok(!driver.paths().includes("DriverDeleteBucket"));
     });
 
-    it(`sends nothing to a driver of another name ${ids("[GRPC-009]", "[DEP-009]")}`, async () => {
+    it(`sends nothing to a driver with a different name ${ids("[GRPC-009]", "[DEP-009]")}`, async () => {
       const { outputs } = await bucket.create(inputs({ deletionPolicy: "Delete" }));
       beginRun();
       const other = await obligingDriver("other.example.com").start();

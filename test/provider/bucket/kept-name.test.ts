@@ -13,7 +13,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
   beforeEach(async () => {
     beginRun();
     driver = await strictDriver().start();
-    // One attempt per call: its answer is lost, and its outcome is not known.
+    // One attempt per call, so a lost response leaves the outcome unknown.
     const reference = driverReference(driver.fake.endpoint, { retryBudgetSeconds: 0.001 });
     inputs = (changes = {}) => ({
       driver: reference,
@@ -29,7 +29,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     driver.fake.stop();
   });
 
-  /** What the engine asks before it replaces anything: `check` and `diff` against the state. */
+  /** Runs `check` and `diff` against the state, as the engine does before a replacement. */
   async function plan(olds: Properties, news: Properties): Promise<string[]> {
     beginRun();
     const { inputs: checked, failures } = await bucket.check(olds, news);
@@ -39,7 +39,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
 
   const changed = { parameters: { tier: "2" } };
 
-  it(`is refused under the name that the program gave, with bucket, property and the ways on ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`is rejected under the same explicit name, with the bucket, property and remedies ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const { outputs } = await bucket.create(inputs());
     await assert.rejects(
       plan(outputs, inputs(changed)),
@@ -50,7 +50,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     assert.deepEqual(driver.rpcs(), ["Create"]);
   });
 
-  it(`makes a bucket of another name beside the old one ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`creates a second bucket under a different name ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const { outputs } = await bucket.create(inputs());
     const news = inputs({ ...changed, name: "pictures" });
     assert.deepEqual(await plan(outputs, news), ["name", "parameters"]);
@@ -59,7 +59,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     assert.deepEqual([...driver.buckets.keys()], ["photos", "pictures"]);
   });
 
-  it("goes on where its name is no longer sent: by the bucket's id, at another driver, or as a computed one", async () => {
+  it("is allowed with a bucket ID, another driver or a computed name", async () => {
     const { outputs } = await bucket.create(inputs());
     const byId = inputs({ name: undefined, existingBucketId: "photos" });
     assert.deepEqual(await plan(outputs, byId), ["existingBucketId"]);
@@ -77,7 +77,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     assert.deepEqual(await plan(computed.outputs, news), ["parameters"]);
   });
 
-  it("goes by what the program says by then: a name that it takes back, or one that was computed and is written out", async () => {
+  it("is allowed if the explicit name is removed, and rejected if the computed name is made explicit", async () => {
     const { outputs } = await bucket.create(inputs());
     assert.deepEqual(await plan(outputs, inputs({ name: undefined, ...changed })), ["parameters"]);
     beginRun();
@@ -86,7 +86,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     await assert.rejects(plan(computed.outputs, inputs(written)), say(/bucket p-\w+ .*another name/));
   });
 
-  it("is refused for a bucket that existed before, under its own name, and not under a computed one", async () => {
+  it("is rejected under a pre-existing bucket's name, but not under a computed name", async () => {
     const { outputs } = await bucket.create(inputs({ name: undefined, existingBucketId: "photos" }));
     await assert.rejects(
       plan(outputs, inputs()),
@@ -96,14 +96,14 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     assert.deepEqual(driver.rpcs(), []);
   });
 
-  it("is refused for a bucket that was taken over by its name", async () => {
+  it("is rejected for a bucket adopted by name", async () => {
     driver.answer("create", { code: status.ALREADY_EXISTS, message: "taken" });
     let outputs: Properties = {};
     await printed(async () => ({ outputs } = await bucket.create(inputs({ nameAsId: true }))));
     await assert.rejects(plan(outputs, inputs({ nameAsId: true, ...changed })), /another name/);
   });
 
-  it("is refused for one that may exist, and not for one that was never made", async () => {
+  it("is rejected if the bucket may exist, but not if it was never created", async () => {
     driver.answer("create", lost);
     const olds = wire((await failedResource(bucket.create(inputs()))).properties);
     await assert.rejects(
@@ -115,7 +115,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     assert.deepEqual(await plan({ ...olds, nothingMade: true }, inputs(changed)), ["parameters"]);
   });
 
-  it("is what the refusal of one that would delete data leads to, with another name", async () => {
+  it("is suggested by the data protection error, with a new name if needed", async () => {
     const policy = { deletionPolicy: "Delete" };
     const { outputs } = await bucket.create(inputs(policy));
     await assert.rejects(

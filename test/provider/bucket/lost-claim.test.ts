@@ -9,7 +9,7 @@ const unknown = pulumi.runtime.unknownValue;
 const parent = "urn:pulumi:test::shop::cosi:objectstorage:BucketClaim::photos";
 const lostClaim = "BucketClaim shop/photos (UID uid-1)";
 
-describe("a bucket whose claim somebody has removed, under Delete", () => {
+describe("a bucket with policy Delete whose claim was deleted externally", () => {
   const bucket = new Lifecycle(bucketProvider);
   const binding = new Lifecycle(bindingProvider);
 
@@ -30,18 +30,18 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
     },
   };
 
-  /** What the state keeps of it; `lost`: a refresh has found the claim gone. */
+  /** The bucket's stored state. `lost` means that a refresh found the claim missing. */
   async function recorded(lost: boolean): Promise<Properties> {
     const { inputs: checked } = await bucket.check({}, inputs);
     const made = { bucketId: "b-1", bucketInfo: null, adopted: false, drift: null, schemaVersion: 1 };
     return { ...checked, ...made, lostClaim: lost ? lostClaim : null };
   }
 
-  /** The engine's question for what goes with the Bucket object: with the state's inputs, those of the object unknown. */
+  /** Simulates the engine's diff of the Bucket object's dependents: stored inputs, with the object's unknown. */
   const asked = (olds: Properties, change: Properties = {}) =>
     bucket.diff(olds, { ...olds, name: unknown, objects: unknown, ...change });
 
-  /** The program's word comes with the binding of the claim, which is made before. */
+  /** The program's setting arrives through the claim's binding, which is created first. */
   const say = (protectData: boolean | undefined, calledNow = parent, uid = "uid-1", uidNow = unknown) => {
     const claim = { namespace: "shop", name: "photos", uid };
     const ofBinding = { owner: "organization/shop/test", resource: "photos", bucketNameFormat: "v0.2.2" };
@@ -56,14 +56,14 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
     );
   };
 
-  /** What the component is called from then on; the bucket keeps what it was called at its create. */
+  /** The component's new name. The bucket keeps the name recorded at creation. */
   const otherNames = {
     "a rename of the stack": "urn:pulumi:live::shop::cosi:objectstorage:BucketClaim::photos",
     "a move to another project": "urn:pulumi:test::depot::cosi:objectstorage:BucketClaim::photos",
     "a rename of the component by an alias": "urn:pulumi:test::shop::cosi:objectstorage:BucketClaim::images",
   };
   for (const [what, calledNow] of Object.entries(otherNames)) {
-    it(`is given up after ${what} too`, async () => {
+    it(`can also be deleted after ${what}`, async () => {
       const olds = await recorded(true);
       await say(false, calledNow);
       assert.deepEqual((await asked(olds)).replaces, ["name"]);
@@ -72,14 +72,14 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
     });
   }
 
-  it("is not given up by the word for a claim that has got the name of its component since", async () => {
+  it("ignores the setting of another claim that now has its component's name", async () => {
     const olds = await recorded(true);
     await say(undefined, otherNames["a rename of the component by an alias"]);
     await say(false, parent, "uid-7");
     await assert.rejects(asked(olds), /\[DataProtected\].*no longer exists/);
   });
 
-  it("is given up when the program says protectData: false, and not before; the error names the claim", async () => {
+  it("is protected until the program sets protectData: false, and the error names the claim", async () => {
     const olds = await recorded(true);
     await say(undefined);
     await assert.rejects(
@@ -93,7 +93,7 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
     await assert.rejects(asked(olds), /\[DataProtected\].*no longer exists/);
   });
 
-  it("is not given up by the way of another change", async () => {
+  it("stays protected against replacement by other changes", async () => {
     await say(false);
     await assert.rejects(asked(await recorded(true), { parameters: { tier: "cold" } }), /name, parameters/);
     await assert.rejects(
@@ -116,7 +116,7 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
     }
   });
 
-  it("is not given up while the claim is there: protectData has to be in the state first", async () => {
+  it("stays protected while the claim exists, until protectData is stored in the state", async () => {
     await say(false, parent, "uid-1", "uid-1");
     await assert.rejects(
       asked(await recorded(false)),

@@ -33,7 +33,7 @@ forEachContract("nameAsId", (contract) => {
     return { outputs, text: lines[0] ?? "" };
   }
 
-  it(`takes the name on a first ALREADY_EXISTS, with a warning ${ids("[GRPC-036] [CASE-C01]", "[DEP-035]")}`, async () => {
+  it(`uses the name after a first ALREADY_EXISTS, with a warning ${ids("[GRPC-036] [CASE-C01]", "[DEP-035]")}`, async () => {
     driver.on(paths.create, taken);
     const user = await create(inputs({ name: "mine-1" }));
     assert.equal(user.outputs["bucketId"], "mine-1");
@@ -47,14 +47,14 @@ forEachContract("nameAsId", (contract) => {
     await assert.rejects(bucket.create(inputs({ logicalName: "off", nameAsId: false })), /ALREADY_EXISTS/);
   });
 
-  it(`takes a user's name after an attempt without an answer, with a warning ${ids("[GRPC-036]", "[DEP-035]")}`, async () => {
+  it(`uses an explicit name after an unanswered attempt, with a warning ${ids("[GRPC-036]", "[DEP-035]")}`, async () => {
     driver.on(paths.create, (_, earlier) => (earlier === 0 ? { code: status.UNAVAILABLE } : taken()));
     const { outputs, text } = await create(inputs({ name: "mine-2" }));
     assert.equal(outputs["bucketId"], "mine-2");
     assert.match(text, say(/^warning: bucket mine-2: .*attempt whose response was lost; nameAsId adopts/));
   });
 
-  it(`takes the name where OK comes without an id, with a warning, and the bucket is ours ${ids("[GRPC-036]", "[DEP-035]")}`, async () => {
+  it(`uses the name and owns the bucket if OK has no ID, with a warning ${ids("[GRPC-036]", "[DEP-035]")}`, async () => {
     driver.on(paths.create, () => answers.created(""));
     const { outputs, text } = await create(inputs({ name: "mine-3", deletionPolicy: "Delete" }));
     assert.equal(outputs["bucketId"], "mine-3");
@@ -66,7 +66,7 @@ forEachContract("nameAsId", (contract) => {
     assert.equal(DriverDeleteBucketRequest.decode(Buffer.from(body, "hex")).bucketId, "mine-3");
   });
 
-  it("changes nothing where the driver tells an id", async () => {
+  it("has no effect if the driver returns an ID", async () => {
     driver.on(paths.create, () => answers.created("id-7"));
     const lines = await printed(async () => {
       assert.equal((await bucket.create(inputs())).outputs["bucketId"], "id-7");
@@ -74,7 +74,7 @@ forEachContract("nameAsId", (contract) => {
     assert.deepEqual(lines, []);
   });
 
-  it("never deletes a bucket that may be somebody else's, and refuses the policy Delete for it", async () => {
+  it("never deletes a bucket that may be somebody else's, and rejects the policy Delete for it", async () => {
     driver.on(paths.create, taken);
     const news = inputs({ name: "theirs" });
     await assert.rejects(
@@ -96,7 +96,7 @@ forEachContract("nameAsId", (contract) => {
     assert.ok(!driver.paths().includes("DriverDeleteBucket"));
   });
 
-  it("finishes an entry that failed without it, in place", async () => {
+  it("completes a previously failed entry in place", async () => {
     driver.on(paths.create, () => answers.created(""));
     const failed = await failedResource(bucket.create(inputs({ nameAsId: false })));
     assert.match(failed.message, /set nameAsId/);

@@ -27,14 +27,14 @@ describe("the deletion policy of a bucket with a class", () => {
     driver.fake.stop();
   });
 
-  it("changes in place, either way and without a call, where it is the program's own word", async () => {
+  it("changes in place in both directions without a call if set explicitly", async () => {
     let { outputs } = await bucket.create(inputs);
     const edited = { ...inputs, parameters: { tier: "cold" } };
     for (const [change, policy] of [
       [{ deletionPolicy: "Retain", ownDeletionPolicy: true }, "Retain"],
       [{ deletionPolicy: "Delete", ownDeletionPolicy: true }, "Delete"],
       [{ deletionPolicy: "Retain", ownDeletionPolicy: true }, "Retain"],
-      // The word is taken back: the policy is that of the copy again.
+      // Removing the override restores the policy copied from the class.
       [{ deletionPolicy: "Delete" }, "Delete"],
     ] as const) {
       const { inputs: checked } = await bucket.check(outputs, { ...edited, ...change });
@@ -46,7 +46,7 @@ describe("the deletion policy of a bucket with a class", () => {
     assert.deepEqual(driver.rpcs(), ["Create"]);
   });
 
-  it("stays where it is the class's, whatever becomes of that [OS1-011]", async () => {
+  it("ignores later class changes if inherited [OS1-011]", async () => {
     const { outputs } = await bucket.create(inputs);
     const { inputs: checked } = await bucket.check(outputs, { ...inputs, deletionPolicy: "Retain" });
     assert.equal(checked["deletionPolicy"], "Delete");

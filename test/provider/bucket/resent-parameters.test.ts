@@ -16,7 +16,7 @@ import { bucketProvider as provider } from "../../support/providers";
 const bucket = new Lifecycle(provider);
 const claim = { namespace: "shop", name: "photos", uid: "uid-1" };
 
-/** An API server with the claim, unless it refuses everything. */
+/** An API server that serves the claim or rejects every request. */
 class ClaimServer {
   refuses = false;
   readonly #server: Server = createServer((request, response) => {
@@ -27,7 +27,7 @@ class ClaimServer {
       .end(JSON.stringify(this.refuses ? { kind: "Status", reason: "Forbidden" } : { metadata }));
   });
 
-  /** @returns A kubeconfig that leads to it. */
+  /** @returns A kubeconfig for the server. */
   async start(): Promise<string> {
     this.#server.listen(0, "127.0.0.1");
     await once(this.#server, "listening");
@@ -42,11 +42,11 @@ class ClaimServer {
   }
 }
 
-describe("parameters that are sent again, where the objects cannot be written before", () => {
+describe("resent parameters, when writing the objects fails first", () => {
   let driver: FakeDriver;
   let server: ClaimServer;
   let inputs: (tier: string, changes?: Properties) => Properties;
-  /** What the state has of the bucket, whose parameters are those of the tier 1. */
+  /** The bucket's stored state, with tier 1 parameters. */
   let recorded: Properties;
 
   beforeEach(async () => {
@@ -80,7 +80,7 @@ describe("parameters that are sent again, where the objects cannot be written be
     server.stop();
   });
 
-  /** What the state keeps of an update whose objects cannot be written. */
+  /** The state after an update that cannot write its objects. */
   async function failed(olds: Properties, news: Properties): Promise<Properties> {
     beginRun();
     server.refuses = true;
@@ -94,7 +94,7 @@ describe("parameters that are sent again, where the objects cannot be written be
     return wire(failure.properties);
   }
 
-  /** The next run, which updates what has failed whatever `diff` says. @returns what the state has after it. */
+  /** Runs the next up, which updates a failed resource regardless of `diff`. @returns The new state. */
   async function nextUp(olds: Properties, news: Properties): Promise<Properties> {
     beginRun();
     const { inputs: checked } = await bucket.check(olds, news);
@@ -107,7 +107,7 @@ describe("parameters that are sent again, where the objects cannot be written be
       .bodies("DriverCreateBucket")
       .map((body) => DriverCreateBucketRequest.decode(Buffer.from(body, "hex")).parameters.get("tier"));
 
-  it("are sent by the next up, until which the state has the earlier ones [OBC-076] [GRPC-034]", async () => {
+  it("are sent by the next up and not stored until then [OBC-076] [GRPC-034]", async () => {
     const olds = await failed(recorded, inputs("2"));
     assert.deepEqual(olds["parameters"], { tier: "1" });
     const outputs = await nextUp(olds, inputs("2"));
@@ -116,7 +116,7 @@ describe("parameters that are sent again, where the objects cannot be written be
     assert.equal(outputs["parametersUnsettled"], undefined);
   });
 
-  it("are sent where an earlier run has left unknown which of them the driver has [OBC-076]", async () => {
+  it("are sent if an earlier run left the driver's parameters uncertain [OBC-076]", async () => {
     const unsettled = { ...recorded, parametersUnsettled: true };
     for (const tier of ["1", "2"]) {
       driver.calls.length = 0;
@@ -127,12 +127,12 @@ describe("parameters that are sent again, where the objects cannot be written be
     }
   });
 
-  it("are not sent where the change is taken back before", async () => {
+  it("are not sent if the change is reverted first", async () => {
     await nextUp(await failed(recorded, inputs("2")), inputs("1"));
     assert.deepEqual(sent(), []);
   });
 
-  it("stay as secret as they were", async () => {
+  it("keep their secret flag", async () => {
     const secret = { ...recorded, secretParameters: true };
     server.refuses = true;
     beginRun();

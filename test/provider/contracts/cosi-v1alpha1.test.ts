@@ -31,14 +31,14 @@ forEachContract("the form of cosi.v1alpha1", (contract) => {
     ...changes,
   });
 
-  it(`sends the bytes of the specification to its five paths and to no other ${ids("[GRPC-002]", "[DEP-002]")}`, async () => {
+  it(`sends the specified bytes to exactly the five specified paths ${ids("[GRPC-002]", "[DEP-002]")}`, async () => {
     const recorder = await new Http2Recorder({
       [onWire(paths.getInfo)]: bytes(answers.info()),
       [onWire(paths.create)]: hex("0a026231"),
       [onWire(paths.grant)]: bytes(answers.granted("u")),
     }).start();
     try {
-      /** What a life of driver, bucket and access sends, refresh included, the call of the identity left out. */
+      /** Requests sent in the lifecycle of a driver, bucket and access, including refresh but not the identity call. */
       const sent = async (parameters: unknown, authenticationType: unknown): Promise<string[]> => {
         recorder.requests.length = 0;
         const store = new Lifecycle(driverProvider);
@@ -130,7 +130,7 @@ forEachContract("the form of cosi.v1alpha1", (contract) => {
       ["unknown fields at both levels", "0a02623112080a060a017272017872017878016d01020304", s3("r", null)],
     ] as const;
 
-    it("of a create are read as what they say, whatever else is in them", async () => {
+    it("to a create are decoded, ignoring extra fields", async () => {
       for (const [what, bytes, expected] of created) {
         driver.on(paths.create, () => hex(bytes));
         const { reply } = await connection.client.createBucket({ name: "b1", parameters: {} }, target);
@@ -159,7 +159,7 @@ forEachContract("the form of cosi.v1alpha1", (contract) => {
       ["no credentials", "0a0175", {}],
     ] as const;
 
-    it("of a grant are read as what they say, the last of equal keys", async () => {
+    it("to a grant are decoded, using the last of duplicate keys", async () => {
       for (const [what, bytes, expected] of granted) {
         driver.on(paths.grant, () => hex(bytes));
         const { reply } = await connection.client.grantAccess(
@@ -175,7 +175,7 @@ forEachContract("the form of cosi.v1alpha1", (contract) => {
       }
     });
 
-    it(`with what this release does not know, or without what may be absent, pass a whole life ${ids("[GRPC-004]", "[DEP-004]")}`, async () => {
+    it(`with unknown fields or without optional fields work for a full lifecycle ${ids("[GRPC-004]", "[DEP-004]")}`, async () => {
       const grants = [answers.granted("u", { accessKeyID: "OLD1" }), answers.granted("u"), hex("720178")].map(
         bytes,
       );

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { isAddressKey } from "../../../provider/contracts/credentials/address-keys";
 
 describe("isAddressKey", () => {
-  it("is true for what says where something is, however it is written", () => {
+  it("is true for location keys in any spelling", () => {
     for (const key of [
       "bucketName",
       "AWS_ENDPOINT_URL_S3",
@@ -18,7 +18,7 @@ describe("isAddressKey", () => {
     }
   });
 
-  it("is false for what lets somebody in, and for words that only end alike", () => {
+  it("is false for credential keys and for words that only share a suffix", () => {
     for (const key of [
       "PGPASSWORD",
       "PGUSER",

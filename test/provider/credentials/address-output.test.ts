@@ -21,7 +21,7 @@ const addresses: readonly string[] = [
   `app:${password}@store.example.com:9000`,
 ];
 
-/** What everybody can read of a state. */
+/** The non-secret part of a state. */
 function plainIn(state: Properties): string {
   return JSON.stringify(state, (_key, part: unknown) => (isSecretOutput(part) ? "[secret]" : part));
 }
@@ -41,7 +41,7 @@ describe("an address as an output", () => {
     driver = undefined;
   });
 
-  it("is secret where something in it opens the door, at any depth, and plain else [GRPC-084]", () => {
+  it("is secret only if it contains credentials, at any depth [GRPC-084]", () => {
     for (const address of addresses) {
       for (const value of [address, { a: open, b: { c: address } }, [address]]) {
         assert.deepEqual(addressOutput(value), secretOutput(value));
@@ -56,7 +56,7 @@ describe("an address as an output", () => {
     ["without a password in plain sight", open, false],
     ["with a signature secret", signed, true],
   ] as const) {
-    it(`of an access is kept ${what}, also after a refresh [GRPC-084]`, async () => {
+    it(`of an access is stored correctly, also after a refresh: ${what} [GRPC-084]`, async () => {
       driver = await obligingDriver()
         .on(paths.grant, () => answers.granted("account", { ...s3Secrets(), endpoint }))
         .start();
@@ -70,7 +70,7 @@ describe("an address as an output", () => {
       }
     });
 
-    it(`that the program fills in is kept ${what} [GRPC-084]`, async () => {
+    it(`from the program is stored correctly: ${what} [GRPC-084]`, async () => {
       const keys = { accessKeyID: "AKEXAMPLE", accessSecretKey: "s3cr3t" };
       driver = await obligingDriver()
         .on(paths.grant, () => answers.granted("account", keys))
@@ -80,7 +80,7 @@ describe("an address as an output", () => {
       assert.deepEqual(raw["endpoint"], isSecret ? secretOutput(endpoint) : endpoint);
     });
 
-    it(`in what a driver tells of a bucket is kept ${what}, by the bucket and its accesses [GRPC-084] [K07-121]`, async () => {
+    it(`in the driver's bucket details is stored correctly by the bucket and its accesses: ${what} [GRPC-084] [K07-121]`, async () => {
       const context = message([4, message([1, { endpoint }])]);
       driver = await obligingController()
         .on(julyPaths.create, () =>
@@ -113,7 +113,7 @@ describe("an address as an output", () => {
       assert.equal(ctx.log.secrets.apply(endpoint), masked);
     });
 
-    it(`in a Bucket of the cluster is kept ${what} [K07-121]`, () => {
+    it(`in a Bucket object is stored correctly: ${what} [K07-121]`, () => {
       const { protocolFields, bucketInfo } = accessRequestOutputs({
         owner: "o",
         resource: "r",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { secretsWithin } from "../../../provider/util/secrets/address-password";
 
-describe("what opens the door within an address", () => {
+describe("the secret part of an address", () => {
   const cases: readonly (readonly [text: string, secrets: readonly string[]])[] = [
     ["postgres://app:S3cr3t@db.example.com:5432/x", ["S3cr3t"]],
     ["postgres://app:a%2Fb@db/x?sslmode=require", ["a%2Fb", "a/b"]],

@@ -27,30 +27,30 @@ describe("pickCredentials", () => {
   const s3 = { accessKeyID: value };
   const azure = { accessToken: value };
 
-  it("takes the entry of the wanted protocol among several", () => {
+  it("selects the entry for the requested protocol", () => {
     const both = granted({ s3, azure });
     assert.deepEqual(pickCredentials(both, "S3"), { protocol: "S3", secrets: s3 });
     assert.deepEqual(pickCredentials(both, "Azure"), { protocol: "Azure", secrets: azure });
   });
 
-  it("takes the only known entry where no protocol is wanted, beside foreign ones", () => {
+  it("selects the only recognized entry if no protocol is requested", () => {
     assert.deepEqual(pickCredentials(granted({ azure }), undefined).protocol, "Azure");
     assert.deepEqual(pickCredentials(granted({ gcs: { k: value }, foo: s3 }), undefined).protocol, "GCS");
   });
 
-  it("refuses the only entry where there is no place for it, and does not choose by that", () => {
+  it("rejects a sole unsupported entry and does not select by support", () => {
     const text = (entries: Record<string, Record<string, string>>) =>
       textOf(() => pickCredentials(granted(entries), undefined, ["S3", "Azure"]));
     assert.match(text({ gcs: { k: value } }), /UnusableCredentials.*not GCS.*entries: "gcs"$/);
     assert.match(text({ gcs: { k: value }, s3 }), /exactly one of the entries.*entries: "gcs", "s3"$/);
   });
 
-  it("keeps keys that no layout knows, whatever is in them", () => {
+  it("preserves keys that no layout uses, with any value", () => {
     const odd = { "a b": value, __proto: "1", "": "2" };
     assert.deepEqual(pickCredentials(granted({ s3: odd }), "S3").secrets, odd);
   });
 
-  it("names the entries found where none fits, and no value", () => {
+  it("lists the entries without their values if none matches", () => {
     const cases: readonly [Record<string, Record<string, string>>, CredentialProtocol | undefined, RegExp][] =
       [
         [{ s3, azure }, "GCS", /no credentials for GCS.*entries: "s3", "azure"$/],
@@ -75,7 +75,7 @@ describe("readCredentials", () => {
   const keys = { accessKeyID: "AK", accessSecretKey: value };
   const s3 = (secrets: Record<string, string>) => ({ protocol: "S3", secrets }) as const;
 
-  it("prefers what the driver says to the bucket's data, and these to the program's", () => {
+  it("prefers the driver's values, then the bucket's, then the program's", () => {
     const bucketInfo = { protocol: "S3", region: "info", signatureVersion: null } as const;
     const all = { endpoint: "http://program", region: "program", bucketInfo };
     const told = { ...keys, endpoint: "http://driver", region: "driver" };
@@ -94,7 +94,7 @@ describe("readCredentials", () => {
     assert.deepEqual(read(keys, {}), [null, null]);
   });
 
-  it("names all keys that are missing, and those that are there", () => {
+  it("lists all missing and present keys", () => {
     const text = (secrets: Record<string, string>) => textOf(() => readCredentials(s3(secrets), "Key", {}));
     assert.match(text({ "a b": value }), /omitted accessKeyID and accessSecretKey.*keys: a b$/);
     assert.match(text({ accessSecretKey: value }), /omitted accessKeyID.*keys: accessSecretKey$/);
@@ -111,11 +111,11 @@ describe("readCredentials", () => {
     assert.equal(readCredentials(s3(both), "Key", {}).accessKeyId, "AK");
   });
 
-  it("asks for no keys of an identity of the platform", () => {
+  it("requires no keys for a platform identity", () => {
     assert.equal(readCredentials(s3({}), "IAM", {}).accessKeyId, null);
   });
 
-  it("reads when an Azure token ends, and null for what is no time", () => {
+  it("parses an Azure token's expiry and returns null for an invalid time", () => {
     const expiry = (expiryTs?: string) =>
       readCredentials(
         {

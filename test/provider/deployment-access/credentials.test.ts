@@ -38,7 +38,7 @@ describe("the credentials of a DeploymentAccess", () => {
     driver.stop();
   });
 
-  it("are all that the driver gave, under its own names, and secret [DEP-088] [DEP-068]", async () => {
+  it("are secret and include all entries under the driver's names [DEP-088] [DEP-068]", async () => {
     const entries = {
       cred: { DB_USER: "u", "a b": secret },
       replica: { DB_USER: "r", DB_PASSWORD: `2-${secret}` },
@@ -66,7 +66,7 @@ describe("the credentials of a DeploymentAccess", () => {
     assert.deepEqual((await access.create(inputs())).outputs["credentials"], { cred: { DB_USER: "u" } });
   });
 
-  it("are none where no entry has a value: an error with Key, a warning with IAM [DEP-045]", async () => {
+  it("are missing if all entries are empty: an error with Key, a warning with IAM [DEP-045]", async () => {
     for (const nothing of [{}, { cred: {} }, { cred: { DB_USER: "" } }]) {
       driver.on(paths.grant, () => granted(nothing));
       beginRun();

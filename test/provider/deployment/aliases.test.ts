@@ -10,7 +10,7 @@ import { deploymentProvider as provider } from "../../support/providers";
 
 const { driverReference, obligingDriver } = contractsUnderTest.deployment;
 
-describe("the specification's words for a deployment's arguments", () => {
+describe("the specification's aliases for deployment arguments", () => {
   const deployment = new Lifecycle(provider);
   const given = new Map<string, Properties>();
   let driver: FakeDriver;
@@ -60,7 +60,7 @@ describe("the specification's words for a deployment's arguments", () => {
     assert.equal(new Set(bodies).size, 1);
   });
 
-  it("are refused beside name and parameters, with both inputs named [DEP-003]", () => {
+  it("cannot be combined with name and parameters, and the error names both inputs [DEP-003]", () => {
     assert.throws(
       () => make("both", { name: "a", deploymentName: "a" }),
       /^Error: \[InvalidArgument\] Deployment both: name and deploymentName/,

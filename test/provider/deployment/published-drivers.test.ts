@@ -40,7 +40,7 @@ describe("a published driver of the Deployment Interface", () => {
     driver.stop();
   });
 
-  it("of the third form has no grant: that is named, and create and delete go on [DEP-086]", async () => {
+  it("of the third variant fails a grant as unsupported, but can create and delete [DEP-086]", async () => {
     const unknown = (): Answer => ({
       code: status.UNIMPLEMENTED,
       message: "unknown method DriverGrantDeploymentAccess",
@@ -66,7 +66,7 @@ describe("a published driver of the Deployment Interface", () => {
     ]);
   });
 
-  it("of the fourth form answers no DriverGetInfo, and gets no other call: the expected service is named [DEP-086]", async () => {
+  it("of the fourth variant lacks DriverGetInfo and gets no other call; the error names the expected service [DEP-086]", async () => {
     const own = [
       "/deployment.v1alpha1.Identity/ProviderGetInfo",
       "/deployment.v1alpha1.Provisioner/ProviderCreateDeployment",
@@ -81,7 +81,7 @@ describe("a published driver of the Deployment Interface", () => {
     assert.deepEqual(driver.calls, []);
   });
 
-  it("of another contract is told from it, and which one it serves is said [DEP-086]", async () => {
+  it("with another contract is detected, and the error names that contract [DEP-086]", async () => {
     await use(
       new FakeDriver().on(paths.getInfo, () => answers.info()).on(paths.create, () => answers.created("b")),
     );
@@ -92,7 +92,7 @@ describe("a published driver of the Deployment Interface", () => {
     assert.deepEqual(new Set(driver.paths()), new Set(["DriverGetInfo"]));
   });
 
-  it("that says ALREADY_EXISTS to a repeat and NOT_FOUND to a delete ends without a loop [DEP-087]", async () => {
+  it("that returns ALREADY_EXISTS for a retry and NOT_FOUND for a delete causes no loop [DEP-087]", async () => {
     const strict = strictDriver();
     strict.refusesKnownNames = true;
     await use(strict.fake);
@@ -109,7 +109,7 @@ describe("a published driver of the Deployment Interface", () => {
     assert.deepEqual(strict.rpcs(), ["Create", "Create", "Delete"]);
   });
 
-  it("that says plain errors is tried three times, as they come as UNKNOWN [DEP-087]", async () => {
+  it("that returns plain errors gets three attempts, since they arrive as UNKNOWN [DEP-087]", async () => {
     await use(obligingDriver().on(paths.create, () => ({ code: status.UNKNOWN, message: "Error: oops" })));
     const failed = await failedResource(deployment.create(ofDeployment()));
     assert.match(failed.message, /DriverCreateDeployment: UNKNOWN: Error: oops \(3 attempts/);
@@ -120,7 +120,7 @@ describe("a published driver of the Deployment Interface", () => {
     assert.equal(driver.bodies("DriverDeleteBucket").length, 1);
   });
 
-  it("that revokes nothing, and has one id for all accounts, brings a warning of that [DEP-087]", async () => {
+  it("that revokes nothing and uses one ID for all accounts causes a warning [DEP-087]", async () => {
     await use(obligingDriver().on(paths.grant, () => answers.granted("admin")));
     let granted: Properties[] = [];
     const lines = await printed(async () => {

@@ -39,7 +39,7 @@ describe("secrets of deployments", () => {
 
   const body = (rpc: string): Buffer => Buffer.from(driver.bodies(rpc).at(-1) ?? "", "hex");
 
-  it("that are parameters reach create and delete in plain text, and the state marked as secret [DEP-067]", async () => {
+  it("in parameters reach create and delete as plain text and are stored as secrets [DEP-067]", async () => {
     const { outputs, raw } = await deployment.create({ ...secret, deletionPolicy: "Delete" });
     assert.deepEqual(raw["parameters"], {
       password: { [pulumi.runtime.specialSigKey]: pulumi.runtime.specialSecretSig, value: password },

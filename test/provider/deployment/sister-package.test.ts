@@ -36,7 +36,7 @@ describe("the packages deployment.v1alpha1 and database.v1alpha1", () => {
   beforeEach(beginRun);
   afterEach(closeConnections);
 
-  /** Paths and bodies of a life of a deployment and an access, as they come at a server that knows no gRPC. */
+  /** Paths and bodies that a raw server receives in the lifecycle of a deployment and an access. */
   async function requests(contract: ContractName & keyof typeof served): Promise<[string, string][]> {
     const { info, create, grant, status } = served[contract];
     const name = answers.info();
@@ -67,7 +67,7 @@ describe("the packages deployment.v1alpha1 and database.v1alpha1", () => {
     }
   }
 
-  it("get equal bytes under paths of their own, those of the specification [DEP-002] [DEP-089]", async () => {
+  it("send identical bytes to their own specified paths [DEP-002] [DEP-089]", async () => {
     const bodies = ["", "0a02623112060a016b120176", "0a026231", "0a026231120161180122060a016b120176"];
     const last = ["0a0262311201751a060a016b120176", "0a02623112060a016b120176"];
     for (const contract of ["deployment.v1alpha1", "database.v1alpha1"] as const) {

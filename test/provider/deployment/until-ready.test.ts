@@ -13,7 +13,7 @@ const { obligingDriver, driverReference } = contractsUnderTest.deployment;
 const statusPath = "/deployment.v1alpha1.Provisioner/DriverGetDeploymentStatus";
 const statusRpc = "DriverGetDeploymentStatus";
 
-/** DriverGetDeploymentStatusResponse, with this member of the status, or none. */
+/** DriverGetDeploymentStatusResponse with an optional status member. */
 const say = (member: "ready" | "pending" | "error" | undefined, value = true, text = ""): Buffer => {
   const numbers = { ready: 1, pending: 2, error: 3 };
   return message(
@@ -23,7 +23,7 @@ const say = (member: "ready" | "pending" | "error" | undefined, value = true, te
   );
 };
 
-describe("a deployment that is waited for", () => {
+describe("waiting for a deployment", () => {
   const deployment = new Lifecycle(provider);
   let driver: FakeDriver;
   let inputs: (changes?: Properties) => Properties;
@@ -47,7 +47,7 @@ describe("a deployment that is waited for", () => {
     driver.stop();
   });
 
-  /** Has the driver answer so, the last one for ever. */
+  /** Sets the driver's responses. The last one repeats. */
   const answering = async (...given: readonly Answer[]): Promise<void> => {
     await driver
       .on(statusPath, (_, earlier) => given[Math.min(earlier, given.length - 1)] ?? assert.fail("no answer"))
@@ -55,7 +55,7 @@ describe("a deployment that is waited for", () => {
   };
   const rpcs = (): string[] => driver.paths().filter((rpc) => rpc !== "DriverGetInfo");
 
-  it("is not asked for where the program does not say so, nor in a preview [DEP-011]", async () => {
+  it("does not poll by default or in a preview [DEP-011]", async () => {
     await answering(say("ready"));
     const news = inputs({ waitUntilReady: false });
     const { outputs } = await deployment.create(news);
@@ -65,7 +65,7 @@ describe("a deployment that is waited for", () => {
     assert.deepEqual(rpcs(), ["DriverCreateBucket"]);
   });
 
-  it("is asked for after the create until it is ready, at growing gaps [DEP-011] [DEP-012]", async () => {
+  it("polls with backoff after the create until it is ready [DEP-011] [DEP-012]", async () => {
     await answering(say("pending"), say(undefined), say("ready", false), say("ready"));
     const { outputs } = await deployment.create(inputs());
     assert.equal(outputs["deploymentId"], "d1");
@@ -73,7 +73,7 @@ describe("a deployment that is waited for", () => {
     assert.deepEqual(new Set(driver.bodies(statusRpc)), new Set(["0a026431"]));
     const times = driver.calls.filter(({ path }) => path === statusPath).map(({ at }) => at);
     const gaps = times.slice(1).map((at, n) => at - (times[n] ?? 0));
-    // Never shorter than the rule allows; a busy machine may make them longer.
+    // Only the lower bound is checked: a busy machine may wait longer.
     gaps.forEach((gap, n) => {
       assert.ok(gap >= 50 * 2 ** n * 0.75, `gap ${n + 1} is ${gap} ms`);
     });
@@ -93,7 +93,7 @@ describe("a deployment that is waited for", () => {
       /PERMISSION_DENIED: not you/,
     ],
   ] as const) {
-    it(`fails the run where it ${what}, and stays in the state: the next up asks again [DEP-012]`, async () => {
+    it(`fails if it ${what}, keeps it in the state and polls again in the next up [DEP-012]`, async () => {
       await answering(answer);
       const news = inputs({ readyTimeoutSeconds: 0.3 });
       const failed = await failedResource(deployment.create(news));
@@ -114,11 +114,11 @@ describe("a deployment that is waited for", () => {
     });
   }
 
-  it("is given ten minutes where the program does not say how long [DEP-012]", () => {
+  it("defaults to a ten-minute timeout [DEP-012]", () => {
     assert.equal(defaultReadyTimeoutSeconds, 600);
   });
 
-  it("is deleted by its id where it never was ready [DEP-012]", async () => {
+  it("deletes it by ID if it never became ready [DEP-012]", async () => {
     await answering(say("error"));
     const failed = await failedResource(deployment.create(inputs()));
     beginRun();
@@ -127,7 +127,7 @@ describe("a deployment that is waited for", () => {
     assert.deepEqual(driver.bodies("DriverDeleteBucket"), ["0a026431"]);
   });
 
-  it("is ready with its create at a driver without the call, which is asked once [DEP-013]", async () => {
+  it("treats it as ready after one call if the driver lacks the status RPC [DEP-013]", async () => {
     await answering({ code: status.UNIMPLEMENTED, message: "unknown method" });
     const lines = await printed(async () => {
       const { outputs } = await deployment.create(inputs());
@@ -139,7 +139,7 @@ describe("a deployment that is waited for", () => {
     assert.match(lines[0] ?? "", /^warning: deployment d1: .*does not report readiness/);
   });
 
-  it("is given up at the limit where the driver does not answer at all [DEP-012]", async () => {
+  it("times out if the driver never responds [DEP-012]", async () => {
     await driver.on(statusPath, () => new Promise<Answer>(() => undefined)).start();
     const hanging = inputs({ readyTimeoutSeconds: 0.5 });
     const reference = {
@@ -155,7 +155,7 @@ describe("a deployment that is waited for", () => {
   });
 
   for (const member of ["error", "pending"] as const) {
-    it(`shows no secret parameter that the driver repeats when it says ${member} [DEP-068]`, async () => {
+    it(`masks secret parameters in the driver's ${member} status [DEP-068]`, async () => {
       await answering(say(member, true, "login with hunter2-secret failed"));
       const parameters = { parameters: { password: "hunter2-secret" }, secretParameters: true };
       const failed = await failedResource(
@@ -166,12 +166,12 @@ describe("a deployment that is waited for", () => {
     });
   }
 
-  it("speaks of deployments where it is not in the state", async () => {
+  it("uses deployment terminology if it is not in the state", async () => {
     await answering(say("ready"));
     await assert.rejects(deployment.read({}), /\[UnsupportedOption\].*deployment id .* existingDeploymentId/);
   });
 
-  it("is refused with a limit that is none", async () => {
+  it("rejects an invalid timeout", async () => {
     await answering(say("ready"));
     const { failures } = await deployment.check({}, inputs({ readyTimeoutSeconds: 0 }));
     assert.match(failures.join(), /^\[InvalidArgument\] readyTimeoutSeconds is 0\b/);

@@ -52,7 +52,7 @@ describe("a Driver whose contract is changed", () => {
     bucketId: "photos",
     name: "photos-rw",
   });
-  /** What is said of a resource in the state whose Driver has another reference now. */
+  /** The result for a stored resource whose Driver reference changed. */
   const failuresOf = async (
     resource: Lifecycle,
     given: (driver: unknown) => Properties,
@@ -68,10 +68,10 @@ describe("a Driver whose contract is changed", () => {
 
   for (const before of contractNames.filter(isOfBuckets)) {
     for (const after of contractNames.filter((name) => isOfBuckets(name) && name !== before)) {
-      it(`is refused in the preview of what is in the state, from ${before} to ${after} [GRPC-015]`, async () => {
+      it(`is rejected in the preview of existing resources, from ${before} to ${after} [GRPC-015]`, async () => {
         const reference = driverReference("unix:///run/cosi/cosi.sock", { contract: before });
         const changed = { ...reference, contract: after };
-        // Also where the preview knows nothing of the updated Driver but its inputs.
+        // Also when the preview knows only the updated Driver's inputs.
         const inPreview = { ...changed, driverName: pulumi.runtime.unknownValue };
         for (const news of [changed, inPreview]) {
           const [ofIt = ""] = await failuresOf(buckets, ofBucket, reference, news);
@@ -91,14 +91,14 @@ describe("a Driver whose contract is changed", () => {
     }
   }
 
-  it("is refused under a deployment in the deployment's own words", async () => {
+  it("is rejected for a deployment, using deployment terminology", async () => {
     const reference = driverReference("unix:///run/db.sock", { contract: "deployment.v1alpha1" });
     const changed = { ...reference, contract: "cosi.v1alpha1" };
     const [said = ""] = await failuresOf(deployments, ofBucket, reference, changed);
     assert.match(said, /the deployment photos was created with .*existingDeploymentId/);
   });
 
-  it("is a change in place between the packages whose ids are the same bytes [DEP-089]", async () => {
+  it("is updated in place between packages with identical IDs [DEP-089]", async () => {
     const ofIt = (driver: unknown): Properties => ({
       ...{ driver, logicalName: "a", name: "a", deploymentName: "d", deploymentId: "d" },
     });
@@ -112,7 +112,7 @@ describe("a Driver whose contract is changed", () => {
     }
   });
 
-  it("fails no check where one of the contracts is not known, or nothing is in the state", async () => {
+  it("passes check if a contract is unknown or there is no state", async () => {
     const reference = driverReference("unix:///run/cosi/cosi.sock");
     const unknown = { ...reference, contract: pulumi.runtime.unknownValue };
     assert.deepEqual(await failuresOf(buckets, ofBucket, reference, unknown), []);
@@ -120,12 +120,12 @@ describe("a Driver whose contract is changed", () => {
     assert.deepEqual((await buckets.check({}, ofBucket(reference))).failures, []);
   });
 
-  it("is another one under another Driver resource: what is made there is replaced, at whatever place", async () => {
+  it("replaces resources if it is a different Driver resource, at any endpoint", async () => {
     const { fake } = controller;
     const bucket = (await buckets.create(ofBucket(controllerReference(fake.endpoint)))).outputs;
     const access = (await accesses.create(ofAccess(controllerReference(fake.endpoint)))).outputs;
     const second = { ...newer(fake.endpoint), seed: "fe".repeat(16) };
-    // A contract without a call for the name may have any, also that which the driver gives itself.
+    // A contract without an identity RPC allows any name, including the driver's own.
     const asNamed = (olds: Properties): Properties => ({
       ...olds,
       driver: { ...(olds["driver"] as Properties), driverName: own },
@@ -142,12 +142,12 @@ describe("a Driver whose contract is changed", () => {
       assert.deepEqual(failures, []);
       assert.deepEqual((await accesses.diff(olds, inputs)).replaces, ["driver"]);
     }
-    // The old one is revoked as it was granted.
+    // The old account is revoked with the contract that granted it.
     await accesses.delete(access);
     assert.deepEqual([controller.rpcs().at(-1), controller.accounts.size], ["revoke", 0]);
   });
 
-  /** The Driver of a stack, moved in this run to another contract. */
+  /** Changes the contract of the stack's Driver in this run. */
   const change = async (before: Properties, after: Properties): Promise<void> => {
     const { seed, ...settings } = { ...before, logicalName: "store" } as Properties;
     const olds = { ...settings, seed, demandedDriverName: before["driverName"], schemaVersion: 1 };
@@ -156,7 +156,7 @@ describe("a Driver whose contract is changed", () => {
     await drivers.update(olds, { ...after, logicalName: "store" });
   };
 
-  it("revokes by the contract that has granted, with the ids of that one, at the place where the driver is now [GRPC-015]", async () => {
+  it("revokes with the granting contract and its IDs at the driver's current endpoint [GRPC-015]", async () => {
     const before = { ...controllerReference("unix:///run/gone.sock") };
     const { endpoint } = controller.fake;
     const { outputs } = await accesses.create(ofAccess(controllerReference(endpoint)));
@@ -167,7 +167,7 @@ describe("a Driver whose contract is changed", () => {
     assert.ok(!controller.fake.paths().includes("DriverRevokeBucketAccess"));
   });
 
-  it("asks a driver for its name as the earlier contract did, and by that one's call", async () => {
+  it("identifies the driver with the earlier contract's method", async () => {
     const before = controllerReference(controller.fake.endpoint, { identityMethod: paths.getInfo });
     const { outputs } = await accesses.create(ofAccess(before));
     await change({ ...before }, newer(before.endpoint ?? ""));
@@ -177,7 +177,7 @@ describe("a Driver whose contract is changed", () => {
     assert.equal(controller.accounts.size, 0);
   });
 
-  it("leaves none of its calls' own to what is granted by a later contract, on the way back", async () => {
+  it("revokes with the newer contract after switching back to the older one", async () => {
     const { endpoint } = controller.fake;
     const { outputs } = await accesses.create(ofAccess(newer(endpoint)));
     await change(newer(endpoint), { ...controllerReference(endpoint, { identityMethod: paths.getInfo }) });
@@ -186,7 +186,7 @@ describe("a Driver whose contract is changed", () => {
     assert.deepEqual(controller.rpcs(), []);
   });
 
-  it("revokes the account that came with a bucket, which by the new contract would have none [K02-097]", async () => {
+  it("revokes an account created with its bucket, although the new contract has no such accounts [K02-097]", async () => {
     const before = handlerReference(handler.fake.endpoint);
     const { outputs } = await buckets.create(ofBucket(before));
     assert.equal(handler.accounts.size, 1);
@@ -196,13 +196,13 @@ describe("a Driver whose contract is changed", () => {
     assert.equal(handler.fake.calls.at(-1)?.path, february.revoke);
   });
 
-  it("goes over to the sister package with all that was made, where the driver may serve that alone", () => {
+  it("moves all resources to the sister package, which may be the only one served", () => {
     const before = driverReference("unix:///run/db.sock", { contract: "database.v1alpha1" });
     ctx.drivers.record({ ...before, contract: "deployment.v1alpha1" });
     assert.equal(ctx.drivers.current(before).contract, "deployment.v1alpha1");
   });
 
-  it("names the second Driver as the way on where the driver has another name by the new contract, and takes it where nothing was made", async () => {
+  it("suggests a second Driver if the name differs under the new contract, and updates if it matches", async () => {
     const before = { ...controllerReference(controller.fake.endpoint), logicalName: "store" };
     const { outputs } = await drivers.create(before);
     const after = { ...newer(controller.fake.endpoint), logicalName: "store" };

@@ -36,7 +36,7 @@ forEachContract("the reference to a driver", (contract) => {
     ["a bucket", bucket, { logicalName: "photos" }],
     ["an access", access, { logicalName: "photos-rw", bucketName: "b1", bucketId: "b1" }],
   ] as const;
-  /** What a plan says of a resource in the state whose driver has another reference now. */
+  /** The plan for a stored resource whose driver reference changed. */
   const planned = async (
     resource: Lifecycle,
     olds: Properties,
@@ -67,7 +67,7 @@ forEachContract("the reference to a driver", (contract) => {
     const make = async (): Promise<Properties> =>
       (await resource.create({ ...given, driver: { ...reference, id: "store" } })).outputs;
 
-    it(`is in the state of ${what} without the id of the Driver, which tells nothing but what there is of it`, async () => {
+    it(`is stored in the state of ${what} without the Driver's ID`, async () => {
       const olds = await make();
       assert.deepEqual(olds["driver"], reference);
       const { inputs } = await resource.check({}, { ...given, driver: { ...reference, ...created } });
@@ -80,7 +80,7 @@ forEachContract("the reference to a driver", (contract) => {
       const started = { endpoint: undefined, command: ["driver"], environment: { KEY: unknown } };
       for (const changes of [
         { ...created, endpoint },
-        // The plugin tells no id.
+        // The plugin provides no ID.
         { ...created, id: undefined, endpoint },
         { ...created, endpoint, callTimeoutSeconds: unknown },
         { ...created, driverName: "other.example.com", endpoint: unknown },
@@ -88,11 +88,11 @@ forEachContract("the reference to a driver", (contract) => {
       ]) {
         assert.deepEqual(await planned(resource, olds, given, changes), replaced, JSON.stringify(changes));
       }
-      // So it does where all is known.
+      // The same applies when all values are known.
       assert.deepEqual(await planned(resource, olds, given, other), replaced);
     });
 
-    it(`shows no replacement of ${what} for a Driver that will be created at the same place, or nobody knows where`, async () => {
+    it(`shows no replacement of ${what} for a new Driver at the same or an unknown endpoint`, async () => {
       const olds = await make();
       for (const changes of [
         created,
@@ -102,18 +102,18 @@ forEachContract("the reference to a driver", (contract) => {
       ]) {
         assert.deepEqual(await planned(resource, olds, given, changes), updated, JSON.stringify(changes));
       }
-      // Nor where all is known.
+      // The same applies when all values are known.
       assert.deepEqual(await planned(resource, olds, given, { seed: other.seed }), updated);
     });
 
-    it(`says nothing where the engine asks what goes with a Driver that it will replace, as ${what} does not`, async () => {
+    it(`does not replace ${what} when the engine diffs the dependents of a replaced Driver`, async () => {
       const olds = await make();
       const { inputs } = await resource.check(olds, { ...given, driver: { ...reference, id: "store" } });
       const { changes, replaces } = await resource.diff(olds, { ...inputs, driver: unknown });
       assert.deepEqual({ changes, replaces }, updated);
     });
 
-    it(`stays, in the preview, that of a Driver that is moved: an update of ${what} ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+    it(`previews an update of ${what} when its Driver moves ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const olds = await make();
       const moved = { driverName: unknown, seed: unknown, id: "store", endpoint: other.endpoint };
       assert.deepEqual(await planned(resource, olds, given, moved), updated);
@@ -134,14 +134,14 @@ forEachContract("the reference to a driver", (contract) => {
       beginRun();
       await drivers.diff(state(other.seed), news);
       assert.deepEqual(await diffOf(resource, olds, given, there), replaced);
-      // Below several parents, several have one name.
+      // Drivers under different parents can share a name.
       await drivers.diff(state("dc".repeat(16)), news);
       assert.deepEqual(await diffOf(resource, olds, given, there), replaced);
       await drivers.diff(state(reference["seed"]), news);
       assert.deepEqual(await diffOf(resource, olds, given, there), updated);
     });
 
-    it(`means no change of ${what} by a wait that is the default, told or not, in the state or in the program`, async () => {
+    it(`causes no diff for ${what} between explicit and implicit default timeouts`, async () => {
       const { contract: spoken, endpoint, seed } = reference;
       const short = { contract: spoken, endpoint, seed, driverName };
       const long = { ...short, ...defaultTimeouts };
@@ -161,7 +161,7 @@ forEachContract("the reference to a driver", (contract) => {
       }
     });
 
-    it(`has the default wait for ${what} where the program says null, and nothing of it in the state`, async () => {
+    it(`uses the default for a null timeout of ${what} and does not store it`, async () => {
       const { contract: spoken, endpoint, seed } = reference;
       const short = { contract: spoken, endpoint, seed, driverName };
       const nulls = Object.fromEntries(
@@ -174,7 +174,7 @@ forEachContract("the reference to a driver", (contract) => {
     });
   }
 
-  it("that an earlier release has kept with a wait of null has the default one", () => {
+  it("uses the default for a null timeout stored by an earlier release", () => {
     const kept: Properties = { ...reference, callTimeoutSeconds: null, endpoint: null };
     const settings = connectionSettingsOf(kept as unknown as StoredSettings);
     assert.equal(settings.callTimeoutSeconds, defaultTimeouts.callTimeoutSeconds);

@@ -31,7 +31,7 @@ forEachContract("Driver", (contract) => {
   });
 
   describe("check", () => {
-    it("connects to nothing, and fails on no unknown value", async () => {
+    it("opens no connection and accepts unknown values", async () => {
       const all = Object.fromEntries(Object.keys(inputs()).map((key) => [key, unknown]));
       const more = {
         driverName: unknown,
@@ -117,7 +117,7 @@ forEachContract("Driver", (contract) => {
       ["no first pause", { firstRetryDelayMilliseconds: 0 }, /^firstRetryDelayMilliseconds is 0/],
       ["half a call", { maxConcurrentCalls: 1.5 }, /^maxConcurrentCalls is 1\.5/],
     ] as const) {
-      it(`refuses ${what}`, async () => {
+      it(`rejects ${what}`, async () => {
         const { failures } = await store.check({}, inputs(changes));
         assert.equal(failures.length, 1);
         assert.match(failures[0]?.split("[InvalidArgument] ")[1] ?? "", text);
@@ -132,7 +132,7 @@ forEachContract("Driver", (contract) => {
       ["does not end in .sock", "unix:///run/x.socket"],
       ["has a path of 108 bytes", `unix:///${"n".repeat(102)}.sock`],
     ] as const) {
-      it(`refuses a socket whose endpoint ${rule}: ${endpoint.slice(0, 24)} ${ids("[GRPC-097]", "[DEP-073]")}`, async () => {
+      it(`rejects a socket whose endpoint ${rule}: ${endpoint.slice(0, 24)} ${ids("[GRPC-097]", "[DEP-073]")}`, async () => {
         const { failures } = await store.check({}, inputs({ endpoint }));
         assert.equal(failures.length, 1);
         assert.ok(failures[0]?.includes(`${JSON.stringify(endpoint)} ${rule}`), failures[0]);
@@ -141,14 +141,14 @@ forEachContract("Driver", (contract) => {
       });
     }
 
-    it("says nothing of a private key", async () => {
+    it("does not expose a private key", async () => {
       const tls = { key: "not a key but secret", cert: "-----BEGIN CERTIFICATE-----" };
       const { failures } = await store.check({}, inputs({ ...network, tls }));
       assert.match(failures.join(), /tls has a key that is not PEM text with a PRIVATE KEY/);
       assert.ok(!failures.join().includes("secret"));
     });
 
-    it("takes TLS where COSI_ENDPOINT decides, and what is not known yet", async () => {
+    it("accepts TLS with COSI_ENDPOINT, and unknown values", async () => {
       for (const changes of [
         { endpoint: undefined, tls: {} },
         { endpoint: unknown, tls: {} },
@@ -167,7 +167,7 @@ forEachContract("Driver", (contract) => {
       assert.equal(failures.length, 3);
     });
 
-    it("warns of another name of the contract's in the environment, where it is new", async () => {
+    it("warns about an unrecognized variable with the contract's prefix when it is first set", async () => {
       const prefix = endpointVariable.replace("ENDPOINT", "");
       const environment = { [`${prefix}LOG`]: "debug", AWS_REGION: "eu" };
       const news = inputs({ ...started, environment });
@@ -213,7 +213,7 @@ forEachContract("Driver", (contract) => {
       }
     });
 
-    it("marks the private key as secret, and no certificate", async () => {
+    it("marks the private key as secret, but not certificates", async () => {
       const tls = { ca: "authority", cert: "certificate", key: "private" };
       const host: { read(id: string, props: unknown): Promise<{ props?: unknown; inputs?: unknown }> } =
         provider;
@@ -225,7 +225,7 @@ forEachContract("Driver", (contract) => {
       }
     });
 
-    it("refuses a driver of another name than the program demands, in any case of letters", async () => {
+    it("rejects a driver whose name differs from the required one, ignoring case", async () => {
       await assert.rejects(
         store.create(inputs({ driverName: "other.example.com" })),
         /reports the name "fake\.example\.com", but "other\.example\.com" is expected.*driverName to "fake/s,
@@ -235,7 +235,7 @@ forEachContract("Driver", (contract) => {
       assert.equal(outputs["demandedDriverName"], driverName.toUpperCase());
     });
 
-    it("finds the driver by COSI_ENDPOINT of the moment of the call where the program names none", async () => {
+    it("falls back to the value of COSI_ENDPOINT at call time", async () => {
       const before = process.env[endpointVariable];
       try {
         Reflect.deleteProperty(process.env, endpointVariable);
@@ -263,7 +263,7 @@ forEachContract("Driver", (contract) => {
   });
 
   describe("driver names", () => {
-    it(`that are ill-formed stop create and grant, and no clean-up ${ids("[GRPC-008]", "[DEP-008]")}`, async () => {
+    it(`that are malformed block create and grant, but not cleanup ${ids("[GRPC-008]", "[DEP-008]")}`, async () => {
       for (const name of ["", "-a", "a..b", "n".repeat(64)]) {
         driver.on(paths.getInfo, () => answers.info(name));
         await closeConnections();
@@ -292,7 +292,7 @@ forEachContract("Driver", (contract) => {
   });
 
   describe("diff and update", () => {
-    it("find no change in an unchanged program, also after a refresh with the driver away", async () => {
+    it("find no change in an unchanged program, even after a refresh with the driver down", async () => {
       const { outputs } = await store.create(inputs({ driverName }));
       driver.stop();
       await closeConnections();
@@ -356,7 +356,7 @@ forEachContract("Driver", (contract) => {
       }
     });
 
-    it("take a renewed certificate as an update of driver and bucket, with no call for the bucket", async () => {
+    it("treat a renewed certificate as an update of driver and bucket, with no call for the bucket", async () => {
       const authority = new CertificateAuthority();
       const front = await new TlsFront(driver.socket, authority.issue(["localhost"])).start();
       const first = {
@@ -372,7 +372,7 @@ forEachContract("Driver", (contract) => {
 
         const { inputs: news } = await store.check(outputs, inputs(second));
         assert.deepEqual(await store.diff(outputs, news), { changes: true, replaces: [] });
-        // Also by another Driver resource that leads to the same driver.
+        // Also through another Driver resource for the same driver.
         for (const seed of [reference.seed, "another"]) {
           const renewed = { driver: { ...reference, ...second, seed }, logicalName: "b" };
           const { inputs: bucketNews } = await bucket.check(made, renewed);
@@ -389,7 +389,7 @@ forEachContract("Driver", (contract) => {
       }
     });
 
-    it("move the driver to another endpoint with name and seed as they were", async () => {
+    it("preserve name and seed when the endpoint changes", async () => {
       const { outputs } = await store.create(inputs());
       const elsewhere = await obligingDriver().start();
       try {
@@ -402,7 +402,7 @@ forEachContract("Driver", (contract) => {
       }
     });
 
-    it("take over another name only if the program gives it", async () => {
+    it("accept a new driver name only if the program specifies it", async () => {
       const { outputs } = await store.create(inputs());
       const renamed = await obligingDriver("renamed.example.com").start();
       try {
@@ -418,7 +418,7 @@ forEachContract("Driver", (contract) => {
         const { inputs: news } = await store.check(updated, inputs(told));
         assert.deepEqual(await store.diff(updated, news), { changes: false, replaces: [] });
 
-        // The demand may go again; the name stays.
+        // The name is preserved after the input is removed.
         const { inputs: free } = await store.check(updated, inputs(there));
         assert.equal((await store.diff(updated, free)).changes, true);
         const freed = await store.update(updated, inputs(there));

@@ -29,7 +29,7 @@ forEachContract("the connection to a driver", (contract) => {
     driver.stop();
   });
 
-  it(`asks for the driver's name first, once for many calls ${ids("[GRPC-010]", "[DEP-010]")}`, async () => {
+  it(`identifies the driver once, before the first call ${ids("[GRPC-010]", "[DEP-010]")}`, async () => {
     await use(obligingDriver());
     await Promise.all(Array.from({ length: 20 }, (_, n) => create(`b${n}`)));
     const order = driver.paths();
@@ -55,7 +55,7 @@ forEachContract("the connection to a driver", (contract) => {
     assert.deepEqual(driver.paths(), []);
   });
 
-  it(`asks for the name again after a reconnect, and goes on ${ids("[GRPC-010] [GRPC-088]", "[DEP-010] [DEP-069]")}`, async () => {
+  it(`identifies the driver again after a reconnect, then continues ${ids("[GRPC-010] [GRPC-088]", "[DEP-010] [DEP-069]")}`, async () => {
     await use(obligingDriver());
     await create();
     driver.kill();
@@ -80,7 +80,7 @@ forEachContract("the connection to a driver", (contract) => {
     assert.equal((await call).reply.bucketId, "b1");
   });
 
-  it("says which socket never appeared, and after how long", async () => {
+  it("reports the missing socket and the time waited", async () => {
     driver = obligingDriver();
     connection = new Connection(ctx.connections, {
       ...settings(driver.endpoint),
@@ -97,7 +97,7 @@ forEachContract("the connection to a driver", (contract) => {
     });
   });
 
-  it("sends nothing to a driver of another name, and names both", async () => {
+  it("sends nothing to a driver with a different name, and reports both names", async () => {
     await use(obligingDriver("other.example.com"));
     await assert.rejects(create(), (error: unknown) => {
       assert.ok(error instanceof WrongDriverError);
@@ -132,8 +132,8 @@ forEachContract("the connection to a driver", (contract) => {
     [status.UNAUTHENTICATED, 1],
     [77, 3],
   ] as const) {
-    it(`makes ${attempts} attempts when the driver answers ${status[code] ?? code}`, async () => {
-      // A driver that has recovered at the fourth attempt shows which codes are retried without an end.
+    it(`makes ${attempts} attempts when the driver returns ${status[code] ?? code}`, async () => {
+      // Recovering at the fourth attempt shows which codes have no attempt limit.
       await use(
         obligingDriver().on(paths.create, (_, earlier) =>
           earlier < 3 ? { code, message: "no luck" } : answers.created("b1"),
@@ -166,7 +166,7 @@ forEachContract("the connection to a driver", (contract) => {
     assert.equal(new Set(bodies).size, 1);
   });
 
-  it(`waits longer before each retry, within a quarter of the rule ${ids("[GRPC-052]", "[DEP-047]")}`, async () => {
+  it(`backs off before each retry, within a quarter of the specified delay ${ids("[GRPC-052]", "[DEP-047]")}`, async () => {
     await use(
       obligingDriver().on(paths.create, (_, earlier) =>
         earlier < 4 ? { code: status.UNAVAILABLE } : answers.created("b1"),
@@ -181,12 +181,12 @@ forEachContract("the connection to a driver", (contract) => {
     const gaps = times.slice(1).map((time, n) => time - (times[n] ?? 0));
     assert.equal(gaps.length, 4);
     gaps.forEach((gap, n) => {
-      // Never shorter than the rule allows; a busy machine may make it longer.
+      // Only the lower bound is checked: a busy machine may wait longer.
       assert.ok(gap >= 200 * 2 ** n * 0.75, `gap ${n + 1} is ${gap} ms`);
     });
   });
 
-  it("ends a call that is never answered at its deadline", async () => {
+  it("cancels an unanswered call at its deadline", async () => {
     await use(obligingDriver().on(paths.create, () => new Promise<never>(() => undefined)));
     connection = new Connection(ctx.connections, {
       ...settings(driver.endpoint),
@@ -231,7 +231,7 @@ forEachContract("the connection to a driver", (contract) => {
     assert.equal(Math.max(...driver.calls.map((call) => call.inFlight)), 2);
   });
 
-  it("makes the calls that wait for their turn although the driver dies meanwhile", async () => {
+  it("sends queued calls even if the driver dies while they wait", async () => {
     let alive = true;
     await use(
       obligingDriver().on(paths.create, async () => {
@@ -251,7 +251,7 @@ forEachContract("the connection to a driver", (contract) => {
     );
   });
 
-  it("speaks plain text with authority localhost, past any proxy [GRPC-090]", async () => {
+  it("uses plaintext with authority localhost and bypasses proxies [GRPC-090]", async () => {
     const before = { ...process.env };
     Object.assign(process.env, { http_proxy: "http://127.0.0.1:9", grpc_proxy: "http://127.0.0.1:9" });
     try {

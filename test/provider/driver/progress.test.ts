@@ -7,7 +7,7 @@ import { answers, driverName, obligingDriver, paths } from "../../support/cosi-v
 import { quickSettings } from "../../support/settings";
 import { ctx } from "../../support/run";
 
-/** The lines that an action prints about waits. */
+/** The progress messages that an action prints. */
 async function waits(action: () => Promise<unknown> | undefined): Promise<string[]> {
   const lines: string[] = [];
   const write = process.stdout.write.bind(process.stdout);
@@ -24,8 +24,8 @@ async function waits(action: () => Promise<unknown> | undefined): Promise<string
   return lines;
 }
 
-describe("the lines about a long wait", () => {
-  it("come after 5 s, and then at growing distances of at most a minute", async () => {
+describe("progress messages", () => {
+  it("appear after 5 s, then at growing intervals of at most a minute", async () => {
     const lines = await waits(() => {
       const progress = new Progress(ctx.log);
       for (let elapsed = 0; elapsed <= 300_000; elapsed += 100) {
@@ -37,7 +37,7 @@ describe("the lines about a long wait", () => {
     assert.deepEqual(times, ["5 s", "10 s", "20 s", "40 s", "80 s", "140 s", "200 s", "260 s"]);
   });
 
-  it("come once for looks that are far apart, and show no secret", async () => {
+  it("appear once after a long gap between polls, and show no secret", async () => {
     ctx.log.secrets.remember("in a path");
     const lines = await waits(() => {
       const progress = new Progress(ctx.log);
@@ -48,7 +48,7 @@ describe("the lines about a long wait", () => {
     assert.deepEqual(lines, ["waiting for [secret]"]);
   });
 
-  it("name the socket that is waited for, and the seconds", async () => {
+  it("name the awaited socket and the elapsed seconds", async () => {
     const driver = obligingDriver();
     const connection = new Connection(ctx.connections, {
       ...quickSettings(driver.endpoint),

@@ -4,8 +4,8 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { normalizeEndpoint } from "../../../provider/driver/connect/endpoint";
 
-describe("the address at which a driver is", () => {
-  it("is one for a socket and all links to it, also while there is none yet", () => {
+describe("the canonical address of a driver", () => {
+  it("is the same for a socket and its symlinks, even before the socket exists", () => {
     const folder = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), "real-address-")));
     try {
       fs.mkdirSync(path.join(folder, "run"));
@@ -30,14 +30,14 @@ describe("the address at which a driver is", () => {
     }
   });
 
-  it("is one for a host in capital letters, and for its own name as that of the server", () => {
+  it("ignores host case and a server name equal to the host", () => {
     const address = normalizeEndpoint("dns:///cosi.example.com:443");
     assert.deepEqual(normalizeEndpoint("dns:///COSI.example.com:443"), address);
     assert.deepEqual(normalizeEndpoint("dns:///cosi.example.com:443", "Cosi.example.com"), address);
     assert.deepEqual(normalizeEndpoint("localhost:9000"), normalizeEndpoint("dns:///localhost:9000"));
   });
 
-  it("is another one behind a gateway for each name of a server, and for each port", () => {
+  it("differs by server name and port behind a gateway", () => {
     const address = normalizeEndpoint("dns:///gateway.example.com:443", "a");
     assert.notDeepEqual(normalizeEndpoint("dns:///gateway.example.com:443", "b"), address);
     assert.notDeepEqual(normalizeEndpoint("dns:///gateway.example.com:443"), address);

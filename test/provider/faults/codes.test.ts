@@ -16,14 +16,14 @@ type Times = "once" | "three times" | "for ever";
 const rpcs: readonly RpcName[] = ["getInfo", "create", "grant", "delete", "revoke"];
 const stages: readonly RpcStage[] = ["before", "after"];
 
-/** How many answers are replaced. */
+/** Number of responses to replace. */
 const number: Readonly<Record<Times, number>> = {
   once: 1,
   "three times": 3,
   "for ever": Number.POSITIVE_INFINITY,
 };
 
-/** Section 9 of the requirements, but for what stands in {@link exceptions}. */
+/** Section 9 of the requirements, except for {@link exceptions}. */
 const reactions: Readonly<Record<number, Reaction>> = {
   1: "retry",
   2: "three attempts",
@@ -43,13 +43,13 @@ const reactions: Readonly<Record<number, Reaction>> = {
   16: "final",
 };
 
-/** GRPC-074: the one field of the table that its row does not tell. */
+/** GRPC-074: the only table cell that differs from its row. */
 const exceptions: Partial<Record<RpcName, Readonly<Record<number, Reaction>>>> = { delete: { 5: "done" } };
 
-/** Section 1: the call may have had its effect. */
+/** Section 1: the call may have taken effect. */
 const unknownOutcome: readonly number[] = [1, 2, 4, 13, 14];
 
-/** GRPC-064 to GRPC-076: what the text has to say beside what each one says. */
+/** GRPC-064 to GRPC-076: the code-specific content of each error message. */
 const advice: Readonly<Record<number, Partial<Record<RpcName, RegExp>>>> = {
   3: { create: /Correct the argument/, grant: /Correct the argument/ },
   5: { revoke: /set revokeNotFound to "ignore", or PULUMI_COSI_REVOKE_NOT_FOUND=ignore/ },
@@ -67,15 +67,15 @@ const firstPause = 10;
 const shortBudget = 0.15;
 const shortConnect = 0.5;
 
-/** What one fault did. */
+/** The result of one fault. */
 interface Course {
   readonly stack: SmallStack;
   readonly result: RunResult;
-  /** When the attempts of the RPC came, in milliseconds of the epoch. */
+  /** Arrival times of the RPC attempts, in epoch milliseconds. */
   readonly times: readonly number[];
 }
 
-describe("a driver that answers a code", function () {
+describe("a driver that returns an error code", function () {
   this.timeout(180_000);
   let world: DriverWorld;
   let network: RpcProxy;
@@ -85,7 +85,7 @@ describe("a driver that answers a code", function () {
     network = await new RpcProxy(world.driver.fake.endpoint).start();
   });
 
-  // What one test leaves behind after a failure is no fault of the next.
+  // Leftovers from a failed test must not affect the next one.
   beforeEach(() => {
     world.driver.buckets.clear();
     world.driver.accounts.clear();
@@ -103,7 +103,7 @@ describe("a driver that answers a code", function () {
     ...(brief && rpc === "getInfo" ? { connectTimeoutSeconds: shortConnect } : {}),
   });
 
-  /** Runs the command that sends the RPC, with the fault in it. */
+  /** Runs the command that sends the RPC, with the fault injected. */
   async function disturbed(
     rpc: RpcName,
     code: number,
@@ -148,7 +148,7 @@ describe("a driver that answers a code", function () {
                 assertAttempts(course, reaction, times, rpc);
                 assertWarnings(course.result, rpc, reaction, unknown);
                 assertHeld(rpc, stage, ends, reaction);
-                // The bucket that the driver denied to have is for its own operator to find.
+                // The driver reported the bucket as missing, so its operator must clean it up.
                 if (reaction === "done") world.driver.buckets.clear();
                 if (ends) assertEnded(course.result);
                 else {
@@ -169,9 +169,9 @@ describe("a driver that answers a code", function () {
     });
   }
 
-  /** What the driver holds after the run with the fault. */
+  /** The driver's resources after the run with the fault. */
   function assertHeld(rpc: RpcName, stage: RpcStage, ends: boolean, reaction: Reaction): void {
-    // GRPC-074: the driver's word counts.
+    // GRPC-074: the driver's response is trusted.
     const done = stage === "after" || (ends && reaction !== "done");
     const held: Readonly<Record<RpcName, { buckets: number; keys: number }>> = {
       getInfo: ends ? { buckets: 1, keys: 1 } : { buckets: 0, keys: 0 },
@@ -183,7 +183,7 @@ describe("a driver that answers a code", function () {
     assert.deepEqual(world.holds(), held[rpc]);
   }
 
-  /** The run is repeated without a fault, and ends as an undisturbed one. */
+  /** Repeats the run without a fault and expects the normal result. */
   async function assertRecovers(stack: SmallStack, rpc: RpcName, ended: boolean): Promise<void> {
     network.front.calls.length = 0;
     if (rpc === "delete" || rpc === "revoke") {
@@ -200,7 +200,7 @@ describe("a driver that answers a code", function () {
     assert.deepEqual([...stack.state().keys()], []);
   }
 
-  /** GRPC-054, GRPC-055: what may have been made is removed without an `up` in between. */
+  /** GRPC-054, GRPC-055: unconfirmed resources are deleted without another `up`. */
   async function assertRemovable(
     rpc: RpcName,
     code: number,
@@ -209,7 +209,7 @@ describe("a driver that answers a code", function () {
     unknown: boolean,
   ): Promise<void> {
     if (rpc !== "create" && rpc !== "grant") return;
-    // A driver that refuses for sure what it has done is at fault itself: nothing is left that would know of it.
+    // Rejecting a call that took effect is a driver bug: no state entry tracks the result.
     if (stage === "after" && !unknown) return;
     const { stack } = await disturbed(rpc, code, stage, "for ever", brief);
     network.front.calls.length = 0;
@@ -222,7 +222,7 @@ describe("a driver that answers a code", function () {
   }
 });
 
-describe("what stands between and answers in the driver's place", function () {
+describe("a proxy that responds instead of the driver", function () {
   this.timeout(60_000);
   let world: DriverWorld;
   let front: HttpFront;
@@ -251,7 +251,7 @@ describe("what stands between and answers in the driver's place", function () {
     });
   const timedOut: HttpAnswer = { status: 504, headers: {}, body: Buffer.from("<html>timeout</html>") };
   const unknownRoute: HttpAnswer = { status: 404, headers: {}, body: Buffer.from("<html>?</html>") };
-  /** How a proxy that speaks gRPC says HTTP 404. */
+  /** A gRPC-aware proxy's equivalent of HTTP 404. */
   const inGrpc: HttpAnswer = { headers: { "content-type": "application/grpc", "grpc-status": "12" } };
 
   for (const rpc of ["create", "grant"] as const) {
@@ -264,7 +264,7 @@ describe("what stands between and answers in the driver's place", function () {
       ["with HTTP 404", unknownRoute, /UNAVAILABLE: received HTTP 404/],
       ["with a bare UNIMPLEMENTED", inGrpc, /UNIMPLEMENTED: the driver gave no reason/],
     ] as const) {
-      it(`${what} to a ${rpc} that ran into its timeout before, has nothing given up [GRPC-053] [GRPC-054]`, async () => {
+      it(`${what} to a ${rpc} that timed out earlier causes no loss of state [GRPC-053] [GRPC-054]`, async () => {
         const small = stack();
         let lost = 0;
         front.at = (path, stage) => {
@@ -300,7 +300,7 @@ describe("what stands between and answers in the driver's place", function () {
     [401, "secrets"],
     [403, "administrator"],
   ] as const) {
-    it(`with HTTP ${code} for a moment, sends nobody to the ${what} of the store [GRPC-053]`, async () => {
+    it(`briefly with HTTP ${code} causes no advice to check the store's ${what} [GRPC-053]`, async () => {
       const small = stack();
       let left = 2;
       front.at = (path) => (path === paths.create && left-- > 0 ? { status: code } : undefined);
@@ -309,7 +309,7 @@ describe("what stands between and answers in the driver's place", function () {
     });
   }
 
-  it("with a reply that is over 4 MiB when it is unpacked, has one grant sent, warned of, kept and revoked [GRPC-055] [GRPC-056] [GRPC-079]", async () => {
+  it("with over 4 MiB after decompression causes one grant, which is reported, stored and revoked [GRPC-055] [GRPC-056] [GRPC-079]", async () => {
     world.driver.mintsKeyPerGrant = true;
     const large: HttpAnswer = {
       headers: { "content-type": "application/grpc", "grpc-encoding": "gzip" },
@@ -355,7 +355,7 @@ function assertAttempts({ result, times }: Course, reaction: Reaction, kind: Tim
   });
 }
 
-/** The attempts went on until the next one would have begun after the budget, in seconds. */
+/** Asserts that retries continued until the next would exceed the budget, given in seconds. */
 function assertSpent(times: readonly number[], { began, ended }: RunResult, budget: number): void {
   const [first = 0] = times;
   const last = times.at(-1) ?? 0;
@@ -374,7 +374,7 @@ function assertWarnings({ warnings }: RunResult, rpc: RpcName, reaction: Reactio
   if (due) assert.match(warnings[0] ?? "", expected);
 }
 
-/** GRPC-062: what the user reads. */
+/** GRPC-062: the error message. */
 function assertText({ message, stoppedAt }: RunResult, rpc: RpcName, code: number, stack: SmallStack): void {
   const name = paths[rpc].slice(paths[rpc].lastIndexOf("/") + 1);
   const resource = rpc === "getInfo" ? "driver" : rpc === "create" || rpc === "delete" ? "bucket" : "access";
@@ -394,7 +394,7 @@ function assertText({ message, stoppedAt }: RunResult, rpc: RpcName, code: numbe
     message.includes(rpc === "getInfo" ? "driver at unix://" : `driver ${driverName} at unix://`),
     message,
   );
-  // GRPC-124: a driver without DriverGetInfo is told by what else it serves, not by its words.
+  // GRPC-124: a driver without DriverGetInfo is identified by its other services, not its message.
   if (rpc !== "getInfo" || code !== 12)
     assert.equal(message.split("no luck with [secret]").length, 2, message);
   assert.match(message, advice[code]?.[rpc] ?? /\]\. [A-Z].{15}/);
@@ -402,7 +402,7 @@ function assertText({ message, stoppedAt }: RunResult, rpc: RpcName, code: numbe
   assert.ok(!message.includes(secretParameter), message);
 }
 
-/** What the state keeps after the error. Source: section 9, and GRPC-053. */
+/** The state after the error. Source: section 9 and GRPC-053. */
 function assertState(stack: SmallStack, rpc: RpcName, unknown: boolean): void {
   const state = [...stack.state()].map(([name, { failed }]) => (failed ? `${name}, failed` : name));
   const kept = unknown ? [rpc === "create" ? "bucket, failed" : "access, failed"] : [];

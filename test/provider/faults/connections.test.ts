@@ -38,7 +38,7 @@ describe("a connection that breaks", function () {
     ...changes,
   });
 
-  /** Runs the command that sends the RPC; what happens between its effect and its reply is the test's. */
+  /** Runs the command that sends the RPC. The test controls the time between effect and response. */
   async function during(
     stack: SmallStack,
     rpc: Rpc,
@@ -61,7 +61,7 @@ describe("a connection that breaks", function () {
     }
   }
 
-  /** Bytes that the driver sends for one reply, headers and trailers among them. */
+  /** Bytes that the driver sends for one response, including headers and trailers. */
   async function lengthOfReply(rpc: Rpc): Promise<number> {
     const stack = world.stack(settings());
     let passed = (): number => 0;
@@ -90,7 +90,7 @@ describe("a connection that breaks", function () {
   }
 
   for (const rpc of rpcs) {
-    it(`in the middle of the reply to ${rpcNames[rpc]}, at any byte, has the call made again [GRPC-088]`, async () => {
+    it(`at any byte of the response to ${rpcNames[rpc]} causes a retry [GRPC-088]`, async () => {
       const whole = await lengthOfReply(rpc);
       assert.ok(whole > 20, `a reply of ${whole} bytes`);
       for (const bytes of [0, 9, Math.round(whole / 2), whole - 1]) {
@@ -105,7 +105,7 @@ describe("a connection that breaks", function () {
       }
     });
 
-    it(`that stays open and brings no reply to ${rpcNames[rpc]} is left for another one after the deadline [GRPC-078]`, async () => {
+    it(`by stalling on ${rpcNames[rpc]} is replaced after the deadline [GRPC-078]`, async () => {
       const stack = world.stack(settings({ callTimeoutSeconds: 0.5 }));
       const result = await during(stack, rpc, (earlier) => {
         if (earlier === 0) network.treat({ stallAfter: 5 });
@@ -120,7 +120,7 @@ describe("a connection that breaks", function () {
       ["is cut", { cutAfter: 5 }],
       ["stands still", { stallAfter: 5 }],
     ] as const) {
-      it(`whose every reply to ${rpcNames[rpc]} ${what} ends the run, and nothing is lost [GRPC-053] [GRPC-054] [GRPC-055]`, async () => {
+      it(`so that every response to ${rpcNames[rpc]} ${what} fails the run without losing state [GRPC-053] [GRPC-054] [GRPC-055]`, async () => {
         const brief = settings({ callTimeoutSeconds: 0.3, retryBudgetSeconds: 0.5 });
         for (const second of ["up", "destroy"] as const) {
           const stack = world.stack(brief);
@@ -143,7 +143,7 @@ describe("a connection that breaks", function () {
       });
     }
 
-    it(`by a GOAWAY while ${rpcNames[rpc]} is under way still has its reply`, async () => {
+    it(`with a GOAWAY during ${rpcNames[rpc]} still delivers the response`, async () => {
       const stack = world.stack(settings());
       const result = await during(stack, rpc, () => {
         network.inject(goaway(2 ** 31 - 1));
@@ -154,7 +154,7 @@ describe("a connection that breaks", function () {
       await assertLeavesNothing(stack);
     });
 
-    it(`by a GOAWAY that did not take ${rpcNames[rpc]} has it made again`, async () => {
+    it(`with a GOAWAY that excludes ${rpcNames[rpc]} causes a retry`, async () => {
       const stack = world.stack(settings());
       const result = await during(stack, rpc, (earlier) => {
         if (earlier === 0) network.inject(goaway(1));
@@ -173,7 +173,7 @@ function assertLeakWarning({ warnings }: RunResult, rpc: Rpc): void {
   if (rpc === "grant") assert.match(warnings[0] ?? "", leak);
 }
 
-/** GRPC-062: what the user reads. */
+/** GRPC-062: the error message. */
 function assertText({ message, stoppedAt }: RunResult, stack: SmallStack, rpc: Rpc): void {
   const resource = rpc === "create" || rpc === "delete" ? "bucket" : "access";
   assert.equal(stoppedAt, resource);

@@ -82,7 +82,7 @@ describe("a driver that takes longer than the deadline", function () {
     network.front.calls.filter(({ path }) => path.endsWith(`/${rpcNames[rpc]}`));
 
   for (const rpc of provisioner) {
-    it(`once, with ${rpcNames[rpc]}, has it cancelled and sent again [GRPC-050] [GRPC-078]`, async () => {
+    it(`once for ${rpcNames[rpc]} has the call cancelled and retried [GRPC-050] [GRPC-078]`, async () => {
       for (const stage of ["before", "after"] as const) {
         const stack = world.stack(settings());
         const result = await delayed(stack, rpc, stage, 1);
@@ -92,7 +92,7 @@ describe("a driver that takes longer than the deadline", function () {
         assert.ok(sent.length > 1);
         assert.ok(sent[0]?.cancelled);
         assert.equal(new Set(sent.map(({ body }) => body.toString("hex"))).size, 1);
-        // The call that was given up reaches the driver all the same.
+        // The cancelled call still reaches the driver.
         await eventually("the late call is answered", () => {
           const known = world.driver.rpcs().filter((done) => done === rpc);
           return known.length === sent.length;
@@ -102,7 +102,7 @@ describe("a driver that takes longer than the deadline", function () {
       }
     });
 
-    it(`with every ${rpcNames[rpc]} ends the run by DEADLINE_EXCEEDED, and nothing is lost [GRPC-050] [GRPC-051] [GRPC-053]`, async () => {
+    it(`for every ${rpcNames[rpc]} fails the run with DEADLINE_EXCEEDED without losing state [GRPC-050] [GRPC-051] [GRPC-053]`, async () => {
       const stack = world.stack(settings({ retryBudgetSeconds: 0.6 }));
       const { message, stoppedAt, ended, began } = await delayed(
         stack,
@@ -121,7 +121,7 @@ describe("a driver that takes longer than the deadline", function () {
       assert.ok(message.includes(`${resource} ${String(stack.outputs(resource)["name"])}`), message);
       assert.ok(message.includes(`driver ${driverName} at unix://`), message);
       assert.match(message, /callTimeoutSeconds/);
-      // The budget, one deadline, and what a busy machine adds.
+      // The budget, one deadline and a margin for a busy machine.
       assert.ok(ended - began < 20_000);
       assert.equal(stack.state().get(resource)?.failed, rpc === "create" || rpc === "grant");
       assert.equal(world.holds().buckets, rpc === "delete" ? 0 : 1);
@@ -132,7 +132,7 @@ describe("a driver that takes longer than the deadline", function () {
   }
 });
 
-describe("what listens at the endpoint and is no driver yet", function () {
+describe("an endpoint without a working driver", function () {
   this.timeout(120_000);
   let world: DriverWorld;
   let stop: () => void;
@@ -164,7 +164,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     ...changes,
   });
 
-  /** The run ends with the connect wait; with a driver in the place the next one goes well. */
+  /** The run fails at the connect timeout. The next run succeeds once a driver is listening. */
   async function assertWaitsThenRecovers(
     stack: SmallStack,
     text: RegExp,
@@ -186,7 +186,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
   async function leaveDeadSocket(): Promise<void> {
     const { socket } = world.driver.fake;
     await listen(net.createServer());
-    // Node would take the file away; a process that is killed leaves it.
+    // Node would remove the file, but a killed process leaves it.
     fs.renameSync(socket, `${socket}.kept`);
     stop();
     fs.renameSync(`${socket}.kept`, socket);
@@ -196,7 +196,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
   const mendPath = /Remove it and start the driver/;
   const permit = /access to the socket and its folders/;
 
-  it("accepts and never answers: the run ends with the connect wait, and says where [GRPC-087]", async () => {
+  it("accepts but never responds: the connection times out and the error names the endpoint [GRPC-087]", async () => {
     await listen(net.createServer((socket) => sockets.add(socket.on("error", () => undefined))));
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
@@ -204,7 +204,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     );
   });
 
-  it("ends each connection at once: the run ends with the connect wait", async () => {
+  it("closes each connection immediately: the connection times out", async () => {
     await listen(net.createServer((socket) => socket.destroy()));
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
@@ -212,7 +212,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     );
   });
 
-  it("answers in another protocol: the run ends with the connect wait", async () => {
+  it("uses another protocol: the connection times out", async () => {
     await listen(
       net.createServer((socket) => {
         sockets.add(socket.on("error", () => undefined));
@@ -225,7 +225,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     );
   });
 
-  it("speaks HTTP/2 and answers no call: DriverGetInfo has its deadline [GRPC-050]", async () => {
+  it("speaks HTTP/2 but never responds: DriverGetInfo reaches its deadline [GRPC-050]", async () => {
     const server = http2.createServer();
     server.on("session", (session) => sockets.add(session));
     await listen(server);
@@ -235,7 +235,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     );
   });
 
-  it("is a socket file of a dead process, and a driver later: the run waits for it [GRPC-087] [GRPC-088]", async () => {
+  it("is a stale socket until a driver starts: the run waits [GRPC-087] [GRPC-088]", async () => {
     await leaveDeadSocket();
     const stack = world.stack(settings());
     const running = stack.up();
@@ -246,7 +246,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     await assertLeavesNothing(stack, world);
   });
 
-  it("is a socket file of a dead process, and stays one: the error says that the connection is refused [GRPC-087]", async () => {
+  it("remains a stale socket: the error reports a refused connection [GRPC-087]", async () => {
     await leaveDeadSocket();
     stop = () => {
       fs.rmSync(world.driver.fake.socket);
@@ -258,7 +258,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
   });
 
   for (const what of ["file", "folder"] as const) {
-    it(`is a ${what}: the error says that it is no socket, and what to do [GRPC-062] [GRPC-087]`, async () => {
+    it(`is a ${what}: the error reports that it is not a socket and suggests a remedy [GRPC-062] [GRPC-087]`, async () => {
       const { socket } = world.driver.fake;
       if (what === "file") fs.writeFileSync(socket, "");
       else fs.mkdirSync(socket);
@@ -272,7 +272,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     });
   }
 
-  it("lies below a file: the error says so [GRPC-062] [GRPC-087]", async () => {
+  it("has a file as its parent: the error reports this [GRPC-062] [GRPC-087]", async () => {
     const { socket } = world.driver.fake;
     fs.writeFileSync(socket, "");
     stop = () => {
@@ -282,7 +282,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     assert.match(message, /no socket appeared at \S+ within 0\.5 s: ENOTDIR: /);
   });
 
-  it("is a port of this machine where nobody listens: the error says that the connection is refused [K07-005]", async () => {
+  it("is a closed local port: the error reports a refused connection [K07-005]", async () => {
     const port = net.createServer().listen(0, "127.0.0.1");
     await once(port, "listening");
     const { port: free } = port.address() as net.AddressInfo;
@@ -298,7 +298,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     );
   });
 
-  /** Runs an action as a user without any right, where this one may become another. */
+  /** Runs an action as an unprivileged user, if this process can switch users. */
   async function asNobody<T>(action: () => Promise<T>): Promise<T> {
     process.seteuid?.("nobody");
     try {
@@ -310,7 +310,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
 
   for (const [what, socketMode, folderMode, text] of [
     ["socket", 0o600, 0o755, /could not connect to unix:\S+ within 0\.5 s: connect EACCES /],
-    // Whether it is there at all is asked with the real user id, which stays root's.
+    // The existence check uses the real user ID, which is still root.
     [
       "folder",
       0o666,
@@ -335,7 +335,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     });
   }
 
-  it("is nothing, and a driver later, on up and on destroy: the run waits for it [GRPC-087]", async () => {
+  it("does not exist until a driver starts: up and destroy wait [GRPC-087]", async () => {
     const stack = world.stack(settings());
     for (const command of [() => stack.up(), () => stack.destroy()]) {
       world.driver.fake.kill();

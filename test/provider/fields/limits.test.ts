@@ -10,14 +10,14 @@ describe("mapSizeProblem", () => {
     assert.match(mapSizeProblem({ a: "v".repeat(2047), b: "v".repeat(2048) }, {}) ?? "", /^has 4097 bytes/);
   });
 
-  it("names size, limit and the switch, and no value", () => {
+  it("reports the size, limit and override, but no value", () => {
     const secret = "s3cr3t".repeat(700);
     const text = mapSizeProblem({ token: secret }, {}) ?? "";
     assert.match(text, /4205 bytes.* allows 4096.*largeFields/);
     assert.ok(!text.includes("s3cr3t"));
   });
 
-  it("judges nothing where the driver documents larger fields, or a preview does not know it", () => {
+  it("skips validation for a driver with larger fields, or for unknown values", () => {
     const large = { policy: "p".repeat(6000) };
     assert.equal(mapSizeProblem(large, { largeFields: true }), undefined);
     const unknown = { largeFields: pulumi.runtime.unknownValue } as unknown as { largeFields: boolean };

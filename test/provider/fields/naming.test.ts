@@ -3,13 +3,13 @@ import fc from "fast-check";
 import { computedName, nameProblem } from "../../../provider/contracts/fields/naming";
 
 describe("computedName", () => {
-  it("leads with the readable part of the logical name", () => {
+  it("starts with the readable part of the logical name", () => {
     assert.match(computedName("seed", "Photos of_2024!", {}), /^photos-of-2024-[0-9a-f]{16}$/);
     assert.match(computedName("seed", "漢字", {}), /^x-[0-9a-f]{16}$/);
     assert.match(computedName("seed", "", {}), /^x-[0-9a-f]{16}$/);
   });
 
-  it("stays as it is from release to release [CASE-P26]", () => {
+  it("is stable across releases [CASE-P26]", () => {
     const identity = { parent: undefined, driverName: "d.example", parameters: { b: "2", a: "1" } };
     const pinned = "photos-0e2cf6ba3af8edae";
     assert.equal(computedName("00ff", "photos", identity), pinned);
@@ -17,7 +17,7 @@ describe("computedName", () => {
     assert.equal(computedName("00ff", "photos", reordered), pinned);
   });
 
-  it("fits every driver, whatever the program calls its resource", () => {
+  it("is valid for every driver, for any logical name", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary", maxLength: 200 }), fc.string(), (logicalName, seed) => {
         const name = computedName(seed, logicalName, {});
@@ -27,13 +27,13 @@ describe("computedName", () => {
     );
   });
 
-  it("differs wherever seed, logical name or identity do", () => {
+  it("differs if the seed, logical name or identity differs", () => {
     const tuple = fc.tuple(fc.string(), fc.string(), fc.dictionary(fc.string(), fc.string()));
     fc.assert(
       fc.property(tuple, tuple, (left, right) => {
         fc.pre(JSON.stringify(left) !== JSON.stringify(right));
         const same = computedName(...left) === computedName(...right);
-        // Equal maps in another order are one identity.
+        // Key order does not affect the identity.
         assert.equal(same, left[0] === right[0] && left[1] === right[1] && sameMap(left[2], right[2]));
       }),
     );
@@ -44,13 +44,13 @@ describe("computedName", () => {
 });
 
 describe("nameProblem", () => {
-  it("lets names pass that a driver may judge", () => {
+  it("accepts names that are left to the driver to validate", () => {
     for (const name of ["a", "A", "0", "a.b", "a..b", "A-b.C", "n".repeat(63)]) {
       assert.equal(nameProblem(name, {}), undefined, name);
     }
   });
 
-  it("refuses the rest with the rule and the name", () => {
+  it("rejects the rest with the rule and the name", () => {
     for (const [name, text] of [
       ["", /^is empty/],
       ["n".repeat(64), /^has 64 characters, .* 63\. Shorten "n{64}"/],
@@ -65,7 +65,7 @@ describe("nameProblem", () => {
     }
   });
 
-  it("leaves the form of a deployment's name to its driver, and keeps its length [DEP-039]", () => {
+  it("validates the length of a deployment's name, but not its format [DEP-039]", () => {
     const driver = { contract: "deployment.v1alpha1" } as const;
     for (const name of ["a", "-a", "a_b", "Orders DB", "é", "n".repeat(63), "é".repeat(63)]) {
       assert.equal(nameProblem(name, driver), undefined, name);

@@ -6,8 +6,8 @@ import { bucketAccessProvider as accesses, bucketProvider as buckets } from "../
 const bucket = new Lifecycle(buckets);
 const access = new Lifecycle(accesses);
 
-/** A run that was killed is finished under its names by whatever version comes next: none of these may ever change. */
-describe("the names that a release computes", () => {
+/** These names must never change: a later version uses them to complete a killed run. */
+describe("computed names", () => {
   const driver = {
     endpoint: "unix:///run/cosi/cosi.sock",
     contract: "cosi.v1alpha1",
@@ -22,7 +22,7 @@ describe("the names that a release computes", () => {
     return checked["name"];
   }
 
-  it("for a bucket, from all that it is made with", async () => {
+  it("are stable for a bucket with all inputs", async () => {
     const names: Record<string, unknown> = {};
     for (const [what, changes] of Object.entries({
       plain: {},
@@ -44,7 +44,7 @@ describe("the names that a release computes", () => {
     });
   });
 
-  it("for an account, from all that it is granted with", async () => {
+  it("are stable for an account with all inputs", async () => {
     const names: Record<string, unknown> = {};
     const base = { driver, logicalName: "photos-rw", bucketName: "photos", bucketId: "photos" };
     for (const [what, changes] of Object.entries({

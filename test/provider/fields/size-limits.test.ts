@@ -34,15 +34,15 @@ forEachContract("size limits", (contract) => {
     driver.stop();
   });
 
-  describe("of what the program gives", () => {
-    /** A map of so many bytes. */
+  describe("on inputs", () => {
+    /** A map with the given size in bytes. */
     const mapOf = (bytes: number) => ({ k: "v".repeat(bytes - 1) });
 
     for (const [resource, lifecycle, inputs] of [
       ["Bucket", bucket, (changes: Properties) => ofBucket(changes)],
       ["BucketAccess", access, (changes: Properties) => ofAccess(changes)],
     ] as const) {
-      it(`are kept by a ${resource}: what fits is sent, what does not fails in check and sends nothing ${ids("[GRPC-041] [CASE-C13]", "[DEP-039]")}`, async () => {
+      it(`are enforced for a ${resource}: oversized inputs fail in check and are not sent ${ids("[GRPC-041] [CASE-C13]", "[DEP-039]")}`, async () => {
         const fits = { name: "n".repeat(63), parameters: mapOf(4096) };
         await lifecycle.create(inputs(fits));
         const [sent] = driver.calls.slice(-1);
@@ -70,7 +70,7 @@ forEachContract("size limits", (contract) => {
         assert.equal(driver.calls.length, calls);
       });
 
-      it(`are lifted for a ${resource} by largeFields, but for the name`, async () => {
+      it(`are lifted for a ${resource} by largeFields, except for the name`, async () => {
         const policy = { policy: "p".repeat(5994) };
         await lifecycle.create(inputs({ ...large, parameters: policy }));
         assert.ok((driver.calls.at(-1)?.body.length ?? 0) > 6000);
@@ -78,7 +78,7 @@ forEachContract("size limits", (contract) => {
         assert.match(failures.join(), /^\[InvalidArgument\] name has 64 characters/);
       });
 
-      it(`of a ${resource} name the key of a value that is no text, and never a value [CASE-C13]`, async () => {
+      it(`of a ${resource} report the key of a non-string value, but never the value [CASE-C13]`, async () => {
         const { failures } = await lifecycle.check({}, inputs({ parameters: { quota: 1234567, a: "b" } }));
         assert.match(
           failures.join(),
@@ -89,7 +89,7 @@ forEachContract("size limits", (contract) => {
     }
   });
 
-  describe("of what a driver or a backend issued", () => {
+  describe("on values from a driver or backend", () => {
     const id = "b".repeat(600);
     const account = "a".repeat(600);
 
@@ -123,7 +123,7 @@ forEachContract("size limits", (contract) => {
       assert.equal(DriverDeleteBucketRequest.decode(bytes("DriverDeleteBucket")).bucketId, id);
     });
 
-    it(`only warn of a bucket that exists already, in the preview too, and not once it is taken ${ids("[GRPC-042]", "[DEP-040]")}`, async () => {
+    it(`only warn about an existing bucket, also in the preview, until it is adopted ${ids("[GRPC-042]", "[DEP-040]")}`, async () => {
       const news = ofBucket({ logicalName: "old", existingBucketId: `old-${id}` });
       const preview = await printed(() => bucket.check({}, news));
       assert.equal(preview.length, 1);
@@ -141,7 +141,7 @@ forEachContract("size limits", (contract) => {
       assert.deepEqual(await printed(() => bucket.check({}, unknown)), []);
     });
 
-    it("say nothing where the driver documents larger fields", async () => {
+    it("cause no warning if the driver supports larger fields", async () => {
       driver.on(paths.create, () => answers.created(id));
       driver.on(paths.grant, () => answers.granted(account, { ...s3Secrets(), policy: "p".repeat(5000) }));
       const lines = await printed(async () => {
@@ -152,7 +152,7 @@ forEachContract("size limits", (contract) => {
     });
 
     if (contract.name === "cosi.v1alpha1") {
-      it("of the next contract are told of once per run and driver", async () => {
+      it("of the next contract version are reported once per run and driver", async () => {
         const reference = driverReference(driver.endpoint, { driverName: "odd.example.com" });
         driver.on(paths.getInfo, () => answers.info("odd.example.com"));
         driver.on(paths.create, (_, earlier) => answers.created(`zone:${earlier}=`));

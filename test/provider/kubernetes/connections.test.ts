@@ -20,7 +20,7 @@ describe("the connections to an API server", () => {
     server.stop();
   });
 
-  it("are kept for the next request, and carry the body of a delete", async () => {
+  it("are reused and carry the body of a delete", async () => {
     const transport = await server.open();
     for (let count = 0; count < 3; count += 1) {
       assert.deepEqual(await transport.send({ ...remove, query: { dryRun: "All" } }), {
@@ -50,14 +50,14 @@ describe("the connections to an API server", () => {
     assert.equal(most, 32);
   });
 
-  it("are made anew where the server ends them", async () => {
+  it("are reopened if the server closes them", async () => {
     const transport = await server.open();
     server.refused = 3;
     assert.ok(await transport.send(get));
     assert.equal(server.connections, 4);
   });
 
-  it("that end within an answer are no answer", async () => {
+  it("that close mid-response count as unanswered", async () => {
     const transport = await server.open();
     let cut = 0;
     server.answer = (request, response) => {
@@ -70,7 +70,7 @@ describe("the connections to an API server", () => {
     assert.equal(cut, 2);
   });
 
-  it("go through the proxy of the kubeconfig, and are kept there", async () => {
+  it("use the kubeconfig's proxy and are reused", async () => {
     const proxy = await TunnelProxy.start();
     try {
       const transport = await server.open({ "proxy-url": proxy.url });
@@ -81,7 +81,7 @@ describe("the connections to an API server", () => {
     }
   });
 
-  it("go through a SOCKS proxy of the kubeconfig, and are kept there", async () => {
+  it("use the kubeconfig's SOCKS proxy and are reused", async () => {
     const proxy = await new SocksProxy().start();
     try {
       const transport = await server.open({ "proxy-url": proxy.url });
@@ -93,7 +93,7 @@ describe("the connections to an API server", () => {
   });
 
   for (const through of ["no proxy", "a SOCKS proxy"]) {
-    it(`are refused to a server whose certificate is of another name, through ${through}`, async () => {
+    it(`are rejected on a certificate name mismatch, through ${through}`, async () => {
       const proxy = await new SocksProxy().start();
       const way: Record<string, string> = through === "no proxy" ? {} : { "proxy-url": proxy.url };
       try {

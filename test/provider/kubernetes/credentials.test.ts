@@ -48,7 +48,7 @@ describe("the credentials of a kubeconfig's user", () => {
     await rm(folder, { recursive: true });
   });
 
-  /** What the server has seen of them. */
+  /** The credentials that the server received. */
   const authorizations = () => requests.map(({ headers }) => headers.authorization);
 
   async function file(name: string, text: string): Promise<string> {
@@ -56,7 +56,7 @@ describe("the credentials of a kubeconfig's user", () => {
     return join(folder, name);
   }
 
-  /** A user with a plugin that is a script for Node.js. */
+  /** A user whose exec plugin is a Node.js script. */
   function plugin(script: string, more: User = {}): User {
     return {
       exec: {
@@ -69,7 +69,7 @@ describe("the credentials of a kubeconfig's user", () => {
     };
   }
 
-  /** A plugin that gives the next answer each time that it is asked. */
+  /** A plugin that returns the next response on each call. */
   function giving(answers: readonly User[]): User {
     const counter = JSON.stringify(join(folder, "asked"));
     return plugin(`
@@ -119,7 +119,7 @@ describe("the credentials of a kubeconfig's user", () => {
       });
     }
 
-    it("are refused where a group is to be impersonated without a name", async () => {
+    it("are rejected if a group is impersonated without a user name", async () => {
       for (const user of [{ "as-groups": ["a"] }, { "as-uid": "1" }, { "as-user-extra": { a: ["b"] } }]) {
         await assert.rejects((await server.open({}, user)).send(get), /as-user-extra, but no as/);
       }
@@ -128,7 +128,7 @@ describe("the credentials of a kubeconfig's user", () => {
       assert.equal(requests.length, 0);
     });
 
-    it("are refused where one is a number, which would be left out", async () => {
+    it("are rejected if a value is a number, which would be dropped", async () => {
       await assert.rejects(
         (await server.open({}, { token: 12345678 })).send(get),
         /AuthenticationFailed: .*: its token must be a string \(the given kubeconfig/,
@@ -136,7 +136,7 @@ describe("the credentials of a kubeconfig's user", () => {
     });
   });
 
-  it("may be absent, and the cluster's certificate authority or the lack of one counts all the same", async () => {
+  it("may be absent, and the cluster's CA settings still apply", async () => {
     await (await server.open({}, null)).send(get);
     const insecure = { "certificate-authority-data": "", "insecure-skip-tls-verify": true };
     await (await server.open(insecure, null)).send(get);
@@ -146,7 +146,7 @@ describe("the credentials of a kubeconfig's user", () => {
     );
   });
 
-  it("stay here for a server without TLS, such as that of kubectl proxy, which is asked without", async () => {
+  it("are not sent to a server without TLS, such as kubectl proxy", async () => {
     const plain = createServer((request, response) => {
       requests.push(request);
       response.end("{}");
@@ -164,7 +164,7 @@ describe("the credentials of a kubeconfig's user", () => {
     assert.deepEqual([...authorizations(), requests[0]?.headers["impersonate-user"]], [undefined, undefined]);
   });
 
-  it("of a tokenFile are read anew for each request, and go before a token", async () => {
+  it("from a tokenFile are reread for each request and override a token", async () => {
     const tokenFile = await file("token", "first\n");
     const transport = await server.open({}, { tokenFile, token: "other" });
     await transport.send(get);
@@ -175,14 +175,14 @@ describe("the credentials of a kubeconfig's user", () => {
     await assert.rejects(transport.send(get), /the tokenFile \S+token of the kubeconfig is empty/);
   });
 
-  it("have data before a file", async () => {
+  it("prefer inline data to a file", async () => {
     const authority = await file("other.crt", new CertificateAuthority().cert);
     await (await server.open({ "certificate-authority": authority })).send(get);
     assert.equal(requests.length, 1);
   });
 
   for (const key of ["certificate-authority", "client-certificate", "client-key", "tokenFile"]) {
-    it(`name the file of ${key} that is missing, and where the kubeconfig comes from`, async () => {
+    it(`report a missing ${key} file and the kubeconfig's source`, async () => {
       const path = join(folder, "absent.pem");
       const transport =
         key === "certificate-authority"
@@ -196,8 +196,8 @@ describe("the credentials of a kubeconfig's user", () => {
     });
   }
 
-  describe("that an exec plugin gives", () => {
-    it("are asked for once, and again when they have expired", async () => {
+  describe("from an exec plugin", () => {
+    it("are cached until they expire", async () => {
       const expirationTimestamp = new Date(Date.now() + 2_000).toISOString();
       const transport = await server.open(
         {},
@@ -217,12 +217,12 @@ describe("the credentials of a kubeconfig's user", () => {
       assert.equal(await asked(), 2);
     });
 
-    it("are not asked for where the user has a token", async () => {
+    it("are not requested if the user has a token", async () => {
       await (await server.open({}, { ...giving([{ token: "plugin" }]), token: "own" })).send(get);
       assert.deepEqual(authorizations(), ["Bearer own"]);
     });
 
-    it("are those for the cluster that it is told", async () => {
+    it("are for the cluster passed to the plugin", async () => {
       const extensions = [{ name: "client.authentication.k8s.io/exec", extension: { audience: "acme" } }];
       const script = `
         const info = process.env.KUBERNETES_EXEC_INFO;
@@ -305,7 +305,7 @@ describe("the credentials of a kubeconfig's user", () => {
       ["has no command", { exec: {} }, /exec section has no command/],
     ];
     for (const [what, user, text] of failures) {
-      it(`are missed where it ${what}, and its output is not told`, async () => {
+      it(`fail without exposing the plugin's output if it ${what}`, async () => {
         await assert.rejects((await server.open({}, user)).send(get), (error) => {
           assert.ok(error instanceof Error);
           assert.match(
@@ -339,12 +339,12 @@ describe("the credentials of a kubeconfig's user", () => {
       assert.deepEqual(authorizations(), ["Bearer one"]);
     });
 
-    it("are missed at once where it asks for a login, as it has no standard input", async () => {
+    it("fail immediately if the plugin prompts for a login, since it has no standard input", async () => {
       const user = { exec: { command: "sh", args: ["-c", "read code || exit 7"] } };
       await assert.rejects((await server.open({}, user)).send(get), /exec plugin sh failed with exit code 7/);
     });
 
-    it("are not waited for for ever: it is ended with what it has started", async () => {
+    it("time out, which stops the plugin and its children", async () => {
       const pids = join(folder, "pids");
       const script = `sleep 1000 & echo $$ $! > '${pids}'; wait`;
       const user = { exec: { command: "sh", args: ["-c", script] } };
@@ -359,7 +359,7 @@ describe("the credentials of a kubeconfig's user", () => {
   });
 
   describe("after a 401", () => {
-    it("are asked for anew where a plugin gives them, and the request is sent once more", async () => {
+    it("are refreshed from the plugin, and the request is retried once", async () => {
       unauthorized = 1;
       const transport = await server.open({}, giving([{ token: "old" }, { token: "new" }]));
       await transport.send(get);
@@ -367,7 +367,7 @@ describe("the credentials of a kubeconfig's user", () => {
       assert.deepEqual(authorizations(), ["Bearer old", "Bearer new", "Bearer new"]);
     });
 
-    it("are renewed once for all who ask at the same time", async () => {
+    it("are refreshed once for concurrent requests", async () => {
       const old = "Bearer old";
       server.answer = (request, response) => {
         requests.push(request);
@@ -381,7 +381,7 @@ describe("the credentials of a kubeconfig's user", () => {
       assert.equal(await asked(), 2);
     });
 
-    it("are a new certificate, too, on connections of its own", async () => {
+    it("can be a new certificate, which uses new connections", async () => {
       unauthorized = 1;
       const users = new CertificateAuthority("users");
       const certificates = [users.issue(["me"]), users.issue(["me"])];
@@ -402,7 +402,7 @@ describe("the credentials of a kubeconfig's user", () => {
       assert.equal(serials[1], serials[2]);
     });
 
-    it("are read anew from files", async () => {
+    it("are reread from files", async () => {
       const users = new CertificateAuthority("users");
       const [first, second] = [users.issue(["me"]), users.issue(["me"])];
       const user = {
@@ -418,7 +418,7 @@ describe("the credentials of a kubeconfig's user", () => {
       assert.equal(requests.length, 3);
     });
 
-    it("are told to be renewed where they are the same as before", async () => {
+    it("cause advice to renew them if they are unchanged", async () => {
       for (const user of [{ token: "t" }, giving([{ token: "same" }])]) {
         unauthorized = 9;
         requests = [];
@@ -430,7 +430,7 @@ describe("the credentials of a kubeconfig's user", () => {
       }
     });
 
-    it("are told to be taken over by an up where the state has the kubeconfig", async () => {
+    it("cause advice to run up if the kubeconfig is stored in the state", async () => {
       const text = await server.kubeconfig();
       const path = await file("config", text);
       const said = async (...open: [string, undefined, { configuredBy: "stack" }?]) => {
@@ -456,7 +456,7 @@ describe("the credentials of a kubeconfig's user", () => {
     "is ended by SIGTERM": 'process.kill(process.pid, "SIGTERM")',
     "is interrupted": 'process.kill(process.pid, "SIGINT")',
   })) {
-    it(`have no plugin left that runs when this process ${how}`, async () => {
+    it(`leave no plugin running when this process ${how}`, async () => {
       const pid = join(folder, "pid");
       const user = { exec: { command: "sh", args: ["-c", `echo $$ > '${pid}'; sleep 1000`] } };
       const kubeconfig = await server.kubeconfig({}, user);

@@ -29,7 +29,7 @@ const inWords = {
   remedy: "give the input group",
 };
 
-/** Two models of one name, each as the one that is wanted. */
+/** Two models with the same CRD name, each used as the expected one. */
 const wanted = {
   new: {
     ...definition("Cluster", newSchema),
@@ -53,13 +53,13 @@ const wanted = {
   },
 };
 
-describe("a definition that a cluster has already", () => {
-  it("serves if scope, version and fields are those of the model", () => {
+describe("an existing CRD", () => {
+  it("is accepted if its scope, version and fields match the model", () => {
     assert.equal(problemOf(wanted.new, definition("Cluster", newSchema)), undefined);
     assert.equal(problemOf(wanted.old, definition("Namespaced", oldSchema)), undefined);
   });
 
-  it("is told to be that of the other model, from either side, by scope, by field, or by both", () => {
+  it("is recognized as the other model's by scope, field or both, in either direction", () => {
     assert.equal(
       problemOf(wanted.new, definition("Namespaced", oldSchema)),
       "has the scope Namespaced and the field spec.lid, so it belongs to the old proposal. This program needs the CRD of the new proposal" +
@@ -80,7 +80,7 @@ describe("a definition that a cluster has already", () => {
     );
   });
 
-  it("does not serve without the field by which the model is known, unless it keeps what it does not know", () => {
+  it("is rejected without the model's identifying field, unless it preserves unknown fields", () => {
     assert.match(
       problemOf(wanted.new, definition("Cluster", object({ spec: object({}) }))) ?? "",
       /^has no field spec\.cork, which the API server would drop/,
@@ -91,7 +91,7 @@ describe("a definition that a cluster has already", () => {
     }
   });
 
-  it("does not serve with another version", () => {
+  it("is rejected with another version", () => {
     assert.match(
       problemOf(wanted.new, definition("Cluster", oldSchema, "v2")) ?? "",
       /^it serves v2, but v1 is needed/,

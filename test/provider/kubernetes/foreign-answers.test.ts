@@ -15,7 +15,7 @@ const claimKind: KubernetesKind = {
 };
 const reference = { namespace: "shop", name: "creds" };
 
-/** An answer, as a server gives it. */
+/** An HTTP response. */
 interface Given {
   readonly status: number;
   readonly body: string;
@@ -39,7 +39,7 @@ const backend: Given = {
   body: "<html>default backend - 404</html>",
   headers: { "Content-Type": "text/html" },
 };
-/** As any server in Go, such as Traefik, sends it. */
+/** As sent by Go servers such as Traefik. */
 const plainText: Given = {
   status: 404,
   body: "404 page not found\n",
@@ -49,7 +49,7 @@ const unknownGroup: Given = { ...plainText, headers: { ...plainText.headers, "Au
 const json404: Given = { status: 404, body: '{"type":"error","code":"NotFound","message":"no cluster"}' };
 const html: Given = { status: 200, body: "<html>Welcome</html>", headers: { "Content-Type": "text/html" } };
 
-describe("an answer that is not an API server's", () => {
+describe("a response that is not from an API server", () => {
   let server: Server;
   let port: number;
   let first: Given;
@@ -87,7 +87,7 @@ describe("an answer that is not an API server's", () => {
     "a redirect": { status: 302, body: "" },
     "a firewall's 403": { status: 403, body: "<html>Forbidden</html>" },
   } satisfies Record<string, Given>)) {
-    it(`never means that an object is gone, or a write done: ${what}`, async () => {
+    it(`never counts as a missing object or a successful write: ${what}`, async () => {
       const client = await open();
       then = answer;
       const calls: Record<string, () => Promise<unknown>> = {
@@ -110,13 +110,13 @@ describe("an answer that is not an API server's", () => {
       }
     });
 
-    it(`tells no cluster's identity: ${what}`, async () => {
+    it(`does not identify a cluster: ${what}`, async () => {
       first = answer;
       await assert.rejects(open(), /\[Kubernetes(Unavailable|AuthFailed)\] get Namespace kube-system: /);
     });
   }
 
-  it("is told from the server's own: an object that is gone, and a group that it does not have", async () => {
+  it("is distinguished from real responses for a missing object or group", async () => {
     const client = await open();
     for (const answer of [statusOf(404, "NotFound"), unknownGroup]) {
       then = answer;
@@ -124,13 +124,13 @@ describe("an answer that is not an API server's", () => {
       assert.deepEqual(await client.list(claimKind), []);
       assert.equal(await client.delete(claimKind, reference), true);
     }
-    // The core group is always there.
+    // The core group always exists.
     await assert.rejects(client.get(secretKind, reference), /404 HTTP/);
     then = statusOf(404, "NotFound");
     assert.equal(await client.get(secretKind, reference), undefined);
   });
 
-  it("is one without items where a list was asked for", async () => {
+  it("is detected when a list has no items field", async () => {
     const client = await open();
     then = { status: 200, body: '{"status":"ok"}' };
     await assert.rejects(client.list(claimKind), /\[KubernetesUnavailable\] .*invalid list/);
@@ -138,7 +138,7 @@ describe("an answer that is not an API server's", () => {
     assert.deepEqual(await client.list(claimKind), []);
   });
 
-  it("leaves the identity open where the API server says that kube-system may not be read", async () => {
+  it("leaves the identity unknown if the API server denies access to kube-system", async () => {
     first = statusOf(403, "Forbidden");
     assert.equal((await open()).clusterUid, null);
   });

@@ -23,7 +23,7 @@ contexts:
   - { name: anonymous, context: { cluster: one } }
 `;
 
-/** A kubeconfig whose only cluster, user and context have one name. */
+/** A kubeconfig whose only cluster, user and context share a name. */
 function small(name: string, server: string, more: Readonly<Record<string, unknown>> = {}): string {
   return JSON.stringify({
     clusters: [{ name, cluster: { server } }],
@@ -58,7 +58,7 @@ describe("a kubeconfig", () => {
     assert.equal(isKubeconfigText(path), false);
   });
 
-  it("is used with the context that is asked for", async () => {
+  it("uses the requested context", async () => {
     const { server, context, namespace } = await readKubeconfig(kubeconfig, "second");
     assert.deepEqual([server, context, namespace], ["https://two.example.com", "second", "shop"]);
   });
@@ -74,19 +74,19 @@ describe("a kubeconfig", () => {
     ["no-user", /its context "no-user" names the user "somebody", which it does not have/],
   ];
   for (const [context, why] of refused) {
-    it(`is refused with the context ${context}, and says why`, async () => {
+    it(`is rejected with the context ${context}, and says why`, async () => {
       await assert.rejects(readKubeconfig(kubeconfig, context), why);
     });
   }
 
-  it("that sets no current context is refused with the contexts there are", async () => {
+  it("without a current context is rejected with a list of its contexts", async () => {
     await assert.rejects(
       readKubeconfig(small("a", "https://a.example.com"), undefined),
       /the given kubeconfig cannot be used: it sets no current-context, .*it has the contexts: a$/,
     );
   });
 
-  it("that names a server without https:// is refused, which would not be reached", async () => {
+  it("is rejected if its server lacks https:// and would be unreachable", async () => {
     const given = small("a", "a.example.com:6443", { "current-context": "a" });
     await assert.rejects(
       readKubeconfig(given, undefined),
@@ -94,7 +94,7 @@ describe("a kubeconfig", () => {
     );
   });
 
-  it("that cannot be read is named, and nothing of it is quoted", async () => {
+  it("that is unreadable is reported without quoting its content", async () => {
     const broken: readonly (readonly [text: string, why: RegExp])[] = [
       ['users:\n  - { token: "very-secret-token\n', /is neither YAML nor JSON, see line \d/],
       ["very-secret-token", /it has no clusters, users and contexts/],
@@ -118,7 +118,7 @@ describe("a kubeconfig", () => {
     await assert.rejects(readKubeconfig(join(folder, "absent"), undefined), /absent cannot be used: ENOENT/);
   });
 
-  it("says where it comes from", async () => {
+  it("reports its source", async () => {
     const path = await file("config", kubeconfig);
     const sources: readonly (readonly [source: string, ...read: Parameters<typeof readKubeconfig>])[] = [
       ["the given kubeconfig", kubeconfig, undefined],
@@ -129,13 +129,13 @@ describe("a kubeconfig", () => {
     for (const [source, ...read] of sources) assert.equal((await readKubeconfig(...read)).source, source);
   });
 
-  describe("of the environment", () => {
+  describe("from the environment", () => {
     const read = (files: readonly string[], context?: string) =>
       withEnvironment({ KUBECONFIG: files.join(delimiter), HOME: folder }, () =>
         readKubeconfig(undefined, context),
       );
 
-    it("is in several files: the first that sets a current context wins", async () => {
+    it("uses the first current context among several files", async () => {
       const files = [
         await file("none", small("none", "https://none.example.com")),
         await file("a", small("a", "https://a.example.com", { "current-context": "a" })),
@@ -148,7 +148,7 @@ describe("a kubeconfig", () => {
       assert.equal((await read([...files].reverse())).server, "https://b.example.com");
     });
 
-    it("has of a name that several files have the first entry alone", async () => {
+    it("uses the first entry if several files define the same name", async () => {
       const files = [
         await file("first", small("same", "https://first.example.com")),
         await file(
@@ -164,7 +164,7 @@ describe("a kubeconfig", () => {
       assert.deepEqual(user, { token: "token-of-https://first.example.com" });
     });
 
-    it("has parts in files of their own", async () => {
+    it("may be split across files", async () => {
       const whole = JSON.parse(small("x", "https://x.example.com")) as Record<string, unknown>;
       const files = await Promise.all(
         Object.entries(whole).map(([key, value]) => file(key, JSON.stringify({ [key]: value }))),
@@ -178,7 +178,7 @@ describe("a kubeconfig", () => {
       assert.equal((await read(files)).server, "https://one.example.com");
     });
 
-    it("names the file of several that is not valid", async () => {
+    it("reports which of several files is invalid", async () => {
       const files = [await file("config", kubeconfig), await file("broken", "users: 1")];
       await assert.rejects(
         read(files),
@@ -186,7 +186,7 @@ describe("a kubeconfig", () => {
       );
     });
 
-    it("that is nowhere is asked for, also where ~/.kube/config is there beside KUBECONFIG", async () => {
+    it("is reported as missing, without falling back from KUBECONFIG to ~/.kube/config", async () => {
       await assert.rejects(
         read([]),
         /\[InvalidKubeconfig\] .*Tried the kubeconfig \S+\/\.kube\/config and the Pod's .*KUBECONFIG/,
@@ -201,7 +201,7 @@ describe("a kubeconfig", () => {
       await assert.rejects(read([await file("empty", "")]), /No cluster is configured/);
     });
 
-    it("has paths that begin at the file which holds them", async () => {
+    it("resolves paths relative to the file that contains them", async () => {
       await mkdir(join(folder, "below"), { recursive: true });
       const cluster = { server: "https://x.example.com", "certificate-authority": "ca.crt" };
       const user = {

@@ -15,7 +15,7 @@ import {
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
-/** Paths below a value at which Pulumi's host would fail: it encodes no `undefined`. */
+/** Paths of `undefined` values, which Pulumi's host cannot encode. */
 function undefinedPaths(value: unknown, path = ""): string[] {
   if (value === undefined) return [path];
   if (Array.isArray(value))
@@ -24,7 +24,7 @@ function undefinedPaths(value: unknown, path = ""): string[] {
   return Object.entries(value).flatMap(([key, entry]) => undefinedPaths(entry, `${path}.${key}`));
 }
 
-// What the first preview of a component's resource sends.
+// Inputs in the first preview of a component's resource.
 const kubernetes = { clusterUid: unknown };
 const claim = { namespace: "shop", name: "photos", uid: unknown };
 const cases: [string, unknown, object][] = [
@@ -111,7 +111,7 @@ const cases: [string, unknown, object][] = [
 
 describe("the check of a dynamic resource", () => {
   for (const [type, provider, news] of cases) {
-    it(`of ${type} returns values that can be sent, and refuses nothing that is not known`, async () => {
+    it(`of ${type} returns serializable values and accepts unknown ones`, async () => {
       const { check } = provider as {
         check: (olds: object, news: object) => Promise<{ inputs: unknown; failures: unknown[] }>;
       };

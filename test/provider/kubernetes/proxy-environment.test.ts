@@ -56,7 +56,7 @@ describe("the proxy of the environment", () => {
     ["fd00::2", "https://[fd00::1]:6443", false],
   ];
   for (const [noProxy, server, isDirect] of exceptions) {
-    it(`is ${isDirect ? "not " : ""}for ${server} where NO_PROXY is ${noProxy}`, () => {
+    it(`is ${isDirect ? "not " : ""}used for ${server} when NO_PROXY is ${noProxy}`, () => {
       for (const name of ["NO_PROXY", "no_proxy"]) {
         const found = environmentProxy(server, { HTTPS_PROXY: proxy, [name]: noProxy });
         assert.equal(found, isDirect ? undefined : proxy);
@@ -64,7 +64,7 @@ describe("the proxy of the environment", () => {
     });
   }
 
-  it("is the way to the API server, where the kubeconfig names none", async () => {
+  it("is used for the API server if the kubeconfig sets no proxy", async () => {
     const server = new EchoServer(["api.internal.example"]);
     const proxies = [await TunnelProxy.start(() => server.port), await TunnelProxy.start(() => server.port)];
     const [ofEnvironment, ofKubeconfig] = proxies;

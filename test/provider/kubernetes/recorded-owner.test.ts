@@ -9,7 +9,7 @@ import { secretProvider } from "../../support/providers";
 const load: (file: string) => unknown = createRequire(__filename);
 const root = path.join(__dirname, "../../../provider");
 
-/** Those that have no owner, or whose owner is an object of the cluster, by its UID. */
+/** Resources without an owner, or owned by a Kubernetes object through its UID. */
 const withoutStack = [
   "resources/kubernetes/config-map.ts",
   "resources/kubernetes/lookup.ts",
@@ -17,7 +17,7 @@ const withoutStack = [
   "models/objectbucket/adopted-claim.ts",
 ];
 
-/** Every resource around objects of the cluster, by its file. */
+/** Every resource that manages Kubernetes objects, by file. */
 function providerFiles(): string[] {
   return ["resources/kubernetes", "models"]
     .flatMap((folder) =>
@@ -31,7 +31,7 @@ function providerFiles(): string[] {
 
 const reference = { namespace: "shop", name: "photos", uid: "uid-1" };
 
-/** What any of them has, so far as its plan reads it. */
+/** The properties that any of these resources reads in a diff. */
 const recorded = {
   ...reference,
   kubernetes: {},
@@ -50,11 +50,11 @@ const recorded = {
   adopt: false,
 };
 
-describe("the plan of a resource that records whose stack its objects are", () => {
+describe("the diff of a resource that records its owning stack", () => {
   beforeEach(beginRun);
 
   for (const file of providerFiles()) {
-    it(`is an update once the stack is renamed, and none after it: ${file}`, async () => {
+    it(`is a single update after a stack rename: ${file}`, async () => {
       const loaded: unknown = load(path.join(root, file));
       assert.ok(typeof loaded === "object" && loaded !== null && "createProvider" in loaded);
       const lifecycle = new Lifecycle(
@@ -68,7 +68,7 @@ describe("the plan of a resource that records whose stack its objects are", () =
     });
   }
 
-  it("is an update of a Secret too, and none where a state of an earlier release takes the stack's name in", async () => {
+  it("also updates a Secret, unless its older state has no stack name", async () => {
     const secret = new Lifecycle(secretProvider);
     const { owner: before, ...rest } = recorded;
     const inputs = { ...rest, owner: { apiVersion: "v1", kind: "Pod", name: "rw", uid: "uid-2" }, data: {} };

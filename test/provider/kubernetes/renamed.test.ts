@@ -8,7 +8,7 @@ import { nameGuardProvider as nameGuard, claimProvider as claim } from "../../su
 const owner = "organization/shop/test";
 const guarded = { kind: bucketClaimKind, namespace: "shop", owner };
 
-/** A component of a program, by what it is called there, with the names that it gives its object. */
+/** A component with its logical name and its object's names. */
 const guardInputs = (called: string, given?: string) => ({
   ...guarded,
   resource: `cosi:objectstorage:BucketClaim::${called}`,
@@ -40,7 +40,7 @@ const claimInputs = (called: string, secretName = called, naming: "plain" | "has
   takesBucket: false,
 });
 
-/** The inputs as the state would keep them. @param check Of the provider. */
+/** Returns the inputs as stored in the state. @param check The provider's check. */
 async function checked<Inputs extends object>(
   check: (olds: Inputs, news: Inputs) => Promise<{ inputs?: Inputs; failures?: { reason: string }[] }>,
   olds: Partial<Inputs>,
@@ -56,7 +56,7 @@ describe("an object of a component that an alias renames", () => {
   beforeEach(beginRun);
   after(beginRun);
 
-  it("keeps the default name and the mark that it has, and nothing of it changes", async () => {
+  it("keeps its default name and ownership annotation, with no diff", async () => {
     const olds = await checked(nameGuard.check, {}, guardInputs("photos"));
     beginRun();
     const news = await checked(nameGuard.check, olds, guardInputs("pictures"));
@@ -65,14 +65,14 @@ describe("an object of a component that an alias renames", () => {
     assert.deepEqual(await nameGuard.diff("", olds, news), { changes: false, replaces: [] });
   });
 
-  it("keeps a default name of a state that does not tell that it is one", async () => {
+  it("keeps a default name that the state does not flag as default", async () => {
     const { name, resource } = guardInputs("photos");
     const before = { ...guarded, name, resource };
     const news = await checked(nameGuard.check, before, guardInputs("pictures"));
     assert.equal(news.name, "photos");
   });
 
-  it("has the name that the program gives, be it the component's own", async () => {
+  it("uses an explicit name, even if it equals the component's name", async () => {
     const olds = await checked(nameGuard.check, {}, guardInputs("photos"));
     beginRun();
     const news = await checked(nameGuard.check, olds, guardInputs("pictures", "pictures"));
@@ -80,7 +80,7 @@ describe("an object of a component that an alias renames", () => {
     assert.deepEqual((await nameGuard.diff("", olds, news)).replaces, ["name"]);
   });
 
-  it("keeps its name from another component, which then finds it taken in the preview", async () => {
+  it("reserves its name, so that another component gets a conflict in the preview", async () => {
     const olds = await checked(nameGuard.check, {}, guardInputs("photos"));
     beginRun();
     await checked(nameGuard.check, olds, guardInputs("pictures"));
@@ -88,7 +88,7 @@ describe("an object of a component that an alias renames", () => {
     assert.match(failures.map(({ reason }) => reason).join(), /photos is declared by both ".*::pictures"/);
   });
 
-  it("has what is named after it keep its name too, and what has a name of its own that", async () => {
+  it("keeps derived names and honors explicit ones", async () => {
     for (const naming of ["plain", "hashed"] as const) {
       beginRun();
       const olds = await checked(claim.check, {}, claimInputs("photos", "photos", naming));

@@ -7,7 +7,7 @@ const inputs = {
   owner: { apiVersion: "cosi.io/v1alpha1", kind: "BucketAccessRequest", name: "web", uid: "u" },
   data: { key: "value" },
 };
-/** Inputs of a program; what only the package reads has a hidden name there. */
+/** Program inputs. Internal properties have hidden names. */
 const { owner, ...shown } = inputs;
 const news = { ...shown, __owner: owner, __moves: true };
 /** A state from before `moves` was hidden. */
@@ -16,12 +16,12 @@ const olds = { ...shown, __owner: owner, moves: true, uid: "s", drift: null, __s
 describe("a Secret that moves", () => {
   const diff = (more: object) => provider.diff("shop/creds", olds as never, { ...news, ...more } as never);
 
-  it("is unchanged where the state has that under its old name", async () => {
+  it("is unchanged if the state has the property under its old name", async () => {
     const { changes, replaces } = await diff({});
     assert.deepEqual([changes, replaces ?? []], [false, []]);
   });
 
-  it("is written under its new name before the old one goes", async () => {
+  it("is written under its new name before the old one is deleted", async () => {
     const { replaces, deleteBeforeReplace } = await diff({ name: "new" });
     assert.deepEqual([replaces, deleteBeforeReplace], [["name"], false]);
   });

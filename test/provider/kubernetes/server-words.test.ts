@@ -13,7 +13,7 @@ const messageOf = (code: number, reason: string, detail: string): string =>
     origin: { text: 'kubeconfig KUBECONFIG, context "prod"', isRecorded: false },
   }).message;
 
-describe("the next step after what an API server says", () => {
+describe("the hint for an API server error", () => {
   it("is about the webhook that denies a request with 401, not about the user's credentials", () => {
     const text = messageOf(
       401,
@@ -23,11 +23,11 @@ describe("the next step after what an API server says", () => {
     assert.match(text, /not you\. Satisfy the admission policy/);
   });
 
-  it("is about the user's credentials where the server does not know the user", () => {
+  it("is about credentials if the user is not authenticated", () => {
     assert.match(messageOf(401, "Unauthorized", "Unauthorized"), /KUBECONFIG, context "prod"\)\. Renew/);
   });
 
-  it("is about the namespace that is going, not about a right", () => {
+  it("is about a terminating namespace, not permissions", () => {
     const text = messageOf(
       403,
       "Forbidden",
@@ -36,7 +36,7 @@ describe("the next step after what an API server says", () => {
     assert.match(text, /\[KubernetesRejected\] .*Recreate the namespace/);
   });
 
-  it("is about the user's right where the server names it", () => {
+  it("is about the permission that the server names", () => {
     const text = messageOf(403, "Forbidden", 'User "deployer" cannot create resource "secrets"');
     assert.match(text, /\[KubernetesRejected\] .*permission/);
   });

@@ -8,7 +8,7 @@ import { kubeconfigOf } from "../../support/kubeconfig";
 import { openTransport } from "../../../provider/kubernetes/transport";
 import { ctx } from "../../support/run";
 
-/** A read that ends when it is told to; its answer is its number. */
+/** A read that finishes on demand and returns its sequence number. */
 class Reader {
   readonly #ends: ((error?: Error) => void)[] = [];
 
@@ -27,12 +27,12 @@ class Reader {
 
   async end(number: number, error?: Error): Promise<void> {
     this.#ends[number - 1]?.(error);
-    // What waits for it goes on.
+    // Lets waiting callers continue.
     await new Promise(setImmediate);
   }
 }
 
-describe("reads that are shared", () => {
+describe("shared reads", () => {
   let reader: Reader;
   let reads: SharedReads<number>;
   const get = (key = "one"): Promise<number> => reads.get(key, reader.read);
@@ -42,7 +42,7 @@ describe("reads that are shared", () => {
     reads = new SharedReads();
   });
 
-  it("give those who come during a read the next one, together, and never the one under way", async () => {
+  it("batch callers that arrive during a read into the next read", async () => {
     const first = get();
     const others = Promise.all([get(), get(), get()]);
     assert.equal(reader.count, 1);
@@ -57,7 +57,7 @@ describe("reads that are shared", () => {
     assert.equal(reader.count, 3);
   });
 
-  it("begin at once where none is under way", async () => {
+  it("start immediately if none is in progress", async () => {
     const first = get();
     await reader.end(1);
     await first;
@@ -65,7 +65,7 @@ describe("reads that are shared", () => {
     assert.equal(reader.count, 2);
   });
 
-  it("go on after one that failed, whose error is for those who asked for it", async () => {
+  it("continue after a failure, which only its own callers receive", async () => {
     const first = get();
     const others = [get(), get()];
     const failed = assert.rejects(first, /no answer/);
@@ -75,7 +75,7 @@ describe("reads that are shared", () => {
     assert.deepEqual(await Promise.all(others), [2, 2]);
   });
 
-  it("are of one key each", async () => {
+  it("are separate per key", async () => {
     const both = Promise.all([get("one"), get("two")]);
     assert.equal(reader.count, 2);
     await reader.end(1);
@@ -120,7 +120,7 @@ describe("lists of objects", () => {
   const names = async (namespace: string): Promise<string[]> =>
     (await client.list(secretKind, { namespace })).map(({ metadata }) => metadata.name);
 
-  it("are read twice for all who ask while one is under way, who see what is there from then on", async () => {
+  it("take two reads for concurrent callers, who all get current data", async () => {
     const first = names("shop");
     const others = Promise.all(Array.from({ length: 20 }, () => names("shop")));
     assert.deepEqual(await first, ["answer-1"]);
@@ -128,7 +128,7 @@ describe("lists of objects", () => {
     assert.equal(requests.length, 2);
   });
 
-  it("are of one namespace each", async () => {
+  it("are separate per namespace", async () => {
     await Promise.all([names("shop"), names("mail")]);
     assert.equal(requests.length, 2);
   });

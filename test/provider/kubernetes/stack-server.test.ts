@@ -19,7 +19,7 @@ const one = { server: "https://one.example.com", "certificate-authority-data": "
 const renewed = { ...one, "certificate-authority-data": "dHdv" };
 const moved = { ...one, server: "https://two.example.com" };
 
-describe("what a stack's config says of its API server", () => {
+describe("the API server in a stack's config", () => {
   const configure = (kubeconfig: string | undefined, clusterIdentifier?: string, context?: string): void => {
     const values: Record<string, string | undefined> = {
       "kubernetes:kubeconfig": kubeconfig,
@@ -38,7 +38,7 @@ describe("what a stack's config says of its API server", () => {
     configure(undefined);
   });
 
-  it("is nothing without a config, and for a component that says it itself; not known where it cannot be read", async () => {
+  it("is absent without a config or with a component override, and unknown if unreadable", async () => {
     assert.equal(await stackServer(ctx.clusters, {}), null);
     assert.equal(await stackServer(ctx.clusters, undefined), null);
     configure(text(one));
@@ -49,7 +49,7 @@ describe("what a stack's config says of its API server", () => {
     assert.equal(await stackServer(ctx.clusters, {}), undefined);
   });
 
-  it("is the same where a setting says what is so without it", async () => {
+  it("is unchanged by explicit default settings", async () => {
     const plain = { ...one, "insecure-skip-tls-verify": false, "proxy-url": "", extensions: null };
     assert.deepEqual(await known(plain), await known(one));
     assert.notDeepEqual(await known({ ...one, extensions: [{ name: "a" }] }), await known(one));
@@ -59,7 +59,7 @@ describe("what a stack's config says of its API server", () => {
     assert.doesNotMatch(JSON.stringify(await known(one)), /s3cret/);
   });
 
-  it("is another one by its address or authority, with what to do", async () => {
+  it("differs if the address or CA changes, and a remedy is suggested", async () => {
     const before = await known(one);
     assert.equal(movedServerProblem(before, await known({ ...one })), undefined);
     assert.match(
@@ -71,7 +71,7 @@ describe("what a stack's config says of its API server", () => {
     assert.match(problem, /restore .* KUBECONFIG .* kubernetes:clusterIdentifier/);
   });
 
-  it("is the same one while its identifier stays; one that came with the change is of no use", async () => {
+  it("is unchanged while its identifier is, unless the identifier was added with the change", async () => {
     const before = await known(one, "mine");
     assert.equal(movedServerProblem(before, await known(moved, "mine")), undefined);
     const other = await known(one, "other");
@@ -84,7 +84,7 @@ describe("what a stack's config says of its API server", () => {
     assert.notEqual(movedServerProblem(await known(one), await known(moved, "mine")), undefined);
   });
 
-  it("says nothing of what changes in a file, nor of a state that has none", async () => {
+  it("ignores changes within a file, and a state without a recorded server", async () => {
     const file = path.join(fs.mkdtempSync(path.join(os.tmpdir(), "stack-server-")), "kubeconfig");
     try {
       fs.writeFileSync(file, text(one));
@@ -97,7 +97,7 @@ describe("what a stack's config says of its API server", () => {
         assert.equal(movedServerProblem(none, now), undefined);
         assert.equal(movedServerProblem(before, none), undefined);
       }
-      // Another context of it is another cluster, or another way to it.
+      // Another context means another cluster or another connection to it.
       configure(file, undefined, "a");
       assert.notEqual(movedServerProblem(before, await stackServer(ctx.clusters, {})), undefined);
     } finally {

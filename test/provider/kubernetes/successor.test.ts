@@ -30,7 +30,7 @@ const objectOf = (
   },
 });
 
-/** A resource of the program of this run is checked. */
+/** Checks a resource of the current program. */
 async function check(inputs: object): Promise<void> {
   const nothing = (): Promise<never> => Promise.reject(new Error("is not called"));
   const provider: CompleteProvider<object, object> = {
@@ -44,11 +44,11 @@ async function check(inputs: object): Promise<void> {
   await hosted(ctx, provider).check({}, inputs);
 }
 
-describe("what a deletion takes for an object of the stack", () => {
+describe("the ownership check before a deletion", () => {
   beforeEach(beginRun);
   after(beginRun);
 
-  it("is the recorded one, whoever took its marks off", () => {
+  it("accepts the recorded object even without its ownership annotations", () => {
     for (const [owner, stackId] of [
       [before.owner, kubernetes.stackId],
       [before.owner, undefined],
@@ -61,7 +61,7 @@ describe("what a deletion takes for an object of the stack", () => {
     assert.equal(isDeletableBy(ctx.identity, objectOf(undefined, undefined), "", before), false);
   });
 
-  it("is one of another UID with the marks of the stack, such as a restored one, and none with half of them", () => {
+  it("accepts another UID, as after a restore, only with all of the stack's annotations", () => {
     assert.equal(
       isDeletableBy(ctx.identity, objectOf(before.owner, kubernetes.stackId), "uid-2", before),
       true,
@@ -73,7 +73,7 @@ describe("what a deletion takes for an object of the stack", () => {
     );
   });
 
-  it("is none that another stack has marked, even where a mark is all that the state has", () => {
+  it("excludes an object annotated by another stack, even if the state has only an annotation", () => {
     assert.equal(
       isDeletableBy(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", before),
       false,
@@ -87,10 +87,10 @@ describe("what a deletion takes for an object of the stack", () => {
     assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, "another"), "uid-1", {}), true);
   });
 
-  it("is one with the name that the program of this very run has for the stack: its entry has the former name", async () => {
+  it("accepts the stack's current name when the state has the former name", async () => {
     const renamed = objectOf(now.owner, kubernetes.stackId);
     assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), false);
-    // Those of a preview that does not know the stack's id, and of owners that are objects, say nothing.
+    // Checks with an unknown stack ID or with an object as owner are ignored.
     await check({ owner: now.owner, kubernetes: { stackId: "" } });
     await check({ owner: { name: now.owner }, kubernetes });
     assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), false);
@@ -105,7 +105,7 @@ describe("what a deletion takes for an object of the stack", () => {
     assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), true);
   });
 
-  it("is none of another UID that another component of the stack has made, and the recorded one whoever is its component", () => {
+  it("excludes another UID created by another component, but always accepts the recorded UID", () => {
     const ours = { ...before, resource: "cosi:objectstorage:BucketClaim::photos" };
     const made = (uid: string, resource: string): KubernetesObject => {
       const { metadata } = objectOf(before.owner, kubernetes.stackId, uid);
@@ -128,7 +128,7 @@ describe("what a deletion takes for an object of the stack", () => {
     );
   });
 
-  it("is refused where it is another stack's, with a way on that deletes nothing", () => {
+  it("rejects another stack's object and suggests a non-destructive remedy", () => {
     const refuse = (found: KubernetesObject): void => {
       requireOwnedForDelete(ctx.identity, kind, found.metadata, found, "uid-1", before);
     };

@@ -7,7 +7,7 @@ const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 function configure(values: Record<string, string>): void {
   const get = (key: string) => values[key];
   const require = (key: string) => values[key] ?? "";
-  // Nothing is awaited: the next call of the host does not wait either.
+  // Not awaited, because the host's next call does not wait either.
   void ctx.clusters.configure({ config: { get, require } });
 }
 
@@ -23,12 +23,12 @@ describe("the API server of a dynamic resource", () => {
     assert.deepEqual(ctx.clusters.resolve({ context: "green" }), { kubeconfig: "stack", context: "green" });
   });
 
-  it("does not take the stack's context for a kubeconfig of its own", () => {
+  it("does not apply the stack's context to its own kubeconfig", () => {
     configure({ "kubernetes:kubeconfig": "stack", "kubernetes:context": "blue" });
     assert.deepEqual(ctx.clusters.resolve({ kubeconfig: "own" }), { kubeconfig: "own", context: undefined });
   });
 
-  it("is in the recorded cluster while a preview does not know it", () => {
+  it("is in the recorded cluster while unknown in a preview", () => {
     const recorded = { clusterUid: "uid" };
     assert.deepEqual(keepTarget(recorded, { clusterUid: unknown }), { clusterUid: "uid" });
     assert.deepEqual(keepTarget(recorded, { clusterUid: "other" }), { clusterUid: "other" });

@@ -19,10 +19,10 @@ interface Answer {
   headers?: Record<string, string>;
 }
 
-/** A server that gives prepared answers, the last of them for ever. */
+/** A server with scripted responses. The last one repeats. */
 class ScriptedServer {
   readonly requests: IncomingMessage[] = [];
-  /** When each request came, in milliseconds. */
+  /** Arrival time of each request, in milliseconds. */
   readonly times: number[] = [];
   answers: Answer[] = [];
   readonly #server: Server = createServer((request, response) => {
@@ -72,7 +72,7 @@ describe("a request to an API server", () => {
     server.stop();
   });
 
-  it("is repeated while the server is overloaded or away, and then answered", async () => {
+  it("is retried until an overloaded or unavailable server responds", async () => {
     server.answers = [
       { status: 503, body: "" },
       { status: 429, body: status("TooManyRequests", "later") },
@@ -82,7 +82,7 @@ describe("a request to an API server", () => {
     assert.equal(server.requests.length, 3);
   });
 
-  it("that a webhook denies is told its message, be there a reason or none", async () => {
+  it("reports a webhook's denial message, with or without a reason", async () => {
     const body = JSON.stringify({
       kind: "Status",
       status: "Failure",
@@ -96,7 +96,7 @@ describe("a request to an API server", () => {
     );
   });
 
-  it("is repeated for as long as its time lasts while the server is away, with growing pauses", async () => {
+  it("is retried with backoff until its timeout while the server is unavailable", async () => {
     server.answers = [{ status: 503, body: "" }];
     const patient = await server.open({ requestMs: 7_000 });
     await assert.rejects(patient.send(request), /503 HTTP: .* .*reachable/);
@@ -107,14 +107,14 @@ describe("a request to an API server", () => {
     );
   }).timeout(20_000);
 
-  it("is answered by a server that comes back after more than the first five attempts", async () => {
+  it("succeeds if the server recovers after more than five attempts", async () => {
     const away = { status: 429, body: status("TooManyRequests", "later") };
     server.answers = [away, away, away, away, away, { status: 201, body: '{"metadata":{"name":"creds"}}' }];
     await transport.send(request);
     assert.equal(server.requests.length, 6);
   }).timeout(20_000);
 
-  it("is repeated when Retry-After says so, and not where that is after its time", async () => {
+  it("honors Retry-After unless that exceeds its timeout", async () => {
     const values = [() => "1", () => new Date(Date.now() + 2_500).toUTCString()];
     for (const value of values) {
       const retryAfter = value();
@@ -135,14 +135,14 @@ describe("a request to an API server", () => {
     assert.equal(server.requests.length, before + 1);
   });
 
-  it("is repeated a bounded number of times after an error of the server", async () => {
+  it("is retried a limited number of times after a server error", async () => {
     server.answers = [{ status: 500, body: status("InternalError", "broken") }];
     await assert.rejects(transport.send(request), /create Secret shop\/creds: 500 InternalError: broken/);
     assert.equal(server.requests.length, 5);
   });
 
   for (const code of [400, 401, 403, 404, 409, 422]) {
-    it(`is refused for good with ${code}, in the server's words`, async () => {
+    it(`fails permanently on ${code}, with the server's message`, async () => {
       server.answers = [{ status: code, body: status("Reason", "because") }];
       await assert.rejects(
         transport.send(request),
@@ -158,7 +158,7 @@ describe("a request to an API server", () => {
     });
   }
 
-  it("does not repeat a secret that the server quotes", async () => {
+  it("masks a secret that the server quotes", async () => {
     ctx.log.secrets.remember("very-secret-value");
     server.answers = [
       {
@@ -169,7 +169,7 @@ describe("a request to an API server", () => {
     await assert.rejects(transport.send(request), /cannot decode \[secret\] \(\[secret\]\)/);
   });
 
-  it("that meets no server says where it was sent", async () => {
+  it("reports the address of an unreachable server", async () => {
     const impatient = await server.open({ requestMs: 1_000 });
     server.stop();
     await assert.rejects(

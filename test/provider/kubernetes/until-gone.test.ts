@@ -7,12 +7,12 @@ import { waitForDeletion } from "../../../provider/kubernetes/finalizers";
 
 const ofServer = "customresourcecleanup.apiextensions.k8s.io";
 
-describe("a definition that was deleted", () => {
+describe("waiting for a CRD's deletion", () => {
   afterEach(() => {
     mock.timers.reset();
   });
 
-  /** After how many seconds the wait ends, and how; the definition is never gone. */
+  /** The duration in seconds and the result of waiting for a CRD that never disappears. */
   async function waitedFor(finalizers: string[]): Promise<{ seconds: number; said: string }> {
     mock.timers.enable({ apis: ["setTimeout", "Date"] });
     const object: KubernetesObject = { metadata: { name: "buckets.example.com", uid: "u", finalizers } };
@@ -32,13 +32,13 @@ describe("a definition that was deleted", () => {
     return { seconds: Math.round((Date.now() - began) / 1000), said };
   }
 
-  it("is waited for longer while the API server itself holds it, and nobody is told to take that off", async () => {
+  it("lasts longer for the API server's own finalizer and does not suggest removing it", async () => {
     const { seconds, said } = await waitedFor([ofServer]);
     assert.equal(seconds, 180);
     assert.match(said, /\[DeletionBlocked\] .* 180 s.*customresourcecleanup/);
   });
 
-  it("is waited for half a minute where somebody else holds it, too", async () => {
+  it("lasts 30 s if another finalizer is also present", async () => {
     const { seconds, said } = await waitedFor([ofServer, "example.com/theirs"]);
     assert.equal(seconds, 30);
     assert.match(said, /\[DeletionBlocked\] .*must remove/);

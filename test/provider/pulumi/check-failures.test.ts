@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { CheckFailures } from "../../../provider/pulumi/check-failures";
 
 describe("CheckFailures", () => {
-  it("collects every problem, with the property in its text, as the engine prints the value of one beside it", () => {
+  it("collects every problem and names the property in the message, since the engine would otherwise print its value", () => {
     const failures = new CheckFailures();
     failures.validate("a", 1, (value) => `is ${value}`);
     failures.validate("b", 2, () => undefined);
@@ -17,7 +17,7 @@ describe("CheckFailures", () => {
     });
   });
 
-  it("judges nothing that is absent or unknown", () => {
+  it("skips absent and unknown values", () => {
     const failures = new CheckFailures();
     for (const value of [undefined, pulumi.runtime.unknownValue])
       failures.validate("a", value, () => "is wrong");

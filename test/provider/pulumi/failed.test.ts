@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 
 describe("FailedResourceError", () => {
-  it("has what Pulumi's host looks for, and the cause", () => {
+  it("has the cause and the fields that Pulumi's host expects", () => {
     const cause = new Error("no answer");
     const error = new FailedResourceError("the outcome is unknown", "b1", { __provider: "text" }, { cause });
     assert.ok(error instanceof Error);

@@ -10,7 +10,7 @@ import { failedResourceOf, FakeEngine, ProviderHost } from "../../support/provid
 import { driverReference, quickSettings } from "../../support/settings";
 import { eventually, StubDriver } from "../../support/stub-driver";
 
-/** What the state keeps of a provider: see the test of the resource classes. */
+/** The serialized provider in the state. See the resource class tests. */
 const providerText = (file: string): string =>
   `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`;
 const driverProvider = providerText("driver-resource/provider");
@@ -70,7 +70,7 @@ describe("Pulumi's host of dynamic providers", function () {
     await host.configure({});
   };
 
-  it("runs the whole life of driver, bucket and access", async () => {
+  it("runs the full lifecycle of a driver, bucket and access", async () => {
     await host.configure({ "app:color": "blue" });
     const settings = { ...quickSettings(driver.endpoint), logicalName: "store", __provider: driverProvider };
     const store = await host.create((await host.check({}, settings)).inputs);
@@ -137,7 +137,7 @@ describe("Pulumi's host of dynamic providers", function () {
     assert.equal(failures.length, 2);
   });
 
-  it("hands a create without a known outcome to the engine as failed, with all that the state needs [CASE-U16] [CASE-U31]", async () => {
+  it("reports an unconfirmed create as a failed resource with its full state [CASE-U16] [CASE-U31]", async () => {
     driver
       .on(paths.create, (_, earlier) => (earlier < 3 ? { code: status.UNKNOWN } : answers.created("b-7")))
       .on(paths.grant, (_, earlier) => (earlier < 3 ? { code: status.UNKNOWN } : answers.granted("u-7")));
@@ -159,7 +159,7 @@ describe("Pulumi's host of dynamic providers", function () {
     }
   });
 
-  it("hands a create that was refused for sure to the engine as an error, and no resource", async () => {
+  it("reports a rejected create as an error without a resource", async () => {
     driver.on(paths.create, () => ({ code: status.INVALID_ARGUMENT, message: "nope" }));
     await host.configure({});
     const { inputs } = await host.check({}, bucketInputs());
@@ -168,7 +168,7 @@ describe("Pulumi's host of dynamic providers", function () {
     assert.equal(failedResourceOf(error), undefined);
   });
 
-  it("tells every error to the engine, and prints neither it nor a stack trace [GRPC-062]", async () => {
+  it("reports every error to the engine without printing it or a stack trace [GRPC-062]", async () => {
     for (const path of [paths.create, paths.delete, paths.grant, paths.revoke]) {
       driver.on(path, () => ({ code: status.PERMISSION_DENIED, message: "" }));
     }
@@ -185,7 +185,7 @@ describe("Pulumi's host of dynamic providers", function () {
       `[DriverCallFailed] ${rpc}: PERMISSION_DENIED: the driver gave no reason [${subject}, ${where}]. Grant this permission`;
 
     for (const [call, text] of [
-      // What this process has tried to make, it does not delete: see OwnershipIndex.
+      // A process does not delete resources that it tried to create. See OwnershipIndex.
       [() => host.delete("fixed", bucket), denied("DriverDeleteBucket", "bucket fixed, id b1")],
       [
         () => host.delete("a", access),
@@ -236,7 +236,7 @@ describe("Pulumi's host of dynamic providers", function () {
     }
   });
 
-  it("calls providers with their configuration, also when the first calls come at one time [CASE-U31]", async () => {
+  it("configures providers even if the first calls are concurrent [CASE-U31]", async () => {
     const asked: (string | undefined)[] = [];
     const server = http.createServer((request, response) => {
       asked.push(request.url);
@@ -271,8 +271,8 @@ describe("Pulumi's host of dynamic providers", function () {
     }
   });
 
-  it("tells each of several calls the error that they share [GRPC-062]", async () => {
-    // Slow enough for all to wait for the one look at the cluster.
+  it("reports a shared error to each call [GRPC-062]", async () => {
+    // Slow enough that all calls wait for the same cluster lookup.
     const server = http.createServer((_request, response) => {
       setTimeout(() => {
         response.writeHead(401, { "content-type": "application/json" });
@@ -307,7 +307,7 @@ describe("Pulumi's host of dynamic providers", function () {
     }
   });
 
-  it("ends with the engine, also if it called no driver", async () => {
+  it("exits with the engine, even if it called no driver", async () => {
     await host.configure({});
     await host.check({}, bucketInputs());
     assert.deepEqual(driver.calls, []);
@@ -352,7 +352,7 @@ describe("Pulumi's host of dynamic providers", function () {
     }
   });
 
-  it("stays while the engine does", async () => {
+  it("keeps running while the engine runs", async () => {
     await host.configure({});
     await host.check({}, bucketInputs());
     await sleep(1_000);

@@ -20,14 +20,14 @@ describe("hosted", () => {
     delete: () => Promise.reject(new Error("stays")),
   });
 
-  it("takes an input that is null for one that is left out", async () => {
+  it("treats a null input as omitted", async () => {
     assert.deepEqual(await provider.check({ a: null }, { a: null, b: { c: null } }), {
       inputs: { b: { c: null } },
     });
     assert.deepEqual(recorded, [{ a: null }, { b: { c: null } }]);
   });
 
-  it("refuses a state that a newer version wrote, before anything is done with it", async () => {
+  it("rejects state from a newer version before using it", async () => {
     const newer = { schemaVersion: stateFormat + 1 };
     const hidden = { __recorded: `{'schemaVersion':${stateFormat + 1}}`, __provider: "p" };
     const refused = /\[UnsupportedState\] .*schemaVersion 2/;
@@ -40,13 +40,13 @@ describe("hosted", () => {
     await provider.update("x", { schemaVersion: stateFormat }, {});
   });
 
-  it("hands on what the methods give", async () => {
+  it("returns the methods' results", async () => {
     assert.deepEqual(await provider.create({}), { id: "id", outs: {} });
     assert.deepEqual(await provider.read("x"), { id: "x" });
     assert.deepEqual(await provider.update("x", {}, {}), { outs: { updated: true } });
   });
 
-  it("has what Pulumi keeps under a hidden name under its own in the code, and hides what it gives back", async () => {
+  it("decodes hidden property names for the provider and encodes them in results", async () => {
     const seen: unknown[] = [];
     const echo = hosted<Record<string, unknown>, Record<string, unknown>>(ctx, {
       check: (olds, news) => {
@@ -69,7 +69,7 @@ describe("hosted", () => {
     const known = { name: "photos", objects: { model: "m" }, __provider: "p" };
     const recorded = (text: string) => ({ name: "photos", __provider: "p", __recorded: text });
     const kept = recorded("{'objects':{'model':'m'}}");
-    // A state of an earlier release has its own names.
+    // State from an earlier release uses the plain names.
     assert.deepEqual(await echo.check(known, hidden), { inputs: hidden });
     await echo.diff("id", hidden, hidden);
     assert.deepEqual(await echo.create(hidden), {

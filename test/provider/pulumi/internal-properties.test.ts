@@ -15,7 +15,7 @@ type Properties = Record<string, unknown>;
 
 const unknown = pulumi.runtime.unknownValue;
 
-/** What a provider is given: Pulumi takes secrets out of their marks. */
+/** Provider inputs, with secrets unwrapped as Pulumi does. */
 async function inputsOf(program: pulumi.Inputs): Promise<Properties> {
   return (await settled(pulumi.output(program))) as Properties;
 }
@@ -24,8 +24,8 @@ function settled(output: pulumi.Output<unknown>): Promise<unknown> {
   return new Promise((resolve) => output.apply(resolve));
 }
 
-describe("a text of internal properties", () => {
-  it("is one text for equal properties, and holds any of them", () => {
+describe("the serialized string of internal properties", () => {
+  it("is deterministic and can hold any properties", () => {
     const record = fc.dictionary(fc.string(), fc.jsonValue());
     fc.assert(
       fc.property(record, (properties) => {
@@ -38,7 +38,7 @@ describe("a text of internal properties", () => {
     );
   });
 
-  it("has no quotes, which the state would escape, where no value has an apostrophe", () => {
+  it("avoids quotes, which the state would escape, unless a value has an apostrophe", () => {
     assert.equal(
       encodeInternal({ b: 'say "no"', a: [{ c: null }] }),
       "{'a':[{'c':null}],'b':'say \\'no\\''}",
@@ -46,7 +46,7 @@ describe("a text of internal properties", () => {
     assert.equal(encodeInternal({ a: "o'clock" }), "{'a':'o\"clock'}");
   });
 
-  it("is read without the marks that early versions wrote into it", () => {
+  it("is read without the secret wrappers that early versions wrote", () => {
     const kubernetes = { kubeconfig: secretOutput("/etc/kube/config"), contexts: [secretOutput("c")] };
     const read = { kubeconfig: "/etc/kube/config", contexts: ["c"] };
     assert.deepEqual(decodeInternal(encodeInternal(kubernetes)), read);
@@ -57,7 +57,7 @@ describe("a text of internal properties", () => {
     });
   });
 
-  it("is refused where the state has something else", () => {
+  it("is rejected if malformed", () => {
     assert.throws(() => decodeInternal("{'a':"), SyntaxError);
     assert.throws(() => decodeInternal("[]"), /not an object/);
   });
@@ -77,7 +77,7 @@ describe("the inputs of a program", () => {
     objects: { model: "m", owner: "o/p/s", claim: { name: "photos", uid }, kubernetes: target },
   };
 
-  it("have what it says itself in one text, and a property each for what comes from other resources", async () => {
+  it("have static values in one string and a property for each value from another resource", async () => {
     assert.deepEqual(await inputsOf(programInputs(props)), {
       name: "photos",
       __internal: "{'logicalName':'photos','objects':{'model':'m','owner':'o/p/s'},'parent':'urn'}",
@@ -87,12 +87,12 @@ describe("the inputs of a program", () => {
     });
   });
 
-  it("are to the provider what the program says", async () => {
+  it("reach the provider as declared", async () => {
     const said = Object.entries(await inputsOf(props)).filter(([, value]) => value !== undefined);
     assert.deepEqual(decodeState(await inputsOf(programInputs(props))), Object.fromEntries(said));
   });
 
-  it("tell an error where it is, and not once more", async () => {
+  it("report an error only in the property that failed", async () => {
     const failing = pulumi.output("s1").apply((): string => {
       throw new Error("no such store");
     });
@@ -101,7 +101,7 @@ describe("the inputs of a program", () => {
     assert.deepEqual(inputs["__owner"], { name: failing });
   });
 
-  it("stay apart as a whole where a part of them is secret, in inputs and outputs", async () => {
+  it("stay separate in inputs and outputs if any part is secret", async () => {
     const secret = programInputs({
       logicalName: "photos",
       kubernetes: { kubeconfig: pulumi.secret("k"), clusterUid: "c1" },
@@ -131,11 +131,11 @@ describe("the inputs of a program", () => {
   });
 });
 
-describe("what ignoreChanges is to leave as it is", () => {
+describe("a property in ignoreChanges", () => {
   const program = async (said: Properties, ignored: string[] = []): Promise<Properties> =>
     inputsOf(programInputs({ logicalName: "photos", ...said }, ignored));
 
-  it("has its old value in an internal property, too, wherever the state has that", async () => {
+  it("keeps its old value even if internal, wherever the state stores it", async () => {
     const [own, none] = [{ ownDeletionPolicy: true }, {}];
     for (const [before, now] of [
       [own, own],
@@ -149,7 +149,7 @@ describe("what ignoreChanges is to leave as it is", () => {
       for (const olds of [state, early, decodeState(state)]) {
         const known = { logicalName: "photos", ...before };
         assert.deepEqual(checkedInputs(news, decodeState(olds)), known);
-        // The state tells nothing of the option.
+        // The option is not stored in the state.
         const kept = encodeInputs(known, news);
         assert.deepEqual(decodeState(kept), known);
         assert.ok(!JSON.stringify(kept).includes("ignored"));
@@ -157,7 +157,7 @@ describe("what ignoreChanges is to leave as it is", () => {
     }
   });
 
-  it("is what the program says in a create, and where it does not name it", async () => {
+  it("uses the program's value on create, as unlisted properties do", async () => {
     const news = await program({ ownDeletionPolicy: true }, ["ownDeletionPolicy"]);
     const said = { logicalName: "photos", ownDeletionPolicy: true };
     assert.deepEqual(checkedInputs(news, {}), said);
@@ -167,7 +167,7 @@ describe("what ignoreChanges is to leave as it is", () => {
   });
 });
 
-describe("inputs as Pulumi keeps them", () => {
+describe("stored inputs", () => {
   const given = {
     name: "photos",
     __internal: "{'logicalName':'photos','objects':{'model':'m'},'parent':'urn'}",
@@ -181,17 +181,17 @@ describe("inputs as Pulumi keeps them", () => {
     __objects: { claim: { uid: "u1" }, kubernetes: "{'clusterUid':'c1'}" },
   };
 
-  it("have each target as a text, and are read as what was given", () => {
+  it("serialize each target as a string and decode to the original", () => {
     assert.deepEqual(encodeInputs(decodeState(given), given), kept);
     assert.deepEqual(decodeState(kept), decodeState(given));
   });
 
-  it("know of a target nothing where a part of it is not known: an up has to be by the plan of its preview", () => {
+  it("make a partly unknown target fully unknown, so that up matches the preview's plan", () => {
     const preview = { ...given, __kubernetes: { clusterUid: unknown, stackId: "s1" } };
     assert.deepEqual(encodeInputs(decodeState(preview), preview), { ...kept, __kubernetes: unknown });
   });
 
-  it("keep what a check has changed or taken out, and what it adds", () => {
+  it("preserve changes, removals and additions by check", () => {
     const { parent, ...known } = decodeState<Properties>(given);
     assert.equal(parent, "urn");
     const checked = { ...known, logicalName: "before", nameComputed: true };
@@ -202,7 +202,7 @@ describe("inputs as Pulumi keeps them", () => {
     });
   });
 
-  it("keep apart what holds a mark, which Pulumi would not see in a text", () => {
+  it("keep wrapped secrets separate, since Pulumi would not detect them in a string", () => {
     const marked = { kubeconfig: secretOutput("/etc/kube/config"), clusterUid: "c1" };
     const objects = { model: "m", claim: { uid: "u1" }, kubernetes: marked };
     assert.deepEqual(encodeInputs<Properties>({ kubernetes: marked, objects }, given), {
@@ -221,17 +221,17 @@ describe("inputs as Pulumi keeps them", () => {
     assert.deepEqual(encodeOutputs<Properties>(hidden, said), kept);
   });
 
-  it("have the program's text, where nothing is in it, too", () => {
+  it("keep the program's serialized string even if it is empty", () => {
     const nothing = { name: "photos", __internal: "{}" };
     assert.deepEqual(encodeInputs(decodeState(nothing), nothing), nothing);
   });
 
-  it("do not know a property in part that the engine does not know", () => {
+  it("decode an unknown property as fully unknown", () => {
     assert.equal(decodeState<Properties>({ ...kept, __objects: unknown })["objects"], unknown);
   });
 });
 
-describe("outputs as Pulumi keeps them", () => {
+describe("stored outputs", () => {
   const given = { __internal: "{'logicalName':'photos','objects':{'model':'m'}}" };
   const outputs = {
     name: "photos",
@@ -246,7 +246,7 @@ describe("outputs as Pulumi keeps them", () => {
     expiry: null,
   };
 
-  it("have all together that no program reads, but for what is secret", () => {
+  it("combine all internal properties except secrets", () => {
     assert.deepEqual(encodeOutputs(outputs, given), {
       name: "photos",
       expiry: null,
@@ -258,7 +258,7 @@ describe("outputs as Pulumi keeps them", () => {
     });
   });
 
-  it("are read as what the provider gave, without the marks", () => {
+  it("decode to the provider's values without secret wrappers", () => {
     const { granted, ...kept } = encodeOutputs(outputs, given);
     const text = (granted as { value?: unknown }).value;
     const { drift, ...read } = { ...outputs, granted: { keyId: "k" } };
@@ -266,12 +266,12 @@ describe("outputs as Pulumi keeps them", () => {
     assert.deepEqual(decodeState({ ...kept, granted: text }), read);
   });
 
-  it("show a drift that was found", () => {
+  it("show detected drift", () => {
     const found = encodeOutputs({ ...outputs, drift: ["is gone"] }, given);
     assert.deepEqual(found.drift, ["is gone"]);
   });
 
-  it("keep a property of an early state where it is: Pulumi knows by that what of it is secret", () => {
+  it("leave a property of an older state in place, so that Pulumi keeps it secret", () => {
     const early = {
       name: "photos",
       __kubernetes: { context: "c", clusterUid: "c1" },
@@ -284,7 +284,7 @@ describe("outputs as Pulumi keeps them", () => {
     assert.deepEqual(encodeOutputs(decodeState(kept), kept), kept);
   });
 
-  it("keep apart what holds a mark, by which the state keeps it as a secret", () => {
+  it("keep wrapped secrets separate, so that they are stored as secrets", () => {
     const kubernetes = { kubeconfig: secretOutput("k") };
     const kept: Properties = encodeOutputs({ kubernetes }, given);
     assert.deepEqual(kept, { __kubernetes: kubernetes });

@@ -7,13 +7,13 @@ describe("keepParent", () => {
     return inputs;
   };
 
-  it("keeps the parent that is in the state, or that there is none", () => {
+  it("keeps the stored parent, or its absence", () => {
     assert.deepEqual(kept({ name: "b", parent: "old" }, { parent: "new" }), { parent: "old" });
     assert.deepEqual(kept({ name: "b", parent: "old" }, {}), { parent: "old" });
     assert.deepEqual(kept({ name: "b" }, { parent: "new" }), {});
   });
 
-  it("takes the program's where nothing is in the state", () => {
+  it("uses the program's parent if there is no state", () => {
     assert.deepEqual(kept({}, { parent: "new" }), { parent: "new" });
   });
 });
@@ -29,13 +29,13 @@ describe("keepClassCopy", () => {
   };
   const gold = { className: "gold", parameters: { tier: "1" } };
 
-  it("keeps the copy while the class name stays, also an absent one", () => {
+  it("keeps the copy, or its absence, while the class name is unchanged", () => {
     assert.deepEqual(kept(gold, { className: "gold", parameters: { tier: "2" } }), gold);
     assert.deepEqual(kept(gold, { className: "gold" }), gold);
     assert.deepEqual(kept({ className: "gold" }, { ...gold }), { className: "gold" });
   });
 
-  it("takes the program's copy with another class, with none, and at the first time", () => {
+  it("uses the program's copy on create and when the class changes or is removed", () => {
     const silver = { className: "silver", parameters: { tier: "2" } };
     assert.deepEqual(kept(gold, { ...silver }), silver);
     assert.deepEqual(kept(gold, { parameters: { tier: "2" } }), { parameters: { tier: "2" } });

@@ -5,25 +5,25 @@ import { holdsSecret, isRecord, isSecretOutput } from "../../../provider/util/va
 import { Lifecycle, wire, type Properties } from "../../support/lifecycle";
 import { julyDefaultClassProvider as provider } from "../../support/providers";
 
-/** What a state has of a resource. */
+/** A resource's stored state. */
 interface State {
   readonly inputs: Properties;
   readonly outputs: Properties;
 }
 
-/** @throws if a secret can be read in the state, or a mark that Pulumi does not know as one. */
+/** @throws if the state has a plaintext secret or a secret wrapper that Pulumi would not recognize. */
 function requireClosed(state: State): void {
   const open = JSON.stringify(state, (_key, part: unknown) => (isSecretOutput(part) ? "[secret]" : part));
   for (const text of ["t0ken", pulumi.runtime.specialSigKey]) assert.ok(!open.includes(text), open);
 }
 
-describe("a refresh of a resource that keeps a target", () => {
-  // It looks nothing up where it guards no default class.
+describe("a refresh of a resource that stores a target", () => {
+  // It makes no lookup unless it guards a default class.
   const resource = new Lifecycle(provider);
   const path = "/etc/kube/config";
   const text = "apiVersion: v1\nkind: Config\ntoken: t0ken\n";
 
-  /** What the program gives, as the engine hands it over. */
+  /** Program inputs, as the engine passes them. */
   const program = async (kubeconfig: pulumi.Input<string>): Promise<Properties> => {
     const inputs = programInputs({
       kubernetes: { kubeconfig, clusterUid: pulumi.output("c1"), stackId: pulumi.output("s1") },
@@ -42,7 +42,7 @@ describe("a refresh of a resource that keeps a target", () => {
     return { inputs, outputs: (await resource.create(news)).outputs };
   };
 
-  /** As the engine does: what is in the state is compared with what is found. @returns the state, with its marks. */
+  /** Compares the state with the read result, as the engine does. @returns The state with its secret wrappers. */
   const refreshed = async ({ inputs, outputs }: State): Promise<State> => {
     const read = await provider.read("gold", wire(outputs) as never);
     assert.ok(isRecord(read.props) && isRecord(read.inputs));
@@ -59,7 +59,7 @@ describe("a refresh of a resource that keeps a target", () => {
     ["the path of a kubeconfig", path],
     ["the text of a kubeconfig", pulumi.secret(text)],
   ] as const) {
-    it(`shows nothing however often it runs, nor does the next preview: ${what}`, async () => {
+    it(`shows no diff when repeated, nor does the next preview: ${what}`, async () => {
       const news = await program(kubeconfig);
       let state = await made(news);
       for (let times = 0; times < 3; times++) {
@@ -70,7 +70,7 @@ describe("a refresh of a resource that keeps a target", () => {
     });
   }
 
-  it("shows nothing, and leaves no secret open, where an early version has written the outputs", async () => {
+  it("shows no diff and exposes no secret for outputs from an early version", async () => {
     const news = await program(pulumi.secret(text));
     const { inputs, outputs } = await made(news);
     const { __internal, __recorded, ...own } = outputs;
@@ -86,7 +86,7 @@ describe("a refresh of a resource that keeps a target", () => {
     }
   });
 
-  it("shows nothing where an early version has written marks into a text of the inputs", async () => {
+  it("shows no diff if an early version wrote secret wrappers into serialized inputs", async () => {
     const news = await program(path);
     const { inputs, outputs } = await made(news);
     const mark = "{'4dabf18193072939515e22adb298388d':'1b47061264138c4ac30d75fd1eb44270','value':";

@@ -6,12 +6,12 @@ import { renamed } from "../../../provider/pulumi/renamed";
 type Properties = Record<string, unknown>;
 
 const names = { bucketId: "deploymentId", bucketName: "deploymentName" };
-/** What every property of the code is called inside, and outside. */
+/** The internal and public name of each property. */
 const inside = { bucketId: "b1", name: "n", other: { bucketId: "not a property" } };
 const outside = { deploymentId: "b1", name: "n", other: { bucketId: "not a property" } };
 
-describe("a provider under other names", () => {
-  /** A provider that notes what it gets, and gives the properties of its code. */
+describe("a provider with renamed properties", () => {
+  /** A provider that records its arguments and returns internal property names. */
   function noting(changes: Partial<CompleteProvider<Properties, Properties>> = {}): {
     provider: CompleteProvider<Properties, Properties>;
     got: unknown[];
@@ -35,7 +35,7 @@ describe("a provider under other names", () => {
     return { provider: renamed(core, names), got };
   }
 
-  it("gets its own names in every step, and gives the user's, of properties alone", async () => {
+  it("receives internal names and returns public names in every step, for properties only", async () => {
     const { provider, got } = noting();
     assert.deepEqual(await provider.check(outside, outside), { inputs: outside });
     assert.deepEqual(await provider.diff("n", outside, outside), {
@@ -58,7 +58,7 @@ describe("a provider under other names", () => {
     assert.deepEqual(got, ["n", undefined]);
   });
 
-  it("keeps what failed under the user's names too, and another error as it is", async () => {
+  it("renames the properties of a failed resource and leaves other errors unchanged", async () => {
     const cause = new Error("why");
     const failing = (): Promise<never> =>
       Promise.reject(new FailedResourceError("half done", "n", inside, { cause }));
@@ -75,7 +75,7 @@ describe("a provider under other names", () => {
     await assert.rejects(plain.create(outside), cause);
   });
 
-  it("leaves out the inputs that a failed check does not give, and configures as before", async () => {
+  it("omits inputs if a failed check returns none, and forwards configure", async () => {
     const configured: unknown[] = [];
     const { provider } = noting({
       check: () => Promise.resolve({ failures: [{ property: "deploymentId", reason: "is empty" }] }),

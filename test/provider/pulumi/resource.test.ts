@@ -35,7 +35,7 @@ describe("the resource classes", () => {
   const inputsOf = (type: string): Record<string, unknown> =>
     wire(seen.get(`pulumi-nodejs:dynamic/cosi:${type}`) ?? assert.fail(`no ${type}`));
 
-  it("make no output of what only the provider reads, or the program leaves out", () => {
+  it("create no outputs for internal or omitted properties", () => {
     const { driver, bucket, access } = made;
     const unread = ["drift", "schemaVersion", "__schemaVersion", "adopted", "lostClaim", "granted"];
     const leftOut = ["defaultRegion", "existingAccount"];
@@ -54,7 +54,7 @@ describe("the resource classes", () => {
     ["Bucket", "bucket/provider", "bucket", bucketProvider],
     ["BucketAccess", "bucket-access/provider", "bucket-access", accessProvider],
   ] as const) {
-    it(`keep for a ${type} one constant line as its provider, with no value in it`, () => {
+    it(`serialize the provider of a ${type} as one constant line without values`, () => {
       const text = String(inputsOf(type)["__provider"]);
       assert.equal(text, `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`);
       assert.notEqual(exportOf(file), undefined);
@@ -64,7 +64,7 @@ describe("the resource classes", () => {
       }
     });
 
-    it(`give a ${type} the type token that Pulumi knows its class by`, () => {
+    it(`give a ${type} the Pulumi type token of its class`, () => {
       assert.ok(seen.has(`pulumi-nodejs:dynamic/cosi:${type}`));
     });
   }
@@ -79,7 +79,7 @@ describe("the resource classes", () => {
     assert.ok(JSON.stringify([...seen.values()]).includes(secretValue), "it reaches the provider");
   });
 
-  it("fill in the waits that the documentation names, and nothing else", () => {
+  it("fill in only the documented default timeouts", () => {
     const { __provider, ...driver } = inputsOf("Driver");
     assert.ok(__provider);
     assert.deepEqual(Object.keys(driver).sort(), [
@@ -99,7 +99,7 @@ describe("the resource classes", () => {
     assert.deepEqual([driver["retryBudgetSeconds"], driver["firstRetryDelayMilliseconds"]], [120, 200]);
   });
 
-  it("give a bucket and an access the way to their driver, and an access its bucket", () => {
+  it("pass the driver reference to a bucket and an access, and the bucket to an access", () => {
     const bucket = inputsOf("Bucket");
     assert.equal(decodeState(bucket)["logicalName"], "photos");
     assert.deepEqual(bucket["parameters"], { tier: "gold" });
@@ -115,7 +115,7 @@ describe("the resource classes", () => {
     }
   });
 
-  it("take an argument of a Driver that is null for one that is left out", async () => {
+  it("treat a null Driver argument as omitted", async () => {
     const nulls: object = {
       tls: null,
       command: null,

@@ -13,7 +13,7 @@ import {
 const unknown = pulumi.runtime.unknownValue;
 
 describe("isUnknown and containsUnknown", () => {
-  it("find what Pulumi does not know yet, at any depth", () => {
+  it("find unknown values at any depth", () => {
     assert.ok(isUnknown(unknown));
     assert.ok(!isUnknown("known"));
     for (const value of [unknown, [unknown], { a: unknown }, { a: [{ b: unknown }] }]) {
@@ -26,13 +26,13 @@ describe("isUnknown and containsUnknown", () => {
 });
 
 describe("sameValue", () => {
-  it("has no regard to the order of keys, and takes what is absent for null", () => {
+  it("ignores key order and treats absent as null", () => {
     assert.ok(sameValue({ a: 1, b: { c: 2, d: 3 } }, { b: { d: 3, c: 2 }, a: 1 }));
     assert.ok(sameValue({ a: undefined, b: null }, {}));
     assert.ok(sameValue(undefined, null));
   });
 
-  it("tells types, orders of lists and empty values apart", () => {
+  it("distinguishes types, list order and empty values", () => {
     for (const [left, right] of [
       ["1", 1],
       ["null", null],
@@ -51,7 +51,7 @@ describe("sameValue", () => {
     }
   });
 
-  it("is equality of JSON documents but for order and null", () => {
+  it("is JSON equality, ignoring key order and null", () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         assert.ok(sameValue(value, JSON.parse(JSON.stringify(value))));
@@ -62,7 +62,7 @@ describe("sameValue", () => {
 });
 
 describe("canonical", () => {
-  it("is one text for one value, from release to release, as names are hashed from it", () => {
+  it("is stable across releases, since names are hashed from it", () => {
     assert.equal(
       canonical({ b: [1, "x", null], a: { d: true, c: undefined } }),
       '{"a":{"d":true},"b":[1,"x",null]}',
@@ -71,7 +71,7 @@ describe("canonical", () => {
 });
 
 describe("withoutNulls", () => {
-  it("leaves out the properties that are null, and looks no deeper", () => {
+  it("removes only top-level null properties", () => {
     const properties = { a: null, b: undefined, c: { d: null }, e: [null], f: 0, g: "" };
     assert.deepEqual(withoutNulls(properties), { b: undefined, c: { d: null }, e: [null], f: 0, g: "" });
     assert.equal(properties.a, null);
@@ -79,7 +79,7 @@ describe("withoutNulls", () => {
 });
 
 describe("secretOutput", () => {
-  it("is what Pulumi reads as a secret, and null for null", () => {
+  it("wraps a value as a Pulumi secret and leaves null unchanged", () => {
     assert.deepEqual(secretOutput({ a: "b" }), {
       "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
       value: { a: "b" },

@@ -11,7 +11,7 @@ import { bucketProvider } from "../../support/providers";
 const message = (answer: ReturnType<typeof answers.created>): Uint8Array =>
   answer instanceof Uint8Array ? answer : assert.fail("a status");
 
-describe("a create whose answer is broken beneath its message", () => {
+describe("a create response broken at the transport level", () => {
   const bucket = new Lifecycle(bucketProvider);
   let creates: RawAnswer[];
   let driver: RawDriver;
@@ -52,7 +52,7 @@ describe("a create whose answer is broken beneath its message", () => {
   }
 
   for (const code of [11, 12]) {
-    it(`by a stream that is reset with ${code} behind it, is sent again [OS1-090]`, async () => {
+    it(`by a subsequent stream reset with ${code}, causes a retry [OS1-090]`, async () => {
       creates = [
         oddAnswer(`a stream that is reset with ${code} behind the message`)(
           message(answers.created("b1")),

@@ -5,7 +5,7 @@ import { caseArbitrary } from "../../support/replies/reply-case";
 /** About 2100 replies; the soak sends a hundred thousand. */
 const cases = 1500;
 
-describe("a driver's replies, well-formed and not", function () {
+describe("valid and malformed driver responses", function () {
   this.timeout(600_000);
   let bench: ReplyBench;
 
@@ -14,7 +14,7 @@ describe("a driver's replies, well-formed and not", function () {
   });
   after(() => bench.stop());
 
-  it("end in a state that is right or an error that keeps what may live, delete nothing that was not told, and show no secret [OS1-090]", async () => {
+  it("yield a correct state or an error that tracks possible resources, with no unrequested delete or exposed secret [OS1-090]", async () => {
     await fc.assert(
       fc.asyncProperty(caseArbitrary, (given) => bench.judge(given)),
       { numRuns: cases },

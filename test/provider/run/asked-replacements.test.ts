@@ -3,19 +3,19 @@ import { check as checkBucket, diff as diffBucket } from "../../../provider/reso
 import type { BucketInputs, BucketOutputs } from "../../../provider/resources/bucket/state";
 import { beginRun, ctx } from "../../support/run";
 
-/** Inputs of what one Driver has made under one name in the program. */
+/** Inputs of resources with the same Driver and logical name. */
 function made(contract: string, parameters: Record<string, string>, protectData: boolean): BucketInputs {
   const driver = { contract, driverName: "cosi.example.com", seed: "00ff", endpoint: "unix:///a.sock" };
   const inputs: unknown = { driver, logicalName: "one", name: "one", deletionPolicy: "Delete", protectData };
   return { ...(inputs as BucketInputs), parameters };
 }
 
-describe("a replacement that diff is not asked about", () => {
+describe("a replacement that skips diff", () => {
   beforeEach(() => {
     beginRun();
   });
 
-  it("is not allowed for a bucket by what was judged of a deployment of its name", () => {
+  it("is not allowed for a bucket by the diff of a same-named deployment", () => {
     const [bucket, deployment] = ["cosi.v1alpha1", "deployment.v1alpha1"].map((contract) =>
       made(contract, {}, contract === "cosi.v1alpha1"),
     );

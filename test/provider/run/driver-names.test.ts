@@ -15,7 +15,7 @@ describe("the names of a program's drivers", () => {
     beginRun();
   });
 
-  it("lead to one place each, by the contract that has no call for them [K02-007]", async () => {
+  it("must each map to one endpoint if the contract has no identity RPC [K02-007]", async () => {
     assert.deepEqual(await failuresOf("one", { endpoint: "localhost:9000" }), []);
     assert.deepEqual(
       await failuresOf("one", { endpoint: "localhost:9001" }),
@@ -27,13 +27,13 @@ describe("the names of a program's drivers", () => {
     assert.match(failure ?? "", /driverName is "rgw\.example\.com", .*Driver one at .*localhost:9001/);
   });
 
-  it("may lead to the same place twice, and to several by other names", async () => {
+  it("may repeat for one endpoint and differ for different endpoints", async () => {
     assert.deepEqual(await failuresOf("one", { endpoint: "localhost:9000" }), []);
     assert.deepEqual(await failuresOf("two", { endpoint: "localhost:9000" }), []);
     assert.deepEqual(await failuresOf("three", { endpoint: "localhost:9001", driverName: "other" }), []);
   });
 
-  it("say nothing where a preview does not know them", async () => {
+  it("are not validated while unknown", async () => {
     const endpoint = pulumi.runtime.unknownValue;
     assert.deepEqual(await failuresOf("one", { endpoint }), []);
     assert.deepEqual(await failuresOf("two", { endpoint: "localhost:9000" }), []);

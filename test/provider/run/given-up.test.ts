@@ -18,7 +18,7 @@ const common = {
 };
 const urnOf = (stack: string): string => `urn:pulumi:${stack}::shop::my:Component::photos`;
 
-/** How each API model is told what the program says of a claim that the state has. */
+/** Passes the program's setting for a stored claim to each API model. */
 const tellers: Record<string, (olds: Properties, news: Properties) => Promise<unknown>> = {
   "objectstorage.k8s.io": (olds, news) =>
     new Lifecycle(claimBinding).check({ ...olds, claim }, { ...news, claim, bucketNameFormat: "v0.2.2" }),
@@ -38,11 +38,11 @@ const tellers: Record<string, (olds: Properties, news: Properties) => Promise<un
   },
 };
 
-describe("what a program says of the data of a claim", () => {
+describe("a claim's data protection setting", () => {
   beforeEach(beginRun);
 
   for (const [model, tell] of Object.entries(tellers)) {
-    it(`reaches what was made for it in a renamed stack too, by the claim's UID: ${model}`, async () => {
+    it(`applies to its resources by claim UID, even in a renamed stack: ${model}`, async () => {
       const olds = { ...common, parent: urnOf("before") };
       const news = { ...common, parent: urnOf("after") };
       await tell(olds, { ...news, protectData: false });
@@ -52,7 +52,7 @@ describe("what a program says of the data of a claim", () => {
     });
   }
 
-  it("says nothing of a claim whose UID nobody knows", () => {
+  it("does not apply to a claim with an unknown UID", () => {
     for (const unknown of [{ uid: "" }, null, undefined]) {
       ctx.dataProtection.set(unknown, false);
       assert.equal(ctx.dataProtection.isDisabled(unknown), false);

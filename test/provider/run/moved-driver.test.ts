@@ -23,7 +23,7 @@ describe("a driver that has moved", () => {
     beginRun();
     before = await new StoringDriver().start();
     now = await new StoringDriver().start();
-    // Another key than the first one of the driver before it.
+    // A key that differs from the previous driver's first key.
     const credentials = { ...s3Secrets(), accessKeyID: "AKMOVED" };
     now.on("done", ({ rpc, request }) =>
       Promise.resolve(rpc === "grant" ? answers.granted(request.name, credentials) : undefined),
@@ -63,14 +63,14 @@ describe("a driver that has moved", () => {
     ...changes,
   });
 
-  /** The same driver answers at another socket from now on. */
+  /** Moves the driver to another socket. */
   const move = (): void => {
     for (const [id, account] of before.accounts) now.accounts.set(id, account);
     for (const [id, bucket] of before.buckets) now.buckets.set(id, bucket);
     before.fake.kill();
     resource.news = settings(now);
   };
-  /** What the engine does with the Driver resource in every `up`, before all that depends on it. */
+  /** Processes the Driver resource before its dependents, as the engine does in every `up`. */
   const upDriver = async (): Promise<void> => {
     const { changes } = await drivers.diff(
       resource.state,
@@ -79,7 +79,7 @@ describe("a driver that has moved", () => {
     if (changes === true) resource.state = await drivers.update(resource.state, resource.news);
   };
 
-  it("is where the account is revoked that gives way in the run of the move", async () => {
+  it("receives the revoke of an account replaced in the same run", async () => {
     const old = (await accesses.create(ofAccess({ rotation: { trigger: 1 } }))).outputs;
     move();
     beginRun();
@@ -92,7 +92,7 @@ describe("a driver that has moved", () => {
     assert.deepEqual([...now.accounts.keys()], [made["accountId"]]);
   });
 
-  it("is where the old bucket of a replacement is deleted, and an account whose access left the program", async () => {
+  it("receives the delete of a replaced bucket and the revoke of a removed access", async () => {
     const access = (await accesses.create(ofAccess())).outputs;
     const old = (await buckets.create(ofBucket())).outputs;
     move();
@@ -108,7 +108,7 @@ describe("a driver that has moved", () => {
     assert.deepEqual([...now.accounts.keys()], []);
   });
 
-  it("is where an entry that waits for its deletion goes in a later run, which finds the Driver as it is", async () => {
+  it("receives a pending deletion in a later run with an unchanged Driver", async () => {
     const old = (await accesses.create(ofAccess())).outputs;
     move();
     beginRun();
@@ -119,12 +119,12 @@ describe("a driver that has moved", () => {
     assert.deepEqual(now.rpcs(), ["revoke"]);
   });
 
-  it("is where a resource of the program has it, in a run of that one alone", async () => {
+  it("is located through the targeted resource in a targeted run", async () => {
     const old = (await accesses.create(ofAccess({ rotation: { trigger: 1 } }))).outputs;
     const bucket = (await buckets.create(ofBucket())).outputs;
     move();
     await upDriver();
-    // With --target: the engine asks nothing of the Driver.
+    // With --target, the engine makes no calls for the Driver.
     beginRun();
     await accesses.check(old, ofAccess({ rotation: { trigger: 2 } }));
     await accesses.delete(old);
@@ -134,7 +134,7 @@ describe("a driver that has moved", () => {
     assert.deepEqual(now.rpcs(), ["revoke", "delete"]);
   });
 
-  it("is asked for its name there, as the move recorded it", async () => {
+  it("is checked against the name recorded by the move", async () => {
     const old = (await accesses.create(ofAccess())).outputs;
     move();
     now.name = "renamed.example.com";
@@ -145,7 +145,7 @@ describe("a driver that has moved", () => {
     assert.deepEqual(now.rpcs(), ["revoke"]);
   });
 
-  it("is where the state has it as long as nothing answers at the new place", async () => {
+  it("is called at the stored endpoint while the new one does not respond", async () => {
     const old = (await accesses.create(ofAccess())).outputs;
     resource.news = settings(now);
     now.fake.kill();
@@ -159,7 +159,7 @@ describe("a driver that has moved", () => {
     ["of before", () => before],
     ["of now", () => now],
   ] as const) {
-    it(`loses nothing to an old entry that another Driver has at the place ${where}`, async () => {
+    it(`loses no resource to another Driver's old entry at the endpoint ${where}`, async () => {
       const old = (await buckets.create(ofBucket({ name: "shared" }))).outputs;
       resource.news = settings(now);
       beginRun();

@@ -12,7 +12,7 @@ const first = "01".repeat(16);
 const second = "23".repeat(16);
 const third = "45".repeat(16);
 
-describe("the owner for whom a driver is asked", () => {
+describe("the owner sent to a driver", () => {
   const buckets = new Lifecycle(bucketProvider);
   const accesses = new Lifecycle(accessProvider);
   let driver: StoringDriver;
@@ -27,7 +27,7 @@ describe("the owner for whom a driver is asked", () => {
     driver.fake.stop();
   });
 
-  /** @param seed Of the Driver resource, which is another one under another name. */
+  /** @param seed The Driver resource's seed, which changes with its name. */
   const at = (seed: string): Properties => ({
     ...driverReference(driver.fake.endpoint, { retryBudgetSeconds: 0.001, seed }),
   });
@@ -65,7 +65,7 @@ describe("the owner for whom a driver is asked", () => {
     ["a bucket", buckets, ofBucket],
     ["an account", accesses, ofAccess],
   ] as const) {
-    it(`stays that of the first call for ${what} whose outcome is not known, whatever the Driver is called since`, async () => {
+    it(`is preserved for ${what} with an unknown outcome, even if the Driver is renamed`, async () => {
       let state = await failing(() => resource.create(inputs(first)));
       state = await failing(() => resource.update(state, inputs(second)));
       state = await resource.update(state, inputs(third));
@@ -78,7 +78,7 @@ describe("the owner for whom a driver is asked", () => {
       assert.deepEqual(diff, { changes: false, replaces: [] });
     });
 
-    it(`stays it when a destroy asks for ${what} once more to learn its id`, async () => {
+    it(`is preserved when destroy requests ${what} again to recover its ID`, async () => {
       let state = await failing(() => resource.create(inputs(first)));
       state = await failing(() => resource.update(state, inputs(second)));
       await resource.delete(state);
@@ -88,7 +88,7 @@ describe("the owner for whom a driver is asked", () => {
       assert.deepEqual([...driver.buckets.keys(), ...driver.accounts.keys()], []);
     });
 
-    it(`is another one for ${what} at another driver`, async () => {
+    it(`differs for ${what} on another driver`, async () => {
       const { outputs } = await resource.create(inputs(first, { name: "mine" }));
       const other = { ...at(second), driverName: "other.example.com" };
       await driver.becomes(other.driverName);
@@ -103,7 +103,7 @@ describe("the owner for whom a driver is asked", () => {
     });
   }
 
-  it("and the name stay those of a rotation that was killed, when the Driver is called otherwise in the next run", async () => {
+  it("is preserved with the name of a killed rotation, even if the Driver is renamed", async () => {
     const old = (await accesses.create(ofAccess(first, { rotation: { trigger: 1 } }))).outputs;
     for (const seed of [first, second]) {
       beginRun();
@@ -117,7 +117,7 @@ describe("the owner for whom a driver is asked", () => {
     assert.equal(driver.accounts.size, 2);
   });
 
-  it("stays that of a user's name which a replacement asks for again, and the state has it", async () => {
+  it("is preserved and stored when a replacement reuses an explicit name", async () => {
     const named = { name: "mine" };
     const deletable = { ...named, deletionPolicy: "Delete", protectData: false };
     const bucket = (await buckets.create(ofBucket(first, deletable))).outputs;
@@ -127,7 +127,7 @@ describe("the owner for whom a driver is asked", () => {
       [accesses, access, ofAccess(second, { ...named, rotation: { trigger: 1 } })],
     ] as const) {
       beginRun();
-      // With --replace, which asks for no diff.
+      // With --replace, which skips diff.
       await resource.check(state, news);
       const made = (await resource.create(news)).outputs;
       beginRun();

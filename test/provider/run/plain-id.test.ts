@@ -24,7 +24,7 @@ describe("a name that the program marked as secret", () => {
   beforeEach(beginRun);
 
   for (const [what, [resource, inputs]] of Object.entries(asked)) {
-    it(`is told to stand in plain text, in the run that makes the resource, and is not shown: ${what}`, async () => {
+    it(`causes a plaintext warning on create that does not show the name: ${what}`, async () => {
       let checked: Properties = {};
       const lines = await printed(async () => {
         ({ inputs: checked } = await resource.check({}, { ...inputs, nameIsSecret: true }));
@@ -49,7 +49,7 @@ describe("a name that the program marked as secret", () => {
     });
   }
 
-  it("is told to the provider by the classes", async () => {
+  it("is reported to the provider by the resource classes", async () => {
     const registered = await run(() => {
       const store = new cosi.Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
       const hidden = new cosi.Bucket("hidden", { driver: store, name: pulumi.secret("photos") });

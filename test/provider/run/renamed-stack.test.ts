@@ -11,7 +11,7 @@ import { bucketAccessProvider as accessProvider, bucketProvider } from "../../su
 const unknown = pulumi.runtime.unknownValue;
 const urnOf = (stack: string, project: string): string =>
   `urn:pulumi:${stack}::${project}::my:App$cosi:objectstorage:BucketClaim::photos`;
-/** What the state keeps of a component, and what the program calls it since. */
+/** A component's stored name and its current name. */
 const before = urnOf("prod", "shop");
 const calledSince = {
   "renamed stack": urnOf("live", "shop"),
@@ -19,7 +19,7 @@ const calledSince = {
 };
 
 for (const [where, after] of Object.entries(calledSince)) {
-  describe(`what resources of one run know of each other, in a ${where}`, () => {
+  describe(`resource tracking within a run, in a ${where}`, () => {
     const bucket = new Lifecycle(bucketProvider);
     const access = new Lifecycle(accessProvider);
     let driver: StoringDriver;
@@ -47,13 +47,13 @@ for (const [where, after] of Object.entries(calledSince)) {
 
     const deletes = (): number => driver.fake.paths().filter((rpc) => rpc === "DriverDeleteBucket").length;
 
-    it("is called what it was called at its create", () => {
+    it("identifies a resource as it did at creation", () => {
       assert.equal(describeResource("photos", after), describeResource("photos", before));
       assert.notEqual(describeResource("photos", after), describeResource("photos", `${after}-2`));
       assert.notEqual(describeRecorded("photos", after), describeRecorded("photos", before));
     });
 
-    it("lets a bucket go that --replace makes anew, which the engine asks for without the state", async () => {
+    it("allows deleting a bucket that --replace recreates, which the engine checks without state", async () => {
       const { outputs } = await bucket.create(ofBucket(before, { protectData: false }));
       beginRun();
       await bucket.check({}, ofBucket(after, { protectData: false }));
@@ -61,7 +61,7 @@ for (const [where, after] of Object.entries(calledSince)) {
       assert.equal(deletes(), 1);
     });
 
-    it("lets the objects of what is made anew go, too", () => {
+    it("also allows deleting the objects of a recreated resource", () => {
       const claim = { namespace: "shop", name: "photos", uid: "uid-1" };
       const objects: BucketObjects = {
         model: "objectstorage.k8s.io/v1alpha1",
@@ -73,7 +73,7 @@ for (const [where, after] of Object.entries(calledSince)) {
       assert.equal(ctx.objectUsage.isUsed(objects, describeResource("photos", before)), false);
     });
 
-    it("refuses a replacement that an option asks for, and not one that diff has let pass", async () => {
+    it("rejects a replacement forced by an option, but not one that diff allowed", async () => {
       const { outputs } = await bucket.create(ofBucket(before));
       beginRun();
       const { inputs } = await bucket.check(outputs, ofBucket(after));
@@ -86,7 +86,7 @@ for (const [where, after] of Object.entries(calledSince)) {
       assert.deepEqual((await bucket.check({}, ofBucket(after))).failures, []);
     });
 
-    it("keeps how far a rotation has come where the access goes with its bucket", async () => {
+    it("preserves the rotation generation when the access is replaced with its bucket", async () => {
       const first = (await access.create(ofAccess(before, { rotation: { trigger: 1 } }))).outputs;
       beginRun();
       const rotating = ofAccess(after, { rotation: { trigger: 2 } });
@@ -97,7 +97,7 @@ for (const [where, after] of Object.entries(calledSince)) {
       assert.equal((rotated["rotation"] as Properties)["generation"], 1);
 
       beginRun();
-      // As a state has it whose access was rotated before the stack got its name.
+      // The state of an access that was rotated before the stack was renamed.
       const olds: Properties = { ...rotated, parent: before };
       await access.diff(olds, { ...olds, bucketName: unknown, bucketId: unknown });
       const { inputs: anew } = await access.check({}, { ...rotating, bucketName: "p2", bucketId: "p2" });

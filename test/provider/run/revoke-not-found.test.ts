@@ -28,7 +28,7 @@ forEachContract("a revoke that is answered with NOT_FOUND", (contract) => {
   });
 
   for (const value of ["fail", "", "0", "1", "true", "IGNORE", "ignore "]) {
-    it(`is an error that keeps the key while the environment says ${JSON.stringify(value)} ${ids("[GRPC-075] [OBC-091]", "[DEP-064]")}`, async () => {
+    it(`fails and keeps the key if the environment variable is ${JSON.stringify(value)} ${ids("[GRPC-075] [OBC-091]", "[DEP-064]")}`, async () => {
       process.env[variable] = value;
       await assert.rejects(
         access.delete({ ...granted, revokeNotFound: "fail" }),
@@ -37,7 +37,7 @@ forEachContract("a revoke that is answered with NOT_FOUND", (contract) => {
     });
   }
 
-  it(`is done, with a warning, while the environment says "ignore" ${ids("[GRPC-075] [OBC-091]", "[DEP-064]")}`, async () => {
+  it(`succeeds with a warning if the environment variable is "ignore" ${ids("[GRPC-075] [OBC-091]", "[DEP-064]")}`, async () => {
     process.env[variable] = "ignore";
     const lines = await printed(() => access.delete({ ...granted, revokeNotFound: "fail" }));
     assert.match(lines.join("\n"), /^warning: access reader-\w+: .*NOT_FOUND.*ignored/);

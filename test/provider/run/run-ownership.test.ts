@@ -27,7 +27,7 @@ forEachContract("what a run owns", (contract) => {
   beforeEach(async () => {
     beginRun();
     driver = await strictDriver().start();
-    // One attempt per call: its answer is lost, and its outcome is not known.
+    // One attempt per call, so a lost response leaves the outcome unknown.
     reference = driverReference(driver.fake.endpoint, { retryBudgetSeconds: 0.001 });
     ofBucket = (changes = {}) => ({
       driver: reference,
@@ -52,7 +52,9 @@ forEachContract("what a run owns", (contract) => {
     Reflect.deleteProperty(process.env, endpointVariable);
   });
 
-  /** The entry of a bucket whose create had its effect and lost its answer, at a driver whose ids are not its names. */
+  /**
+   * The state of a bucket whose create took effect but lost its response, with a driver whose IDs differ from names.
+   */
   async function failedBucket(changes: Properties = {}): Promise<Properties> {
     driver.fake.on(paths.create, (body, earlier) =>
       earlier === 0 ? lost : answers.created(`eu/${DriverCreateBucketRequest.decode(body).name}`),
@@ -66,7 +68,7 @@ forEachContract("what a run owns", (contract) => {
     ["in its place", "old", "pictures"],
     ["by another resource", "taken", "videos"],
   ] as const) {
-    it(`is a failed bucket that is taken over by its id ${what}: no Delete for the id that is learned ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+    it(`includes a failed bucket adopted by ID ${what}: no Delete for the recovered ID ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const olds = await failedBucket({ name });
       const news = { driver: reference, logicalName, existingBucketId: `eu/${name}` };
       await bucket.check({}, news);
@@ -83,7 +85,7 @@ forEachContract("what a run owns", (contract) => {
     });
   }
 
-  it("is not what a failed bucket learns under another id: that one is deleted", async () => {
+  it("excludes a failed bucket whose recovered ID differs, which is deleted", async () => {
     const olds = await failedBucket();
     await bucket.check({}, { driver: reference, logicalName: "taken", existingBucketId: "eu/other" });
     driver.answer("delete", answers.deleted());
@@ -103,7 +105,7 @@ forEachContract("what a run owns", (contract) => {
     assert.deepEqual(replaces, ["existingBucketId"]);
   });
 
-  it(`is an account that a failed access learns and another one has: no Revoke ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`includes a failed access's recovered account that another access uses: no Revoke ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     driver.answer("grant", answers.granted("shared"), lost, answers.granted("shared"));
     const kept = (await access.create(ofAccess({ logicalName: "kept", name: "kept" }))).outputs;
     const gone = wire((await failedResource(access.create(ofAccess()))).properties);
@@ -115,7 +117,7 @@ forEachContract("what a run owns", (contract) => {
     assert.match(lines.at(-1) ?? "", /^warning: access reader: .*another resource now uses/);
   });
 
-  it("is an account that a driver gives twice, once with nothing usable: no Revoke", async () => {
+  it("includes an account returned twice, once with unusable credentials: no Revoke", async () => {
     driver.answer("grant", answers.granted("shared"), answers.granted("shared", {}));
     await access.create(ofAccess({ logicalName: "kept", name: "kept" }));
     await assert.rejects(
@@ -129,7 +131,7 @@ forEachContract("what a run owns", (contract) => {
     ["has no known outcome", [lost], "doubted", false],
     ["is refused for sure", refused, "refused", true],
   ] as const) {
-    it(`is what a renamed resource asks for, if its call ${what}: no Delete and no Revoke for the old one ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+    it(`includes the name that a renamed resource requests if its call ${what}: no Delete or Revoke ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const oldBucket = (await bucket.create(ofBucket({ name }))).outputs;
       const oldAccess = (await access.create(ofAccess({ name }))).outputs;
       beginRun();
@@ -154,7 +156,7 @@ forEachContract("what a run owns", (contract) => {
     });
   }
 
-  describe("and a name that is handed on with other terms", () => {
+  describe("when a name is reused with different settings", () => {
     const other = { parameters: { tier: "2" } };
     let oldBucket: Properties;
     let oldAccess: Properties;
@@ -165,7 +167,7 @@ forEachContract("what a run owns", (contract) => {
       beginRun();
     });
 
-    /** What the engine asks for a resource that gives its name up. */
+    /** Simulates the engine's calls for a resource that releases its name. */
     const giveUp = async (): Promise<void> => {
       for (const [resource, olds, news] of [
         [access, oldAccess, ofAccess({ name: "reader-1", parameters: { tier: "1" } })],
@@ -183,7 +185,7 @@ forEachContract("what a run owns", (contract) => {
       ["is wanted", false],
       ["was asked for in vain", true],
     ] as const) {
-      it(`ends the old one where the new one ${order} ${ids("[GRPC-015]", "[DEP-018]")}`, async () => {
+      it(`deletes the old resource if the new one ${order} ${ids("[GRPC-015]", "[DEP-018]")}`, async () => {
         const [newBucket, newAccess] = [ofBucket, ofAccess].map((of) => of({ logicalName: "new", ...other }));
         assert.ok(newBucket !== undefined && newAccess !== undefined);
         await bucket.check({}, newBucket);
@@ -201,7 +203,7 @@ forEachContract("what a run owns", (contract) => {
       });
     }
 
-    it(`leaves the old one where that left the program, and names the new one ${ids("[GRPC-015]", "[DEP-018]")}`, async () => {
+    it(`retains an old resource removed from the program, and names the new one ${ids("[GRPC-015]", "[DEP-018]")}`, async () => {
       await assert.rejects(access.create(ofAccess({ logicalName: "new", ...other })), /ALREADY_EXISTS/);
       await assert.rejects(bucket.create(ofBucket({ logicalName: "new", ...other })), /ALREADY_EXISTS/);
       await assert.rejects(access.delete(oldAccess), /access reader .*was not revoked: new requested/);
@@ -213,7 +215,7 @@ forEachContract("what a run owns", (contract) => {
     });
   });
 
-  it("is an account that the program takes by its id, for the resource itself or for another one: no Revoke", async () => {
+  it("includes an account adopted by ID by the same or another resource: no Revoke", async () => {
     for (const logicalName of ["old", "new"]) {
       const { outputs } = await access.create(ofAccess({ name: logicalName }));
       const id = outputs["accountId"];
@@ -241,13 +243,13 @@ forEachContract("what a run owns", (contract) => {
     ["of another server name", { tls: { serverName: "b" } }],
     ["of another name", { driverName: "other.example.com" }],
   ] as const) {
-    it(`is not what a driver ${what} has behind the same address ${ids("[GRPC-015]", "[DEP-018]")}`, async () => {
+    it(`excludes resources on a driver ${what} at the same address ${ids("[GRPC-015]", "[DEP-018]")}`, async () => {
       const here = { ...reference, tls: { serverName: "a" } };
       const there = { ...here, seed: otherSeed, ...changes };
       const oldBucket = (await bucket.create(ofBucket({ driver: here }))).outputs;
       const oldAccess = (await access.create(ofAccess({ driver: here }))).outputs;
       beginRun();
-      // The program has those of the other driver alone.
+      // The program declares only the other driver's resources.
       for (const [resource, olds, news] of [
         [access, oldAccess, ofAccess({ driver: there, logicalName: "there" })],
         [bucket, oldBucket, ofBucket({ driver: there, logicalName: "there" })],
@@ -261,7 +263,7 @@ forEachContract("what a run owns", (contract) => {
     });
   }
 
-  it(`is the same at a socket and at a link to it ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`is the same through a socket and its symlink ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const link = path.join(path.dirname(driver.fake.socket), "link.sock");
     fs.symlinkSync(driver.fake.socket, link);
     const { outputs } = await bucket.create(ofBucket());
@@ -272,7 +274,7 @@ forEachContract("what a run owns", (contract) => {
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
   });
 
-  it("is in doubt where one of its id was given at another address by a driver of its name: an error names both, once", async () => {
+  it("is ambiguous for the same ID and driver name at another address: one error names both", async () => {
     const { outputs } = await bucket.create(ofBucket());
     beginRun();
     const moved = { ...reference, endpoint: "dns:///store.example.com:443", seed: otherSeed };
@@ -287,7 +289,7 @@ forEachContract("what a run owns", (contract) => {
     assert.deepEqual(driver.rpcs(), ["Create", "Delete"]);
   });
 
-  it("is nothing to a resource that replaceOnChanges makes anew, though its diff says that it stays", async () => {
+  it("excludes a resource that replaceOnChanges recreates, although diff reports no replacement", async () => {
     const { outputs } = await bucket.create(ofBucket());
     beginRun();
     const news = ofBucket({ nameAsId: true });
@@ -299,7 +301,7 @@ forEachContract("what a run owns", (contract) => {
     assert.deepEqual(driver.rpcs(), ["Create", "Delete", "Create"]);
   });
 
-  it(`is not what a resource wants anew for itself, renamed with an alias or not ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`excludes the old instance of a replaced resource, with or without an alias ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     for (const logicalName of ["old", "new"]) {
       const before = driver.rpcs().length;
       const oldBucket = (await bucket.create(ofBucket())).outputs;
@@ -318,7 +320,7 @@ forEachContract("what a run owns", (contract) => {
     }
   });
 
-  it(`is the same at the endpoint in the environment and at the same endpoint written out ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
+  it(`is the same whether the endpoint is explicit or from the environment ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     process.env[endpointVariable] = driver.fake.endpoint;
     const inherited: Properties = { ...reference };
     delete inherited["endpoint"];
@@ -333,7 +335,7 @@ forEachContract("what a run owns", (contract) => {
     ["in the first preview, which knows no Driver yet", unknown, unknown],
     ["by two Drivers on one socket", "00".repeat(16), otherSeed],
   ] as const) {
-    it(`has one sender for a name: it is an error ${what} ${ids("[GRPC-029]", "[DEP-029]")}`, async () => {
+    it(`allows one resource per name: a duplicate is an error ${what} ${ids("[GRPC-029]", "[DEP-029]")}`, async () => {
       for (const [resource, kind, inputs] of [
         [bucket, "bucket", ofBucket],
         [access, "access", ofAccess],
@@ -352,7 +354,7 @@ forEachContract("what a run owns", (contract) => {
     });
   }
 
-  it("has a sender for each store behind one address, and for each Driver whose place is not known", async () => {
+  it("allows the same name per store at one address, and per Driver with an unknown endpoint", async () => {
     const at = (tls: Properties) => ({ ...reference, tls });
     assert.deepEqual((await bucket.check({}, ofBucket({ driver: at({ serverName: "a" }) }))).failures, []);
     const other = { ...at({ serverName: "b" }), seed: otherSeed };
@@ -368,7 +370,7 @@ forEachContract("what a run owns", (contract) => {
 describe("a process that serves buckets and deployments at one socket", () => {
   const { cosi, deployment } = contractsUnderTest;
 
-  it("has both under one name, and each has an entry of its own", async () => {
+  it("tracks a bucket and a deployment with the same name separately", async () => {
     beginRun();
     const endpoint = "unix:///run/cosi/both.sock";
     for (const { bucket, driverReference } of [cosi, deployment]) {

@@ -15,7 +15,7 @@ import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 const root = join(__dirname, "..", "..", "..", "..");
 const none = "–";
 
-/** One field or one value of an enum, in the words of the wire table in the list of requirements. */
+/** A field or enum value, in the notation of the requirements' wire table. */
 interface Row {
   readonly message: string;
   readonly field: string;
@@ -23,7 +23,7 @@ interface Row {
   readonly type: string;
 }
 
-/** The table of the list, from which every other side is built too: several in one of its rows are divided. */
+/** The requirements' wire table, which other implementations also follow. Combined rows are split. */
 function tableRows(): Row[] {
   const list = readFileSync(join(root, "test", "requirements", "kep-2020-02.md"), "utf8");
   return list
@@ -48,7 +48,7 @@ describe("the descriptors of cosi-2020-02", () => {
   const file = registry.getFile("cosi/v1/cosi.proto") ?? assert.fail("no file");
   const messages = file.messages.flatMap(withNested);
 
-  it("are two services of two unary methods each in the package of the proposal [K02-099]", () => {
+  it("define two services with two unary methods each in the proposal's package [K02-099]", () => {
     assert.equal(file.proto.syntax, "proto3");
     assert.equal(file.proto.package, "cosi.v1");
     assert.equal(file.proto.options?.goPackage, "github.com/container-object-store-interface/go-cosi");
@@ -63,7 +63,7 @@ describe("the descriptors of cosi-2020-02", () => {
     ]);
   });
 
-  it("mark what is secret with the option of the proposal [K02-102]", () => {
+  it("mark secrets with the proposal's option [K02-102]", () => {
     const option = registry.getExtension("cosi.v1.cosi_secret") ?? assert.fail("no option cosi_secret");
     assert.equal(option.number, 1000);
     assert.equal(option.extendee.typeName, "google.protobuf.MessageOptions");
@@ -77,7 +77,7 @@ describe("the descriptors of cosi-2020-02", () => {
     ]);
   });
 
-  it("are the wire table, row by row, and nothing beside it [K02-100]", () => {
+  it("match the wire table exactly [K02-100]", () => {
     const enums = [...file.enums, ...messages.flatMap(({ nestedEnums }) => nestedEnums)];
     const described = [...messages.flatMap(rowsOfMessage), ...enums.flatMap(rowsOfEnum)];
     const sorted = (rows: readonly Row[]): string[] => rows.map((row) => JSON.stringify(row)).sort();
@@ -86,7 +86,7 @@ describe("the descriptors of cosi-2020-02", () => {
     assert.deepEqual(sorted(described), sorted(expected));
   });
 
-  it("have the parts of a message within it, so that equal names are no equal messages [K02-100]", () => {
+  it("nest message types, so that same-named types are distinct [K02-100]", () => {
     for (const message of messages) {
       for (const { message: part, name } of message.fields) {
         if (part !== undefined) assert.equal(part.parent, message, `${nameOf(message)}.${name}`);
@@ -94,7 +94,7 @@ describe("the descriptors of cosi-2020-02", () => {
     }
   });
 
-  it("have a field called as its type is [K02-101]", () => {
+  it("have a field named after its type [K02-101]", () => {
     const requests = ["Create", "Delete", "Grant", "Revoke"].map((verb) =>
       messages.find(({ name }) => new RegExp(`^${verb}Bucket(Access)?Request$`).test(name)),
     );
@@ -113,7 +113,7 @@ function nameOf({ typeName }: DescMessage | DescEnum): string {
   return typeName.slice("cosi.v1.".length);
 }
 
-/** A message in the words of the table. */
+/** Formats a message in the table's notation. */
 function rowsOfMessage(message: DescMessage): Row[] {
   if (message.fields.length === 0) {
     return [{ message: nameOf(message), field: none, number: none, type: none }];

@@ -27,7 +27,7 @@ const secrets = [account.accessKeyId, account.secretKey, account.stsToken, accou
 
 type Rpc = keyof typeof paths;
 
-/** The four calls at a driver of either contract, as short as they can be. */
+/** Minimal versions of the four calls, for either contract. */
 function callsOf(
   connection: Connection,
   where: Partial<CallTarget> = {},
@@ -73,7 +73,7 @@ describe("a driver of cosi-2020-02", () => {
     connection = new Connection(ctx.connections, { ...handlerSettings(driver.endpoint), ...method });
   };
 
-  it("gets its own calls beside one of cosi-2020-07, under equal names of package and messages [K02-108]", async () => {
+  it("works alongside a cosi-2020-07 driver with the same package and message names [K02-108]", async () => {
     const july = await obligingController().start();
     const other = new Connection(ctx.connections, controllerSettings(july.endpoint));
     try {
@@ -103,7 +103,7 @@ describe("a driver of cosi-2020-02", () => {
   });
 
   for (const rpc of rpcs) {
-    it(`is expected and one of cosi-2020-07 is there: the error of ${rpc} names the contract, after one call [K02-108]`, async () => {
+    it(`is expected but cosi-2020-07 is served: ${rpc} fails after one call and names the contract [K02-108]`, async () => {
       const july = await obligingController().start();
       const swapped = new Connection(ctx.connections, handlerSettings(july.endpoint));
       const retries: string[] = [];
@@ -123,7 +123,7 @@ describe("a driver of cosi-2020-02", () => {
       }
     });
 
-    it(`is there and one of cosi-2020-07 is expected: the error of ${rpc} names that one, after one call [K02-108]`, async () => {
+    it(`is served but cosi-2020-07 is expected: ${rpc} fails after one call and names the contract [K02-108]`, async () => {
       const swapped = new Connection(ctx.connections, controllerSettings(driver.endpoint));
       try {
         const error = await errorOf(callsOf(swapped)[rpc]());
@@ -136,7 +136,7 @@ describe("a driver of cosi-2020-02", () => {
       }
     });
 
-    it(`is asked again by the code of its answer to ${rpc}, in the same words [K02-109]`, async () => {
+    it(`gets identical retries of ${rpc}, depending on the status code [K02-109]`, async () => {
       const retried = [
         status.CANCELLED,
         status.UNAVAILABLE,
@@ -155,7 +155,7 @@ describe("a driver of cosi-2020-02", () => {
       assert.equal(new Set(driver.calls.map(({ body }) => body.toString("hex"))).size, 1);
     });
 
-    it(`gets three attempts of ${rpc} after a fault of its own and one after what is final [K02-109]`, async () => {
+    it(`gets three attempts of ${rpc} for an internal error and one for a final error [K02-109]`, async () => {
       for (const [code, attempts] of [
         [status.INTERNAL, 3],
         [status.UNKNOWN, 3],
@@ -173,7 +173,7 @@ describe("a driver of cosi-2020-02", () => {
     });
   }
 
-  describe("answers OK with a reply that cannot be read", () => {
+  describe("returns OK with an undecodable response", () => {
     const unreadable = Buffer.from("ffffff", "hex");
 
     for (const [rpc, attempts, why] of [
@@ -191,7 +191,7 @@ describe("a driver of cosi-2020-02", () => {
       });
     }
 
-    it("to a create, whose bucket is kept as failed, with a warning of a key that may be alive [K02-109] [GRPC-079]", async () => {
+    it("to a create, which stores the bucket as failed and warns about a possibly active key [K02-109] [GRPC-079]", async () => {
       beginRun();
       driver.on(paths.create, () => unreadable);
       const bucket = new Lifecycle(bucketProvider);
@@ -212,7 +212,7 @@ describe("a driver of cosi-2020-02", () => {
     });
   });
 
-  it("is told for whom and for what a call makes something, beside the message", async () => {
+  it("receives the owner and request IDs as metadata", async () => {
     const at = { owner: "0a", request: "0b" };
     const { create, grant } = callsOf(connection, at);
     await create();
@@ -227,7 +227,7 @@ describe("a driver of cosi-2020-02", () => {
     ]);
   });
 
-  describe("may be called", () => {
+  describe("may be named", () => {
     const { naming } = contractOf("cosi-2020-02");
 
     for (const name of ["rgw.example.com", "My driver @1", "a/b", "x".repeat(300)]) {
@@ -237,16 +237,16 @@ describe("a driver of cosi-2020-02", () => {
       });
     }
 
-    it("anything but nothing [K02-007]", () => {
+    it("any non-empty string [K02-007]", () => {
       assert.match(naming.problem("") ?? "", /^is empty/);
     });
   });
 
-  describe("with a method that tells its name", () => {
+  describe("with an identity method", () => {
     const info = (name: string, ...numbers: readonly number[]): Buffer =>
       message([1, name], ...numbers.map((number) => [2, number] as const));
 
-    it("is asked once per connection, and not at all without it [K02-017] [K02-018]", async () => {
+    it("is identified once per connection, and only if the method is set [K02-017] [K02-018]", async () => {
       for (const rpc of rpcs) await callsOf(connection)[rpc]();
       assert.deepEqual(
         driver.calls.map(({ path }) => path),
@@ -271,7 +271,7 @@ describe("a driver of cosi-2020-02", () => {
       ["and that it serves nothing in particular", info(provisioner, 0)],
       ["with its protocols packed", message([1, provisioner], [2, Buffer.from([2, 3])])],
     ] as const) {
-      it(`gets every call when it tells its name ${what} [K02-018]`, async () => {
+      it(`gets every call when it reports its name ${what} [K02-018]`, async () => {
         driver.stop();
         driver = await obligingHandlers()
           .on(identityMethod, () => reply)
@@ -282,7 +282,7 @@ describe("a driver of cosi-2020-02", () => {
       });
     }
 
-    it("gets every call under a name of no pattern, which is its own [K02-007] [K02-018]", async () => {
+    it("gets every call if its free-form name matches [K02-007] [K02-018]", async () => {
       driver.stop();
       driver = await obligingHandlers()
         .on(identityMethod, () => info("My driver @1"))
@@ -292,7 +292,7 @@ describe("a driver of cosi-2020-02", () => {
       assert.equal(driver.calls.length, 5);
     });
 
-    it("is recorded under a name of no pattern, and under no other than its own [K02-007] [K02-018]", async () => {
+    it("is recorded under a free-form name only if that name matches [K02-007] [K02-018]", async () => {
       driver.stop();
       driver = await obligingHandlers()
         .on(identityMethod, () => info("My driver @1"))
@@ -321,7 +321,7 @@ describe("a driver of cosi-2020-02", () => {
       ],
       ["protocols of a later release", info(provisioner, 9), /supports no known protocol\./],
     ] as const) {
-      it(`gets no call when it tells ${what} [K02-018]`, async () => {
+      it(`gets no call when it reports ${what} [K02-018]`, async () => {
         driver.stop();
         driver = await obligingHandlers()
           .on(identityMethod, () => reply)
@@ -333,7 +333,7 @@ describe("a driver of cosi-2020-02", () => {
     }
   });
 
-  it("has what it issues masked in errors and traces, and what it is asked for shown", async () => {
+  it("has issued credentials masked in errors and traces, but not request values", async () => {
     driver.on(paths.revoke, () => ({
       code: status.DATA_LOSS,
       message: `b1: no ${secrets.join(", no ")}`,
@@ -361,7 +361,7 @@ describe("a driver of cosi-2020-02", () => {
     }
   });
 
-  it("has the bucket's name shown, though it calls its user after it", async () => {
+  it("does not have the bucket name masked, even if its user has the same name", async () => {
     const bucketName = "february-photos";
     driver
       .on(paths.grant, () => message([3, message([1, "AKPHOTOS"], [4, bucketName])]))
@@ -375,7 +375,7 @@ describe("a driver of cosi-2020-02", () => {
     assert.equal(details.reason, `${bucketName}: no [secret]`);
   });
 
-  it("has every secret message of a reply taken out, whatever its protocol", () => {
+  it("has all secret response messages redacted for every protocol", () => {
     for (const [name, bytes] of [
       ["CreateBucketResponse", message([1, message([1, "c"], [2, message([2, "february-a"])])])],
       ["CreateBucketResponse", message([2, message([1, "c"], [3, message([3, "february-a"])])])],

@@ -21,14 +21,14 @@ import { ctx } from "../../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName: provisioner };
 
-/** The numbers of the members in the oneofs: of both replies, of a delete, and of grant and revoke. */
+/** Oneof field numbers for both responses, for delete, and for grant and revoke. */
 const members = {
   Azure: { reply: 1, delete: 4, access: 3 },
   GCS: { reply: 2, delete: 5, access: 4 },
   S3: { reply: 3, delete: 6, access: 5 },
 } as const;
 
-/** What drivers of each protocol tell and are told back, by hand. */
+/** Manually encoded response and request fields for each protocol. */
 const protocols = [
   {
     protocol: "S3",
@@ -82,7 +82,7 @@ const protocols = [
   },
 ] as const;
 
-describe("the wire of cosi-2020-02", () => {
+describe("the cosi-2020-02 wire format", () => {
   let driver: FakeDriver;
   let connection: Connection;
 
@@ -133,7 +133,7 @@ describe("the wire of cosi-2020-02", () => {
     const { reply, delete: deleted, access } = members[protocol];
     const kind = protocol.toLowerCase();
 
-    it(`has every field of a bucket of ${protocol} with its account, byte for byte [K02-100] [K02-103] [K02-105] [K02-107]`, async () => {
+    it(`encodes every field of a bucket and its account for ${protocol} [K02-100] [K02-103] [K02-105] [K02-107]`, async () => {
       const made = await create(message([reply, created(authentication)]), protocol, "wo");
       const { bucketId, issued } = made;
       assert.deepEqual(made, {
@@ -152,7 +152,7 @@ describe("the wire of cosi-2020-02", () => {
       ]);
     });
 
-    it(`has every field of an account of ${protocol} for a bucket that is there, byte for byte [K02-075] [K02-078] [K02-106] [K02-107]`, async () => {
+    it(`encodes every field of an account on an existing bucket for ${protocol} [K02-075] [K02-078] [K02-106] [K02-107]`, async () => {
       const granted = await grant(message([reply, authentication]), protocol, {
         identifier,
         accessMode: "ro",
@@ -173,7 +173,7 @@ describe("the wire of cosi-2020-02", () => {
       ]);
     });
 
-    it(`has no byte for what is not known of a bucket of ${protocol}, but for its name`, async () => {
+    it(`encodes only the name of a bucket without details for ${protocol}`, async () => {
       const { client } = connection;
       await grant(replies.empty(), protocol);
       await client.revokeAccess({ bucketId: "B1", accountId: "a1", context: {}, protocol }, target);
@@ -186,7 +186,7 @@ describe("the wire of cosi-2020-02", () => {
       ]);
     });
 
-    it(`has the requested name for a bucket of ${protocol} whose driver tells none, and finds fault without credentials [K02-104]`, async () => {
+    it(`falls back to the requested bucket name and reports missing credentials for ${protocol} [K02-104]`, async () => {
       const key = protocol === "Azure" ? "containerName" : "bucketName";
       assert.deepEqual(await create(message([reply, message()]), protocol), {
         bucketId: "b1",
@@ -196,7 +196,7 @@ describe("the wire of cosi-2020-02", () => {
       });
     });
 
-    it(`finds fault with a reply that is not of ${protocol}, and says with what [K02-104] [K02-106]`, async () => {
+    it(`reports a response whose protocol is not ${protocol} [K02-104] [K02-106]`, async () => {
       const key = protocol === "Azure" ? "containerName" : "bucketName";
       for (const other of ["S3", "GCS", "Azure", undefined] as const) {
         if (other === protocol) continue;
@@ -226,7 +226,7 @@ describe("the wire of cosi-2020-02", () => {
     ["wo", 2],
     ["rw", 3],
   ] as const) {
-    it(`has the access mode ${mode ?? "that is not given"} as ${number} in every call [K02-052]`, async () => {
+    it(`encodes the access mode ${mode ?? "that is not given"} as ${number} in every call [K02-052]`, async () => {
       const rest = { context: {}, ...(mode && { accessMode: mode }) };
       await create(replies.created("b1"), "S3", mode);
       await grant(replies.granted(), "S3", mode && { accessMode: mode });
@@ -237,7 +237,7 @@ describe("the wire of cosi-2020-02", () => {
     });
   }
 
-  it("is of S3 where the protocol is not given", async () => {
+  it("defaults to S3", async () => {
     driver.on(paths.create, () => replies.created("b1"));
     await connection.client.createBucket({ name: "b1", parameters: {} }, target);
     assert.deepEqual(sent(), [due(paths.create, message([1, "b1"], [2, 3], [4, 3]))]);
@@ -271,17 +271,17 @@ describe("the wire of cosi-2020-02", () => {
       ["the key, where no user is told", [[1, "AK1"]], "AK1"],
       ["the bucket, where nothing is told", [], "B1"],
     ] as const) {
-      it(`is called after ${what}`, async () => {
+      it(`is named after ${what}`, async () => {
         const identifier = { accessKeyId: "AK0", userName: "u0" };
         assert.equal((await grant(s3(...fields), "S3", { identifier })).accountId, accountId);
       });
     }
 
-    it("is called after the key's name at GCS, where no service account is told", async () => {
+    it("is named after the GCS key if no service account is returned", async () => {
       assert.equal((await grant(message([2, message([2, "k1"])]), "GCS")).accountId, "k1");
     });
 
-    it("keeps of what the program knows what its driver does not tell [K02-075]", async () => {
+    it("uses the program's values for fields that the driver omits [K02-075]", async () => {
       const identifier = { region: "eu-1", userName: "u0", signatureVersion: "V2", other: "x" };
       const { issued } = await grant(s3([1, "AK1"], [2, "february-key"]), "S3", { identifier });
       assert.deepEqual(issued, [
@@ -300,7 +300,7 @@ describe("the wire of cosi-2020-02", () => {
     });
   });
 
-  it("is read as what is known of it, where a later release has more fields and numbers", async () => {
+  it("ignores unknown fields and enum values", async () => {
     const account = message([1, "AK1"], [2, "february-key"], [5, 9], [9, "x"]);
     const { issued, problem } = await create(
       message([3, message([1, "B1"], [4, account], [8, "y"])], [7, "z"]),

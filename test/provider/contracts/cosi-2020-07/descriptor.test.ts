@@ -22,7 +22,7 @@ interface Row {
   readonly type: string;
 }
 
-/** The table of the list, from which every other side is built too. */
+/** The requirements' wire table, which other implementations also follow. */
 function tableRows(): Row[] {
   const list = readFileSync(join(root, "test", "requirements", "kep-2020-07.md"), "utf8");
   return list
@@ -38,7 +38,7 @@ describe("the descriptors of cosi-2020-07", () => {
   const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, image));
   const file = registry.getFile("cosi/v1/cosi.proto") ?? assert.fail("no file");
 
-  it("are one service of four unary methods in the package of the proposal, with its option for secrets [K07-122]", () => {
+  it("define one service with four unary methods and the secret option in the proposal's package [K07-122]", () => {
     assert.equal(file.proto.syntax, "proto3");
     assert.equal(file.proto.package, "cosi.v1");
     assert.equal(file.proto.options?.goPackage, "github.com/container-object-store-interface/go-cosi");
@@ -68,7 +68,7 @@ describe("the descriptors of cosi-2020-07", () => {
     );
   });
 
-  it("mark every map of secrets, which can be no message with an option", () => {
+  it("mark every map of secrets, since a map cannot carry a message option", () => {
     const marked = file.messages.flatMap((message) =>
       message.fields
         .filter(({ proto }) => proto.options?.debugRedact === true)
@@ -81,7 +81,7 @@ describe("the descriptors of cosi-2020-07", () => {
     );
   });
 
-  it("have the numbers of the enums as given [K07-123]", () => {
+  it("have the specified enum numbers [K07-123]", () => {
     const enums = Object.fromEntries(
       file.enums.map(({ name, values }) => [
         name,
@@ -99,7 +99,7 @@ describe("the descriptors of cosi-2020-07", () => {
     assert.ok(!users.some(({ enum: type }) => type?.name === "S3SignatureVersion"));
   });
 
-  it("are the decided wire table, row by row, and nothing beside it [K07-125]", () => {
+  it("match the wire table exactly [K07-125]", () => {
     const described = file.messages.flatMap((message) =>
       message.fields.length === 0
         ? [{ message: message.name, field: "–", number: "–", type: "–" }]
@@ -116,7 +116,7 @@ describe("the descriptors of cosi-2020-07", () => {
   }
 });
 
-/** A field in the words of the table. */
+/** Formats a field in the table's notation. */
 function rowOf(message: DescMessage, field: DescField): Row {
   const oneof = field.oneof === undefined ? "" : `, oneof ${field.oneof.name}`;
   return {

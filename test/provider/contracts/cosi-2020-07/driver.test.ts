@@ -122,7 +122,7 @@ describe("a Driver of cosi-2020-07", () => {
         /^\[InvalidArgument\] identityMethod is "GetInfo", but must be the full path/,
       ],
     ] as const) {
-      it(`refuses ${what}`, async () => {
+      it(`rejects ${what}`, async () => {
         const { failures } = await store.check({}, driverInputs(changes));
         assert.equal(failures.length, 1, failures.join());
         assert.match(failures[0] ?? "", text);
@@ -130,19 +130,19 @@ describe("a Driver of cosi-2020-07", () => {
     }
 
     for (const endpoint of ["localhost:9000", "127.1.2.3:1", "[::1]:9000", "dns:///LOCALHOST:9000"]) {
-      it(`takes plain text to this machine: ${endpoint}`, async () => {
+      it(`accepts a local plaintext endpoint: ${endpoint}`, async () => {
         assert.deepEqual((await store.check({}, driverInputs({ endpoint }))).failures, []);
       });
     }
 
-    it("takes a host beyond this machine with TLS, and a started driver", async () => {
+    it("accepts a remote host with TLS, and a started driver", async () => {
       const network = { endpoint: "store.example.com:9000", tls: {} };
       assert.deepEqual((await store.check({}, driverInputs(network))).failures, []);
       const started = { endpoint: undefined, command: ["driver"] };
       assert.deepEqual((await store.check({}, driverInputs(started))).failures, []);
     });
 
-    it("fails on no unknown value", async () => {
+    it("accepts unknown values", async () => {
       const all = { ...driverInputs(), identityMethod: true };
       const unknown = Object.fromEntries(Object.keys(all).map((key) => [key, pulumi.runtime.unknownValue]));
       assert.deepEqual((await store.check({}, unknown)).failures, []);
@@ -151,7 +151,7 @@ describe("a Driver of cosi-2020-07", () => {
       assert.deepEqual((await store.check({}, inputs)).failures, []);
     });
 
-    it("is as strict as ever with cosi.v1alpha1, which has a call for the name", async () => {
+    it("keeps strict validation for cosi.v1alpha1, which has an identity RPC", async () => {
       for (const [changes, text] of [
         [{ endpoint: "localhost:9000" }, /^\[InvalidArgument\] endpoint /],
         [{ endpoint: "dns:///localhost:9000" }, /requires the tls input/],
@@ -170,7 +170,7 @@ describe("a Driver of cosi-2020-07", () => {
     });
   });
 
-  it("connects at its create and sends nothing, and records the name of the program", async () => {
+  it("connects on create without an RPC and records the configured name", async () => {
     const { outputs } = await store.create(driverInputs());
     assert.equal(outputs["driverName"], provisioner);
     assert.deepEqual(driver.calls, []);
@@ -182,7 +182,7 @@ describe("a Driver of cosi-2020-07", () => {
     );
   });
 
-  it("has only its own buckets' calls sent to it, by either form of an endpoint, on destroy too", async () => {
+  it("receives only calls for its own buckets, with either endpoint format, including on destroy", async () => {
     const other = await obligingController().start();
     const front = await new TcpFront(other.socket).start();
     try {
@@ -203,7 +203,7 @@ describe("a Driver of cosi-2020-07", () => {
     }
   });
 
-  it("never has a call in plain text to another machine, whatever the state says", async () => {
+  it("never sends plaintext to a remote host, regardless of the state", async () => {
     const reference = controllerReference("192.0.2.1:9000", { connectTimeoutSeconds: 1 });
     await assert.rejects(
       bucket.create(bucketInputs(reference)),
@@ -211,11 +211,11 @@ describe("a Driver of cosi-2020-07", () => {
     );
   });
 
-  describe("with a method that tells its name", () => {
+  describe("with an identity method", () => {
     const reference = (changes: object = {}) =>
       controllerReference(driver.endpoint, { identityMethod, ...changes });
 
-    it("asks once per connection, and not at all without it [K07-124]", async () => {
+    it("identifies the driver once per connection, and only if the method is set [K07-124]", async () => {
       await life(controllerReference(driver.endpoint));
       assert.deepEqual(driver.paths(), rpcs);
       driver.calls.length = 0;
@@ -224,7 +224,7 @@ describe("a Driver of cosi-2020-07", () => {
       assert.equal(driver.calls[0]?.body.length, 0);
     });
 
-    it("may be that of cosi.v1alpha1, which tells no protocol [K07-124]", async () => {
+    it("supports the cosi.v1alpha1 method, which returns no protocol [K07-124]", async () => {
       driver.on(v1alpha1.getInfo, () => answers.info("RGW.example.com"));
       await life(reference({ identityMethod: v1alpha1.getInfo }));
       assert.deepEqual(driver.paths(), [
@@ -247,7 +247,7 @@ describe("a Driver of cosi-2020-07", () => {
         /has protocol S3, but the driver at .* supports Azure/,
       ],
     ] as const) {
-      it(`refuses every call to ${what}, on destroy too [K07-124]`, async () => {
+      it(`rejects every call to ${what}, on destroy too [K07-124]`, async () => {
         const made = await bucket.create(bucketInputs(reference()));
         const granted = await access.create(accessInputs(reference(), made));
         await closeConnections();
@@ -266,7 +266,7 @@ describe("a Driver of cosi-2020-07", () => {
       });
     }
 
-    it("records the provisioner, and refuses a name that is not its last part", async () => {
+    it("records the provisioner, and rejects a name that is not its last part", async () => {
       const made = await store.create(driverInputs({ identityMethod }));
       assert.equal(made.outputs["driverName"], provisioner);
       const other = driverInputs({ identityMethod, driverName: "rgw-provisioning/swift.example.com" });
@@ -276,7 +276,7 @@ describe("a Driver of cosi-2020-07", () => {
       );
     });
 
-    it("that the driver does not have is an error that names it", async () => {
+    it("fails with the method's name if the driver lacks it", async () => {
       driver.on(identityMethod, () => ({ code: status.UNIMPLEMENTED }));
       await assert.rejects(
         life(reference()),
@@ -285,7 +285,7 @@ describe("a Driver of cosi-2020-07", () => {
     });
   });
 
-  it("has three attempts of a delete that ends in a fault of its own, whatever it had under way before [K07-137]", async () => {
+  it("allows a delete three attempts for internal errors, not counting in-progress responses [K07-137]", async () => {
     const reference = controllerReference(driver.endpoint);
     const underWay = { code: status.ABORTED, message: "DELETE_DELETE_INPROGRESS" };
     const fault = { code: status.INTERNAL, message: "DELETE_INTERNAL_ERROR" };
@@ -310,7 +310,7 @@ describe("a Driver of cosi-2020-07", () => {
     }
   });
 
-  it("gives up nothing that it may have made where another contract's driver stands at the endpoint [K07-104] [K07-133]", async () => {
+  it("keeps unconfirmed resources if the endpoint serves another contract [K07-104] [K07-133]", async () => {
     const reference = controllerReference(driver.endpoint);
     const lost = { code: status.INTERNAL, message: "the answer is lost" };
     const foreign = { code: status.UNIMPLEMENTED, message: "unknown service cosi.v1.CosiController" };
@@ -331,7 +331,7 @@ describe("a Driver of cosi-2020-07", () => {
     assert.ok(!driver.paths().includes("RevokeBucketAccess"));
   });
 
-  it("has the protocol of a bucket, and what its driver told of it, in every call for the bucket", async () => {
+  it("sends the bucket's protocol and returned details in every call for the bucket", async () => {
     for (const [protocol, number, context] of [
       ["Azure", 1, message([3, message()])],
       ["GCS", 2, message([2, message([1, "eu"], [2, "p-1"])])],
@@ -353,7 +353,7 @@ describe("a Driver of cosi-2020-07", () => {
     }
   });
 
-  it("knows the protocol of a bucket of which its driver has told nothing", async () => {
+  it("keeps the bucket's protocol if the driver returns no details", async () => {
     const reference = controllerReference(driver.endpoint);
     const known = { protocol: "GCS", privateKeyName: "", projectId: "p-1", serviceAccount: "" };
     const gcs = { protocol: "GCS", parameters: { projectId: "p-1" }, deletionPolicy: "Retain" };
@@ -366,7 +366,7 @@ describe("a Driver of cosi-2020-07", () => {
     assert.deepEqual(adopted.outputs["bucketInfo"], known);
   });
 
-  it("refuses a protocol that is none, and one for a contract that has no field for it", async () => {
+  it("rejects an invalid protocol, and any protocol for a contract without that field", async () => {
     const wrong = bucketInputs(controllerReference(driver.endpoint), { protocol: "swift" });
     assert.match(
       (await bucket.check({}, wrong)).failures.join(),
@@ -380,7 +380,7 @@ describe("a Driver of cosi-2020-07", () => {
     );
   });
 
-  it("replaces a bucket whose protocol changes, and has no limits on the bytes of parameters", async () => {
+  it("replaces a bucket whose protocol changes, and does not limit parameter size", async () => {
     const reference = controllerReference(driver.endpoint);
     const made = await bucket.create(bucketInputs(reference, { protectData: false }));
     const { inputs } = await bucket.check(made.outputs, bucketInputs(reference, { protocol: "GCS" }));
@@ -389,7 +389,7 @@ describe("a Driver of cosi-2020-07", () => {
     assert.deepEqual((await bucket.check({}, large)).failures, []);
   });
 
-  it("warns of a reply to a create that says other than was asked for [K07-129]", async () => {
+  it("warns if a create response differs from the request [K07-129]", async () => {
     driver.on(paths.create, () => message([1, message([1, "photos-2"], [3, "x/y"], [4, 1])]));
     let outputs: Properties = {};
     const lines = await printed(async () => {
@@ -407,7 +407,7 @@ describe("a Driver of cosi-2020-07", () => {
     );
   });
 
-  it("shows no secret of a request or reply in errors, warnings and traces, and every name", async () => {
+  it("masks request and response secrets, but not names, in errors, warnings and traces", async () => {
     driver
       .on(paths.grant, () =>
         replies.granted({ ...keys, user: "web", bucket: "photos", domain: "example.com" }),

@@ -19,13 +19,13 @@ import { bucketProvider } from "../../../support/providers";
 
 type Rpc = keyof typeof paths;
 
-/** Name, the code that stands for it alone, and what the caller does: attempts before it gives up, or why it is done. */
+/** Error name, its status code, and the expected result: the number of attempts or the reason for success. */
 type Row = readonly [name: string, codes: readonly number[], attempts: number, meaning: number];
 
 const { INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, PERMISSION_DENIED, ABORTED, INTERNAL, UNAUTHENTICATED } =
   status;
 
-/** Errors that end the call, with the attempts in all. */
+/** Errors that fail the call, with the total number of attempts. */
 const failures: Readonly<Record<Rpc, readonly Row[]>> = {
   create: [
     ["CREATE_INVALID_ARGUMENT", [INVALID_ARGUMENT], 1, INVALID_ARGUMENT],
@@ -146,7 +146,7 @@ describe("the errors of cosi-2020-07", () => {
         });
       }
 
-      it("goes by the code where the words have no name of its own, part of a word, or two [K07-134]", async () => {
+      it("uses the status code unless the message has exactly one complete error name of this RPC [K07-134]", async () => {
         const own = failures[rpc].map(([name]) => name);
         const other = rpc === "create" ? "GRANT_INVALID_PRINCIPAL" : "CREATE_ALREADY_EXISTS";
         for (const message of [
@@ -162,7 +162,7 @@ describe("the errors of cosi-2020-07", () => {
         }
       });
 
-      it("retries what has no name within the budget, and sends the same each time [K07-140]", async () => {
+      it("retries unnamed errors with the same request within the budget [K07-140]", async () => {
         const codes = [1, 4, 8, 14, ...(rpc === "delete" ? [] : [ABORTED])];
         driver.on(paths[rpc], (_, earlier) => {
           const code = codes[earlier];
@@ -178,7 +178,7 @@ describe("the errors of cosi-2020-07", () => {
         assert.equal(new Set(driver.calls.map(({ body }) => body.toString("hex"))).size, 1);
       });
 
-      it("gives three attempts to UNKNOWN and one to a code that is final [K07-140]", async () => {
+      it("makes three attempts for UNKNOWN and one for a final code [K07-140]", async () => {
         for (const [code, times] of [
           [status.UNKNOWN, 3],
           [17, 3],
@@ -192,7 +192,7 @@ describe("the errors of cosi-2020-07", () => {
         }
       });
 
-      it("ends when the driver never answers [K07-140]", async () => {
+      it("times out if the driver never responds [K07-140]", async () => {
         await connection.close();
         const settings = {
           ...controllerSettings(driver.endpoint),
@@ -206,7 +206,7 @@ describe("the errors of cosi-2020-07", () => {
         assert.equal(error.outcomeUnknown, true);
       });
 
-      it("names contract and service to a driver that does not have the call, and asks once", async () => {
+      it("fails after one attempt, naming the contract and service, if the RPC is unimplemented", async () => {
         driver.on(paths[rpc], () => ({ code: status.UNIMPLEMENTED, message: "unknown service" }));
         const error = await errorOf(calls[rpc]());
         assert.equal(attempts(), 1);
@@ -222,7 +222,7 @@ describe("the errors of cosi-2020-07", () => {
       ["revoke", { code: NOT_FOUND, message: "REVOKE_BUCKET_DOESNOT_EXIST: b1" }, /counts as revoked/],
       ["revoke", { code: status.UNKNOWN, message: "REVOKE_BUCKET_DOESNOT_EXIST" }, /counts as revoked/],
     ] as const) {
-      it(`count as done, with a warning that names bucket and endpoint: ${rpc} ${JSON.stringify(answer)}`, async () => {
+      it(`count as success, with a warning that names bucket and endpoint: ${rpc} ${JSON.stringify(answer)}`, async () => {
         driver.on(paths[rpc], () => answer);
         const lines = await printed(calls[rpc]);
         const [line = "", ...others] = lines;
@@ -241,9 +241,9 @@ describe("the errors of cosi-2020-07", () => {
     });
   });
 
-  describe("of a delete that is under way", () => {
+  describe("for a delete in progress", () => {
     for (const answer of [{ code: ABORTED }, { code: status.UNKNOWN, message: "DELETE_DELETE_INPROGRESS" }]) {
-      it(`are waited on beyond the budget: ${JSON.stringify(answer)} [K07-137]`, async () => {
+      it(`are retried beyond the budget: ${JSON.stringify(answer)} [K07-137]`, async () => {
         await connection.close();
         const settings = { ...controllerSettings(driver.endpoint), retryBudgetSeconds: 0.001 };
         connection = new Connection(ctx.connections, settings);
@@ -253,7 +253,7 @@ describe("the errors of cosi-2020-07", () => {
       });
     }
 
-    it("end with an error that names it when the patience does", async () => {
+    it("are reported by name when the wait times out", async () => {
       driver.on(paths.delete, () => ({ code: ABORTED }));
       const error = await errorOf(calls.delete({ inProgressTimeoutSeconds: 0.2 }));
       assert.match(
@@ -264,7 +264,7 @@ describe("the errors of cosi-2020-07", () => {
     });
   });
 
-  describe("as a Bucket sees them", () => {
+  describe("in a Bucket", () => {
     const inputs = (changes: Properties = {}): Properties => ({
       driver: controllerReference(driver.endpoint),
       logicalName: "photos",
@@ -272,7 +272,7 @@ describe("the errors of cosi-2020-07", () => {
       ...changes,
     });
 
-    it("make nothing of a first CREATE_ALREADY_EXISTS, and a bucket of our own of one after an answer that was lost", async () => {
+    it("treat CREATE_ALREADY_EXISTS as success only after a lost response", async () => {
       const taken = { code: status.UNKNOWN, message: "CREATE_ALREADY_EXISTS" };
       driver.on(paths.create, () => taken);
       await assert.rejects(bucket.create(inputs()), (error: unknown) => !("properties" in Object(error)));
@@ -285,7 +285,7 @@ describe("the errors of cosi-2020-07", () => {
       assert.match(lines.join(), /response was lost/);
     });
 
-    it("keep a create without a known outcome in the state, and delete by the name once it is repeated", async () => {
+    it("keep an unconfirmed create in the state, then repeat it and delete by name", async () => {
       driver.on(paths.create, () => ({ code: status.UNKNOWN, message: "CREATE_INTERNAL_ERROR" }));
       const failed = await failedResource(bucket.create(inputs()));
       driver.on(paths.create, () => replies.created("real-name"));
@@ -296,7 +296,7 @@ describe("the errors of cosi-2020-07", () => {
       assert.match(driver.calls[1]?.body.toString() ?? "", /real-name/);
     });
 
-    it("delete by the name a bucket whose create was lost, where the repeat says that it exists [K07-104]", async () => {
+    it("delete an unconfirmed bucket by name if the repeated create reports that it exists [K07-104]", async () => {
       driver.on(paths.create, () => ({ code: status.UNKNOWN, message: "CREATE_INTERNAL_ERROR" }));
       const failed = await failedResource(bucket.create(inputs()));
       driver.on(paths.create, () => ({ code: status.UNKNOWN, message: "CREATE_ALREADY_EXISTS" }));
@@ -307,7 +307,7 @@ describe("the errors of cosi-2020-07", () => {
       assert.equal(bucketNameIn(driver.calls[1]?.body ?? Buffer.alloc(0)), failed.properties["name"]);
     });
 
-    it("wait for a delete that is under way as long as the bucket says, and keep it then", async () => {
+    it("wait for a delete in progress until the bucket's timeout, then keep the entry", async () => {
       const news = inputs({ deleteTimeoutSeconds: 0.3 });
       const { outputs } = await bucket.create(news);
       beginRun();
@@ -333,7 +333,7 @@ describe("the errors of cosi-2020-07", () => {
       );
     });
 
-    it("take a bucket that is gone for deleted [K07-137]", async () => {
+    it("treat a missing bucket as deleted [K07-137]", async () => {
       const { outputs } = await bucket.create(inputs());
       beginRun();
       driver.on(paths.delete, () => ({ code: NOT_FOUND, message: "gone" }));

@@ -20,7 +20,7 @@ import { ctx } from "../../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName: provisioner };
 
-/** The context on the wire, by its number in the table. */
+/** The encoded context, by its field number in the table. */
 const contexts = {
   s3: (location?: string) => message([1, location === undefined ? message() : message([1, location])]),
   gcs: (location: string, project: string) => message([2, message([1, location], [2, project])]),
@@ -28,7 +28,7 @@ const contexts = {
   generic: (data: Record<string, string>) => message([4, message([1, data])]),
 };
 
-describe("the wire of cosi-2020-07", () => {
+describe("the cosi-2020-07 wire format", () => {
   let driver: FakeDriver;
   let connection: Connection;
 
@@ -45,7 +45,7 @@ describe("the wire of cosi-2020-07", () => {
   const sent = (): string[] => driver.calls.map(({ path, body }) => `${path} ${body.toString("hex")}`);
   const due = (path: string, body: Buffer): string => `${path} ${body.toString("hex")}`;
 
-  /** A life of one bucket and one access with all fields; the create's reply is `bucket`. */
+  /** Runs the lifecycle of a bucket and an access with all fields set. Create returns `bucket`. */
   async function life(
     protocol: Protocol,
     parameters: Record<string, string>,
@@ -83,7 +83,7 @@ describe("the wire of cosi-2020-07", () => {
     "cosi.io/bucket-access": "a1",
   };
 
-  /** What a life has to send, with the number of the protocol, by hand. */
+  /** Manually encoded requests expected in a lifecycle, for a protocol number. */
   function lifeOnTheWire(
     protocol: number,
     parameters: Record<string, string>,
@@ -175,7 +175,7 @@ describe("the wire of cosi-2020-07", () => {
       { kind: "generic", values: { token: "t-1", url: "july://x" } },
     ],
   ] as const) {
-    it(`has every field of a life at ${what}, byte for byte [K07-123] [K07-126] [K07-127]`, async () => {
+    it(`encodes every field of a lifecycle for ${what} [K07-123] [K07-126] [K07-127]`, async () => {
       const bucket = message([1, "B1"], [2, told], [3, provisioner], [4, 3]);
       const seen = await life(protocol, parameters, bucket, credential);
       assert.deepEqual(sent(), lifeOnTheWire(number, parameters, asked, told, credential));
@@ -184,7 +184,7 @@ describe("the wire of cosi-2020-07", () => {
     });
   }
 
-  it("has no byte for what is not given, but for the context of the protocol", async () => {
+  it("omits unset fields, except the protocol context", async () => {
     const { client } = connection;
     await client.createBucket({ name: "b1", parameters: {} }, target);
     await client.grantAccess(
@@ -209,7 +209,7 @@ describe("the wire of cosi-2020-07", () => {
     ["wo", 2],
     ["rw", 3],
   ] as const) {
-    it(`has the anonymous access mode ${mode} as ${number} in a create`, async () => {
+    it(`encodes the anonymous access mode ${mode} as ${number} in a create`, async () => {
       await connection.client.createBucket({ name: "b1", parameters: {}, anonymousAccess: mode }, target);
       const fields = number === 0 ? [] : ([[5, number]] as const);
       assert.deepEqual(sent(), [
@@ -218,7 +218,7 @@ describe("the wire of cosi-2020-07", () => {
     });
   }
 
-  it("keeps what steers the orchestrator from the driver, and leaves every other parameter as it is [K07-128]", async () => {
+  it("omits orchestrator parameters and sends the others unchanged [K07-128]", async () => {
     const { client } = connection;
     const plain = { "cosi.io": "1", "x.cosi.io/k": " v ", empty: "" };
     const parameters = {
@@ -248,7 +248,7 @@ describe("the wire of cosi-2020-07", () => {
         target,
       );
 
-    it("say who gets access and what may be done, the same in a retry [K07-130]", async () => {
+    it("specify the principal and actions, and are identical in a retry [K07-130]", async () => {
       driver.on(paths.grant, (_, earlier) => (earlier === 0 ? { code: 14 } : replies.empty()));
       await grant({
         policyActions: { allow: ["s3:GetObject", "*"], deny: [] },
@@ -269,7 +269,7 @@ describe("the wire of cosi-2020-07", () => {
       ["a parameter called allow", { parameters: { allow: "x" } }, /parameter "allow"/],
       ["a parameter called deny", { parameters: { deny: "x" } }, /parameter "deny"/],
     ] as const) {
-      it(`have no place for ${what}, and nothing is sent [K07-130]`, async () => {
+      it(`reject ${what} before any call [K07-130]`, async () => {
         await assert.rejects(grant(changes), text);
         assert.deepEqual(driver.calls, []);
       });
@@ -283,13 +283,13 @@ describe("the wire of cosi-2020-07", () => {
       return (await connection.client.createBucket(request, target)).reply;
     };
 
-    it("without a bucket, or without its name, means the name that was asked for [K07-129]", async () => {
+    it("without a bucket or bucket name implies the requested name [K07-129]", async () => {
       const bucketInfo = { protocol: "S3", region: "eu-9", signatureVersion: null };
       assert.deepEqual(await create(replies.empty()), { bucketId: "b1", bucketInfo });
       assert.deepEqual(await create(message([1, message([4, 1])])), { bucketId: "b1", bucketInfo });
     });
 
-    it("with another access mode or provisioner is taken, and said [K07-129]", async () => {
+    it("with a different access mode or provisioner is accepted and reported [K07-129]", async () => {
       const { notices } = await create(message([1, message([1, "b1"], [3, "x/y"], [4, 3])]));
       assert.deepEqual(notices, [
         "the driver returned access mode rw, but ro was requested. Check the bucket's anonymous access.",
@@ -298,7 +298,7 @@ describe("the wire of cosi-2020-07", () => {
       assert.equal((await create(message([1, message([3, provisioner], [4, 1])]))).notices, undefined);
     });
 
-    it("with fields and numbers of a later release is read as what is known of it", async () => {
+    it("may have unknown fields and enum values", async () => {
       const later = message([1, message([1, "B1"], [2, message([9, "?"])], [4, 9], [99, "x"])], [7, "x"]);
       const { bucketId, bucketInfo, notices } = await create(later);
       assert.equal(bucketId, "B1");
@@ -325,12 +325,12 @@ describe("the wire of cosi-2020-07", () => {
       assert.deepEqual((await grant(message(), message([9, "x"]))).issued, []);
     });
 
-    it("leaves out fields without a value, and has generic credentials under the bucket's protocol", async () => {
+    it("omits empty fields and stores generic credentials under the bucket's protocol", async () => {
       assert.deepEqual((await grant(message([3, message([1, "i"])]))).credentials, { azure: { id: "i" } });
       assert.deepEqual((await grant(generic({ k: "", "": "v" }))).credentials, { azure: { k: "", "": "v" } });
     });
 
-    it("tells several credentials apart by their number", async () => {
+    it("distinguishes multiple credentials by number", async () => {
       const { credentials, issued } = await grant(
         generic({ k: "1" }),
         message([1, message([1, "i"])]),
@@ -344,7 +344,7 @@ describe("the wire of cosi-2020-07", () => {
     });
   });
 
-  it("sends back for a bucket that was there before what its owner says of it [K07-127]", async () => {
+  it("sends the user-supplied details of an existing bucket [K07-127]", async () => {
     const infos: readonly [BucketInfo, Record<string, string>, number, Buffer][] = [
       [{ protocol: "S3", region: "eu-3", signatureVersion: null }, {}, 3, contexts.s3("eu-3")],
       [
@@ -365,7 +365,7 @@ describe("the wire of cosi-2020-07", () => {
     }
   });
 
-  it("keeps a context through JSON, as a state or an annotation would", async () => {
+  it("preserves a context through a JSON round trip, as in the state or an annotation", async () => {
     const kinds: readonly ProviderContext[] = [
       { kind: "s3", location: "" },
       { kind: "gcs", location: "l", project: "" },

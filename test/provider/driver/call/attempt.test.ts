@@ -7,7 +7,7 @@ import { answers, paths, secretKey } from "../../../support/cosi-v1alpha1";
 import { FakeDriver } from "../../../support/fake-driver";
 import { ctx } from "../../../support/run";
 
-describe("an attempt of a call", () => {
+describe("a call attempt", () => {
   let driver: FakeDriver;
   let channel: Channel;
 
@@ -55,13 +55,13 @@ describe("an attempt of a call", () => {
       ).finish(),
     );
 
-  it("masks the credentials of its reply from then on, but neither addresses nor names", async () => {
+  it("registers response credentials for masking, but not addresses or names", async () => {
     await grant("cosi.v1alpha1.DriverGrantBucketAccessResponse");
     const plain = "account-7 photos-in-eu the-id-of-it eu-central-1 https://store.example.com";
     assert.equal(ctx.log.secrets.apply(`${plain} ${secretKey}`), `${plain} [secret]`);
   });
 
-  it("sends nothing where our own descriptors lack the message, which is no fault of the driver", async () => {
+  it("sends nothing and does not blame the driver if the descriptors lack the message", async () => {
     await assert.rejects(grant("cosi.v1alpha1.Nothing"), /no message cosi\.v1alpha1\.Nothing/);
     assert.deepEqual(driver.calls, []);
   });

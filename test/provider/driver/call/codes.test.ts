@@ -29,7 +29,7 @@ forEachContract("what the caller does after a code", (contract) => {
     driver = await fake.start();
     connection = new Connection(ctx.connections, { ...settings(driver.endpoint), ...changes });
   };
-  /** Has something answer create and grant in the place of a driver. @param at Gets the number of earlier ones. */
+  /** Responds to create and grant instead of a driver. @param at Receives the number of earlier calls. */
   const useFront = async (
     at: (path: string, earlier: number) => HttpAnswer | undefined,
     changes: Partial<ConnectionSettings> = {},
@@ -59,8 +59,8 @@ forEachContract("what the caller does after a code", (contract) => {
     driver.stop();
   });
 
-  describe("waits and attempts", () => {
-    it(`have the values of the specification's decisions by default ${ids("[GRPC-051]", "[DEP-047]")}`, () => {
+  describe("timeouts and retries", () => {
+    it(`have the specified defaults ${ids("[GRPC-051]", "[DEP-047]")}`, () => {
       driver = obligingDriver();
       connection = new Connection(ctx.connections, settings(driver.endpoint));
       assert.deepEqual(defaultTimeouts, {
@@ -71,7 +71,7 @@ forEachContract("what the caller does after a code", (contract) => {
       });
     });
 
-    it(`end with the budget, and the error says how many attempts were made over what time ${ids("[GRPC-051]", "[DEP-047]")}`, async () => {
+    it(`stop at the budget and report the attempt count and duration ${ids("[GRPC-051]", "[DEP-047]")}`, async () => {
       await use(
         obligingDriver().on(paths.create, () => ({ code: status.UNAVAILABLE, message: "out to lunch" })),
         { retryBudgetSeconds: 0.5 },
@@ -91,8 +91,8 @@ forEachContract("what the caller does after a code", (contract) => {
       assert.ok(message.includes(`(${times.length} attempts in `), message);
     });
 
-    it("start no attempt after the budget, however long the turn or the driver is waited for", async () => {
-      // The only turn is taken by a call that lasts longer than the budget of the other one.
+    it("start no attempt after the budget, even after waiting for a slot or the driver", async () => {
+      // The only slot is held by a call that outlasts the other call's budget.
       await use(
         obligingDriver()
           .on(paths.create, () => ({ code: status.ABORTED, message: "busy" }))
@@ -115,7 +115,7 @@ forEachContract("what the caller does after a code", (contract) => {
       assert.ok((times.at(-1) ?? 0) - (times[0] ?? 0) <= 300, times.join());
     });
 
-    it(`have a deadline for each attempt, which ends the call at the driver too ${ids("[GRPC-050]", "[DEP-047]")}`, async () => {
+    it(`have a deadline per attempt that also cancels the call in the driver ${ids("[GRPC-050]", "[DEP-047]")}`, async () => {
       await use(
         obligingDriver().on(paths.create, () => never),
         { callTimeoutSeconds: 0.2, retryBudgetSeconds: 0.3 },
@@ -144,10 +144,10 @@ forEachContract("what the caller does after a code", (contract) => {
       );
     });
 
-    it(`grow up to a cap of 5 s, so that a call goes on soon after a long fault ${ids("[GRPC-052] [GRPC-078]", "[DEP-047] [DEP-065]")}`, () => {
+    it(`cap backoff at 5 s, so that a call resumes soon after a long outage ${ids("[GRPC-052] [GRPC-078]", "[DEP-047] [DEP-065]")}`, () => {
       driver = obligingDriver();
       connection = new Connection(ctx.connections, settings(driver.endpoint));
-      // The fault ends 20 s after the first attempt: the next one begins at most a longest pause later.
+      // The outage ends 20 s after the first attempt. The next attempt starts within the maximum backoff.
       for (const random of [() => 0, () => 0.5, () => 1, Math.random]) {
         const pauses = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((n) => pauseBeforeRetry(n, 200, random));
         pauses.forEach((pause, n) => {
@@ -161,8 +161,8 @@ forEachContract("what the caller does after a code", (contract) => {
     });
   });
 
-  describe("a driver that goes away and comes back", () => {
-    it(`is reached again, also when it is away for longer than the connect wait ${ids("[GRPC-078]", "[DEP-065]")}`, async () => {
+  describe("a driver that becomes unavailable", () => {
+    it(`is reconnected, even after an outage longer than the connect timeout ${ids("[GRPC-078]", "[DEP-065]")}`, async () => {
       await use(
         obligingDriver().on(paths.create, async (_, earlier) => {
           if (earlier > 0) return answers.created("b1");
@@ -177,7 +177,7 @@ forEachContract("what the caller does after a code", (contract) => {
       assert.equal(calls(paths.create).length, 2);
     });
 
-    it("and stays away is an error of the call, with the attempts that reached it", async () => {
+    it("permanently fails the call, reporting the attempts that reached it", async () => {
       await use(
         obligingDriver().on(paths.create, () => {
           driver.kill();
@@ -197,7 +197,7 @@ forEachContract("what the caller does after a code", (contract) => {
     });
 
     for (const code of [status.RESOURCE_EXHAUSTED, status.CANCELLED, status.DEADLINE_EXCEEDED]) {
-      it(`by ${status[code]} is asked until it has recovered ${ids("[GRPC-078]", "[DEP-065]")}`, async () => {
+      it(`with ${status[code]} is retried until it recovers ${ids("[GRPC-078]", "[DEP-065]")}`, async () => {
         await use(
           obligingDriver().on(paths.create, (_, earlier) =>
             earlier < 5 ? { code, message: "not yet" } : answers.created("b1"),
@@ -209,7 +209,7 @@ forEachContract("what the caller does after a code", (contract) => {
     }
   });
 
-  it(`retries ABORTED with growing pauses, and makes no other call for the bucket meanwhile ${ids("[GRPC-070]", "[DEP-061]")}`, async () => {
+  it(`retries ABORTED with backoff and blocks other calls for the bucket meanwhile ${ids("[GRPC-070]", "[DEP-061]")}`, async () => {
     await use(
       obligingDriver().on(paths.grant, (_, earlier) =>
         earlier < 3 ? { code: status.ABORTED, message: "pending" } : answers.granted("a1"),
@@ -234,7 +234,7 @@ forEachContract("what the caller does after a code", (contract) => {
     );
     assert.equal(new Set(rpcs.slice(0, 4).map(({ body }) => body.toString("hex"))).size, 1);
     const gaps = rpcs.slice(1, 4).map(({ at }, n) => at - (rpcs[n]?.at ?? 0));
-    // Never shorter than the rule allows; a busy machine may make them longer.
+    // Only the lower bound is checked: a busy machine may wait longer.
     gaps.forEach((gap, n) => {
       assert.ok(gap >= 100 * 2 ** n * 0.75, `gap ${n + 1} is ${gap} ms`);
     });
@@ -253,7 +253,7 @@ forEachContract("what the caller does after a code", (contract) => {
     assert.deepEqual(driver.paths(), ["DriverGetInfo", "DriverCreateBucket"]);
   });
 
-  describe("a fault that nobody knows", () => {
+  describe("an unclassified error", () => {
     for (const code of [status.UNKNOWN, status.INTERNAL, 17, 99]) {
       const name = status[code] ?? `code ${code}`;
 
@@ -267,7 +267,7 @@ forEachContract("what the caller does after a code", (contract) => {
         assert.equal(calls(paths.create).length, 3);
       });
 
-      it(`ends with the last message: ${name} ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
+      it(`fails with the last message: ${name} ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
         await use(
           obligingDriver().on(paths.create, (_, earlier) => ({ code, message: `oops ${earlier + 1}` })),
         );
@@ -283,7 +283,7 @@ forEachContract("what the caller does after a code", (contract) => {
       });
     }
 
-    /** Answers with these codes one after the other, then with OK. */
+    /** Returns these codes in order, then OK. */
     const inTurn = (path: string, ok: Answer, codes: readonly number[]): FakeDriver =>
       obligingDriver().on(path, (_, earlier) => {
         const code = codes[earlier];
@@ -291,14 +291,14 @@ forEachContract("what the caller does after a code", (contract) => {
       });
     const { UNAVAILABLE, UNKNOWN, INTERNAL, RESOURCE_EXHAUSTED } = status;
 
-    it(`has three attempts of its own, whatever a driver that starts said before ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
+    it(`gets three attempts, not counting errors during driver startup ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
       const codes = [UNAVAILABLE, UNAVAILABLE, UNAVAILABLE, UNKNOWN];
       await use(inTurn(paths.create, answers.created("b1"), codes));
       assert.equal((await create()).reply.bucketId, "b1");
       assert.equal(calls(paths.create).length, 5);
     });
 
-    it(`has no more than three, whatever lies between them ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
+    it(`gets at most three attempts, even with other errors in between ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
       const codes = [UNKNOWN, UNAVAILABLE, INTERNAL, RESOURCE_EXHAUSTED, UNAVAILABLE, 99];
       await use(inTurn(paths.create, answers.created("b1"), codes));
       const { message } = await driverError(create());
@@ -308,7 +308,7 @@ forEachContract("what the caller does after a code", (contract) => {
       );
     });
 
-    it(`has three attempts of its own in DriverGetInfo too ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
+    it(`also gets three attempts in DriverGetInfo ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
       const codes = [UNAVAILABLE, UNAVAILABLE, UNAVAILABLE, UNKNOWN];
       await use(inTurn(paths.getInfo, answers.info(), codes));
       assert.equal((await connection.identity())?.name, driverName);
@@ -325,7 +325,7 @@ forEachContract("what the caller does after a code", (contract) => {
     });
   });
 
-  describe("an OK whose reply cannot be read", () => {
+  describe("an undecodable OK response", () => {
     const faults = {
       "that is no message": Buffer.from("ffffff", "hex"),
       "that ends in the middle of a field": Buffer.from("0aff0161", "hex"),
@@ -333,7 +333,7 @@ forEachContract("what the caller does after a code", (contract) => {
       "of more than 4 MiB": Buffer.alloc(4 * 1024 * 1024 + 1, 0x0a),
     };
     for (const [what, bytes] of Object.entries(faults)) {
-      it(`${what} is not asked for again on grant, and the outcome is unknown ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
+      it(`${what} is not retried for a grant and leaves the outcome unknown ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
         await use(obligingDriver().on(paths.grant, () => bytes));
         const { message, details } = await driverError(grant());
         assert.match(
@@ -361,7 +361,7 @@ forEachContract("what the caller does after a code", (contract) => {
       headers: { "content-type": "application/grpc", "grpc-encoding": encoding },
       body: framed(bytes, true),
     });
-    // All that grpc-js says of an OK that it could not read, and what makes it say so.
+    // Every grpc-js error for an unreadable OK response, with its cause.
     for (const [what, answer, text] of [
       ["that is not there at all [OS1-090]", {}, /No message received/],
       ["that ends within its frame", { body: framed(message).subarray(0, -1) }, /No message received/],
@@ -382,7 +382,7 @@ forEachContract("what the caller does after a code", (contract) => {
       ["compressed and said not to be", compressed("identity", message), /in an unknown compression/],
       ["compressed by a method of nobody", compressed("br", message), /in an unknown compression/],
     ] as const satisfies readonly (readonly [string, HttpAnswer, RegExp])[]) {
-      it(`${what}, is the driver's fault after its work, for all that grpc-js calls it ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
+      it(`${what} counts as a driver error after the call took effect, regardless of the grpc-js code ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
         await useFront(() => ({ ...answer, trailers: ok }));
         for (const [call, path, attempts] of [
           [grant, paths.grant, 1],
@@ -399,14 +399,14 @@ forEachContract("what the caller does after a code", (contract) => {
     }
   });
 
-  describe("an error whose text is longer than HTTP/2 takes", () => {
+  describe("an error message over the HTTP/2 size limit", () => {
     const refused = (length: number): Answer => ({
       code: status.FAILED_PRECONDITION,
       message: `not empty: ${"objects/2026/~{cat}.jpg, ".repeat(Math.ceil(length / 24))}`,
     });
 
     for (const length of [100_000, 2_000_000]) {
-      it(`is named as such, after one attempt, and the outcome is unknown: ${length} bytes [GRPC-059] [GRPC-062] [GRPC-079]`, async () => {
+      it(`is reported after one attempt, with an unknown outcome: ${length} bytes [GRPC-059] [GRPC-062] [GRPC-079]`, async () => {
         await use(obligingDriver().on(paths.delete, () => refused(length)));
         const call = connection.client.deleteBucket({ bucketId: "b1", context: {} }, target);
         const { message, details, code } = await driverError(call);
@@ -422,7 +422,7 @@ forEachContract("what the caller does after a code", (contract) => {
       });
     }
 
-    it("of DriverGetInfo is named after one attempt too", async () => {
+    it("is also reported after one attempt for DriverGetInfo", async () => {
       await use(obligingDriver().on(paths.getInfo, () => refused(100_000)));
       await assert.rejects(
         connection.identity(),
@@ -431,7 +431,7 @@ forEachContract("what the caller does after a code", (contract) => {
       assert.equal(calls(paths.getInfo).length, 1);
     });
 
-    it("is no word to the calls that were under way beside it, which are made again [GRPC-079]", async () => {
+    it("causes concurrent calls to be retried instead of failing [GRPC-079]", async () => {
       await use(
         obligingDriver()
           .on(paths.create, (_, earlier) => (earlier === 0 ? never : answers.created("b2")))
@@ -450,11 +450,11 @@ forEachContract("what the caller does after a code", (contract) => {
     });
   });
 
-  describe("an answer without a gRPC status, from what stands between", () => {
+  describe("a proxy response without a gRPC status", () => {
     const page = Buffer.from("<html>no</html>");
     const statuses = [200, 302, 400, 401, 403, 404, 429, 500, 502, 503, 504];
 
-    it(`is not the driver's word, whatever its HTTP status: it is asked again ${ids("[GRPC-053] [GRPC-078]", "[DEP-048] [DEP-065]")}`, async () => {
+    it(`is retried regardless of its HTTP status ${ids("[GRPC-053] [GRPC-078]", "[DEP-048] [DEP-065]")}`, async () => {
       await useFront((_path, earlier) => {
         const code = [401, 403, 404, 504][earlier];
         return code === undefined ? undefined : httpError(code);
@@ -465,7 +465,7 @@ forEachContract("what the caller does after a code", (contract) => {
     });
 
     for (const code of statuses) {
-      it(`of HTTP ${code} leaves the outcome unknown, and proves nothing ${ids("[GRPC-054]", "[DEP-049]")}`, async () => {
+      it(`with HTTP ${code} leaves the outcome unknown ${ids("[GRPC-054]", "[DEP-049]")}`, async () => {
         await useFront(() => httpError(code), {
           retryBudgetSeconds: 0.7,
           firstRetryDelayMilliseconds: 300,
@@ -486,7 +486,7 @@ forEachContract("what the caller does after a code", (contract) => {
       });
     }
 
-    it("does not tell which contract is served, when it comes to DriverGetInfo", async () => {
+    it("to DriverGetInfo does not identify the served contract", async () => {
       let left = 3;
       await useFront(() => undefined);
       const pass = front;
@@ -508,7 +508,7 @@ forEachContract("what the caller does after a code", (contract) => {
     const httpError = (code: number): HttpAnswer => ({
       status: code,
       headers: { "content-type": "text/html" },
-      // With HTTP 200, grpc-js takes a page for the frame of a large message.
+      // With HTTP 200, grpc-js parses a page as the frame of a large message.
       ...(code === 200 ? {} : { body: page }),
     });
   });
@@ -536,12 +536,12 @@ forEachContract("defaultHint", (contract) => {
     [status.DATA_LOSS, all, /data loss/],
     [99, all, /Check the driver's log/],
   ] as const) {
-    it(`of ${status[code] ?? code} says what to do`, () => {
+    it(`suggests a remedy for ${status[code] ?? code}`, () => {
       for (const verb of verbs) assert.match(defaultHint(code, terms, verb), text, verb);
     });
   }
 
-  it("asks nobody to correct what the state keeps, or a call without arguments", () => {
+  it("does not suggest correcting stored inputs or a call without arguments", () => {
     for (const code of [status.INVALID_ARGUMENT, status.OUT_OF_RANGE]) {
       for (const verb of ["delete", "revoke", "identify"] as const) {
         assert.doesNotMatch(defaultHint(code, terms, verb), /correct|choose/i);

@@ -9,7 +9,7 @@ import { beginRun, closeConnections } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../../support/providers";
 
-describe("Drivers that lead to one endpoint, of which one is that of COSI_ENDPOINT", () => {
+describe("Drivers that share an endpoint, one through COSI_ENDPOINT", () => {
   const bucket = new Lifecycle(bucketProvider);
   const access = new Lifecycle(accessProvider);
   let driver: FakeDriver;

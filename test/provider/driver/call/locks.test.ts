@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { setImmediate as turn } from "node:timers/promises";
 import { KeyedLock, Semaphore } from "../../../../provider/util/locks";
 
-/** Actions that say when they run, and end when they are told to. */
+/** Actions that record their start and finish on demand. */
 class Recorder {
   readonly running: string[] = [];
   readonly started: string[] = [];
@@ -25,7 +25,7 @@ class Recorder {
 }
 
 describe("KeyedLock", () => {
-  it("runs equal keys one after the other, in the order in which they came", async () => {
+  it("runs actions with the same key in FIFO order", async () => {
     const lock = new KeyedLock();
     const recorder = new Recorder();
     const all = ["a1", "a2", "a3"].map((name) => lock.run("a", recorder.action(name)));
@@ -37,7 +37,7 @@ describe("KeyedLock", () => {
     assert.deepEqual(await Promise.all(all), ["a1", "a2", "a3"]);
   });
 
-  it("runs different keys side by side", async () => {
+  it("runs actions with different keys concurrently", async () => {
     const lock = new KeyedLock();
     const recorder = new Recorder();
     const all = ["a", "b"].map((key) => lock.run(key, recorder.action(key)));
@@ -48,7 +48,7 @@ describe("KeyedLock", () => {
     await Promise.all(all);
   });
 
-  it("goes on after a failure, and hands it to its own caller only", async () => {
+  it("continues after a failure and reports it only to its caller", async () => {
     const lock = new KeyedLock();
     const failure = lock.run("a", () => Promise.reject(new Error("no")));
     const next = lock.run("a", () => Promise.resolve("yes"));
@@ -59,7 +59,7 @@ describe("KeyedLock", () => {
 });
 
 describe("Semaphore", () => {
-  it("lets so many run, and the others in the order in which they came", async () => {
+  it("runs actions up to the limit and queues the rest in FIFO order", async () => {
     const semaphore = new Semaphore(2);
     const recorder = new Recorder();
     const names = ["1", "2", "3", "4"];
@@ -73,7 +73,7 @@ describe("Semaphore", () => {
     assert.deepEqual(recorder.started, names);
   });
 
-  it("frees its place after a failure", async () => {
+  it("releases the slot after a failure", async () => {
     const semaphore = new Semaphore(1);
     await assert.rejects(semaphore.run(() => Promise.reject(new Error("no"))));
     assert.equal(await semaphore.run(() => Promise.resolve("yes")), "yes");
@@ -90,7 +90,7 @@ describe("Semaphore", () => {
     await Promise.all(all);
   });
 
-  it("starts nothing more, once its limit is lowered, before fewer run than that", async () => {
+  it("starts no action until the running count is below a lowered limit", async () => {
     const semaphore = new Semaphore();
     const recorder = new Recorder();
     const all = ["a", "b"].map((name) => semaphore.run(recorder.action(name)));

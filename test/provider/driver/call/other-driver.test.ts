@@ -4,7 +4,7 @@ import type { FakeDriver } from "../../../support/fake-driver";
 import type { Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 
-/** The resources of one driver, with its socket in the hands of another one. */
+/** Resources of a driver whose socket is now served by another driver. */
 forEachContract("a socket that is another driver's by now", (contract) => {
   const { bucket, access, obligingDriver, driverReference, ids } = contract;
   const ofBucket = { logicalName: "photos", deletionPolicy: "Delete" };
@@ -26,7 +26,7 @@ forEachContract("a socket that is another driver's by now", (contract) => {
     other.stop();
   });
 
-  /** Asserts that the call is refused before it is sent. */
+  /** Asserts that the call is rejected before it is sent. */
   async function isRefused(call: Promise<unknown>): Promise<void> {
     await assert.rejects(call, /"fake\.example\.com".*"other\.example\.com".*driverName/s);
     assert.deepEqual(other.paths(), ["DriverGetInfo"]);
@@ -35,7 +35,7 @@ forEachContract("a socket that is another driver's by now", (contract) => {
   it(`gets no create ${ids("[GRPC-009]", "[DEP-009]")}`, () =>
     isRefused(bucket.create({ ...ofBucket, driver: elsewhere })));
 
-  it(`gets no grant, so no key is made there ${ids("[GRPC-009]", "[DEP-009]")}`, () =>
+  it(`gets no grant, so no key is created ${ids("[GRPC-009]", "[DEP-009]")}`, () =>
     isRefused(access.create({ ...ofAccess, driver: elsewhere })));
 
   it(`gets no delete ${ids("[GRPC-009]", "[DEP-009]")}`, async () => {
@@ -44,7 +44,7 @@ forEachContract("a socket that is another driver's by now", (contract) => {
     await isRefused(bucket.delete({ ...outputs, driver: elsewhere }));
   });
 
-  it(`gets no revoke, and the access stays ${ids("[GRPC-009]", "[DEP-009]")}`, async () => {
+  it(`gets no revoke, and the access is retained ${ids("[GRPC-009]", "[DEP-009]")}`, async () => {
     const { outputs } = await access.create({ ...ofAccess, driver: driverReference(own.endpoint) });
     beginRun();
     await isRefused(access.delete({ ...outputs, driver: elsewhere }));

@@ -15,7 +15,7 @@ const inProgress: Failure = {
   reading: { code: status.ABORTED, name: "DELETE_DELETE_INPROGRESS", inProgress: true },
 };
 
-describe("a delete that is under way at the driver", () => {
+describe("a delete in progress", () => {
   const { terms } = contractOf("cosi-2020-07");
   const budgetSeconds = 60;
 
@@ -23,7 +23,7 @@ describe("a delete that is under way at the driver", () => {
     mock.timers.reset();
   });
 
-  /** A delete whose first attempt was answered so. */
+  /** A delete whose first attempt returned an in-progress error. */
   function begun(changes: Partial<CallTarget> = {}): RetryState {
     mock.timers.enable({ apis: ["Date"] });
     const method = { verb: "delete", path: "/cosi.v1.CosiController/DeleteBucket" } as const;
@@ -37,7 +37,7 @@ describe("a delete that is under way at the driver", () => {
     ["ten minutes where the program does not say how long", {}, 600],
     ["as long as the program says", { inProgressTimeoutSeconds: 20 }, 20],
   ] as const) {
-    it(`is waited for ${what}, and its progress and error say so [K07-102]`, () => {
+    it(`waits ${what}, and reports this in its progress and error [K07-102]`, () => {
       const course = begun(changes);
       mock.timers.tick(seconds * 1000 - 1);
       assert.equal(course.shouldRetry(inProgress, 0), true);

@@ -8,7 +8,7 @@ describe("pauseBeforeRetry", () => {
     assert.deepEqual([1, 2, 3, 4, 5, 6, 7, 60].map(steady), [200, 400, 800, 1600, 3200, 5000, 5000, 5000]);
   });
 
-  it("spreads each pause by a fifth to either side [GRPC-052]", () => {
+  it("adds jitter of up to a fifth in either direction [GRPC-052]", () => {
     assert.ok(Math.abs(pauseBeforeRetry(1, 200, () => 0) - 160) < 0.001);
     assert.ok(Math.abs(pauseBeforeRetry(1, 200, () => 1) - 240) < 0.001);
     assert.ok(Math.abs(pauseBeforeRetry(9, 200, () => 1) - 6000) < 0.001);

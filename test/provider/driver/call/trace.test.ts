@@ -17,11 +17,11 @@ const grant = {
   replyType: "cosi.v1alpha1.DriverGrantBucketAccessResponse",
 };
 
-describe("the trace of calls", () => {
+describe("the call trace", () => {
   const request = hex("0a02623112060a016b120176");
   const reply = hex("0a026231");
 
-  /** The lines of one attempt, of a create that went well but for what is given. */
+  /** Trace lines of one attempt, by default a successful create. */
   const tracedWith = (value: string | undefined, changes: Partial<TracedAttempt> = {}) => {
     const before = process.env["PULUMI_COSI_TRACE"];
     if (value === undefined) delete process.env["PULUMI_COSI_TRACE"];
@@ -48,14 +48,14 @@ describe("the trace of calls", () => {
   const traced = (changes: Partial<TracedAttempt> = {}) => tracedWith("1", changes);
   const failed: Partial<TracedAttempt> = { reply: undefined, code: status.UNAVAILABLE, reason: "no luck" };
 
-  it("is one line for an attempt, with driver and both messages", async () => {
+  it("has one line per attempt, with the driver, request and response", async () => {
     assert.deepEqual(await traced(), [
       "rpc /cosi.v1alpha1.Provisioner/DriverCreateBucket OK 12 ms attempt 1 at unix:///cosi.sock " +
         '{"name":"b1","parameters":{"k":"v"}} → {"bucketId":"b1"}',
     ]);
   });
 
-  it("shows a failed attempt by its number, its code, named or not, and the driver's words", async () => {
+  it("shows a failed attempt's number, known or unknown code, and driver message", async () => {
     assert.match(
       (await traced({ ...failed, attempt: 3 })).join(),
       /DriverCreateBucket UNAVAILABLE 12 ms attempt 3 at unix:\/\/\/cosi\.sock \{"name":"b1",.*\} → "no luck"$/,
@@ -63,7 +63,7 @@ describe("the trace of calls", () => {
     assert.match((await traced({ ...failed, code: 77 })).join(), / code 77 12 ms /);
   });
 
-  it("stays one line whatever the driver says", async () => {
+  it("stays on one line for any driver message", async () => {
     const lines = await traced({ ...failed, reason: "a1\nb2" });
     assert.match(lines.join(), /→ "a1\\nb2"$/);
   });
@@ -76,14 +76,14 @@ describe("the trace of calls", () => {
     assert.ok(!lines.join().includes(secretKey));
   });
 
-  it("masks a secret that it knows, in a parameter as in the driver's words", async () => {
+  it("masks known secrets in parameters and driver messages", async () => {
     ctx.log.secrets.remember("hush hush");
     const secret = hex(`0a026231120e0a01701209${Buffer.from("hush hush").toString("hex")}`);
     const [line = ""] = await traced({ ...failed, request: secret, reason: "hush hush is no password" });
     assert.match(line, /"parameters":\{"p":"\[secret\]"\}\} → "\[secret\] is no password"$/);
   });
 
-  it("counts the bytes of what cannot be read", async () => {
+  it("shows the size of an undecodable message", async () => {
     const lines = await traced({ method: grant, reply: hex("ffffff"), code: status.INTERNAL, reason: "?" });
     assert.match(
       lines.join(),
@@ -91,7 +91,7 @@ describe("the trace of calls", () => {
     );
   });
 
-  it("is off unless it is asked for", async () => {
+  it("is off by default", async () => {
     for (const value of [undefined, "", "0"]) assert.deepEqual(await tracedWith(value), []);
   });
 });

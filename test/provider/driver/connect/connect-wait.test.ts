@@ -8,7 +8,7 @@ describe("the wait for a driver", () => {
     mock.timers.reset();
   });
 
-  it("looks again within 250 ms, and does not turn without a pause [GRPC-087] [DEP-069]", async () => {
+  it("polls within 250 ms without busy-waiting [GRPC-087] [DEP-069]", async () => {
     mock.timers.enable({ apis: ["setTimeout", "Date"] });
     let looks = 0;
     const next = new ConnectWait(ctx.log, 30).pause("driver socket").then(() => (looks += 1));

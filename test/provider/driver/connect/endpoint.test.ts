@@ -5,7 +5,7 @@ import {
   requireTls,
 } from "../../../../provider/driver/connect/endpoint";
 
-/** An address with a socket path of so many bytes. */
+/** An address whose socket path has the given length in bytes. */
 function addressOf(bytes: number, filler = "n"): string {
   const frame = Buffer.byteLength("/.sock");
   const count = (bytes - frame) / Buffer.byteLength(filler);
@@ -13,7 +13,7 @@ function addressOf(bytes: number, filler = "n"): string {
 }
 
 describe("parseEndpoint", () => {
-  it("takes an absolute path of a socket, and keeps the address as it is written", () => {
+  it("accepts an absolute socket path and preserves the address", () => {
     for (const address of ["unix:///run/cosi/cosi.sock", "unix:///a b/é.sock", "unix:///.sock"]) {
       assert.deepEqual(parseEndpoint(address), {
         kind: "socket",
@@ -23,7 +23,7 @@ describe("parseEndpoint", () => {
     }
   });
 
-  it("takes a host and its port, as a name or an address", () => {
+  it("accepts a host name or IP address with a port", () => {
     for (const [address, host, port] of [
       ["dns:///cosi.example.com:443", "cosi.example.com", 443],
       ["dns:///10.0.0.1:65535", "10.0.0.1", 65_535],
@@ -33,7 +33,7 @@ describe("parseEndpoint", () => {
     }
   });
 
-  it("leaves it to requireTls to refuse a host without TLS, and no socket", () => {
+  it("leaves the TLS check to requireTls, which rejects hosts but not sockets", () => {
     const host = parseEndpoint("dns:///host:443");
     requireTls(host, {});
     requireTls(parseEndpoint("unix:///x.sock"), undefined);
@@ -64,7 +64,7 @@ describe("parseEndpoint", () => {
     ["dns:///host:0", "has a port outside 1 to 65535"],
     ["dns:///host:65536", "has a port outside 1 to 65535"],
   ] as const) {
-    it(`refuses ${JSON.stringify(address)} with the rule and the right form`, () => {
+    it(`rejects ${JSON.stringify(address)} with the rule and the expected format`, () => {
       assert.throws(
         () => parseEndpoint(address),
         (error: unknown) => {

@@ -11,14 +11,14 @@ import { ctx } from "../../../support/run";
 const v1alpha2 = "/sigs.k8s.io.cosi.v1alpha2.Identity/DriverGetInfo";
 const preAlpha = "/cosi.v1alpha1.Identity/ProvisionerGetInfo";
 
-describe("the question for a driver's name", () => {
+describe("the driver identity call", () => {
   let driver: FakeDriver;
 
   afterEach(() => {
     driver.stop();
   });
 
-  /** The error of a call to this driver, which must fail before anything is asked of its provisioner. */
+  /** Returns the error of a call that must fail before any provisioner RPC. */
   const refusal = async (fake: FakeDriver, connectTimeoutSeconds = 5): Promise<DriverError> => {
     driver = await fake.start();
     const connection = new Connection(ctx.connections, {
@@ -40,7 +40,7 @@ describe("the question for a driver's name", () => {
   };
 
   describe("that is UNIMPLEMENTED", () => {
-    /** A driver that records all calls of the contract, and says of its identity what gRPC in Go says. */
+    /** A driver that records all calls and returns grpc-go's error for the identity call. */
     const without = (words: string): FakeDriver =>
       obligingDriver().on(paths.getInfo, () => ({ code: status.UNIMPLEMENTED, message: words }));
     const noMethod = "unknown method DriverGetInfo for service cosi.v1alpha1.Identity";
@@ -79,7 +79,7 @@ describe("the question for a driver's name", () => {
     }
   });
 
-  it("has a deadline within the wait for the connection [GRPC-050]", async () => {
+  it("has a deadline within the connect timeout [GRPC-050]", async () => {
     const fake = obligingDriver().on(paths.getInfo, () => new Promise<never>(() => undefined));
     const began = Date.now();
     const error = await refusal(fake, 0.6);

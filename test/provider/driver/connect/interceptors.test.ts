@@ -37,7 +37,7 @@ describe("the user's interceptors", () => {
     return file;
   };
 
-  /** One call of each method, the delete being refused; the path and body of each as the driver saw it. */
+  /** Calls each method once, with the delete rejected. Returns the paths and bodies that the driver received. */
   const callAll = async (): Promise<string[]> => {
     driver.calls.length = 0;
     const connection = new Connection(ctx.connections, quickSettings(driver.endpoint));
@@ -83,7 +83,7 @@ describe("the user's interceptors", () => {
     assert.deepEqual(names, ["one", "compiled", "first", "second"]);
   });
 
-  it("are none where the variable is unset or empty", async () => {
+  it("are not loaded if the variable is unset or empty", async () => {
     assert.deepEqual(await loadInterceptors(), []);
     process.env[variable] = "";
     assert.deepEqual(await loadInterceptors(), []);
@@ -99,7 +99,7 @@ describe("the user's interceptors", () => {
     ],
     ["is named by a relative path", () => "tracing.js", /"tracing\.js" is not an absolute path/],
   ] as const) {
-    it(`that come from a module which ${what} are an error before any call, with the variable to correct`, async () => {
+    it(`from a module that ${what} fail before any call, naming the variable`, async () => {
       process.env[variable] = entry();
       await assert.rejects(callAll(), (error: unknown) => {
         assert.ok(error instanceof DriverError);

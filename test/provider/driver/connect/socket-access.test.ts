@@ -25,7 +25,7 @@ forEachContract("a socket that somebody else made", (contract) => {
     driver.stop();
   });
 
-  /** What a run prints that makes two buckets, with these modes of the socket and its folder. */
+  /** The output of a run that creates two buckets with these socket and folder modes. */
   const run = (socket: number, folder: number): Promise<string[]> => {
     fs.chmodSync(driver.socket, socket);
     fs.chmodSync(path.dirname(driver.socket), folder);
@@ -36,7 +36,7 @@ forEachContract("a socket that somebody else made", (contract) => {
     });
   };
 
-  it(`is warned of once, with path and mode, where every user may call the driver ${ids("[GRPC-092]", "[DEP-070]")}`, async () => {
+  it(`causes one warning with its path and mode if every user can connect ${ids("[GRPC-092]", "[DEP-070]")}`, async () => {
     const lines = await run(0o777, 0o755);
     assert.equal(lines.length, 1);
     assert.match(
@@ -46,7 +46,7 @@ forEachContract("a socket that somebody else made", (contract) => {
     assert.ok(lines[0]?.includes(driver.socket));
   });
 
-  it(`is not warned of where its mode or its folder keeps others out ${ids("[GRPC-092]", "[DEP-070]")}`, async () => {
+  it(`causes no warning if its mode or folder restricts access ${ids("[GRPC-092]", "[DEP-070]")}`, async () => {
     assert.deepEqual(await run(0o660, 0o755), []);
     await closeConnections();
     assert.deepEqual(await run(0o775, 0o755), []);
@@ -54,7 +54,7 @@ forEachContract("a socket that somebody else made", (contract) => {
     assert.deepEqual(await run(0o777, 0o750), []);
   });
 
-  it("leaves it to Node to find one copy of a linked package, before and after", async () => {
+  it("does not affect Node's resolution of symlinked packages", async () => {
     const folder = fs.realpathSync(fs.mkdtempSync("/tmp/linked-"));
     try {
       fs.mkdirSync(path.join(folder, "package"));
@@ -73,7 +73,7 @@ forEachContract("a socket that somebody else made", (contract) => {
     }
   });
 
-  it(`is not warned of in a run that changes nothing ${ids("[GRPC-092]", "[DEP-070]")}`, async () => {
+  it(`causes no warning in a run without changes ${ids("[GRPC-092]", "[DEP-070]")}`, async () => {
     fs.chmodSync(driver.socket, 0o777);
     fs.chmodSync(path.dirname(driver.socket), 0o755);
     const inputs = { driver: driverReference(driver.endpoint), logicalName: "b" };

@@ -47,7 +47,7 @@ describe("a driver on the network", () => {
   const create = (connection: Connection) =>
     connection.client.createBucket({ name: "b1", parameters: {} }, target);
 
-  /** The error of a connection that must fail long before its wait is over, with no RPC made. */
+  /** Returns the error of a connection that must fail well before its timeout, without an RPC. */
   const refusal = async (tls: ConnectionSettings["tls"], changes: Partial<ConnectionSettings> = {}) => {
     const began = Date.now();
     const error: unknown = await create(connect(tls, { connectTimeoutSeconds: 25, ...changes })).then(
@@ -72,7 +72,7 @@ describe("a driver on the network", () => {
     driver.stop();
   });
 
-  it("whose certificate a given authority signed is called, with its host as authority [GRPC-085] [GRPC-090]", async () => {
+  it("is called with its host as authority if the given CA signed its certificate [GRPC-085] [GRPC-090]", async () => {
     await serve();
     const before = { ...process.env };
     Object.assign(process.env, {
@@ -90,13 +90,13 @@ describe("a driver on the network", () => {
     assert.deepEqual(new Set(driver.calls.map((call) => call.authority)), new Set(["localhost"]));
   });
 
-  it("is found by its address, too", async () => {
+  it("is also reachable by IP address", async () => {
     await serve();
     await create(connect({ ca: authority.cert }, { endpoint: front.endpoint("127.0.0.1") }));
     assert.equal(driver.calls.at(-1)?.authority, "127.0.0.1");
   });
 
-  it("whose authority nobody trusts is sent nothing, and the error says so at once [GRPC-085]", async () => {
+  it("with an untrusted CA fails immediately and gets no request [GRPC-085]", async () => {
     await serve();
     for (const tls of [
       {},
@@ -112,7 +112,7 @@ describe("a driver on the network", () => {
     }
   });
 
-  it("is checked whatever NODE_TLS_REJECT_UNAUTHORIZED says [GRPC-085]", async () => {
+  it("is verified regardless of NODE_TLS_REJECT_UNAUTHORIZED [GRPC-085]", async () => {
     await serve();
     process.env["NODE_TLS_REJECT_UNAUTHORIZED"] = "0";
     try {
@@ -122,7 +122,7 @@ describe("a driver on the network", () => {
     }
   });
 
-  it("is refused under another name than its certificate bears, and taken by serverName", async () => {
+  it("is rejected on a certificate name mismatch unless serverName matches", async () => {
     await serve(authority.issue(["cosi.example.com"]));
     const { message } = await refusal({ ca: authority.cert });
     assert.match(
@@ -133,13 +133,13 @@ describe("a driver on the network", () => {
     assert.equal(driver.calls.at(-1)?.authority, "localhost");
   });
 
-  it("is refused when its certificate has expired", async () => {
+  it("is rejected when its certificate has expired", async () => {
     await serve(authority.issue(["localhost"], -1000));
     const { message } = await refusal({ ca: authority.cert });
     assert.match(message, /\[DriverTlsFailed\] .*certificate has expired.*Renew/);
   });
 
-  it("that asks for a client certificate gets it, and refuses a client without one [GRPC-085]", async () => {
+  it("that asks for a client certificate gets it, and rejects a client without one [GRPC-085]", async () => {
     await serve(mutual);
     await create(connect({ ca: authority.cert, ...client }));
     driver.calls.length = 0;
@@ -149,14 +149,14 @@ describe("a driver on the network", () => {
       message,
       /refused the connection: tlsv13 alert certificate required .*tls\.cert and tls\.key/,
     );
-    // A server on Node closes without a word when it does not trust a certificate.
+    // A Node server closes the connection silently if it does not trust a certificate.
     const stranger = new CertificateAuthority("another").issue(["client"]);
     const mistrusted = await refusal({ ca: authority.cert, ...stranger }, { connectTimeoutSeconds: 0.7 });
     assert.match(mistrusted.message, /closed after the TLS handshake; the driver may not trust the client/);
   });
 
-  it("is asked by HTTP/2 where it waits for the client to begin", async () => {
-    // Envoy begins only when it has heard something.
+  it("is probed with HTTP/2 if it waits for the client to send first", async () => {
+    // Envoy sends nothing until it receives data.
     const patient = tls.createServer({ ALPNProtocols: ["h2"], ...server }, (client) => {
       client.on("error", () => undefined);
       client.once("data", (first: Buffer) => {
@@ -178,7 +178,7 @@ describe("a driver on the network", () => {
     }
   });
 
-  it("has its files read at the connection, so that a renewed certificate is taken", async () => {
+  it("has its TLS files read on connect, so that a renewed certificate is used", async () => {
     await serve(mutual);
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), "tls-"));
     const file = (name: string, text: string): string => {
@@ -207,8 +207,8 @@ describe("a driver on the network", () => {
     }
   });
 
-  it("is sent nothing while a file of certificates or of the key is empty, or not whole [GRPC-085]", async () => {
-    // Node takes an authority that is empty for none that is given, and trusts its own, of which this is one.
+  it("gets no request while a certificate or key file is empty or truncated [GRPC-085]", async () => {
+    // Node treats an empty CA as unset and trusts its default CAs, which include this one.
     const defaults = tls.getCACertificates("default");
     tls.setDefaultCACertificates([authority.cert]);
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), "tls-"));
@@ -255,7 +255,7 @@ describe("a driver on the network", () => {
     }
   });
 
-  it("has no use for a client's key with a passphrase, in a preview too", async () => {
+  it("rejects a passphrase-protected client key, also in a preview", async () => {
     await serve();
     const protect = { cipher: "aes-256-cbc", passphrase: "a passphrase" } as const;
     const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
@@ -270,7 +270,7 @@ describe("a driver on the network", () => {
     }
   });
 
-  it("takes PEM texts with other contents around what is due", async () => {
+  it("accepts PEM blocks surrounded by other content", async () => {
     await serve(mutual);
     const others =
       "subject=/CN=authority\n-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
@@ -282,7 +282,7 @@ describe("a driver on the network", () => {
     await create(connect({ ca, cert: both, key: both }));
   });
 
-  it("has its client's key masked in every text, line by line", async () => {
+  it("has each line of the client key masked in all messages", async () => {
     await serve();
     await create(connect({ ca: authority.cert, ...client }));
     for (const line of client.key.trim().split("\n").slice(1, -1)) {
@@ -290,7 +290,7 @@ describe("a driver on the network", () => {
     }
   });
 
-  it("is waited for while nobody listens, and reached as soon as somebody does [GRPC-087]", async () => {
+  it("is connected as soon as it starts listening [GRPC-087]", async () => {
     await serve();
     const { port } = front;
     front.stop();
@@ -300,7 +300,7 @@ describe("a driver on the network", () => {
     assert.equal((await call).reply.bucketId, "b1");
   });
 
-  it("that never answers is an error that says where nobody answered, and why", async () => {
+  it("that never responds causes an error with the endpoint and reason", async () => {
     await serve();
     const { port } = front;
     front.stop();
@@ -322,7 +322,7 @@ describe("a driver on the network", () => {
     assert.equal(driver.bodies("DriverCreateBucket").length, 2);
   });
 
-  it("that speaks plain text gets no request", async () => {
+  it("without TLS gets no request", async () => {
     await serve();
     const heard: Buffer[] = [];
     const plain = net.createServer((socket) => {

@@ -17,7 +17,7 @@ forEachContract("a started driver at the end of its run", ({ endpointVariable, i
     stub.dispose();
   });
 
-  /** Starts it, and waits until it serves, as it has its handler of signals by then. */
+  /** Starts the driver and waits until it serves, so that its signal handler is installed. */
   async function start(more: Readonly<Record<string, string>> = {}): Promise<void> {
     const driver = await ctx.connections.processes.start(
       stub.command,
@@ -27,13 +27,13 @@ forEachContract("a started driver at the end of its run", ({ endpointVariable, i
     await eventually("it serves", () => fs.existsSync(driver.endpoint.path));
   }
 
-  it(`is asked to end, so that it can finish its work ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
+  it(`is stopped gracefully, so that it can finish its work ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
     await start();
     await closeConnections();
     assert.deepEqual(stub.terminated(), [stub.start.pid]);
   });
 
-  it(`is asked to end too where its supervisor was killed ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
+  it(`is stopped gracefully even if its supervisor was killed ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
     await start();
     process.kill(stub.start.parent, "SIGKILL");
     await eventually("nothing of it is left", () => !stub.remains());
@@ -42,7 +42,7 @@ forEachContract("a started driver at the end of its run", ({ endpointVariable, i
 
   for (const isSupervised of [true, false]) {
     const who = isSupervised ? "by its supervisor" : "by the host, where its supervisor was killed";
-    it(`has 5 s from then on until it is killed, ${who} ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
+    it(`is killed after a 5 s grace period, ${who} ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
       assert.equal(terminationGraceMs, 5_000);
       await start({ STUB_STUBBORN: "1" });
       const asked = Date.now();

@@ -6,7 +6,7 @@ import { FakeEngine, ProviderHost } from "../../../support/provider-host";
 import type { Properties } from "../../../support/lifecycle";
 import { StubDriver } from "../../../support/stub-driver";
 
-/** What Pulumi keeps as the provider of a resource. */
+/** The serialized provider that Pulumi stores for a resource. */
 const providerOf = (file: string): string =>
   `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`;
 const megabyte = 1024;
@@ -46,7 +46,7 @@ function ofDrivers(contract: ContractUnderTest): void {
     return host.create((await host.check({}, news)).inputs);
   };
 
-  it(`is read to the end, kept nowhere and out of the host's own, however much it is ${ids("[GRPC-115]", "[DEP-082]")}`, async () => {
+  it(`is drained at any volume without being stored or written to the host's output ${ids("[GRPC-115]", "[DEP-082]")}`, async () => {
     await createBucket({});
     const [quiet] = stub.starts();
     await createBucket({ STUB_OUTPUT: "100" });
@@ -66,7 +66,7 @@ function ofDrivers(contract: ContractUnderTest): void {
   it(`is shown without the credentials that the driver issued ${ids("[GRPC-115]", "[DEP-082]")}`, async () => {
     const secret = "of-an-account/that+prints";
     await host.kill();
-    // Inherited: what the program gives in environment is masked anyway.
+    // Inherited, because values in the environment input are always masked.
     const inherited = { STUB_SECRET: secret, STUB_SAY: `panic with ${secret}`, STUB_DIES: "1000" };
     host = await ProviderHost.start(engine, inherited);
     await host.configure({});
@@ -85,7 +85,7 @@ function ofDrivers(contract: ContractUnderTest): void {
 forEachContract("the output of a driver that is started for the run", ofDrivers, 120_000);
 
 describe("the output of a driver", () => {
-  it("is kept as its last lines, 20 at most, whole ones only", () => {
+  it("is limited to the last 20 complete lines", () => {
     const lines = new LastLines();
     lines.add(Buffer.from("one\n\ntwo\nthr"));
     lines.add(Buffer.from("ee\n"));
@@ -95,13 +95,13 @@ describe("the output of a driver", () => {
     assert.equal(lines.get().length, 20);
     assert.equal(lines.get().at(-1), "line 29");
 
-    // What is left of a long line may be the rest of a secret, which no mask would find.
+    // A truncated line may contain part of a secret, which masking would miss.
     lines.add(Buffer.from(`${"secret".repeat(4000)}\nthe end`));
     assert.deepEqual(lines.get(), ["the end"]);
   });
 });
 
-/** Most memory that a process has had, in kilobytes. */
+/** Peak memory of a process, in kilobytes. */
 function peakKilobytes(pid: number): number {
   const [, peak = "0"] = /^VmHWM:\s+(\d+) kB$/m.exec(fs.readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
   return Number(peak);

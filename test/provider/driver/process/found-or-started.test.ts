@@ -14,7 +14,7 @@ import {
   driverProvider,
 } from "../../../support/providers";
 
-describe("one program with a driver that somebody else runs, and with one that it starts", function () {
+describe("the same program with an external driver and a started driver", function () {
   this.timeout(60_000);
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "found-"));
   const fixed = { STUB_BUCKET: "of-the-store" };
@@ -40,7 +40,7 @@ describe("one program with a driver that somebody else runs, and with one that i
     fs.rmSync(folder, { recursive: true });
   });
 
-  /** The life of a bucket and an access, up to destroy. */
+  /** Runs the lifecycle of a bucket and an access, including destroy. */
   const program = async (how: Properties): Promise<void> => {
     beginRun();
     const waits: Properties = { ...quickSettings("unused"), connectTimeoutSeconds: 25 };

@@ -31,7 +31,7 @@ describe("a started driver that dies in mid-run", function () {
     Reflect.deleteProperty(reference, "endpoint");
     return { driver: reference, logicalName };
   };
-  /** Bodies of the creates that came, in hex. */
+  /** Bodies of the received creates, in hex. */
   const creates = (): string[] =>
     stub.calls().flatMap((call) => {
       const [path, body = ""] = call.split(" ");
@@ -48,7 +48,7 @@ describe("a started driver that dies in mid-run", function () {
     assert.equal(identified.length, 2, "each start is asked for its name");
   });
 
-  it("is one driver after its restart, which is ended with the run", async () => {
+  it("runs as a single process after the restart and stops with the run", async () => {
     await bucket.create(inputs({ STUB_DIES: "1" }));
     const [first, second] = stub.starts();
     assert.ok(first !== undefined && second !== undefined);
@@ -67,8 +67,8 @@ describe("a started driver that dies in mid-run", function () {
     for (const { outputs } of made) assert.equal(outputs["bucketId"], String(stub.starts()[1]?.pid));
   });
 
-  it("every time is an error after five restarts, with what it said last, and is left alone from then on [GRPC-110]", async () => {
-    // Inherited, since what the program gives in environment is masked.
+  it("repeatedly is abandoned after five restarts, with its last output in the error [GRPC-110]", async () => {
+    // Inherited, because values in the environment input are always masked.
     process.env["STUB_SAY"] = "panic: out of range";
     for (let create = 1; create <= 2; create += 1) {
       await assert.rejects(bucket.create(inputs({ STUB_DIES: "1000" })), (error: unknown) => {

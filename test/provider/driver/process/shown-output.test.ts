@@ -8,11 +8,11 @@ import { quickSettings } from "../../../support/settings";
 import { eventually } from "../../../support/stub-driver";
 import { closeConnections, ctx } from "../../../support/run";
 
-describe("what is shown of a driver that is started and ends", function () {
+describe("the error for a started driver that exits", function () {
   this.timeout(120_000);
   afterEach(closeConnections);
 
-  /** The error that a driver gives which is this script. */
+  /** Runs this script as the driver and returns the error. */
   async function errorOf(script: string, changes: Partial<ConnectionSettings> = {}): Promise<string> {
     const { command = [], ...rest } = changes;
     const settings: ConnectionSettings = { ...quickSettings("unused"), connectTimeoutSeconds: 60 };
@@ -28,7 +28,7 @@ describe("what is shown of a driver that is started and ends", function () {
     );
   }
 
-  it("has short values of its environment masked as whole words, and ordinary words left [GRPC-109] [GRPC-115]", async () => {
+  it("masks short environment values only as whole words [GRPC-109] [GRPC-115]", async () => {
     const environment = { PASSWORD: "hunter2", TLS: "true", LEVEL: "info", PORT: "12345", PIN: "123456" };
     const script = 'echo "login $PASSWORD/$PIN at $PORT: $TLS $LEVEL, xhunter2" >&2; exit 78';
     assert.match(
@@ -37,13 +37,13 @@ describe("what is shown of a driver that is started and ends", function () {
     );
   });
 
-  it("has each line of a secret of several lines masked", async () => {
+  it("masks each line of a multiline secret", async () => {
     const key = "-----BEGIN KEY-----\nfirst-line-of-the-key\nsecond-line-of-the-key\n-----END KEY-----\n";
     const text = await errorOf('echo "$KEY" | sed -n 3p; exit 1', { environment: { KEY: key } });
     assert.match(text, /exit status 1\n\[secret\]/);
   });
 
-  it("has the arguments of a secret command masked, and the value of a flag alone", async () => {
+  it("masks the arguments of a secret command, including flag values on their own", async () => {
     const script = 'echo "unknown: $1; value ${1#*=}; also $2" >&2; exit 64';
     const command = ["--password=marker-of-a-flag", "pass123"];
     const shown = await errorOf(script, { command });
@@ -56,8 +56,8 @@ describe("what is shown of a driver that is started and ends", function () {
     assert.ok(!text.includes("secret-of-a-flag") && !text.includes("word123"), text);
   });
 
-  it("comes at once, though a process that left its group holds its output open [GRPC-109]", async () => {
-    // The sleep ends by itself: nobody knows of it any more.
+  it("is reported immediately, even if a detached process holds the output open [GRPC-109]", async () => {
+    // The detached sleep is not tracked and exits by itself.
     const driver = await ctx.connections.processes.start([
       "sh",
       "-c",
@@ -70,7 +70,7 @@ describe("what is shown of a driver that is started and ends", function () {
     assert.ok(!fs.existsSync(path.slice(0, -"/driver.sock".length)));
   });
 
-  it("is why it could not be started, if it is TMPDIR", async () => {
+  it("explains a start failure caused by TMPDIR", async () => {
     const { TMPDIR: before } = process.env;
     process.env["TMPDIR"] = "/nonexistent";
     try {
@@ -81,23 +81,23 @@ describe("what is shown of a driver that is started and ends", function () {
     }
   });
 
-  it("is why it could not be started, if it is an argument that is none", async () => {
+  it("explains a start failure caused by an invalid argument", async () => {
     assert.match(await errorOf("exit 1", { command: ["a\0b"] }), /could not be started: .*null bytes/);
   });
 });
 
-/** What the driver below does; `$NAME` in a text is a variable of its environment. */
+/** Behavior of the driver below. `$NAME` expands to an environment variable. */
 interface Script {
   /** Written to stderr at each call that fails. */
   readonly says?: string;
-  /** The code, and the words, of the answer to each call of the provisioner. @default OK, with the words as the id */
+  /** Status code and message of each provisioner response. @default OK, with the message as the ID */
   readonly code?: number;
   readonly words?: string;
-  /** The code of the answer to the question for its name. @default OK */
+  /** Status code of the identity response. @default OK */
   readonly identity?: number;
 }
 
-/** Takes a {@link Script} as its argument: what stands in its environment is masked. */
+/** Takes a {@link Script} as an argument, because environment values are masked. */
 const talking = `
   const { Server, ServerCredentials } = require("@grpc/grpc-js");
   const { COSI_ENDPOINT, ...environment } = process.env;
@@ -123,7 +123,7 @@ const talking = `
   server.bindAsync(COSI_ENDPOINT, ServerCredentials.createInsecure(), () => undefined);
 `;
 
-describe("what is shown of a driver that is started and stays", function () {
+describe("the error for a started driver that keeps running", function () {
   this.timeout(120_000);
   afterEach(closeConnections);
 
@@ -143,7 +143,7 @@ describe("what is shown of a driver that is started and stays", function () {
       (error: unknown) => String(error),
     );
 
-  it("is what it wrote last, where an RPC error sends the user to its log, secrets masked [GRPC-062] [GRPC-115] [DEP-082]", async () => {
+  it("includes its last output, masked, if the hint refers to its log [GRPC-062] [GRPC-115] [DEP-082]", async () => {
     const says = "one\ntwo\n\nthree\nfour\nfive\nlogin with $PASSWORD failed, tls $TLS";
     for (const [code, name] of [
       [status.UNKNOWN, "UNKNOWN"],
@@ -163,7 +163,7 @@ describe("what is shown of a driver that is started and stays", function () {
     );
   });
 
-  it("keeps the rest of a step that sends to its log [GRPC-062]", async () => {
+  it("keeps the rest of a hint that refers to its log [GRPC-062]", async () => {
     const { client } = talker({ says: "the reason", code: status.INVALID_ARGUMENT, words: "no" });
     assert.match(
       await errorOf(client.deleteBucket({ bucketId: "b1", context: {} }, target)),
@@ -171,19 +171,19 @@ describe("what is shown of a driver that is started and stays", function () {
     );
   });
 
-  it("is nothing where the next step is another one", async () => {
+  it("omits its output for other hints", async () => {
     const connection = talker({ says: "the reason", code: status.PERMISSION_DENIED, words: "no" });
     assert.match(await errorOf(create(connection)), /PERMISSION_DENIED: no \[bucket b1, /);
   });
 
-  it("is that it wrote nothing, and how it would, where an RPC error sends the user to its log [GRPC-062]", async () => {
+  it("reports empty output and how to enable it if the hint refers to its log [GRPC-062]", async () => {
     assert.match(
       await errorOf(create(talker({ code: status.INTERNAL, words: "see the log" }))),
       /INTERNAL: see the log \(3 .*log level; it printed nothing/,
     );
   });
 
-  it("is what it wrote last where it makes no socket in time, secrets masked [GRPC-062] [GRPC-087] [GRPC-115]", async () => {
+  it("includes its last output, masked, if it creates no socket in time [GRPC-062] [GRPC-087] [GRPC-115]", async () => {
     const script = 'echo "cannot reach the store with $PASSWORD, again" >&2; echo more; exec sleep 60';
     assert.match(
       await errorOf(started(["sh", "-c", script], { connectTimeoutSeconds: 1 }).identity()),
@@ -193,21 +193,21 @@ describe("what is shown of a driver that is started and stays", function () {
     assert.match(mute, /no socket appeared at \S+ within 1 s; the driver is running and printed nothing \[/);
   });
 
-  it("is what it wrote last where it does not say who it is [GRPC-062] [GRPC-115]", async () => {
+  it("includes its last output if identification fails [GRPC-062] [GRPC-115]", async () => {
     for (const [identity, text] of [
       [status.INTERNAL, /DriverGetInfo failed: it failed; last output:\nno store/],
       [status.UNAVAILABLE, /DriverGetInfo failed: it failed; the driver is running; last output:\nno store/],
     ] as const) {
       const connection = talker(
         { says: "no store", words: "it failed", identity },
-        // Node has to start meanwhile.
+        // Allows time for Node to start.
         { connectTimeoutSeconds: 6 },
       );
       assert.match(await errorOf(connection.identity()), text);
     }
   });
 
-  it("has short values of its environment masked in RPC errors and in the trace, as in its output [GRPC-084] [GRPC-062]", async () => {
+  it("masks short environment values in RPC errors and the trace, as in its output [GRPC-084] [GRPC-062]", async () => {
     process.env["PULUMI_COSI_TRACE"] = "1";
     try {
       const words = "login with $PASSWORD failed, tls $TLS, x$PASSWORD";
@@ -230,7 +230,7 @@ describe("what is shown of a driver that is started and stays", function () {
     }
   });
 
-  it("is nothing of the variables of another driver", async () => {
+  it("does not mask values from another driver's environment", async () => {
     const words = "hunter2 is no word of this one";
     await errorOf(create(talker({ code: status.PERMISSION_DENIED, words })));
     const other = talker({ code: status.PERMISSION_DENIED, words }, { environment: {} });

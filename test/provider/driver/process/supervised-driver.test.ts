@@ -40,17 +40,17 @@ forEachContract("a driver that is started for the run", (contract) => {
     logicalName: `b${n}`,
   });
 
-  it("is found by its name if the package ships it, whatever PATH says", async () => {
+  it("is found by name regardless of PATH if the package ships it", async () => {
     const driver = await ctx.connections.processes.start(["cosi-driver-s3"], {
       PATH: "/nowhere",
       AWS_REGION: "",
     });
-    // It starts, and ends at once because it is not told of a store.
+    // It exits immediately because no store is configured.
     await eventually("the driver has ended", () => driver.exited() !== undefined);
     assert.match(driver.exited() ?? "", /exit status 78\n.*AWS_REGION/);
   });
 
-  it(`is started once for all calls with equal command and environment, and by no preview ${ids("[GRPC-105]", "[DEP-078]")}`, async () => {
+  it(`is started once per command and environment, and never in a preview ${ids("[GRPC-105]", "[DEP-078]")}`, async () => {
     const twenty = Array.from({ length: 20 }, (_, n) => inputs(n));
     for (const news of twenty) await bucket.check({}, news);
     assert.equal(stub.starts().length, 0);
@@ -78,7 +78,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.equal(known.endpoint.address, endpoint);
   });
 
-  it(`inherits the environment but nothing of Pulumi's and of the contract's, and gets the user's ${ids("[GRPC-111]", "[DEP-078]")}`, async () => {
+  it(`inherits the environment without Pulumi and contract variables, plus the user's variables ${ids("[GRPC-111]", "[DEP-078]")}`, async () => {
     await withEnvironment(
       {
         AWS_ACCESS_KEY_ID: "inherited",
@@ -99,7 +99,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.notEqual(environment[endpointVariable], "unix:///of-another-driver.sock");
   });
 
-  it(`gets no variable of the contract but that of its endpoint, which no program may set, and no other is read ${ids("[GRPC-102]", "[DEP-072]")}`, async () => {
+  it(`gets only the contract's endpoint variable, which programs cannot set, and no other is read ${ids("[GRPC-102]", "[DEP-072]")}`, async () => {
     const other = `${endpointVariable.split("_")[0] ?? ""}_X`;
     const ofCaller = "unix:///of-the-caller.sock";
     const inherited = { [other]: "of the caller", [endpointVariable]: ofCaller };
@@ -137,7 +137,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.match(lines.join(), new RegExp(`^warning: driver started: .*${other}`));
   });
 
-  it(`gets its arguments without a shell, and the endpoint where it is asked for ${ids("[GRPC-112]", "[DEP-074]")}`, async () => {
+  it(`gets its arguments without a shell, with the endpoint substituted ${ids("[GRPC-112]", "[DEP-074]")}`, async () => {
     const marker = path.join(os.tmpdir(), `touched-${process.pid}`);
     const command = [
       "nice",
@@ -158,7 +158,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.ok(!fs.existsSync(marker));
   });
 
-  it(`has its socket in a fresh folder that nobody else may enter ${ids("[GRPC-091]", "[DEP-070]")}`, async () => {
+  it(`has its socket in a new private folder ${ids("[GRPC-091]", "[DEP-070]")}`, async () => {
     const before = process.umask(0);
     try {
       await bucket.create(inputs());
@@ -176,7 +176,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.notEqual(endpoints[0], endpoints[1]);
   });
 
-  it(`gets a short path where TMPDIR is long ${ids("[GRPC-097]", "[DEP-073]")}`, async () => {
+  it(`gets a short path if TMPDIR is long ${ids("[GRPC-097]", "[DEP-073]")}`, async () => {
     const folder = path.join(os.tmpdir(), "n".repeat(100));
     fs.mkdirSync(folder, { recursive: true });
     try {
@@ -187,14 +187,14 @@ forEachContract("a driver that is started for the run", (contract) => {
     }
   });
 
-  it(`gets an absolute path where TMPDIR is relative ${ids("[GRPC-096] [GRPC-097]", "[DEP-072] [DEP-073]")}`, async () => {
+  it(`gets an absolute path if TMPDIR is relative ${ids("[GRPC-096] [GRPC-097]", "[DEP-072] [DEP-073]")}`, async () => {
     const TMPDIR = path.relative(process.cwd(), os.tmpdir());
     assert.ok(!path.isAbsolute(TMPDIR), TMPDIR);
     await withEnvironment({ TMPDIR }, () => bucket.create(inputs()));
     assert.equal(path.dirname(stub.socketFolder), os.tmpdir());
   });
 
-  it(`that ends before it serves is an error at once, with status and last line, secrets masked ${ids("[GRPC-109]", "[DEP-080]")}`, async () => {
+  it(`fails immediately with its status and masked last line if it exits before serving ${ids("[GRPC-109]", "[DEP-080]")}`, async () => {
     const environment = stub.environment({ STUB_EXIT: "78", STUB_DSN: "hunter2222" });
     const said = { STUB_SAY: "COSI_STORE is missing, password hunter2222" };
     const started = Date.now();
@@ -211,7 +211,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     await eventually("nothing of it is left", () => !stub.remains());
   });
 
-  it("that cannot be started is an error with the reason", async () => {
+  it("fails with the reason if it cannot be started", async () => {
     const command = [path.join(root, "no-such-driver")];
     await assert.rejects(
       bucket.create(inputs(0, { command })),
@@ -219,7 +219,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     );
   });
 
-  it("is ended with all that it started, and its folder removed, when the connections close", async () => {
+  it("is stopped with its children, and its folder removed, when the connections close", async () => {
     await bucket.create(inputs(0, { environment: stub.environment({ STUB_CHILD: "1" }) }));
     assert.ok(stub.remains());
     await closeConnections();
@@ -228,7 +228,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     await eventually("nothing of it is left", () => !stub.remains());
   });
 
-  it("keeps no process that has nothing more to do, and ends with it", async () => {
+  it("does not keep an idle host alive and exits with it", async () => {
     const call = `start(${JSON.stringify(stub.command)}, ${JSON.stringify(stub.environment())})`;
     const untilItServes = "new Promise((resolve) => setTimeout(resolve, 3000))";
     const script = `require("pulumi-cosi/provider/run/process-context").processContext.connections.processes.${call}.then(() => ${untilItServes})`;
@@ -236,14 +236,14 @@ forEachContract("a driver that is started for the run", (contract) => {
     await eventually("nothing of it is left", () => !stub.remains());
   });
 
-  it("is killed if it takes no notice, and leaves no folder, whatever is in it", async () => {
+  it("is killed if it ignores the signal, and its folder is removed with any contents", async () => {
     await bucket.create(inputs(0, { environment: stub.environment({ STUB_STUBBORN: "1" }) }));
     fs.writeFileSync(path.join(stub.socketFolder, "lock"), "");
     await closeConnections();
     assert.ok(!stub.remains());
   });
 
-  it("is started again if it died, and what it was asked then is asked again", async () => {
+  it("is restarted after dying, and the interrupted call is retried", async () => {
     await bucket.create(inputs());
     const { pid } = stub.start;
     process.kill(pid, "SIGKILL");
@@ -253,7 +253,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.equal(outputs["bucketId"], String(stub.starts()[1]?.pid));
   });
 
-  it(`is ended with its supervisor if that is killed, and started once for the next call ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
+  it(`stops if its supervisor is killed, and restarts once for the next call ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
     const environment = stub.environment({ STUB_CHILD: "1" });
     await bucket.create(inputs(0, { environment }));
     const { parent } = stub.start;
@@ -270,7 +270,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.ok(!isAlive(next.pid));
   });
 
-  it("is never beside the one before, which takes its time to end when its supervisor is killed", async () => {
+  it("never overlaps a previous process that exits slowly after its supervisor is killed", async () => {
     const environment = stub.environment({ STUB_STUBBORN: "1" });
     const driver = await ctx.connections.processes.start(stub.command, environment);
     await eventually("it runs", () => stub.starts().length === 1);
@@ -284,7 +284,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.ok(!isRunning(pid));
   });
 
-  it("has ended when the connections are closed, though its supervisor was killed", async () => {
+  it("has exited once the connections close, even if its supervisor was killed", async () => {
     const environment = stub.environment({ STUB_STUBBORN: "1" });
     for (const isKnown of [false, true]) {
       const driver = await ctx.connections.processes.start(stub.command, environment);
@@ -298,7 +298,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     }
   });
 
-  it("does not outlive a host that ends just after its supervisor was killed", async () => {
+  it("does not outlive a host that exits just after its supervisor was killed", async () => {
     const environment = stub.environment({ STUB_STUBBORN: "1" });
     const call = `start(${JSON.stringify(stub.command)}, ${JSON.stringify(environment)})`;
     const script = `require("pulumi-cosi/provider/run/process-context").processContext.connections.processes.${call}.then((driver) => setInterval(
@@ -338,7 +338,7 @@ async function withEnvironment<T>(
   }
 }
 
-/** True for a process that has not ended; one that nobody has collected yet has. */
+/** True for a running process. A zombie counts as exited. */
 function isRunning(pid: number): boolean {
   try {
     return !/^State:\s+Z/m.test(fs.readFileSync(`/proc/${pid}/status`, "utf8"));

@@ -8,12 +8,12 @@ import { readEvents } from "../../../../provider/driver/process/supervisor-event
 import { eventually } from "../../../support/stub-driver";
 import { ctx } from "../../../support/run";
 
-describe("what a supervisor reports", () => {
+describe("supervisor events", () => {
   afterEach(() => {
     mock.restoreAll();
   });
 
-  /** Reads these lines, and what comes after them. */
+  /** Reads these lines and any that follow. */
   async function read(lines: readonly string[], end: (input: PassThrough) => void = () => undefined) {
     const input = new PassThrough();
     const events: SupervisorEvent[] = [];
@@ -32,20 +32,20 @@ describe("what a supervisor reports", () => {
     return { events, failures };
   }
 
-  it("is read line by line, without what is no event", async () => {
+  it("are read line by line, skipping other lines", async () => {
     const lines = { event: "lines", lastLines: ["a"] };
     const { events, failures } = await read([JSON.stringify(lines), "null", '{"event":"star', ""]);
     assert.deepEqual([events, failures], [[lines], []]);
   });
 
-  it("ends no host by an exception of who handles it, and is read on", async () => {
+  it("continue after a handler throws, without crashing the host", async () => {
     const fault = { event: "failed", reason: "a fault in here" };
     const lines = { event: "lines", lastLines: ["a"] };
     const { events, failures } = await read([JSON.stringify(fault), JSON.stringify(lines)]);
     assert.deepEqual([events, failures], [[lines], ["Error: a fault in here"]]);
   });
 
-  it("ends no host by an error of the pipe", async () => {
+  it("do not crash the host on a pipe error", async () => {
     const { failures } = await read([], (input) => input.destroy(new Error("the pipe is broken")));
     assert.ok(failures.length > 0);
     for (const failure of failures) assert.equal(failure, "Error: the pipe is broken");
@@ -63,11 +63,11 @@ describe("what a supervisor reports", () => {
       /iterable/,
     ],
   ] as const) {
-    it(`is the error of the driver's start where it is ${what}, and ends it [GRPC-107] [GRPC-109]`, async () => {
+    it(`fail the driver's start and stop the supervisor on ${what} [GRPC-107] [GRPC-109]`, async () => {
       const { spawn } = childProcess;
       const ended: (number | null)[] = [];
       mock.method(childProcess, "spawn", () => {
-        // As a supervisor does, it ends when its input does.
+        // Like a supervisor, it exits when its input closes.
         const supervisor = spawn(process.execPath, ["-e", `${script}; process.stdin.resume()`], {
           stdio: ["pipe", "pipe", "ignore"],
         });

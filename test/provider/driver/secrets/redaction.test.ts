@@ -8,7 +8,7 @@ const contract = "cosi.v1alpha1";
 const hex = (text: string): Buffer => Buffer.from(text, "hex");
 
 describe("redact", () => {
-  it("takes out what the contract marks as secret, and tells it", () => {
+  it("removes and reports the fields that the contract marks as secret", () => {
     const reply = answers.granted("u", { accessKeyID: "AK", accessSecretKey: secretKey });
     assert.ok(reply instanceof Uint8Array);
     const { json, secrets } = redact(contract, "cosi.v1alpha1.DriverGrantBucketAccessResponse", reply);
@@ -16,7 +16,7 @@ describe("redact", () => {
     assert.deepEqual([...secrets].sort(), ["AK", secretKey].sort());
   });
 
-  it("takes addresses out with the rest, and does not count them as secrets", () => {
+  it("removes addresses too, but does not count them as secrets", () => {
     const reply = answers.granted("u", {
       accessKeyID: "AK",
       Endpoint: "https://s",
@@ -29,7 +29,7 @@ describe("redact", () => {
     assert.deepEqual(secrets, ["AK"]);
   });
 
-  it("counts what opens the door within an address, whole or not [GRPC-084]", () => {
+  it("detects credentials in a complete or partial address [GRPC-084]", () => {
     const reply = answers.granted("u", {
       endpoint: "https://app:p%40ss-word@s:9000",
       uri: "postgres://app:An0ther@db/x",
@@ -44,7 +44,7 @@ describe("redact", () => {
     ]);
   });
 
-  it("counts what opens the door within an address in a map that is no secret, and in no name [GRPC-084]", () => {
+  it("detects address credentials in a non-secret map, but not in names [GRPC-084]", () => {
     const request = DriverCreateBucketRequest.fromPartial({
       name: "app:a-name@b",
       parameters: new Map([["store", "https://app:p4ssword@s:9000"]]),
@@ -56,7 +56,7 @@ describe("redact", () => {
   });
 
   for (const entry of ["postgres", "database", "host", "endpoint", "region"]) {
-    it(`counts the credentials of an entry that the driver calls ${entry} [GRPC-084] [DEP-082]`, () => {
+    it(`detects the credentials of an entry named ${entry} [GRPC-084] [DEP-082]`, () => {
       const secrets = new Map([["password", "S3cr3t"]]);
       const credentials = new Map([[entry, { secrets }]]);
       const reply = DriverGrantDeploymentAccessResponse.fromPartial({ accountId: "u", credentials });
@@ -66,7 +66,7 @@ describe("redact", () => {
     });
   }
 
-  it("shows the rest as it is", () => {
+  it("leaves other fields unchanged", () => {
     const show = (message: string, bytes: string) => redact(contract, `cosi.v1alpha1.${message}`, hex(bytes));
     assert.deepEqual(show("DriverCreateBucketRequest", "0a02623112060a016b120176"), {
       json: { name: "b1", parameters: { k: "v" } },

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { SecretMask } from "../../../../provider/util/secrets/secret-mask";
 
-describe("the forms of a secret", () => {
+describe("the encodings of a secret", () => {
   const secret = `a+b/c="d" 'e' <f>&g?h~~é>>>`;
   const bytes = Buffer.from(secret);
   const unicode = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
@@ -37,7 +37,7 @@ describe("the forms of a secret", () => {
   }
 
   for (const before of ["user:", "user1:", "user12:"]) {
-    it(`are masked in base64 behind ${JSON.stringify(before)}, but for characters that they share`, () => {
+    it(`are masked in base64 after ${JSON.stringify(before)}, except for shared boundary characters`, () => {
       const mask = new SecretMask();
       mask.remember(secret);
       const text = mask.apply(`Basic ${Buffer.from(`${before}${secret}!`).toString("base64")}`);
@@ -45,7 +45,7 @@ describe("the forms of a secret", () => {
     });
   }
 
-  /** What encoders make of one character, whether they have to or not. */
+  /** Encodings of one character, including optional escapes. */
   const encodings: Readonly<Record<string, (char: string) => string>> = {
     "a URL": encodeURIComponent,
     "a URL, in lower case": (char) => encodeURIComponent(char).toLowerCase(),

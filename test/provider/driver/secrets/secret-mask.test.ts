@@ -18,7 +18,7 @@ describe("SecretMask", () => {
     }
   });
 
-  it("leaves no rest of a secret that begins with another one", () => {
+  it("fully masks a secret that has another secret as its prefix", () => {
     const mask = new SecretMask();
     mask.remember("hunter22");
     mask.remember("hunter22-and-more");
@@ -33,7 +33,7 @@ describe("SecretMask", () => {
     assert.equal(mask.apply("abcd"), "[secret]");
   });
 
-  it("masks each line of a secret that has several, with either end of a line, but no heading", () => {
+  it("masks each line of a multiline secret with either line ending, except headers", () => {
     const mask = new SecretMask();
     const lines = ["-----BEGIN KEY-----", "first-line-of-it", "  last-line-of-it", "short"];
     mask.remember(lines.join("\r\n"));
@@ -42,7 +42,7 @@ describe("SecretMask", () => {
     assert.equal(mask.apply("-----BEGIN KEY----- short"), "-----BEGIN KEY----- short");
   });
 
-  it("takes any string, and lets none through", () => {
+  it("masks arbitrary strings", () => {
     fc.assert(
       fc.property(
         fc.array(fc.string({ unit: "binary", minLength: 4 }), { minLength: 1, maxLength: 4 }),

@@ -8,12 +8,12 @@ const hex = (text: string): Buffer => Buffer.from(text, "hex");
 const credentials = hex("1216" + "0a027333" + "1210" + "0a0e" + "0a016b" + "1209" + "746f70736563726574");
 
 describe("wire types of a reply", () => {
-  it("are those of the contract in what is read", () => {
+  it("are accepted if they match the contract", () => {
     assert.deepEqual(redact("cosi.v1alpha1", grant, Buffer.concat([hex("0a0161"), credentials])), {
       json: { accountId: "a", credentials: "[secret]" },
       secrets: ["topsecret"],
     });
-    // region "r", signature version 1, and fields that nobody knows, of each wire type.
+    // region "r", signature version 1, and unknown fields of each wire type.
     const known = hex("1207" + "0a05" + "0a0172" + "1001");
     const unknown = hex("7001" + "79" + "00".repeat(8) + "720178" + "75" + "00".repeat(4));
     assert.deepEqual(redact("cosi.v1alpha1", create, Buffer.concat([known, unknown])).json, {
@@ -21,8 +21,8 @@ describe("wire types of a reply", () => {
     });
   });
 
-  it("that are another field's are refused, lest a reader takes the secrets behind it for its content", () => {
-    // account_id as a number, which is the length of all that comes behind it.
+  it("are rejected on a mismatch, so that following secrets are not read as the field's content", () => {
+    // account_id as a number equal to the length of the remaining bytes.
     const swallowing = Buffer.concat([Buffer.from([0x08, credentials.length]), credentials]);
     assert.throws(() => redact("cosi.v1alpha1", grant, swallowing), /account_id has the wire type 0/);
     for (const odd of [

@@ -48,7 +48,7 @@ describe("the wait for the name of an application's Secret", () => {
   ] as const) {
     it(`lasts ${what} [K02-026]`, async () => {
       const api = await client();
-      // The first look is just before the end, the second one at it; there is no third one.
+      // The first poll is just before the deadline, and the second and last is at the deadline.
       const times = [0, seconds * 1000 - 1, seconds * 1000];
       mock.method(Date, "now", () => times[looks] ?? assert.fail("it looks on"));
       await assert.rejects(

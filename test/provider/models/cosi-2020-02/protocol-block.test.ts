@@ -18,8 +18,8 @@ const gcs = {
 };
 const azure = { containerName: "c", storageAccountName: "s", accountKey: "azure-k3y", sasToken: "" };
 
-describe("what is told of an account by protocol (COSI proposal of 2020-02-27)", () => {
-  it("in the BucketContent is who it is, and no key [K02-040] [K02-042]", () => {
+describe("an account's protocol data (COSI proposal of 2020-02-27)", () => {
+  it("in the BucketContent has the identity but no key [K02-040] [K02-042]", () => {
     assert.deepEqual(issuedFields("gcs", { kind: "gcs", values: gcs }), {
       bucketName: "b",
       privateKeyName: "k1",
@@ -32,7 +32,7 @@ describe("what is told of an account by protocol (COSI proposal of 2020-02-27)",
     });
   });
 
-  it("in the Secret is all of it, by the fields of the wire, without those that are empty [K02-074]", () => {
+  it("in the Secret has all non-empty fields under their wire names [K02-074]", () => {
     const driver = handlerReference("unix:///tmp/none.sock");
     const credentials = (kind: "gcs" | "azure", values: Record<string, string>) =>
       wire(accountOutputs({ driver }, { issued: { kind, values } }))["credentials"];
@@ -42,7 +42,7 @@ describe("what is told of an account by protocol (COSI proposal of 2020-02-27)",
     assert.deepEqual(credentials("azure", azure), { protocol: "azureBlob", ...rest });
   });
 
-  it("tells two accounts of one user apart, and one from itself not", () => {
+  it("distinguishes two accounts of one user and is stable for one account", () => {
     const driver = handlerReference("unix:///tmp/none.sock");
     const account = (values: Record<string, string>) =>
       ownedAccountOf({ driver }, "b", { issued: { kind: "s3", values: { userName: "u", ...values } } })?.ids;
@@ -51,7 +51,7 @@ describe("what is told of an account by protocol (COSI proposal of 2020-02-27)",
     assert.equal(ownedAccountOf({ driver }, null, { issued: { kind: "s3", values: gcs } }), undefined);
   });
 
-  it("is kept out of later texts, but for protocol and place [K02-094]", () => {
+  it("is masked in later messages, except for protocol and location [K02-094]", () => {
     rememberAccountData(ctx, {
       protocol: "azureBlob",
       containerName: "pictures",
@@ -63,7 +63,7 @@ describe("what is told of an account by protocol (COSI proposal of 2020-02-27)",
     );
   });
 
-  it("is null in the state of a bucket whose contract grants by a call of its own", () => {
+  it("is null in a bucket's state if the contract has a separate grant call", () => {
     const driver = { ...handlerReference("unix:///tmp/none.sock"), contract: "cosi-2020-07" } as const;
     assert.deepEqual(accountOutputs({ driver }, {}), { issued: null, credentials: null, checksum: null });
   });

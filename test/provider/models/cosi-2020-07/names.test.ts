@@ -16,12 +16,12 @@ describe("names of the proposal of 2020-07-08", () => {
     ["a dash at the 63rd character", `stores/${"a".repeat(55)}@b`, `stores-${"a".repeat(55)}`],
   ];
   for (const [what, provisioner, value] of labels) {
-    it(`make a label of a provisioner with ${what} [K07-015] [K02-016]`, () => {
+    it(`derive a label from a provisioner with ${what} [K07-015] [K02-016]`, () => {
       assert.equal(labelValue(provisioner), value);
     });
   }
 
-  it("have the length of an object's, and the message says how long they are", () => {
+  it("are limited to the length of an object name, and the error reports their length", () => {
     assert.equal(derivedNameProblem("a".repeat(253)), undefined);
     assert.match(derivedNameProblem("a".repeat(254)) ?? "", /of 254 characters.* 253/);
   });

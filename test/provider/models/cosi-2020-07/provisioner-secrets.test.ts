@@ -8,7 +8,7 @@ const named = (name: unknown, namespace: unknown) => ({
 });
 
 describe("the parameters that name a provisioner's Secret", () => {
-  it("are both there or neither", () => {
+  it("must be set together", () => {
     assert.equal(secretParametersProblem({ tier: "hot" }), undefined);
     assert.equal(secretParametersProblem(undefined), undefined);
     assert.equal(secretParametersProblem(named("admin", "ceph")), undefined);
@@ -22,7 +22,7 @@ describe("the parameters that name a provisioner's Secret", () => {
     );
   });
 
-  it("take the templates of the proposal, and no other", () => {
+  it("accept only the proposal's templates", () => {
     const good = [
       "${bucket.name}",
       "${bucket.namespace}",
@@ -47,14 +47,14 @@ describe("the parameters that name a provisioner's Secret", () => {
     }
   });
 
-  it("make names that an object can have", () => {
+  it("must produce valid object names", () => {
     for (const value of ["", "Admin", "a/b", "${bucket.name}_", "-${bucket.name}", "$a"]) {
       assert.match(secretParametersProblem(named(value, "ceph")) ?? "", /secret-name, which is "/, value);
     }
     assert.match(secretParametersProblem(named("admin", "a.b")) ?? "", /secret-namespace, which is "a\.b"/);
   });
 
-  it("are not judged while they are not known", () => {
+  it("are not validated while unknown", () => {
     assert.equal(secretParametersProblem(named(unknown, "ceph")), undefined);
     assert.equal(secretParametersProblem(unknown), undefined);
     assert.match(secretParametersProblem(named(unknown, "${pod.name}")) ?? "", /\$\{pod\.name\}/);

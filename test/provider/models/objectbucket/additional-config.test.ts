@@ -11,7 +11,7 @@ import {
 
 const unknown: unknown = pulumi.runtime.unknownValue;
 
-/** What is wrong with a config under a class. */
+/** Validates a config against a class. */
 const problemOf = (
   config: unknown,
   parameters: Record<string, string> = {},
@@ -19,7 +19,7 @@ const problemOf = (
 ) => additionalConfigProblem(config, { allowed, parameters });
 
 describe("the additionalConfig of a claim", () => {
-  it("is a map of texts, or nothing", () => {
+  it("is an optional map of strings", () => {
     for (const config of [undefined, null, {}, { maxObjects: "10" }]) {
       assert.equal(problemOf(config), undefined);
     }
@@ -35,13 +35,13 @@ describe("the additionalConfig of a claim", () => {
     }
   });
 
-  it("is not judged where a preview does not know it", () => {
+  it("is not validated while unknown", () => {
     assert.equal(problemOf(unknown), undefined);
     assert.equal(problemOf({ maxSize: unknown }), undefined);
     assert.match(problemOf({ maxSize: unknown, maxObjects: "x" }) ?? "", /"maxObjects" is "x"/);
   });
 
-  it("says nothing of what the class says, unless it says the same [OBC-006]", () => {
+  it("can repeat the class's settings but not override them [OBC-006]", () => {
     const parameters = { objectStoreName: "a", objectStoreNamespace: "n", tier: "hot", maxSize: "1Ki" };
     for (const config of [
       { objectStoreName: "b" },
@@ -70,7 +70,7 @@ describe("the additionalConfig of a claim", () => {
     }
   });
 
-  it("has quotas by itself, and other keys only where its class allows them [OBC-079]", () => {
+  it("allows quotas by default, and other keys only if the class allows them [OBC-079]", () => {
     const values: Record<string, string> = {
       maxObjects: "1000",
       maxSize: "2G",
@@ -94,7 +94,7 @@ describe("the additionalConfig of a claim", () => {
     }
   });
 
-  it("has quantities where it has quotas [OBC-080]", () => {
+  it("requires quotas to be quantities [OBC-080]", () => {
     for (const key of ["maxObjects", "maxSize", "bucketMaxObjects", "bucketMaxSize"]) {
       for (const value of ["1000", "2G", "4Ki", "0", ""])
         assert.equal(problemOf({ [key]: value }), undefined);
@@ -107,7 +107,7 @@ describe("the additionalConfig of a claim", () => {
     }
   });
 
-  it("has JSON where it has a policy or rules, and rules that are not empty [OBC-080]", () => {
+  it("requires JSON for a policy or rules, and non-empty rules [OBC-080]", () => {
     const object = "not a JSON object";
     const cases: [key: string, value: string, problem?: string][] = [
       ["bucketPolicy", '{"Statement":[]}'],
@@ -130,7 +130,7 @@ describe("the additionalConfig of a claim", () => {
     }
   });
 
-  it("changes no quota of an owner, nor does its class [OBC-119]", () => {
+  it("cannot combine user quotas with bucketOwner, even through its class [OBC-119]", () => {
     const owner = { bucketOwner: "alice" };
     const cases: [config: object | null, parameters: Record<string, string>, quotas?: string][] = [
       [{ ...owner, maxSize: "2G" }, {}, "maxSize"],
@@ -159,7 +159,7 @@ describe("the additionalConfig of a claim", () => {
     );
   });
 
-  it("is sent beside the parameters of the class, which stay as they are [OBC-033]", () => {
+  it("is sent with the unchanged class parameters [OBC-033]", () => {
     const parameters = { objectStore: "a", tier: "hot", empty: "" };
     assert.deepEqual(createParameters(parameters, undefined), parameters);
     assert.deepEqual(createParameters(parameters, null), parameters);
@@ -176,7 +176,7 @@ describe("two additionalConfigs", () => {
   const policy = (text: string) => ({ bucketPolicy: text });
   const lifecycle = (text: string) => ({ bucketLifecycle: text });
 
-  it("mean the same where they are written otherwise [OBC-080]", () => {
+  it("are equal if only their notation differs [OBC-080]", () => {
     const pairs: [Record<string, string> | null | undefined, Record<string, string> | null | undefined][] = [
       [undefined, null],
       [null, {}],
@@ -200,7 +200,7 @@ describe("two additionalConfigs", () => {
     }
   });
 
-  it("mean different things where a value differs, or is empty [OBC-080]", () => {
+  it("differ if a value differs or is empty [OBC-080]", () => {
     const pairs: [Record<string, string> | null | undefined, Record<string, string>][] = [
       [null, policy("")],
       [policy("{}"), policy("")],
@@ -208,7 +208,7 @@ describe("two additionalConfigs", () => {
       [{ maxSize: "0" }, { maxSize: "" }],
       [{ maxSize: "1000" }, { maxObjects: "1000" }],
       [{ bucketOwner: "1000" }, { bucketOwner: "1k" }],
-      // Values of a key of which nothing is known are texts.
+      // Values of unrecognized keys are compared as strings.
       [{ rules: '{"a":1}' }, { rules: '{ "a": 1 }' }],
       [policy('{"Statement":[{"Action":["a","b"]}]}'), policy('{"Statement":[{"Action":["b","a"]}]}')],
       [policy('{"Statement":[{"Action":"a"}]}'), policy('{"Statement":[{"Action":["a","b"]}]}')],

@@ -14,7 +14,7 @@ const place: ClaimPlace = { namespace: "shop", target: {}, endpoint: "unix:///ru
 const claim = { namespace: "shop", name: "photos", uid: "8f14e45f-ceea-467e-bd4d-2a3f3c1d9a01" };
 const id = claimIdOf({ ...claim, isExisting: true, bucket: "photos-3b1c" });
 
-/** Inputs of a claim that is adopted, as a program without an edit gives them. */
+/** Inputs of an adopted claim in an unchanged program. */
 function adoptedInputs(changes: Properties = {}): Properties {
   const [first] = claimProgram(place, "photos", { inputs: { adopt: true, ...changes } });
   if (first === undefined) throw new Error("the program has no claim");
@@ -24,7 +24,7 @@ function adoptedInputs(changes: Properties = {}): Properties {
   return first.inputs(none, none);
 }
 
-describe("a claim that is adopted", () => {
+describe("an adopted claim", () => {
   const lifecycle = new Lifecycle(claimProvider);
   beforeEach(() => {
     beginRun();
@@ -43,7 +43,7 @@ describe("a claim that is adopted", () => {
     ["another Secret", "secretName", { secretName: "keys" }],
     ["another ConfigMap", "configMapName", { configMapName: "where" }],
   ] as const) {
-    it(`is not replaced because of ${title}: its objects would go, and nothing come [OBC-075]`, async () => {
+    it(`is not replaced because of ${title}, since its objects would not be recreated [OBC-075]`, async () => {
       const olds = adoptedInputs();
       const refused = lifecycle.diff(olds, adoptedInputs(changes), id);
       const expected =
@@ -54,7 +54,7 @@ describe("a claim that is adopted", () => {
     });
   }
 
-  it("is not replaced where that is asked for, which asks only what has its UID [OBC-075]", async () => {
+  it("rejects --replace in the diff of the resource that depends on its UID [OBC-075]", async () => {
     const named = { objectBucketName: "obc-shop-photos", secretName: "photos", configMapName: "photos" };
     const asked = new Lifecycle(adoptedProvider).diff(
       { ...named, claim },
@@ -63,7 +63,7 @@ describe("a claim that is adopted", () => {
     await assert.rejects(asked, /\[ClaimImmutable\].*\(claim\).*--replace/);
   });
 
-  it("has no successor where it is gone, which the text says", async () => {
+  it("is not recreated if it is missing, and the error explains this", async () => {
     const olds = { ...adoptedInputs(), lost: true };
     await assert.rejects(
       lifecycle.diff(olds, adoptedInputs(), id),
@@ -71,14 +71,14 @@ describe("a claim that is adopted", () => {
     );
   });
 
-  it("stays adopted, and the text names the ways out", async () => {
+  it("must stay adopted, and the error lists remedies", async () => {
     await assert.rejects(
       lifecycle.diff(adoptedInputs(), adoptedInputs({ adopt: false }), id),
       /\[ClaimImmutable\].*adopt must remain true.*state delete/,
     );
   });
 
-  it("shows no change of labels and annotations, which it does not get, and says so once", async () => {
+  it("ignores label and annotation changes and reports this once", async () => {
     const olds = adoptedInputs();
     const given = adoptedInputs({ labels: { team: "other" }, annotations: { note: "other" } });
     let news: Properties = {};

@@ -32,12 +32,12 @@ describe("a StorageClass of the cluster", () => {
       reclaimPolicy: "Delete",
       parameters: {},
     });
-    // A class that is made elsewhere means what the API server means by it.
+    // An externally created class has the API server's defaults.
     assert.equal(readStorageClass(classWith({})).reclaimPolicy, "Delete");
   });
 
   for (const reclaimPolicy of ["Recycle", "retain", "", null]) {
-    it(`is refused with the policy ${JSON.stringify(reclaimPolicy)} [OBC-030]`, () => {
+    it(`is rejected with the policy ${JSON.stringify(reclaimPolicy)} [OBC-030]`, () => {
       assert.throws(() => readStorageClass(classWith({ reclaimPolicy })), {
         name: "RejectedError",
         message: new RegExp(
@@ -61,7 +61,7 @@ describe("the parameters of a class", () => {
     assert.deepEqual(objectStoreOf({}), {});
   });
 
-  it("name one object store by both of its names, or are refused without their values [OBC-034]", () => {
+  it("must agree if both object store keys are set, and the error omits their values [OBC-034]", () => {
     assert.equal(objectStoreProblem({ objectStore: "a", objectStoreName: "a" }), undefined);
     assert.equal(objectStoreProblem({ objectStore: "a", objectStoreName: "" }), undefined);
     assert.equal(objectStoreProblem({ objectStore: "a" }), undefined);
@@ -71,7 +71,7 @@ describe("the parameters of a class", () => {
     );
   });
 
-  it("name a bucket that was there before by bucketName, with another id where there is one [OBC-033]", () => {
+  it("identify an existing bucket by bucketName and an optional ID [OBC-033]", () => {
     assert.equal(brownfieldBucketOf({}), undefined);
     assert.equal(brownfieldBucketOf({ bucketName: "" }), undefined);
     assert.equal(brownfieldBucketOf({ bucketID: "id:7" }), undefined);
@@ -97,7 +97,7 @@ describe("the provisioner of a class", () => {
     "store",
   ];
 
-  it("is that of an operator under each name that one serves [OBC-036]", () => {
+  it("is recognized as an operator's under every name that an operator serves [OBC-036]", () => {
     for (const name of ofRook) {
       assert.match(
         operatorProvisionerProblem(name) ?? "",
@@ -112,7 +112,7 @@ describe("the provisioner of a class", () => {
     }
   });
 
-  it("has a warning where it is one of the design, which no released operator serves [OBC-035]", () => {
+  it("causes a warning if it is from the design and no released operator serves it [OBC-035]", () => {
     for (const name of ofDesign) {
       assert.match(provisionerWarning(name) ?? "", /^provisioner ".*" .*no released operator/);
     }
@@ -121,7 +121,7 @@ describe("the provisioner of a class", () => {
     }
   });
 
-  it("has the form that the API server takes [OBC-035]", () => {
+  it("must have a format that the API server accepts [OBC-035]", () => {
     const names = [
       ...ofRook,
       ...ofNooBaa,

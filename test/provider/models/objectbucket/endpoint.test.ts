@@ -5,7 +5,7 @@ import {
   inClusterEndpoint,
 } from "../../../../provider/models/objectbucket/endpoint";
 
-describe("an endpoint in its parts", () => {
+describe("a parsed endpoint", () => {
   const parts: [text: string, host: string, port: number, ssl: boolean, url: string][] = [
     ["http://h:8333/", "h", 8333, false, "http://h:8333"],
     ["https://h", "h", 443, true, "https://h"],
@@ -46,7 +46,7 @@ describe("an endpoint in its parts", () => {
     ["", /is empty/],
   ];
   for (const [text, problem] of refused) {
-    it(`is refused for ${JSON.stringify(text)}, and nothing secret is repeated`, () => {
+    it(`is rejected for ${JSON.stringify(text)} without exposing secrets`, () => {
       const found = endpointProblem(text) ?? "";
       assert.match(found, problem);
       assert.ok(!found.includes("s3cr3t"), found);
@@ -56,7 +56,7 @@ describe("an endpoint in its parts", () => {
 });
 
 describe("the endpoint of a Rook object store in its cluster", () => {
-  it("is its service, where store and namespace are told", () => {
+  it("is its service if store and namespace are given", () => {
     const service = "http://rook-ceph-rgw-my-store.rook-ceph.svc:80";
     const namespace = { objectStoreNamespace: "rook-ceph" };
     for (const name of [{ objectStoreName: "my-store" }, { objectStore: "my-store" }]) {
@@ -70,7 +70,7 @@ describe("the endpoint of a Rook object store in its cluster", () => {
     });
   });
 
-  it("is not told by one of them, nor by names that no service has", () => {
+  it("is absent if either is missing or is invalid for a service", () => {
     const parameters: Record<string, string>[] = [
       {},
       { objectStoreName: "my-store" },

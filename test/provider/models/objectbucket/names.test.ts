@@ -13,7 +13,7 @@ import {
 const uid = "0b7e9a3c-1111-4000-8000-00000000000f";
 const long = "a".repeat(240);
 
-/** Two claims whose namespace and name make one text. */
+/** Two claims whose namespace and name concatenate to the same string. */
 const alike = [
   { namespace: "a-b", name: "c" },
   { namespace: "a", name: "b-c" },
@@ -47,14 +47,14 @@ describe("the name of a claim's bucket", () => {
     );
   });
 
-  it("has no dash or dot before the UID where its prefix was cut there [OBC-053]", () => {
+  it("drops a trailing dash or dot from a truncated prefix [OBC-053]", () => {
     for (const end of ["-", ".", "--", "-."]) {
       const prefix = `${"a".repeat(26 - end.length)}${end}z`;
       assert.equal(generatedBucketName(prefix, uid), `${"a".repeat(26 - end.length)}-${uid}`, end);
     }
   });
 
-  it("is made of namespace and name with a hash of both, so that no two claims have one [OBC-054]", () => {
+  it("combines namespace, name and a hash of both to avoid collisions [OBC-054]", () => {
     const [first, second] = alike.map(namedBucketName);
     // printf 'a-b/c' | sha256sum
     assert.equal(first, "a-b-c-4e84717d");
@@ -81,13 +81,13 @@ describe("the name of a claim's bucket", () => {
     ["", /"".*\d to 63 characters, not 0/],
   ];
   for (const [text, reason] of reasons) {
-    it(`is not ${JSON.stringify(text)}, and no prefix is [OBC-053]`, () => {
+    it(`cannot be ${JSON.stringify(text)}, nor can a prefix [OBC-053]`, () => {
       assert.match(bucketNameProblem(text) ?? "", reason);
       assert.match(bucketPrefixProblem(text) ?? "", reason);
     });
   }
 
-  it("has 3 characters at least, and a prefix 1 [OBC-053]", () => {
+  it("needs at least 3 characters, and a prefix at least 1 [OBC-053]", () => {
     assert.match(bucketNameProblem("ab") ?? "", /"ab".*3 to 63 characters, not 2/);
     for (const name of ["abc", "a".repeat(63), "1.2.3", "a-.b", "0a0"]) {
       assert.equal(bucketNameProblem(name), undefined, name);
@@ -97,7 +97,7 @@ describe("the name of a claim's bucket", () => {
 });
 
 describe("the name of a claim's ObjectBucket", () => {
-  it("is that of the tools of today, or has a hash behind it [OBC-055]", () => {
+  it("matches existing tools or has a hash suffix [OBC-055]", () => {
     assert.equal(objectBucketNameOf({ namespace: "shop", name: "photos" }), "obc-shop-photos");
     const plain = alike.map((claim) => objectBucketNameOf(claim));
     assert.deepEqual(plain, ["obc-a-b-c", "obc-a-b-c"]);
@@ -116,10 +116,10 @@ describe("the name of a claim's ObjectBucket", () => {
       assert.equal(objectNameProblem(name), undefined);
     }
     assert.notEqual(names[0], names[1]);
-    // The last name that fits stays as it is.
+    // The longest name that fits is unchanged.
     const fitting = { namespace, name: "a".repeat(253 - 4 - 63 - 1) };
     assert.equal(objectBucketNameOf(fitting), `obc-${namespace}-${fitting.name}`);
-    // A cut at the end of a part of the name.
+    // Truncation at the end of a name segment.
     const dotted = { namespace, name: `${"a".repeat(175)}.${"b".repeat(60)}` };
     assert.equal(objectNameProblem(objectBucketNameOf(dotted)), undefined);
     assert.match(objectBucketNameOf(dotted), /a-[0-9a-f]{8}$/);

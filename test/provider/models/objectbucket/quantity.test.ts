@@ -4,7 +4,7 @@ import { billionthsOf } from "../../../../provider/util/quantity";
 
 const units = (count: bigint) => count * 10n ** 9n;
 
-describe("a quantity of Kubernetes", () => {
+describe("a Kubernetes quantity", () => {
   it("is read with each suffix and exponent [OBC-080]", () => {
     const values: [string, bigint][] = [
       ["0", 0n],
@@ -31,14 +31,14 @@ describe("a quantity of Kubernetes", () => {
       ["1Ei", units(1n << 60n)],
       ["12e2", units(1200n)],
       ["12E-1", 1_200_000_000n],
-      // What is less than a billionth is rounded up.
+      // Values below a billionth are rounded up.
       ["0.0000000001", 1n],
       ["9223372036854775807", units((1n << 63n) - 1n)],
     ];
     for (const [text, value] of values) assert.equal(billionthsOf(text), value, text);
   });
 
-  it("is nothing else, not below 0 and not above 63 bits [OBC-080]", () => {
+  it("cannot be malformed, negative or larger than 63 bits [OBC-080]", () => {
     const texts = [
       "",
       " 1",
@@ -62,7 +62,7 @@ describe("a quantity of Kubernetes", () => {
     }
   });
 
-  it("is equal for texts of one value [OBC-080]", () => {
+  it("is equal for different notations of the same value [OBC-080]", () => {
     fc.assert(
       fc.property(fc.nat(), (count) => {
         assert.equal(billionthsOf(`${count}Ki`), billionthsOf(String(count * 1024)));

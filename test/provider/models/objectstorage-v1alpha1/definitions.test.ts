@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { crds } from "../../../../provider/models/objectstorage-v1alpha1/crds";
 
-describe("the definitions of COSI that are installed", () => {
-  it("are of its group and its one version, and have no short names [OS1-001]", () => {
+describe("the installed COSI CRDs", () => {
+  it("have the COSI group, one version and no short names [OS1-001]", () => {
     const shown = crds.map(({ metadata, spec: { group, names, versions } }) => [
       metadata.name,
       group,
