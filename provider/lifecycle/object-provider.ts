@@ -6,7 +6,7 @@ import { CheckFailures } from "../pulumi/check-failures";
 import { FailedResourceError } from "../pulumi/failed";
 import { type CompleteProvider, hosted } from "../pulumi/hosted";
 import type { DeepInput } from "../pulumi/resource";
-import { RunContext } from "../run/context";
+import type { RunContext } from "../run/context";
 import { errorText } from "../util/error-text";
 
 /** A resource that manages or checks Kubernetes objects and calls no driver. */

@@ -11,7 +11,7 @@ import { type KubernetesObject, hasAnnotation, hasFinalizer } from "../kubernete
 import { errorText } from "../util/error-text";
 import { canonical } from "../util/values";
 import type { Preparation } from "./hooks";
-import { LivePolicy } from "./live-policy";
+import type { LivePolicy } from "./live-policy";
 import type { CreateRequest } from "./model";
 import { matchesAnnotations, type TrackedObject } from "./tracked-object";
 

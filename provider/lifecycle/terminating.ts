@@ -1,5 +1,5 @@
 import { describe, pathOf, type KubernetesKind, type KubernetesObject } from "../kubernetes/object";
-import { RunContext } from "../run/context";
+import type { RunContext } from "../run/context";
 import { withCode } from "../util/errors";
 import type { DriftReport } from "./model";
 
