@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { isInternal } from "../../../provider/pulumi/internal-properties";
 import type { Stack } from "../stack";
 import { settled, shownResources } from "./preview-text";
-import { classPreviewEnvironment } from "../objectbucket/class-preview";
+import { classPreviewEnvironment, withoutClientSideLabel } from "../objectbucket/class-preview";
 
 const folder = path.join(__dirname, "..", "..", "integration", "previews", "golden");
 
@@ -61,7 +61,10 @@ export function describePreviews<Place extends PreviewPlace>(
       place.forget();
       stack.write(second);
       const environment = model === "objectbucket" ? await classPreviewEnvironment() : {};
-      const resources = shownResources(await stack.succeed(["preview", "--diff"], environment));
+      const diff = await stack.succeed(["preview", "--diff"], environment);
+      const resources = shownResources(
+        Object.keys(environment).length > 0 ? withoutClientSideLabel(diff) : diff,
+      );
       for (const [name, own] of Map.groupBy(resources, (resource) => resource.name)) keep(name, own);
       called = place.calls();
       if (process.env["UPDATE_GOLDEN"] === "1") write(model, shown);
@@ -79,7 +82,7 @@ export function describePreviews<Place extends PreviewPlace>(
       );
     });
 
-    it(`show of each change what its file says, and of nothing else ${ids}`.trimEnd(), () => {
+    it(`match the golden files ${ids}`.trimEnd(), () => {
       assert.deepEqual(Object.fromEntries(shown), Object.fromEntries(goldenOf(model)));
     });
 
