@@ -10,7 +10,7 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { createProvider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { RunContext } from "../../../provider/run/context";
-import { startLocalStore } from "../../../tools/local/store";
+import { startLocalStore, type StoreName } from "../../../tools/local/store";
 import { Cluster } from "../end-to-end/cluster";
 import { startStoreDriver } from "../stores/store-driver";
 import { StandInController } from "./stand-in-controller";
@@ -18,10 +18,10 @@ import { StandInController } from "./stand-in-controller";
 export type ControllerEnvironment = Awaited<ReturnType<typeof startControllerEnvironment>>;
 
 /** A real API server, store and driver with a stand-in controller, and the classes `gold` (Delete), `safe` (Retain) and `keys`. */
-export async function startControllerEnvironment() {
+export async function startControllerEnvironment(storeName: StoreName = "seaweedfs") {
   const [cluster, store] = await Promise.all([
     Cluster.start({ controllerManager: false }),
-    startLocalStore("seaweedfs"),
+    startLocalStore(storeName),
   ]);
   const { client } = cluster;
   const { kubeconfig } = cluster.plane;
