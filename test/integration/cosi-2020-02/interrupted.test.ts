@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { CreateBucketResponse, GrantBucketAccessResponse } from "../../../gen/cosi-2020-02/cosi/v1/cosi";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
@@ -108,15 +109,24 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     assert.equal(workflow.driver.accounts.size, 0);
   }
 
+  /** Records the BucketContent's phase at each call. `Retrying` is written in the background, so a retry waits for it. */
+  function recordPhases(bucket: Parameters<typeof contentOf>[0]) {
+    const phases: unknown[] = [];
+    const phase = async () => statusOf(await contentOf(bucket))["phase"];
+    const off = workflow.driver.on("received", async () => {
+      for (let poll = 0; phases.length > 0 && poll < 100 && (await phase()) !== "Retrying"; poll++)
+        await pause(50);
+      phases.push(await phase());
+      return undefined;
+    });
+    return { phases, off };
+  }
+
   describe("a call that fails", () => {
     it("is reported as retrying, then as ready [K02-048] [K02-109]", async () => {
       const bound = await steps.bindContent(name());
       workflow.driver.refuse("create", ...[1, 2].map(() => ({ code: status.UNAVAILABLE, message: "busy" })));
-      const phases: unknown[] = [];
-      const off = workflow.driver.on("received", async () => {
-        phases.push(statusOf(await contentOf(bound))["phase"]);
-        return undefined;
-      });
+      const { phases, off } = recordPhases(bound);
       const made = await steps.deliver(bound);
       off();
       assert.equal(phases.length, 3);
@@ -364,11 +374,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const made = await steps.up(name());
       nextRun();
       workflow.driver.refuse("delete", { code: status.UNAVAILABLE, message: "busy" }, denied);
-      const phases: unknown[] = [];
-      const off = workflow.driver.on("received", async () => {
-        phases.push(statusOf(await contentOf(made))["phase"]);
-        return undefined;
-      });
+      const { phases, off } = recordPhases(made);
       await assert.rejects(steps.destroy(made), /PERMISSION_DENIED/);
       off();
       assert.equal(phases[1], "Retrying");
