@@ -28,7 +28,7 @@ new Plugin("cosi:index:Bucket", "plugin", { driver: reference, name: "plugin", s
 `;
 
 describe("bucket settings with the Pulumi CLI", function () {
-  this.timeout(600_000);
+  this.timeout(300_000);
   const servers: { stop(): Promise<void> }[] = [];
   after(async () => {
     for (const server of servers) await server.stop();
