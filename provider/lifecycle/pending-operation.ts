@@ -54,14 +54,6 @@ export async function recordPending(
 }
 
 interface CreateRules {
-  /**
-   * How to treat the hash of a different request.
-   *
-   * - `keep`: it belongs to a retained bucket that has the name, whatever the result of this request.
-   * - `overwrite`: replace it, and treat this request as the first attempt.
-   * - `resume`: replace it, and treat it as an earlier attempt, which may have issued credentials.
-   */
-  readonly otherRequest: "keep" | "overwrite" | "resume";
   /** Protects the object while the bucket may exist. */
   readonly finalizer?: string;
   /** A rollback leaves the finalizer, because the resource that created the object removes it. */
@@ -92,16 +84,24 @@ interface RestoreOptions {
   readonly annotations?: Record<string, string | null>;
 }
 
-/** The {@link createSentAnnotation} of one create request, and the finalizer that accompanies it. */
+/**
+ * The {@link createSentAnnotation} of one create request, and the finalizer that accompanies it.
+ *
+ * An annotation with this request's hash shows an earlier attempt. The hash of a different request is preserved: that
+ * request may have created a bucket with the name, which this one must not adopt. If the create also issues
+ * credentials, any hash counts as an earlier attempt and is replaced, because those credentials may still be valid.
+ */
 export class PendingCreate {
   /** Stored in the cluster, so the algorithm must not change. */
   readonly hash: string;
+  readonly #resumesAnyRequest: boolean;
 
   constructor(
     readonly object: TrackedObject,
-    { driverName, parameters }: CreateRequest,
+    { driverName, parameters, grantsAtCreate = false }: CreateRequest,
     private readonly rules: CreateRules,
   ) {
+    this.#resumesAnyRequest = grantsAtCreate;
     this.hash = createHash("sha256")
       .update(canonical([driverName, parameters]))
       .digest("hex")
@@ -110,19 +110,19 @@ export class PendingCreate {
 
   async record({ validate, finalizer, known, ...options }: RecordOptions): Promise<Preparation> {
     const { kind, reference } = this.object;
-    const { otherRequest, isExisting = false } = this.rules;
+    const { isExisting = false } = this.rules;
     let earlierAttempt: boolean | undefined;
     let blocked: string | undefined;
     const change = (found: KubernetesObject): MetadataChange | undefined => {
       const recorded = found.metadata.annotations?.[createSentAnnotation];
       // An equal hash counts only on the first read: a retry after a lost response sees this run's own write.
       if (recorded === this.hash) earlierAttempt ??= true;
-      else earlierAttempt = recorded !== undefined && otherRequest === "resume";
+      else earlierAttempt = recorded !== undefined && this.#resumesAnyRequest;
       blocked = validate(found, earlierAttempt);
       if (blocked !== undefined) return undefined;
       requireNotTerminating(kind, reference, found);
       if (isExisting) return undefined;
-      const hash = otherRequest === "keep" ? (recorded ?? this.hash) : this.hash;
+      const hash = this.#resumesAnyRequest ? this.hash : (recorded ?? this.hash);
       const annotations = { [createSentAnnotation]: hash, ...options.annotations };
       if (finalizer !== undefined && !hasFinalizer(found, finalizer)) {
         return { finalizers: [...(found.metadata.finalizers ?? []), finalizer], annotations };
@@ -148,16 +148,16 @@ export class PendingCreate {
 
   /** Restores the annotation and the finalizer for a bucket that exists. */
   async restore({ validate, isBlank, policy, annotations = {} }: RestoreOptions): Promise<void> {
-    const { otherRequest, finalizer } = this.rules;
+    const { finalizer } = this.rules;
     await this.object.change((found) => {
       validate?.(found);
       if (this.drift(found).length === 0 && matchesAnnotations(found, annotations)) return undefined;
       requireNotTerminating(this.object.kind, this.object.reference, found);
       const lacksAnnotation = this.lacksAnnotation(found);
-      const writesHash = lacksAnnotation || otherRequest !== "keep";
+      const hash = lacksAnnotation || this.#resumesAnyRequest ? { [createSentAnnotation]: this.hash } : {};
       const metadata = {
         ...(finalizer === undefined ? {} : { finalizers: withFinalizer(found, finalizer) }),
-        ...(writesHash ? { annotations: { [createSentAnnotation]: this.hash, ...annotations } } : {}),
+        annotations: { ...hash, ...annotations },
       };
       // Only a recreated object gets the state's policy. One from a backup keeps a `Retain` that was set on it.
       return lacksAnnotation && isBlank(found) ? { metadata, spec: policy.reset() } : { metadata };
@@ -166,10 +166,10 @@ export class PendingCreate {
 
   /** Removes the annotation and the finalizer once the bucket is known not to exist. */
   async rollBack(): Promise<void> {
-    const { otherRequest, finalizer, keepsFinalizer = false, isInUse } = this.rules;
+    const { finalizer, keepsFinalizer = false, isInUse } = this.rules;
     await this.object.update((found) => {
       const recorded = found.metadata.annotations?.[createSentAnnotation];
-      const isRecorded = otherRequest === "keep" ? recorded === this.hash : recorded !== undefined;
+      const isRecorded = this.#resumesAnyRequest ? recorded !== undefined : recorded === this.hash;
       const isProtected = finalizer !== undefined && !keepsFinalizer && hasFinalizer(found, finalizer);
       if (!(isRecorded || isProtected) || isInUse?.(found) === true) return undefined;
       return {

@@ -47,7 +47,6 @@ export class ClaimedBucketHooks implements BucketHooks {
   ) {
     this.#bucket = new TrackedObject(ctx, objects.kubernetes, api.kinds.bucket, objects.bucket);
     this.pendingCreate = new PendingCreate(this.#bucket, request, {
-      otherRequest: "keep",
       finalizer: api.finalizers.bucket,
       isExisting: objects.claim === null,
     });

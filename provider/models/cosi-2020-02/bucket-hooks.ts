@@ -50,12 +50,7 @@ export class ContentHooks implements BucketHooks {
       this.#reference,
       (object) => isOwn(this.#bucket, readContent(object)),
     );
-    // The name contains the Bucket's UID, so any recorded request was for this Bucket.
-    this.pendingCreate = new PendingCreate(this.#content, request, {
-      otherRequest: "resume",
-      finalizer,
-      keepsFinalizer: true,
-    });
+    this.pendingCreate = new PendingCreate(this.#content, request, { finalizer, keepsFinalizer: true });
     this.#policy = new LivePolicy(ctx, kinds.bucketContent.kind, "releasePolicy", request);
     this.#overridesClass = request.ownPolicy === true;
   }

@@ -58,7 +58,6 @@ export class RequestedBucketHooks implements BucketHooks {
       this.#isOwn(readBucket(object)),
     );
     this.pendingCreate = new PendingCreate(this.#bucket, request, {
-      otherRequest: "overwrite",
       finalizer,
       isInUse: (object) => usersOf(readBucket(object)).length > 0,
     });

@@ -43,10 +43,7 @@ export class ClaimBucketHooks implements BucketHooks {
     this.#claim = new TrackedObject(ctx, objects.kubernetes, objectBucketClaimKind, objects.claim);
     this.#hasAccount = request.grantsAtCreate === true;
     this.#sendsCreate = request.isSent !== false;
-    this.pendingCreate = new PendingCreate(this.#claim, request, {
-      otherRequest: this.#hasAccount ? "resume" : "keep",
-      isExisting: !this.#sendsCreate,
-    });
+    this.pendingCreate = new PendingCreate(this.#claim, request, { isExisting: !this.#sendsCreate });
   }
 
   async prepare(): Promise<Plan> {
