@@ -4,6 +4,7 @@ import { attemptAll } from "../kubernetes/kubernetes-error";
 import { type KubernetesObject, hasAnnotation } from "../kubernetes/object";
 import type { RunContext } from "../run/context";
 import { errorText } from "../util/error-text";
+import { AccessFinalizers } from "./access-finalizers";
 import {
   accountsOf,
   hasPendingReplacement,
@@ -16,7 +17,7 @@ import {
   type AccountState,
 } from "./account-record";
 import { requireSecretRotated } from "./account-secret";
-import type { AccessHooks, Preparation } from "./hooks";
+import type { AccessHooks, Preparation, RevokedAccount } from "./hooks";
 import type {
   AbandonedBucket,
   AccessObjects,
@@ -38,6 +39,7 @@ import { annotationList, type TrackedObject } from "./tracked-object";
  */
 export class AccessLifecycle {
   readonly #object: TrackedObject;
+  readonly #finalizers: AccessFinalizers;
   readonly #rotations: RotationLog;
   /** Background status writes, which must finish before the final status is written. */
   #progress = Promise.resolve();
@@ -48,6 +50,7 @@ export class AccessLifecycle {
     private readonly objects: AccessObjects,
   ) {
     this.#object = hooks.tracking.object;
+    this.#finalizers = new AccessFinalizers(ctx, hooks.tracking);
     this.#rotations = new RotationLog(this.#object);
   }
 
@@ -79,13 +82,7 @@ export class AccessLifecycle {
 
   /** @returns `recordedAccountId` is an account that the object names and whose credentials the state lacks. */
   async beforeGrant(account: RequestedAccount): Promise<Preparation & { recordedAccountId?: string }> {
-    const {
-      found,
-      blocked,
-      protect,
-      wasProtected = false,
-      earlierAttempt = false,
-    } = await this.hooks.prepare();
+    const { found, blocked, wasProtected = false, earlierAttempt = false } = await this.hooks.prepare();
     const current = this.#accountId(found);
     const isKnown =
       current === "" ||
@@ -95,7 +92,7 @@ export class AccessLifecycle {
     if (blocked !== undefined) return { ...recorded, blocked };
     if (this.objects.adopted === true) return {};
     try {
-      await protect?.();
+      if (found !== undefined) await this.#finalizers.add(found);
       const isRetry = account.rotates ? await this.#rotations.begin(account) : earlierAttempt;
       return isRetry ? { ...recorded, earlierAttempt: true } : recorded;
     } catch (error) {
@@ -123,7 +120,7 @@ export class AccessLifecycle {
     await this.#progress;
     await this.hooks.writeStatus({ type: "granted", accountId, bucketId });
     // A pending revoke refers to the previous account.
-    await this.#object.annotate({ [revokeSentAnnotation]: null }, await this.#object.cached());
+    await this.#clearPendingRevoke();
     await this.#rotations.activate(name, accountId, await this.#object.cached());
   }
 
@@ -143,7 +140,7 @@ export class AccessLifecycle {
       if (accountId !== undefined) await this.hooks.writeStatus({ type: "rotationCancelled", accountId });
     };
     const rollBack = async (): Promise<void> => {
-      rolledBack = isRotating || (await this.hooks.rollBack());
+      rolledBack = isRotating || (await this.#rollBack());
     };
     await attemptAll([
       ...(call.mayExist ? [] : [cancelRotation, rollBack]),
@@ -211,7 +208,7 @@ export class AccessLifecycle {
     const updated = record === undefined ? found : await this.#rotations.finishRevoke(record.name);
     const isLast = accountsOf(updated).every(({ state }) => state === "revoked");
     if (isLast || this.#superseded(found, key) === undefined) {
-      return this.hooks.release({ found, accountId: key.accountId, isLast });
+      return this.#release({ found, accountId: key.accountId, isLast });
     }
     await this.hooks.writeStatus({ type: "rotationFinished" });
     return undefined;
@@ -270,6 +267,7 @@ export class AccessLifecycle {
       key.accountId,
       this.#superseded(found, key) !== undefined,
     );
+    report.drift.push(...(await this.#finalizers.drift(found)));
     if (this.#mayBeRevoked(found, key)) report.drift.push("the account may have been revoked");
     return report;
   }
@@ -277,13 +275,42 @@ export class AccessLifecycle {
   async restore({ name, accountId }: { name: string; accountId: string }): Promise<void> {
     if (this.objects.adopted === true) return;
     await this.#rotations.activate(name, accountId);
-    await this.hooks.repair(accountId);
+    await this.#finalizers.restore();
+    await this.hooks.repair?.(accountId);
   }
 
   async driverSecrets(
     parameters: Readonly<Record<string, string>>,
   ): Promise<Record<string, string> | undefined> {
     return this.hooks.driverSecrets?.(parameters);
+  }
+
+  async #rollBack(): Promise<boolean> {
+    if ((await this.hooks.rollBack?.()) === false) return false;
+    await this.#finishRevoke();
+    await this.#finalizers.remove();
+    return true;
+  }
+
+  async #release(account: RevokedAccount): Promise<AbandonedBucket | undefined> {
+    const abandoned = await this.hooks.release(account);
+    if (abandoned !== undefined) {
+      // The access stays protected until its bucket is deleted, so that a failed delete is retried.
+      return { ...abandoned, release: () => abandoned.release().then(() => this.#finalizers.remove()) };
+    }
+    if (account.isLast) await this.#finalizers.remove();
+    // Last, so that a run that resumes before this point knows about the revoke.
+    if (hasAnnotation(account.found, revokeSentAnnotation)) await this.#finishRevoke();
+    return undefined;
+  }
+
+  /** If the object has no account id, only the annotation shows that the account in an older state is revoked. */
+  async #finishRevoke(): Promise<void> {
+    if (this.hooks.tracking.accountId !== undefined) await this.#clearPendingRevoke();
+  }
+
+  async #clearPendingRevoke(): Promise<void> {
+    await this.#object.annotate({ [revokeSentAnnotation]: null }, await this.#object.cached());
   }
 
   #accountId(found: KubernetesObject | undefined): string {

@@ -89,9 +89,12 @@ export class BucketLifecycle {
     ]);
   }
 
+  /** Releases the objects after the bucket was deleted or retained. */
   async deleted(plan?: DeletePlan): Promise<void> {
     await this.#progress;
-    await this.hooks.release(plan);
+    if (plan?.skipsRelease === true) return;
+    await this.hooks.writeStatus({ type: "deleted", backend: plan?.backend === true });
+    await this.hooks.pendingCreate.release(plan?.annotations);
   }
 
   read({ bucketId }: BucketResult): Promise<DriftReport> {

@@ -13,17 +13,15 @@ import type { TrackedObject } from "./tracked-object";
 
 /**
  * The part of a bucket's lifecycle that differs between API models. `BucketLifecycle` calls these hooks and handles
- * rollback and pending operations. Every hook must be idempotent.
+ * pending operations, finalizers and rollback. Every hook must be idempotent.
  */
 export interface BucketHooks {
   readonly pendingCreate: PendingCreate;
   /** Validates the objects and records the pending create. */
-  prepare(): Promise<Plan>;
+  prepare(): Promise<BucketPlan>;
   /** Decides whether the data is deleted. Throws if the bucket is in use or its objects cannot be deleted. */
   planDelete(bucket: BucketToDelete): Promise<DeletePlan | undefined>;
   writeStatus(event: BucketEvent): Promise<void>;
-  /** Removes the finalizers after the bucket was deleted or retained. */
-  release(plan: DeletePlan | undefined): Promise<void>;
   detectDrift(bucketId: string): Promise<DriftReport>;
   repair(expected: BucketResult): Promise<void>;
   /** Store credentials to send with an RPC, if the model's objects reference any. */
@@ -33,10 +31,13 @@ export interface BucketHooks {
 /** The same hooks for an access. `AccessLifecycle` calls them and also maintains the rotation records. */
 export interface AccessHooks {
   readonly tracking: AccessTracking;
-  /** Validates the objects. `found` is the tracked object, which may name an account that the state lacks. */
+  /**
+   * Validates the objects. `found` is the tracked object: the lifecycle adds the finalizers and checks whether it names
+   * an account that the state lacks. A model that omits it must add the finalizers itself.
+   */
   prepare(): Promise<Plan & { found?: KubernetesObject }>;
-  /** Reverts `prepare` after a grant that created nothing. Returns false if only a delete can finish that. */
-  rollBack(): Promise<boolean>;
+  /** Reverts the model's own records of a grant that created nothing. Returns false if only a delete can do that. */
+  rollBack?(): Promise<boolean>;
   /**
    * Prepares the revoke of the current account.
    *
@@ -49,7 +50,7 @@ export interface AccessHooks {
   ): Promise<{ found: KubernetesObject | undefined; done?: boolean }>;
   /** @throws UnwantedGrantError on `granted` if the bucket is being deleted. */
   writeStatus(event: AccessEvent): Promise<void>;
-  /** Removes the account and the finalizers from the objects. Returns a bucket whose deletion waited for this access. */
+  /** Removes a revoked account from the objects. Returns a bucket whose deletion waited for this access. */
   release(account: RevokedAccount): Promise<AbandonedBucket | undefined>;
   /** @param isSuperseded True if a rotation has replaced the account. */
   detectDrift(
@@ -57,7 +58,7 @@ export interface AccessHooks {
     accountId: string,
     isSuperseded: boolean,
   ): Promise<DriftReport> | DriftReport;
-  repair(accountId: string): Promise<void>;
+  repair?(accountId: string): Promise<void>;
   driverSecrets?(parameters: Readonly<Record<string, string>>): Promise<Record<string, string>>;
 }
 
@@ -73,6 +74,15 @@ export interface SecretHooks {
 export interface AccessTracking {
   /** Carries the pending-operation annotation and the rotation records. */
   readonly object: TrackedObject;
+  /** Protects `object` while an account may exist. */
+  readonly finalizer?: string;
+  /** A finalizer that the accesses of a bucket share. It is removed with the last of them. */
+  readonly shared?: {
+    readonly object: TrackedObject;
+    readonly finalizer: string;
+    /** True if another access still has its own finalizer. */
+    isInUse(): Promise<boolean>;
+  };
   /** The object that the user declared. @default object */
   readonly request?: TrackedObject;
   /** Lists the credentials already revoked, for contracts that revoke them one by one. */
@@ -94,15 +104,20 @@ export interface Preparation {
 }
 
 export interface Plan extends Preparation {
-  /** Adds the finalizers. If it fails, the lifecycle rolls back. */
-  protect?: () => Promise<Preparation | undefined>;
   /** An earlier run protected the object, so this one must not roll back. */
   wasProtected?: boolean;
+}
+
+export interface BucketPlan extends Plan {
+  /** Further writes before the RPC. If they fail, the lifecycle rolls back. */
+  protect?: () => Promise<Preparation>;
 }
 
 export type BucketEvent =
   | ({ type: "created" } & BucketResult)
   | ({ type: "createFailed" } & FailedCall)
+  /** `backend` is false if the bucket was retained. */
+  | { type: "deleted"; backend: boolean }
   | ({ type: "deleteFailed" } & FailedDelete)
   | { type: "retrying" | "updateFailed"; reason: string };
 

@@ -141,8 +141,10 @@ export interface BucketToDelete {
 export interface DeletePlan {
   /** False retains the bucket even if the stored policy is `Delete`. */
   backend: boolean;
-  /** The bucket's Kubernetes object is deleted afterwards. */
-  deletesObject?: boolean;
+  /** The model has released the object, or left that to the last resource that uses it. */
+  skipsRelease?: boolean;
+  /** Pending-operation annotations to set when the finalizers are removed. `null` removes one. */
+  annotations?: Record<string, string | null>;
   /** An earlier run may have sent the RPC. */
   earlierAttempt?: boolean;
 }
@@ -157,7 +159,7 @@ export interface AbandonedBucket {
   bucketInfo: BucketInfo | null;
   /** Store credentials for the driver. */
   secrets: Record<string, string>;
-  /** Removes the finalizers. Call it after the driver has deleted the bucket. */
+  /** Releases the objects. Call it after the driver has deleted the bucket. */
   release(): Promise<void>;
 }
 

@@ -56,19 +56,19 @@ export async function recordPending(
 interface CreateRules {
   /** Protects the object while the bucket may exist. */
   readonly finalizer?: string;
+  /** A finalizer that accesses add to the object. It is removed with the bucket, in case one of them left it. */
+  readonly accessFinalizer?: string;
   /** A rollback leaves the finalizer, because the resource that created the object removes it. */
   readonly keepsFinalizer?: boolean;
   /** The bucket existed before, so no create is sent or recorded. */
   readonly isExisting?: boolean;
-  /** True if other resources rely on the object, which prevents a rollback. */
+  /** True if other resources rely on the object, which prevents a rollback or release. */
   readonly isInUse?: (object: KubernetesObject) => boolean;
 }
 
 interface RecordOptions {
   /** Throws if the object is foreign. Returns {@link Preparation.blocked} if the resource must be stored as failed. */
   readonly validate: (object: KubernetesObject, earlierAttempt: boolean) => string | undefined;
-  /** Added in the same write. */
-  readonly finalizer?: string;
   /** Set in the same write. */
   readonly annotations?: Record<string, string | null>;
   readonly known?: KubernetesObject;
@@ -108,9 +108,10 @@ export class PendingCreate {
       .slice(0, 16);
   }
 
-  async record({ validate, finalizer, known, ...options }: RecordOptions): Promise<Preparation> {
+  /** Writes the annotation and the finalizer. This must be the last step before the RPC. */
+  async record({ validate, known, ...options }: RecordOptions): Promise<Preparation> {
     const { kind, reference } = this.object;
-    const { isExisting = false } = this.rules;
+    const { finalizer, isExisting = false } = this.rules;
     let earlierAttempt: boolean | undefined;
     let blocked: string | undefined;
     const change = (found: KubernetesObject): MetadataChange | undefined => {
@@ -125,7 +126,7 @@ export class PendingCreate {
       const hash = this.#resumesAnyRequest ? this.hash : (recorded ?? this.hash);
       const annotations = { [createSentAnnotation]: hash, ...options.annotations };
       if (finalizer !== undefined && !hasFinalizer(found, finalizer)) {
-        return { finalizers: [...(found.metadata.finalizers ?? []), finalizer], annotations };
+        return { finalizers: withFinalizer(found, finalizer), annotations };
       }
       return matchesAnnotations(found, annotations) ? undefined : { annotations };
     };
@@ -177,6 +178,13 @@ export class PendingCreate {
         ...(isProtected ? { finalizers: withoutFinalizer(found, finalizer) } : {}),
       };
     });
+  }
+
+  /** Removes the finalizers after the bucket was deleted or retained. */
+  async release(annotations?: Record<string, string | null>): Promise<void> {
+    const { finalizer, accessFinalizer, isInUse } = this.rules;
+    const finalizers = [finalizer, accessFinalizer].filter((name) => name !== undefined);
+    await this.object.release(finalizers, annotations, isInUse);
   }
 }
 

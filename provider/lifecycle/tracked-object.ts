@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../kubernetes/client";
-import { addFinalizers, removeFinalizers } from "../kubernetes/finalizers";
+import { addFinalizers } from "../kubernetes/finalizers";
 import {
   changeMetadata,
   type MetadataChange,
@@ -10,6 +10,7 @@ import {
 } from "../kubernetes/metadata";
 import {
   describe,
+  hasFinalizer,
   type KubernetesKind,
   type KubernetesObject,
   type ObjectReference,
@@ -18,15 +19,30 @@ import type { KubernetesTarget } from "../kubernetes/target";
 import type { RunContext } from "../run/context";
 import { tryParseJson } from "../util/values";
 
+type Predicate = (object: KubernetesObject) => boolean;
+
+interface OwnershipTests {
+  /** @default the object has the recorded UID */
+  readonly isOwn?: Predicate;
+  /** Whose finalizers are removed. Should accept a copy from a backup, which has another UID. @default isOwn */
+  readonly isReleasable?: Predicate;
+}
+
 /** A Kubernetes object on which a resource records its progress. Writes skip a foreign object with the same name. */
 export class TrackedObject {
+  readonly isOwn: Predicate;
+  readonly #isReleasable: Predicate;
+
   constructor(
     private readonly ctx: RunContext,
     private readonly target: KubernetesTarget,
     readonly kind: KubernetesKind,
     readonly reference: ObjectReference & { readonly uid?: string },
-    readonly isOwn = (object: KubernetesObject): boolean => object.metadata.uid === reference.uid,
-  ) {}
+    { isOwn = ({ metadata }) => metadata.uid === reference.uid, isReleasable = isOwn }: OwnershipTests = {},
+  ) {
+    this.isOwn = isOwn;
+    this.#isReleasable = isReleasable;
+  }
 
   get description(): string {
     return describe(this.kind, this.reference);
@@ -82,19 +98,39 @@ export class TrackedObject {
     await changeStatus(await this.connect(), this.kind, this.reference, ifOwn, known);
   }
 
-  /** @throws RejectedError if the object is missing, has another UID or is terminating. */
+  /**
+   * Adds a finalizer.
+   *
+   * @param known A recent copy of the object. If it has the finalizer, no write would reveal that it is stale, so the
+   * object is read again.
+   * @throws RejectedError if the object is missing, has another UID or is terminating.
+   */
   async protect(finalizer: string, known?: KubernetesObject): Promise<KubernetesObject> {
     const { kind, reference } = this;
-    return addFinalizers(await this.connect(), kind, reference, reference.uid, [finalizer], known);
+    const unprotected = hasFinalizer(known, finalizer) ? undefined : known;
+    return addFinalizers(await this.connect(), kind, reference, reference.uid, [finalizer], unprotected);
   }
 
-  /** Removes finalizers. @param isOwn Should also accept a copy from a backup, which has another UID. */
+  /** Removes finalizers and sets annotations in one write, unless `isInUse` is true of the object. */
   async release(
     finalizers: readonly string[],
-    isOwn: (object: KubernetesObject) => boolean,
-    known?: KubernetesObject,
+    annotations: Record<string, string | null> = {},
+    isInUse?: Predicate,
   ): Promise<void> {
-    await removeFinalizers(await this.connect(), this.kind, this.reference, isOwn, finalizers, known);
+    const change = (object: KubernetesObject): MetadataChange | undefined => {
+      if (!this.#isReleasable(object) || isInUse?.(object) === true) return undefined;
+      const present = object.metadata.finalizers ?? [];
+      const left = present.filter((finalizer) => !finalizers.includes(finalizer));
+      const changes = {
+        ...(left.length === present.length ? {} : { finalizers: left }),
+        ...(matchesAnnotations(object, annotations) ? {} : { annotations }),
+      };
+      return Object.keys(changes).length === 0 ? undefined : changes;
+    };
+    // Only a write verifies that the cached copy is current.
+    const cached = await this.cached();
+    const known = cached !== undefined && change(cached) !== undefined ? cached : undefined;
+    await changeMetadata(await this.connect(), this.kind, this.reference, change, known);
   }
 
   /** Sets annotations. `null` removes one. */

@@ -15,7 +15,7 @@ import {
   hasAnnotation,
   hasFinalizer,
 } from "../../kubernetes/object";
-import type { BucketEvent, BucketHooks, Plan, Preparation } from "../../lifecycle/hooks";
+import type { BucketEvent, BucketHooks, BucketPlan, Preparation } from "../../lifecycle/hooks";
 import { LivePolicy } from "../../lifecycle/live-policy";
 import type {
   BucketObjects,
@@ -45,9 +45,12 @@ export class ClaimedBucketHooks implements BucketHooks {
     private readonly objects: BucketObjects,
     request: CreateRequest,
   ) {
-    this.#bucket = new TrackedObject(ctx, objects.kubernetes, api.kinds.bucket, objects.bucket);
+    this.#bucket = new TrackedObject(ctx, objects.kubernetes, api.kinds.bucket, objects.bucket, {
+      isReleasable: ownedBy(ctx.identity, objects.bucket.uid, objects),
+    });
     this.pendingCreate = new PendingCreate(this.#bucket, request, {
       finalizer: api.finalizers.bucket,
+      accessFinalizer: api.finalizers.bucketInUse,
       isExisting: objects.claim === null,
     });
     // A static Bucket object is written by its own resource.
@@ -59,7 +62,7 @@ export class ClaimedBucketHooks implements BucketHooks {
     );
   }
 
-  async prepare(): Promise<Plan> {
+  async prepare(): Promise<BucketPlan> {
     const known = (await this.#bucket.cached()) ?? (await this.#bucket.get());
     // The Bucket of a claim is created with its finalizer, so only the annotation shows an earlier attempt.
     const wasProtected =
@@ -73,7 +76,10 @@ export class ClaimedBucketHooks implements BucketHooks {
     const { bucket, claim } = this.objects;
     const { kinds, finalizers } = this.api;
     const client = await this.#bucket.connect();
-    const written = await this.#bucket.protect(finalizers.bucket, known);
+    const written =
+      known !== undefined && hasFinalizer(known, finalizers.bucket)
+        ? known
+        : await this.#bucket.protect(finalizers.bucket, known);
     const validate = (found: KubernetesObject): string | undefined => {
       requireUid(kinds.bucket, bucket, found, bucket.uid);
       return blockedDeletion(kinds.bucket, found, finalizers.bucket);
@@ -155,12 +161,6 @@ export class ClaimedBucketHooks implements BucketHooks {
       ...deletionTargets(kinds.claim, ownsClaim ? foundClaim : undefined, [finalizers.claim]),
     ]);
     return undefined;
-  }
-
-  async release(): Promise<void> {
-    const { bucket, bucketInUse } = this.api.finalizers;
-    const isOwn = ownedBy(this.ctx.identity, this.objects.bucket.uid, this.objects);
-    await this.#bucket.release([bucket, bucketInUse], isOwn, await this.#bucket.cached());
   }
 
   async detectDrift(bucketId: string): Promise<DriftReport> {

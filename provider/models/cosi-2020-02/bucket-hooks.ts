@@ -1,6 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
-import { withoutFinalizer } from "../../kubernetes/finalizers";
 import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
 import { requireNotTerminating, getRequired } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject, type ObjectIdentity } from "../../kubernetes/object";
@@ -43,13 +42,9 @@ export class ContentHooks implements BucketHooks {
     request: CreateRequest,
   ) {
     this.#driverName = request.driverName;
-    this.#content = new TrackedObject(
-      ctx,
-      objects.kubernetes,
-      kinds.bucketContent,
-      this.#reference,
-      (object) => isOwn(this.#bucket, readContent(object)),
-    );
+    this.#content = new TrackedObject(ctx, objects.kubernetes, kinds.bucketContent, this.#reference, {
+      isOwn: (object) => isOwn(this.#bucket, readContent(object)),
+    });
     this.pendingCreate = new PendingCreate(this.#content, request, { finalizer, keepsFinalizer: true });
     this.#policy = new LivePolicy(ctx, kinds.bucketContent.kind, "releasePolicy", request);
     this.#overridesClass = request.ownPolicy === true;
@@ -60,7 +55,6 @@ export class ContentHooks implements BucketHooks {
     const bucket = await getRequired(await this.#content.connect(), kinds.bucket, this.#bucket);
     requireNotTerminating(kinds.bucket, this.#bucket, bucket);
     return this.pendingCreate.record({
-      finalizer,
       validate: (object) => {
         requireOwn(kinds, this.#bucket, object);
         return blockedDeletion(kinds.bucketContent, object, finalizer);
@@ -72,6 +66,8 @@ export class ContentHooks implements BucketHooks {
     if (event.type === "created") {
       await this.#writeResult(event);
       await this.#content.annotate({ [deleteSentAnnotation]: null });
+    } else if (event.type === "deleted") {
+      await this.#released(event.backend);
     } else if (event.type !== "updateFailed") {
       await this.#setStatus({
         phase: event.type === "retrying" ? "Retrying" : "Failed",
@@ -113,26 +109,17 @@ export class ContentHooks implements BucketHooks {
     if (bucket.mayExist) await this.#requireDeletable(client, found);
     await this.#setStatus({ isDeleting: true });
     await writeStatus(client, this.kinds.bucket, this.#bucket, { isDeleting: true });
-    return { backend, deletesObject: true };
+    return { backend, annotations: { [createSentAnnotation]: null, [deleteSentAnnotation]: null } };
   }
 
-  async release(plan?: DeletePlan): Promise<void> {
-    const message =
-      plan?.backend === true
-        ? "the backend's bucket is deleted"
-        : "access is revoked and the bucket is retained";
+  async #released(isDeleted: boolean): Promise<void> {
+    const message = isDeleted
+      ? "the backend's bucket is deleted"
+      : "access is revoked and the bucket is retained";
     await this.#setStatus({ phase: "Released", message });
     const { namespace, name } = this.#bucket;
     if (this.#retainedWarning !== undefined)
       this.ctx.log.warn(this.kinds.bucket.kind, `${namespace}/${name}`, this.#retainedWarning);
-    await this.#content.update((object) => {
-      const content = readContent(object);
-      if (!content.isProtected && !content.createSent && !content.deleteSent) return undefined;
-      return {
-        annotations: { [createSentAnnotation]: null, [deleteSentAnnotation]: null },
-        finalizers: withoutFinalizer(object, finalizer),
-      };
-    });
   }
 
   async detectDrift(bucketId: string): Promise<DriftReport> {

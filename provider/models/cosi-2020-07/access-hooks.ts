@@ -1,6 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable, requireSecretCreatable } from "../../kubernetes/dry-run";
-import { finalizerDrift } from "../../kubernetes/finalizers";
 import { attemptAll, RejectedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, retryOnConflict, getRequired } from "../../kubernetes/metadata";
 import {
@@ -58,7 +57,10 @@ export class RequestedAccessHooks implements AccessHooks {
     private readonly objects: AccessObjects,
   ) {
     this.tracking = {
-      object: new TrackedObject(ctx, objects.kubernetes, kinds.bucketAccess, this.#account),
+      object: new TrackedObject(ctx, objects.kubernetes, kinds.bucketAccess, this.#account, {
+        isReleasable: (object) => this.#isOfRequest(object),
+      }),
+      finalizer,
       request: new TrackedObject(ctx, objects.kubernetes, kinds.bucketAccessRequest, objects.access),
       revokedCredentialsAnnotation: revokedAnnotation,
       isRevoked: (object) => readStatus(object).phase === "Released",
@@ -96,7 +98,7 @@ export class RequestedAccessHooks implements AccessHooks {
     try {
       await recordPendingGrant(client, this.kinds, bucket.name, this.#entry);
     } catch (error) {
-      if (!earlierAttempt) await attemptAll([() => this.#release()]);
+      if (!earlierAttempt) await attemptAll([() => this.tracking.object.release([finalizer])]);
       throw error;
     }
     // Clear the records of a previous account. The revoke-sent annotation remains until the grant succeeds.
@@ -163,9 +165,7 @@ export class RequestedAccessHooks implements AccessHooks {
     // Lets a retried run skip the revoke.
     await this.#phase("Released", "the account is revoked");
     const unbound = await unbind(client, this.kinds, this.objects.bucket.name, this.#entry);
-    const abandoned = unbound === undefined ? undefined : await this.#afterUnbind(client, unbound);
-    if (abandoned === undefined) await this.#release();
-    return abandoned;
+    return unbound === undefined ? undefined : this.#afterUnbind(client, unbound);
   }
 
   async #releaseBucket(name: string, uid: string): Promise<void> {
@@ -177,7 +177,6 @@ export class RequestedAccessHooks implements AccessHooks {
       { phase: "Deleted", message: "the backend's bucket is deleted" },
     );
     await removeFinalizerIfUnbound(client, this.kinds, name, uid);
-    await this.#release();
   }
 
   async #requireGrantable(): Promise<void> {
@@ -195,12 +194,7 @@ export class RequestedAccessHooks implements AccessHooks {
     const { object } = this.tracking;
     if (found === undefined || !object.isOwn(found))
       return { drift: [`${object.description} is missing`], notes: [] };
-    const drift = finalizerDrift(object.kind.kind, found, finalizer);
-    return { drift, notes: terminatingNotes(object.kind, found) };
-  }
-
-  async repair(): Promise<void> {
-    await this.tracking.object.protect(finalizer);
+    return { drift: [], notes: terminatingNotes(object.kind, found) };
   }
 
   async driverSecrets(parameters: Readonly<Record<string, string>>): Promise<Record<string, string>> {
@@ -283,7 +277,6 @@ export class RequestedAccessHooks implements AccessHooks {
     if (bucket?.deletionTimestamp !== undefined && last === this.#entry && others.length === 0) return false;
     const unbound = await unbind(client, this.kinds, this.objects.bucket.name, this.#entry);
     if (unbound !== undefined) await releaseIfUnbound(client, this.kinds, unbound.name);
-    await this.#release();
     return true;
   }
 
@@ -327,10 +320,6 @@ export class RequestedAccessHooks implements AccessHooks {
 
   async #phase(phase: AccessPhase, message: string): Promise<void> {
     await setPhase(await this.#connect(), this.kinds.bucketAccess, this.#account, { phase, message });
-  }
-
-  #release(): Promise<void> {
-    return this.tracking.object.release([finalizer], (object) => this.#isOfRequest(object));
   }
 
   /** Also matches a BucketAccess that was restored from a backup with a new UID. */

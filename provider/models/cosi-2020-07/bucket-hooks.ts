@@ -20,7 +20,7 @@ import type {
   DeletePlan,
   DriftReport,
 } from "../../lifecycle/model";
-import { PendingCreate } from "../../lifecycle/pending-operation";
+import { createSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
 import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
@@ -40,6 +40,10 @@ import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, usersOf, type BucketRecord } from "./records";
 import { setPhase } from "./status";
 
+/** The plan for a Bucket that is missing, retained, or still bound. */
+const notReleased: DeletePlan = { backend: false, skipsRelease: true };
+const cleared = { [createSentAnnotation]: null };
+
 /** Updates the Bucket and its BucketRequest around driver calls. */
 export class RequestedBucketHooks implements BucketHooks {
   readonly #parameters: Readonly<Record<string, string>>;
@@ -54,9 +58,9 @@ export class RequestedBucketHooks implements BucketHooks {
     request: CreateRequest,
   ) {
     this.#parameters = request.parameters ?? {};
-    this.#bucket = new TrackedObject(ctx, objects.kubernetes, kinds.bucket, this.#reference, (object) =>
-      this.#isOwn(readBucket(object)),
-    );
+    this.#bucket = new TrackedObject(ctx, objects.kubernetes, kinds.bucket, this.#reference, {
+      isOwn: (object) => this.#isOwn(readBucket(object)),
+    });
     this.pendingCreate = new PendingCreate(this.#bucket, request, {
       finalizer,
       isInUse: (object) => usersOf(readBucket(object)).length > 0,
@@ -69,7 +73,6 @@ export class RequestedBucketHooks implements BucketHooks {
     const request = new TrackedObject(this.ctx, this.objects.kubernetes, kinds.bucketRequest, this.#request);
     requireNotTerminating(kinds.bucketRequest, this.#request, await request.require());
     return this.pendingCreate.record({
-      finalizer,
       annotations: { [requestDeletedAnnotation]: null },
       validate: (object) => {
         const bucket = this.#requireOwn(object);
@@ -83,6 +86,7 @@ export class RequestedBucketHooks implements BucketHooks {
   async writeStatus(event: BucketEvent): Promise<void> {
     if (event.type === "created") await this.#created(event);
     if (event.type === "createFailed") await this.#createFailed(event.reason);
+    if (event.type === "deleted") await this.#deleted();
     if (event.type === "deleteFailed" && !event.outcomeUnknown) await this.#deleteRejected();
   }
 
@@ -122,18 +126,16 @@ export class RequestedBucketHooks implements BucketHooks {
     );
     if (plan !== undefined) return plan;
     this.#warnMissing(bucket);
-    return { backend: false };
+    return notReleased;
   }
 
-  async release({ deletesObject = false }: DeletePlan = { backend: false }): Promise<void> {
-    if (!deletesObject) return;
+  async #deleted(): Promise<void> {
     const client = await this.#bucket.connect();
     await this.#bucket.updateStatus((object) => {
       if (readBucket(object).phase === "Deleted") return undefined;
       return { phase: "Deleted", message: "the backend's bucket is deleted" };
     });
     await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Deleted" });
-    await this.pendingCreate.rollBack();
   }
 
   async #deleteRejected(): Promise<void> {
@@ -199,10 +201,10 @@ export class RequestedBucketHooks implements BucketHooks {
     const bucket = readBucket(object);
     if (!this.#isOwn(bucket)) {
       this.#warnMissing(target);
-      return { backend: false };
+      return notReleased;
     }
     requireUnbound(this.kinds, this.#request, bucket.bindings);
-    if (bucket.phase === "Deleted") return { backend: false, deletesObject: true };
+    if (bucket.phase === "Deleted") return { backend: false, annotations: cleared };
     if (target.mayExist && !target.deletes && bucket.releasePolicy === "Delete") {
       this.ctx.log.warn(
         this.kinds.bucket.kind,
@@ -239,7 +241,7 @@ export class RequestedBucketHooks implements BucketHooks {
         await client.delete(this.kinds.bucket, this.#reference, { uid, resourceVersion });
         // The last binding may be removed before the annotation below is written, so decide again.
         const terminating = await this.#bucket.get();
-        return terminating === undefined ? { backend: false } : this.#plan(client, terminating, target);
+        return terminating === undefined ? notReleased : this.#plan(client, terminating, target);
       }
       await client.patch(this.kinds.bucket, this.#reference, handOver);
       this.ctx.log.warn(
@@ -248,7 +250,7 @@ export class RequestedBucketHooks implements BucketHooks {
         `is still bound: ${users.join(", ")}. ` +
           (policy === "Delete" ? "It will be deleted with the last binding." : "Its data is retained."),
       );
-      return { backend: false };
+      return notReleased;
     }
     if (target.mayExist && policy === "Retain") {
       // Annotate first, so that a concurrent unbind does not wait for this request.
@@ -261,7 +263,7 @@ export class RequestedBucketHooks implements BucketHooks {
       );
       await removeFinalizerIfUnbound(client, this.kinds, bucket.name);
       await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Deleting" });
-      return { backend: false };
+      return notReleased;
     }
     if (target.mayExist) {
       const owned = { kind: this.kinds.bucket, reference: this.#reference, uid };
@@ -277,7 +279,7 @@ export class RequestedBucketHooks implements BucketHooks {
       resourceVersion,
     );
     await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Deleting" });
-    return { backend: target.mayExist, deletesObject: true };
+    return { backend: target.mayExist, annotations: cleared };
   }
 
   /** K07-039. */

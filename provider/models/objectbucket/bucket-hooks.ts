@@ -71,7 +71,7 @@ export class ClaimBucketHooks implements BucketHooks {
       await this.#claim.annotate({ [deleteSentAnnotation]: null, [lastErrorAnnotation]: null, ...sent });
     } else if (event.type === "createFailed") {
       await writeFailure(await this.#claim.connect(), this.#reference, event);
-    } else if (event.type !== "retrying") {
+    } else if (event.type === "deleteFailed" || event.type === "updateFailed") {
       await writeLastError(await this.#claim.connect(), this.#reference, event.reason);
     }
   }
@@ -91,16 +91,9 @@ export class ClaimBucketHooks implements BucketHooks {
       if (backend || this.#hasAccount) await requireRemovable(client, objects.bucket, claim, found);
     }
     await writeReleased(client, claim, objects.bucket.name);
-    return { backend };
-  }
-
-  async release(plan: DeletePlan | undefined): Promise<void> {
-    // The annotation remains, because an older checkpoint may still list the bucket.
-    const isDeleted = plan?.backend === true || this.#hasAccount;
-    await this.#claim.annotate({
-      [createSentAnnotation]: null,
-      [deleteSentAnnotation]: isDeleted ? "true" : null,
-    });
+    // An older checkpoint may still list a deleted bucket, so the claim keeps a record of the delete.
+    const deleteSent = backend || this.#hasAccount ? "true" : null;
+    return { backend, annotations: { [createSentAnnotation]: null, [deleteSentAnnotation]: deleteSent } };
   }
 
   async detectDrift(): Promise<DriftReport> {

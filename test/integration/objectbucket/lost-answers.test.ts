@@ -115,8 +115,10 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     unanswered();
     assert.ok(!(await isMarked(made, deleteSentAnnotation)));
     const repeated = loseAnswer(world.api, markOfEnd);
-    assert.deepEqual(await lifecycle.beforeDelete(going), { backend: false, earlierAttempt: false });
+    const first = await lifecycle.beforeDelete(going);
+    assert.deepEqual([first?.backend, first?.earlierAttempt], [false, false]);
     repeated();
-    assert.deepEqual(await lifecycle.beforeDelete(going), { backend: false, earlierAttempt: true });
+    const second = await lifecycle.beforeDelete(going);
+    assert.deepEqual([second?.backend, second?.earlierAttempt], [false, true]);
   });
 });
