@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "./client";
-import { RejectedError, attemptAll } from "./kubernetes-error";
+import { KubernetesError, RejectedError, attemptAll } from "./kubernetes-error";
 import {
   changeMetadata,
   requireNotTerminating,
@@ -111,6 +111,22 @@ export async function createVerified(
     throw error;
   }
   return created;
+}
+
+/** Like {@link createVerified}. If the name is taken, returns the existing object for the caller to validate. */
+export async function createOrGet(
+  client: KubernetesClient,
+  kind: KubernetesKind,
+  object: KubernetesObject,
+): Promise<{ found: KubernetesObject; existed: boolean }> {
+  try {
+    return { found: await createVerified(client, kind, object), existed: false };
+  } catch (error) {
+    if (!(error instanceof KubernetesError && error.conflict)) throw error;
+    const found = await client.get(kind, object.metadata);
+    if (found === undefined) throw error;
+    return { found, existed: true };
+  }
 }
 
 /** Removes the given finalizers from an object that was just read, deletes it and waits for the deletion. */

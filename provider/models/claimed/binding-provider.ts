@@ -1,24 +1,16 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { addFinalizers, removeFinalizers, finalizerDrift } from "../../kubernetes/finalizers";
-import {
-  ownedBy,
-  requireNameAvailable,
-  requireOwnedForDelete,
-  getOwnedObject,
-} from "../../kubernetes/foreign-object";
+import { requireNameAvailable, getOwnedObject } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource, keepUid } from "../../kubernetes/identity";
-import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
-import { requireNotTerminating } from "../../kubernetes/metadata";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
+import { BoundObject } from "../../lifecycle/bound-object";
+import { partialFailure } from "../../lifecycle/object-provider";
 import { warnIfClassChanged } from "../../lifecycle/class-edits";
-import { blockedDeletion, warnIfTerminating } from "../../lifecycle/terminating";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { FailedResourceError } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
-import { errorText } from "../../util/error-text";
 import { isRecord, isUnknown, sameValue } from "../../util/values";
 import {
   bindingInputKeys,
@@ -68,31 +60,22 @@ export function bindingProvider<Own extends object>(
 
   const outputsOf = (outputs: Outputs): Outputs => ({ ...bindingOutputs(outputs), ...kind.own(outputs) });
 
-  /** Chooses the Bucket object and verifies that the claim may use it. */
-  async function resolveBucketName(
-    client: KubernetesClient,
-    inputs: Inputs,
-    claim: KubernetesObject,
-  ): Promise<string> {
+  /** Verifies that the claim may use the Bucket object. */
+  async function requireUsable(client: KubernetesClient, inputs: Inputs, name: string): Promise<void> {
     const api = kind.apiOf(inputs);
-    if (isStatic(inputs)) {
-      const bucket = await requireBindable(ctx, client, api, inputs.existingBucketName, inputs.claim);
-      if (!bucketStatus(api, bucket).ready) {
-        throw new RejectedError(
-          "BucketNotReady",
-          `${describe(api.kinds.bucket, bucket.metadata)} is not ready (status.${api.fields.ready}). Run \`pulumi ` +
-            "up --refresh` in the stack that owns it.",
-        );
-      }
-      return inputs.existingBucketName;
+    if (!isStatic(inputs)) {
+      await requireNameAvailable(ctx.identity, client, api.kinds.bucket, { name }, [inputs]);
+    } else if (!bucketStatus(api, await requireBindable(ctx, client, api, name, inputs.claim)).ready) {
+      throw new RejectedError(
+        "BucketNotReady",
+        `${describe(api.kinds.bucket, { name })} is not ready (status.${api.fields.ready}). Run \`pulumi ` +
+          "up --refresh` in the stack that owns it.",
+      );
     }
-    const name = recordedBucketName(inputs, claim);
-    await requireNameAvailable(ctx.identity, client, api.kinds.bucket, { name }, [inputs]);
-    return name;
   }
 
   /** OS1-031: a claim keeps the Bucket that its status names. */
-  function recordedBucketName(inputs: Inputs, claim: KubernetesObject): string {
+  function bucketNameFor(inputs: Inputs, claim: KubernetesObject): string {
     if (isStatic(inputs)) return inputs.existingBucketName;
     const recorded = claimStatus(kind.apiOf(inputs), claim).bucketName;
     return recorded === ""
@@ -111,22 +94,14 @@ export function bindingProvider<Own extends object>(
     return isStatic(inputs) ? null : writeBucketObject(ctx, client, kind.apiOf(inputs), name, writers, uid);
   }
 
-  async function bucketDrift(client: KubernetesClient, props: Outputs): Promise<string[]> {
-    if (isStatic(props)) return [];
-    const api = kind.apiOf(props);
-    return bucketObjectDrift(api, await client.get(api.kinds.bucket, { name: props.bucketName }), props);
-  }
-
-  /** Keeps a failed binding in the state, so that its delete removes the finalizer. */
-  function partialFailure(
-    inputs: Inputs,
-    bucketName: string,
-    message: string,
-    cause?: unknown,
-  ): FailedResourceError {
-    const properties: Record<string, unknown> = {};
-    Object.assign(properties, inputs, outputsOf({ ...inputs, bucketName, drift: ["not bound"] }));
-    return new FailedResourceError(message, bucketName, properties, { cause });
+  async function open(inputs: Inputs) {
+    const api = kind.apiOf(inputs);
+    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+    return {
+      api,
+      client,
+      bound: new BoundObject(ctx, client, api.kinds.claim, inputs.claim, api.finalizers.claim),
+    };
   }
 
   return {
@@ -161,89 +136,72 @@ export function bindingProvider<Own extends object>(
     },
 
     async create(inputs) {
-      const { claim } = inputs;
-      const { kinds, finalizers } = kind.apiOf(inputs);
-      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-      const found = await getOwnedObject(client, kinds.claim, inputs.claim, inputs, null);
-      const blocked = blockedDeletion(kinds.claim, found, finalizers.claim);
-      if (blocked !== undefined) throw partialFailure(inputs, recordedBucketName(inputs, found), blocked);
-      requireNotTerminating(kinds.claim, claim, found);
-      const bucketName = await resolveBucketName(client, inputs, found);
-      const outs = { ...inputs, bucketName, drift: [] };
-      let protectedNow = false;
-      try {
-        await addFinalizers(client, kinds.claim, claim, claim.uid, [finalizers.claim], found);
-        protectedNow = true;
-        await bindStatic(ctx, client, kind.apiOf(inputs), outs);
-        return {
-          id: bucketName,
-          outs: outputsOf({ ...outs, bucketUid: await writeBucket(client, bucketName, [inputs]) }),
-        };
-      } catch (error) {
-        if (!protectedNow && isRejection(error)) throw error;
-        // The finalizer may have been added.
-        throw partialFailure(inputs, bucketName, errorText(error), error);
-      }
+      const { api, client, bound } = await open(inputs);
+      const found = await getOwnedObject(client, api.kinds.claim, inputs.claim, inputs, null);
+      const outs = { ...inputs, bucketName: bucketNameFor(inputs, found), drift: [] };
+      const id = outs.bucketName;
+      const failure = (error: unknown) =>
+        partialFailure(id, inputs, outputsOf({ ...outs, drift: ["not bound"] }), error);
+      return bound.bind(found, {
+        validate: () => requireUsable(client, inputs, id),
+        async bind() {
+          try {
+            await bindStatic(ctx, client, api, outs);
+            return { id, outs: outputsOf({ ...outs, bucketUid: await writeBucket(client, id, [inputs]) }) };
+          } catch (error) {
+            // The Bucket may have been created or reserved.
+            throw failure(error);
+          }
+        },
+        failure,
+      });
     },
 
     async update(_id, olds, news) {
-      const { kinds, finalizers } = kind.apiOf(news);
-      const client = await ctx.clusters.connect(news.kubernetes ?? {});
+      const { api, client, bound } = await open(news);
       const outs = { ...news, bucketName: olds.bucketName, drift: [] };
       if (isRecreated(olds.claim, news.claim)) {
-        await getOwnedObject(client, kinds.claim, news.claim, news, null);
-        if (isStatic(olds)) await clearReservation(client, kind.apiOf(news), olds.bucketName, olds.claim);
+        await getOwnedObject(client, api.kinds.claim, news.claim, news, null);
+        if (isStatic(olds)) await clearReservation(client, api, olds.bucketName, olds.claim);
       }
-      await addFinalizers(client, kinds.claim, news.claim, news.claim.uid, [finalizers.claim]);
-      await bindStatic(ctx, client, kind.apiOf(news), outs);
+      await bound.protect();
+      await bindStatic(ctx, client, api, outs);
       const bucketUid = await writeBucket(client, olds.bucketName, [news, olds], olds.bucketUid ?? null);
       return { outs: outputsOf({ ...outs, bucketUid }) };
     },
 
     async read(id, recorded) {
       const props = requireRecorded(kind.resource, id, recorded);
-      const api = kind.apiOf(props);
-      const claimKind = api.kinds.claim;
-      const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const found = await client.get(claimKind, props.claim);
-      const same = found?.metadata.uid === props.claim.uid;
-      // A binding that lost its claim stays in the state: its update binds the recreated claim to the same Bucket.
-      const drift = same
-        ? [...driftOf(api, found, props), ...(await bucketDrift(client, props))]
-        : [`the ${claimKind.kind} ${found === undefined ? "is gone" : "has another UID"}`];
-      if (same) warnIfTerminating(ctx, claimKind, found);
-      const outs = outputsOf({ ...props, drift });
-      return refreshed(id, outs, [...bindingInputKeys, ...kind.ownKeys]);
+      const { api, client, bound } = await open(props);
+      const { found, drift } = await bound.read();
+      if (found !== undefined) drift.push(...(await bindingDrift(client, api, found, props)));
+      return refreshed(id, outputsOf({ ...props, drift }), [...bindingInputKeys, ...kind.ownKeys]);
     },
 
     async delete(_id, props) {
-      const { claim, bucketName } = props;
-      const api = kind.apiOf(props);
-      const claimKind = api.kinds.claim;
-      const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const present = await client.get(claimKind, claim);
-      const found = requireOwnedForDelete(ctx.identity, claimKind, claim, present, claim.uid, props);
-      // OS1-072: a static claim has no bucket resource that would check this.
-      if (found !== undefined) await requireNoForeignAccess(ctx, client, api, claim, props, "claim");
-      if (isStatic(props)) await clearReservation(client, api, bucketName, claim);
-      else await deleteBucketObject(ctx, client, api, props);
-      if (found === undefined) return;
-      // Includes a claim restored from a backup, because @pulumi/kubernetes deletes by name.
-      const isOwn = ownedBy(ctx.identity, claim.uid, props);
-      await removeFinalizers(client, claimKind, claim, isOwn, [api.finalizers.claim], found);
+      const { api, client, bound } = await open(props);
+      await bound.release(props, async (found) => {
+        // OS1-072: a static claim has no bucket resource that would check this.
+        if (found !== undefined) await requireNoForeignAccess(ctx, client, api, props.claim, props, "claim");
+        if (isStatic(props)) await clearReservation(client, api, props.bucketName, props.claim);
+        else await deleteBucketObject(ctx, client, api, props);
+      });
     },
   };
 }
 
-function driftOf(api: ClaimedApi, claim: KubernetesObject, props: BindingOutputs): string[] {
-  const { kinds, finalizers, fields } = api;
-  const prefix = `${kinds.claim.kind}'s`;
-  const drift = finalizerDrift(kinds.claim.kind, claim, finalizers.claim);
+async function bindingDrift(
+  client: KubernetesClient,
+  api: ClaimedApi,
+  claim: KubernetesObject,
+  props: BindingOutputs,
+): Promise<string[]> {
+  const { kinds, fields } = api;
+  if (!isStatic(props))
+    return bucketObjectDrift(api, await client.get(kinds.bucket, { name: props.bucketName }), props);
   const { bucketName, ready } = claimStatus(api, claim);
-  if (isStatic(props) && (bucketName !== props.bucketName || !ready)) {
-    drift.push(`${prefix} status.${fields.bucketName} or status.${fields.ready} was changed`);
-  }
-  return drift;
+  if (bucketName === props.bucketName && ready) return [];
+  return [`${kinds.claim.kind}'s status.${fields.bucketName} or status.${fields.ready} was changed`];
 }
 
 /** A static Bucket is already ready, so the claim becomes ready at once. */

@@ -2,18 +2,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import { warnIfTerminating } from "../../lifecycle/terminating";
+import { BoundObject } from "../../lifecycle/bound-object";
 import { DynamicResource } from "../../pulumi/resource";
 import { CosiError } from "../../util/errors";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireSecretCreatable } from "../../kubernetes/dry-run";
-import {
-  addFinalizers,
-  removeFinalizers,
-  waitForDeletion,
-  finalizerDrift,
-} from "../../kubernetes/finalizers";
-import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
+import { addFinalizers, releaseAndDelete, finalizerDrift } from "../../kubernetes/finalizers";
+import { getOwnedObject } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import {
@@ -25,13 +21,7 @@ import {
 } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
 import { diffResult } from "../../kubernetes/recorded";
-import {
-  boundObjectDrift,
-  bindWithFinalizer,
-  setProvisionerLabel,
-  provisionerLabels,
-  finalizer,
-} from "../cosi-proposals/objects";
+import { setProvisionerLabel, provisionerLabels, finalizer } from "../cosi-proposals/objects";
 import { untrackedCauses } from "../../lifecycle/untracked";
 import { awaitSecretName } from "./app-secret";
 import { chooseClass, type ChosenClass } from "./class-choice";
@@ -125,48 +115,40 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(inputs) {
-      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-      return { id: contentOf(inputs), outs: await reconcile(ctx, client, inputs, null) };
+      return { id: contentOf(inputs), outs: await reconcile(ctx, inputs, null) };
     },
 
     async update(_id, olds, news) {
-      const client = await ctx.clusters.connect(news.kubernetes ?? {});
       // Prefer the stored class. It is absent only if the create failed early.
       const inputs = { ...news, bucketClass: olds.bucketClass ?? news.bucketClass ?? null };
       const contentName = isRecreated(olds.bucket, news.bucket)
-        ? await relinkContent(client, olds, news)
+        ? await relinkContent(ctx, olds, news)
         : olds.contentName;
       const named = contentName === undefined ? inputs : { ...inputs, contentName };
-      return { outs: await reconcile(ctx, client, named, olds.bucket.uid) };
+      return { outs: await reconcile(ctx, named, olds.bucket.uid) };
     },
 
     async refresh(props) {
-      const kinds = kindsOfModel(props.model);
-      const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const found = await client.get(kinds.bucket, props.bucket);
-      // A binding that lost its Bucket stays in the state: its update binds the recreated Bucket to the same content.
-      const drift = boundObjectDrift(ctx, kinds.bucket, found, props.bucket.uid);
-      if (found?.metadata.uid === props.bucket.uid)
-        drift.push(...(await driftOf(ctx, client, kinds, props, found)));
+      const { kinds, client, bound } = await open(ctx, props);
+      const { found, drift } = await bound.read();
+      if (found !== undefined) drift.push(...(await driftOf(ctx, client, kinds, props, found)));
       return contentOutputs({ ...props, drift });
     },
 
     async delete(_id, props) {
-      const kinds = kindsOfModel(props.model);
-      const { bucket } = props;
-      const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const found = await client.get(kinds.bucket, bucket);
-      requireOwnedForDelete(ctx.identity, kinds.bucket, bucket, found, bucket.uid, props);
-      await removeContent(client, kinds, props);
-      // @pulumi/kubernetes deletes by name, so release a recreated Bucket too.
-      await removeFinalizers(client, kinds.bucket, bucket, ownedBy(ctx.identity, bucket.uid, props), [
-        finalizer,
-      ]);
+      const { kinds, client, bound } = await open(ctx, props);
+      await bound.release(props, () => removeContent(client, kinds, props));
     },
   });
 }
 
 export const provider = createProvider(processContext);
+
+async function open(ctx: RunContext, { model, kubernetes, bucket }: ContentInputs) {
+  const kinds = kindsOfModel(model);
+  const client = await ctx.clusters.connect(kubernetes ?? {});
+  return { kinds, client, bound: new BoundObject(ctx, client, kinds.bucket, bucket, finalizer) };
+}
 
 /** The class name; `undefined` while it is unknown. */
 function classNameIn({ bucketClass, bucketClassName }: ContentInputs): string | undefined {
@@ -200,12 +182,8 @@ function rejectUnsafeReplacement(
 }
 
 /** Points the BucketContent at the recreated Bucket; the BucketBinding then writes `bucketRef`. @returns Its name. */
-async function relinkContent(
-  client: KubernetesClient,
-  olds: ContentOutputs,
-  news: ContentInputs,
-): Promise<string> {
-  const kinds = kindsOfModel(news.model);
+async function relinkContent(ctx: RunContext, olds: ContentOutputs, news: ContentInputs): Promise<string> {
+  const { kinds, client } = await open(ctx, news);
   const name = contentOf(olds);
   await getOwnedObject(client, kinds.bucket, news.bucket, news, null);
   await relink(client, kinds.bucketContent, { name }, [news, olds], {
@@ -218,14 +196,13 @@ async function relinkContent(
 /** @param recorded The Bucket's UID in the state. */
 async function reconcile(
   ctx: RunContext,
-  client: KubernetesClient,
   inputs: ContentInputs,
   recorded: string | null,
 ): Promise<ContentOutputs> {
-  const kinds = kindsOfModel(inputs.model);
+  const { kinds, client, bound } = await open(ctx, inputs);
   const { bucket } = inputs;
   const found = await getOwnedObject(client, kinds.bucket, bucket, inputs, recorded);
-  return bindWithFinalizer(client, kinds.bucket, found, {
+  return bound.bind(found, {
     async bind() {
       await writeStatus(client, kinds.bucket, bucket, (object) =>
         readBucket(object).phase === "" ? { phase: "Pending" } : undefined,
@@ -326,9 +303,8 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
   }
   const { uid } = object.metadata;
   await writeStatus(client, kinds.bucketContent, { name, uid }, { phase: "Released" });
-  await removeFinalizers(client, kinds.bucketContent, { name }, uid, [finalizer]);
-  if (uid !== undefined) await client.delete(kinds.bucketContent, { name }, { uid });
-  await waitForDeletion(client, kinds.bucketContent, { name }, uid, [finalizer]);
+  const known = client.lastWritten(kinds.bucketContent, { name, uid }) ?? object;
+  await releaseAndDelete(client, kinds.bucketContent, known, [finalizer]);
 }
 
 async function driftOf(

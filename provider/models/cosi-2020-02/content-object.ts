@@ -1,4 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
+import { createOrGet } from "../../kubernetes/finalizers";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import {
   describe,
@@ -8,7 +9,7 @@ import {
 } from "../../kubernetes/object";
 import { componentAnnotations } from "../../kubernetes/ownership";
 import { deleteSentAnnotation } from "../../lifecycle/pending-operation";
-import { provisionerLabels, createOrGet, finalizer } from "../cosi-proposals/objects";
+import { provisionerLabels, finalizer } from "../cosi-proposals/objects";
 import type { ChosenClass } from "./class-choice";
 import { contentOf, type ContentInputs } from "./content-state";
 import { bucketAnnotation, type Kinds } from "./kinds";

@@ -4,11 +4,12 @@ import { componentAnnotations } from "../../kubernetes/ownership";
 import { withSecretCopy } from "../../lifecycle/class-edits";
 import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
 import { errorText } from "../../util/error-text";
+import { BoundObject } from "../../lifecycle/bound-object";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue, readRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
-import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
+import { createOrGet, releaseAndDelete } from "../../kubernetes/finalizers";
+import { getOwnedObject } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
@@ -16,15 +17,7 @@ import { describe, type KubernetesObject, identityString } from "../../kubernete
 import { relink } from "../../kubernetes/relink";
 import { diffResult } from "../../kubernetes/recorded";
 import { untrackedMessage } from "../../lifecycle/untracked";
-import {
-  setProvisionerLabel,
-  boundObjectDrift,
-  bindWithFinalizer,
-  isProtected,
-  provisionerLabels,
-  createOrGet,
-  finalizer,
-} from "../cosi-proposals/objects";
+import { setProvisionerLabel, isProtected, provisionerLabels, finalizer } from "../cosi-proposals/objects";
 import { chooseAccessClass, chooseAccessedBucket, chooseBucketRequest } from "./access-choice";
 import {
   accessRequestInputKeys,
@@ -113,13 +106,12 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(inputs) {
-      const outs = await reconcile(await ctx.clusters.connect(inputs.kubernetes ?? {}), inputs);
+      const outs = await reconcile(ctx, inputs);
       return { id: outs.accessUid, outs };
     },
 
     async update(_id, olds, news) {
-      const client = await ctx.clusters.connect(news.kubernetes ?? {});
-      const kinds = kindsOfModel(news.model);
+      const { kinds, client, bound } = await open(ctx, news);
       // The Bucket and class were validated at creation. Later changes to them do not affect the grant.
       const { bucketId, bucketInfo, protocolFields, accessUid } = olds;
       const known = {
@@ -130,7 +122,7 @@ export function createProvider(ctx: RunContext) {
       const { request } = known;
       const found = await getOwnedObject(client, kinds.bucketAccessRequest, request, known, olds.request.uid);
       requireNotTerminating(kinds.bucketAccessRequest, request, found);
-      await addFinalizers(client, kinds.bucketAccessRequest, request, request.uid, [finalizer]);
+      await bound.protect();
       if ((olds.drift ?? []).length > 0) await restoreAnnotation(client, kinds, olds);
       const resolved = { bucketId, bucketInfo, protocolFields, accessUid, drift: [] };
       if (isRecreated(olds.request, request) && known.accessClass !== null) {
@@ -144,65 +136,46 @@ export function createProvider(ctx: RunContext) {
     },
 
     async refresh(props) {
-      const kinds = kindsOfModel(props.model);
-      const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const found = await client.get(kinds.bucketAccessRequest, props.request);
-      // A binding that lost its request stays in the state: its update binds the recreated request to the same account.
-      const same = found?.metadata.uid === props.request.uid;
+      const { kinds, client, bound } = await open(ctx, props);
+      const { found, drift } = await bound.read();
+      if (found === undefined) return accessRequestOutputs({ ...props, drift });
       const access = await client.get(kinds.bucketAccess, { name: accessNameOf(props.request) });
       // A recreated BucketAccess has a new UID, which the Secret's ownerReference needs.
-      if (same && access?.metadata.uid !== props.accessUid) return undefined;
-      const drift = boundObjectDrift(ctx, kinds.bucketAccessRequest, found, props.request.uid);
-      if (same && access !== undefined && lacksAnnotation(access, props)) {
+      if (access?.metadata.uid !== props.accessUid) return undefined;
+      if (lacksAnnotation(access, props))
         drift.push(`BucketAccess's annotation ${accessRequestAnnotation} is missing`);
-      }
       return accessRequestOutputs({ ...props, drift });
     },
 
     async delete(_id, props) {
-      const kinds = kindsOfModel(props.model);
-      const { request } = props;
-      const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const found = await client.get(kinds.bucketAccessRequest, request);
-      requireOwnedForDelete(ctx.identity, kinds.bucketAccessRequest, request, found, request.uid, props);
-      const isRequest = ownedBy(ctx.identity, request.uid, props);
-      const access = { name: accessNameOf(request) };
-      const object = await client.get(kinds.bucketAccess, access);
-      const { uid, finalizers = [] } = object?.metadata ?? {};
-      const isOwned = object !== undefined && belongsToRequest(object, props);
-      if (isOwned && finalizers.includes(finalizer)) {
-        // Its entry in the Bucket's bindings would block the Bucket's deletion forever.
-        throw new RejectedError(
-          "UntrackedResource",
-          untrackedMessage(kinds.bucketAccess, object, [finalizer], "an account", false),
-        );
-      }
-      await setPhase(client, kinds.bucketAccessRequest, request, { phase: "Deleting" });
-      if (uid !== undefined && isOwned) {
-        await client.delete(kinds.bucketAccess, access, { uid });
-        await waitForDeletion(client, kinds.bucketAccess, access, uid, [finalizer]);
-      }
-      // @pulumi/kubernetes deletes by name, so release a recreated request too.
-      await removeFinalizers(client, kinds.bucketAccessRequest, request, isRequest, [finalizer]);
+      const { kinds, client, bound } = await open(ctx, props);
+      await bound.release(props, () => removeAccess(client, kinds, props));
     },
   });
 }
 
 export const provider = createProvider(processContext);
 
+async function open(ctx: RunContext, { model, kubernetes, request }: AccessRequestInputs) {
+  const kinds = kindsOfModel(model);
+  const client = await ctx.clusters.connect(kubernetes ?? {});
+  return {
+    kinds,
+    client,
+    bound: new BoundObject(ctx, client, kinds.bucketAccessRequest, request, finalizer),
+  };
+}
+
 function classNameOf({ accessClass, accessClassName }: AccessRequestInputs): string | null | undefined {
   return isRecord(accessClass) ? accessClass.name : accessClassName;
 }
 
-async function reconcile(
-  client: KubernetesClient,
-  inputs: AccessRequestInputs,
-): Promise<AccessRequestOutputs> {
-  const kinds = kindsOfModel(inputs.model);
+async function reconcile(ctx: RunContext, inputs: AccessRequestInputs): Promise<AccessRequestOutputs> {
+  const { kinds, client, bound } = await open(ctx, inputs);
   const { request } = inputs;
   const kind = kinds.bucketAccessRequest;
   const found = await getOwnedObject(client, kind, request, inputs, null);
-  return bindWithFinalizer(client, kind, found, {
+  return bound.bind(found, {
     async bind() {
       if (!isProtected(found)) await setPhase(client, kind, request, { phase: "Pending" });
       const bucket = await chooseAccessedBucket(client, kinds, inputs);
@@ -250,6 +223,25 @@ async function writeAccess(
   if (existing !== undefined) return adoptAccess(client, kinds, inputs, existing, object.spec);
   const { found, existed } = await createOrGet(client, kinds.bucketAccess, object);
   return existed ? adoptAccess(client, kinds, inputs, found, object.spec) : uidOf(found);
+}
+
+/** Deletes the BucketAccess. Runs after its account was revoked. */
+async function removeAccess(
+  client: KubernetesClient,
+  kinds: Kinds,
+  props: AccessRequestOutputs,
+): Promise<void> {
+  const object = await client.get(kinds.bucketAccess, { name: accessNameOf(props.request) });
+  const isOwned = object !== undefined && belongsToRequest(object, props);
+  if (isOwned && isProtected(object)) {
+    // Its entry in the Bucket's bindings would block the Bucket's deletion forever.
+    throw new RejectedError(
+      "UntrackedResource",
+      untrackedMessage(kinds.bucketAccess, object, [finalizer], "an account", false),
+    );
+  }
+  await setPhase(client, kinds.bucketAccessRequest, props.request, { phase: "Deleting" });
+  if (isOwned) await releaseAndDelete(client, kinds.bucketAccess, object, [finalizer]);
 }
 
 /** Matches by annotation, or by UID if the annotation was removed. */

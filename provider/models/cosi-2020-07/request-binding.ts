@@ -1,13 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { componentAnnotations } from "../../kubernetes/ownership";
 import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
+import { BoundObject } from "../../lifecycle/bound-object";
 import { DynamicResource } from "../../pulumi/resource";
 import { CosiError } from "../../util/errors";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
-import { removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
-import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
+import { createOrGet, waitForDeletion } from "../../kubernetes/finalizers";
+import { getOwnedObject } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata } from "../../kubernetes/metadata";
@@ -15,15 +16,7 @@ import { describe, type KubernetesObject, identityString, hasAnnotation } from "
 import { relink } from "../../kubernetes/relink";
 import { diffResult } from "../../kubernetes/recorded";
 import { untrackedCauses } from "../../lifecycle/untracked";
-import {
-  boundObjectDrift,
-  bindWithFinalizer,
-  isProtected,
-  setProvisionerLabel,
-  provisionerLabels,
-  createOrGet,
-  finalizer,
-} from "../cosi-proposals/objects";
+import { isProtected, setProvisionerLabel, provisionerLabels, finalizer } from "../cosi-proposals/objects";
 import { isDeleting, requestDeletedAnnotation, requireUnbound } from "./bindings";
 import { chooseBucket, chooseClass, permittedNamespaces, RequestRejectedError } from "./bucket-choice";
 import { type Kinds, kindsOfModel, requestAnnotation } from "./kinds";
@@ -108,53 +101,46 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(inputs) {
-      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-      return { id: bucketOf(inputs), outs: await reconcile(ctx, client, inputs, null) };
+      return { id: bucketOf(inputs), outs: await reconcile(ctx, inputs, null) };
     },
 
     async update(_id, olds, news) {
-      const client = await ctx.clusters.connect(news.kubernetes ?? {});
       // A class from the cluster is read only once, at creation.
       const [first, second] = news.byDefault === true ? [olds, news] : [news, olds];
       const inputs = { ...news, bucketClass: first.bucketClass ?? second.bucketClass ?? null };
-      if (isRecreated(olds.request, news.request)) await relinkBucket(client, olds, inputs);
-      return { outs: await reconcile(ctx, client, inputs, olds.request.uid) };
+      if (isRecreated(olds.request, news.request)) await relinkBucket(ctx, olds, inputs);
+      return { outs: await reconcile(ctx, inputs, olds.request.uid) };
     },
 
     async refresh(props) {
-      const kinds = kindsOfModel(props.model);
-      const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const found = await client.get(kinds.bucketRequest, props.request);
-      // A binding that lost its request stays in the state: its update binds the recreated request to the same Bucket.
-      const drift = boundObjectDrift(ctx, kinds.bucketRequest, found, props.request.uid);
+      const { kinds, client, bound } = await open(ctx, props);
+      const { found, drift } = await bound.read();
       const bucket = { name: bucketOf(props) };
-      if (
-        found?.metadata.uid === props.request.uid &&
-        (await client.get(kinds.bucket, bucket)) === undefined
-      ) {
+      if (found !== undefined && (await client.get(kinds.bucket, bucket)) === undefined) {
         drift.push(`${describe(kinds.bucket, bucket)} is missing`);
       }
       return requestOutputs({ ...props, drift });
     },
 
     async delete(_id, props) {
-      const kinds = kindsOfModel(props.model);
-      const { request } = props;
-      const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const found = await client.get(kinds.bucketRequest, request);
-      requireOwnedForDelete(ctx.identity, kinds.bucketRequest, request, found, request.uid, props);
-      await releaseBucket(ctx, client, kinds, props);
-      if (found !== undefined && readStatus(found).phase !== "Deleted") {
-        await setPhase(client, kinds.bucketRequest, request, { phase: "Deleting" });
-      }
-      // @pulumi/kubernetes deletes by name, so release a recreated request too.
-      const isOwned = ownedBy(ctx.identity, request.uid, props);
-      await removeFinalizers(client, kinds.bucketRequest, request, isOwned, [finalizer]);
+      const { kinds, client, bound } = await open(ctx, props);
+      await bound.release(props, async (found) => {
+        await releaseBucket(ctx, client, kinds, props);
+        if (found !== undefined && readStatus(found).phase !== "Deleted") {
+          await setPhase(client, kinds.bucketRequest, props.request, { phase: "Deleting" });
+        }
+      });
     },
   });
 }
 
 export const provider = createProvider(processContext);
+
+async function open(ctx: RunContext, { model, kubernetes, request }: RequestInputs) {
+  const kinds = kindsOfModel(model);
+  const client = await ctx.clusters.connect(kubernetes ?? {});
+  return { kinds, client, bound: new BoundObject(ctx, client, kinds.bucketRequest, request, finalizer) };
+}
 
 /** The class name: `""` for the default class, `undefined` if not specified. */
 function classNameOf({ bucketClass, bucketClassName, byDefault }: RequestInputs): string | undefined {
@@ -207,14 +193,10 @@ function keepsName(
 }
 
 /** Points the Bucket at the recreated request. In a rebuilt cluster, the permitted namespaces have new UIDs too. */
-async function relinkBucket(
-  client: KubernetesClient,
-  olds: RequestOutputs,
-  news: RequestInputs,
-): Promise<void> {
+async function relinkBucket(ctx: RunContext, olds: RequestOutputs, news: RequestInputs): Promise<void> {
   const { request, bucketClass = null } = news;
   if (bucketClass === null) return;
-  const kinds = kindsOfModel(news.model);
+  const { kinds, client } = await open(ctx, news);
   await getOwnedObject(client, kinds.bucketRequest, request, news, null);
   await relink(client, kinds.bucket, { name: bucketOf(news) }, [news, olds], {
     metadata: { annotations: { [requestAnnotation]: identityString(request) } },
@@ -227,15 +209,14 @@ async function relinkBucket(
 /** @param recorded The request's UID in the state. */
 async function reconcile(
   ctx: RunContext,
-  client: KubernetesClient,
   inputs: RequestInputs,
   recorded: string | null,
 ): Promise<RequestOutputs> {
-  const kinds = kindsOfModel(inputs.model);
+  const { kinds, client, bound } = await open(ctx, inputs);
   const { request } = inputs;
   const kind = kinds.bucketRequest;
   const found = await getOwnedObject(client, kind, request, inputs, recorded);
-  return bindWithFinalizer(client, kind, found, {
+  return bound.bind(found, {
     async bind() {
       const { phase } = readStatus(found);
       if (!isProtected(found) || phase === "" || phase.startsWith("Err")) {

@@ -1,12 +1,13 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import {
+  createOrGet,
   createVerified,
   removeFinalizers,
   waitForDeletion,
   withFinalizer,
   finalizerDrift,
 } from "../../kubernetes/finalizers";
-import { KubernetesError, RejectedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireNotTerminating, type ObjectChange, withNulls } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject, hasAnnotation, type ObjectIdentity } from "../../kubernetes/object";
 import { isWrittenBy } from "../../kubernetes/ownership";
@@ -64,18 +65,9 @@ export async function writeObjectBucket(
     found = undefined;
   }
   if (found === undefined) {
-    try {
-      return await ensureClaimRef(
-        ctx,
-        client,
-        content,
-        await createVerified(client, objectBucketKind, objectOf(content)),
-      );
-    } catch (error) {
-      if (!(error instanceof KubernetesError && error.conflict)) throw error;
-      found = await client.get(objectBucketKind, reference);
-      if (found === undefined) throw error;
-    }
+    const created = await createOrGet(client, objectBucketKind, objectOf(content));
+    if (!created.existed) return ensureClaimRef(ctx, client, content, created.found);
+    found = created.found;
   }
   const change = (object: KubernetesObject): ObjectChange | undefined => {
     requireOwn(content, object);

@@ -276,7 +276,7 @@ describe("the binding of a claim to its Bucket", function () {
         await removeByHand(kube.client, bucketClaimKind, inputs.claim);
         if (isThere) await newClaim();
         const seen = await binding.read(outputs);
-        const drift = isThere ? "has another UID" : "is gone";
+        const drift = isThere ? "was recreated" : "is missing";
         assert.deepEqual(seen.outputs["drift"], [`the BucketClaim ${drift}`]);
         await removeFinalizers(kube.client, bucketKind, { name: id }, undefined, [finalizers.bucket]);
         await binding.delete(seen.outputs);
