@@ -1,3 +1,4 @@
+import type { KubernetesKind } from "../kubernetes/object";
 import { CosiError } from "../util/errors";
 
 /** A model with a configurable API group. Its stored name ends with the group. */
@@ -7,6 +8,21 @@ export interface GroupedModel<Kinds> {
   readonly groupOfModel: (modelName: string) => string | undefined;
   /** @throws CosiError for the name of another model. */
   readonly kindsOfModel: (modelName: string) => Kinds;
+}
+
+/** The kinds of version `v1alpha1` in a group, keyed by their names with a lower-case first letter. */
+export function kindsIn<Name extends string>(
+  group: string,
+  names: readonly Name[],
+): { readonly group: string; readonly apiVersion: string } & Readonly<
+  Record<Uncapitalize<Name>, KubernetesKind>
+> {
+  const apiVersion = `${group}/v1alpha1`;
+  const kinds = names.map((kind) => [
+    kind.charAt(0).toLowerCase() + kind.slice(1),
+    { apiVersion, kind, plural: kind.toLowerCase() + (kind.endsWith("s") ? "es" : "s") },
+  ]);
+  return { group, apiVersion, ...(Object.fromEntries(kinds) as Record<Uncapitalize<Name>, KubernetesKind>) };
 }
 
 /** @param prefix For example `deployment-v1alpha1:`. */

@@ -1,35 +1,20 @@
-import type { KubernetesKind } from "../../kubernetes/object";
-import { groupedModel } from "../../lifecycle/group-of-model";
+import { groupedModel, kindsIn } from "../../lifecycle/group-of-model";
 
 export const defaultGroup = "cosi.io";
-const version = "v1alpha1";
 
 /** Source: COSI proposal of 2020-07-08, APIs. */
-export interface Kinds {
-  readonly group: string;
-  readonly apiVersion: string;
-  readonly bucket: KubernetesKind;
-  readonly bucketClass: KubernetesKind;
-  readonly bucketRequest: KubernetesKind;
-  readonly bucketAccess: KubernetesKind;
-  readonly bucketAccessClass: KubernetesKind;
-  readonly bucketAccessRequest: KubernetesKind;
+export function kindsOf(group: string) {
+  return kindsIn(group, [
+    "Bucket",
+    "BucketClass",
+    "BucketRequest",
+    "BucketAccess",
+    "BucketAccessClass",
+    "BucketAccessRequest",
+  ]);
 }
 
-export function kindsOf(group: string): Kinds {
-  const apiVersion = `${group}/${version}`;
-  const kind = (name: string, plural: string): KubernetesKind => ({ apiVersion, kind: name, plural });
-  return {
-    group,
-    apiVersion,
-    bucket: kind("Bucket", "buckets"),
-    bucketClass: kind("BucketClass", "bucketclasses"),
-    bucketRequest: kind("BucketRequest", "bucketrequests"),
-    bucketAccess: kind("BucketAccess", "bucketaccesses"),
-    bucketAccessClass: kind("BucketAccessClass", "bucketaccessclasses"),
-    bucketAccessRequest: kind("BucketAccessRequest", "bucketaccessrequests"),
-  };
-}
+export type Kinds = ReturnType<typeof kindsOf>;
 
 export const { modelNameOf, groupOfModel, kindsOfModel } = groupedModel("cosi-2020-07:", kindsOf);
 

@@ -1,34 +1,20 @@
-import type { KubernetesKind } from "../../kubernetes/object";
-import { groupedModel } from "../../lifecycle/group-of-model";
+import { groupedModel, kindsIn } from "../../lifecycle/group-of-model";
 import type { ClaimedApi } from "../claimed/claimed-api";
 
 /** DEP-091: the published API group. */
 export const defaultGroup = "platform.plural.sh";
-const version = "v1alpha1";
 
-export interface Kinds {
-  readonly group: string;
-  readonly apiVersion: string;
-  readonly deployment: KubernetesKind;
-  readonly deploymentClass: KubernetesKind;
-  readonly deploymentRequest: KubernetesKind;
-  readonly deploymentAccess: KubernetesKind;
-  readonly deploymentAccessClass: KubernetesKind;
+export function kindsOf(group: string) {
+  return kindsIn(group, [
+    "Deployment",
+    "DeploymentClass",
+    "DeploymentRequest",
+    "DeploymentAccess",
+    "DeploymentAccessClass",
+  ]);
 }
 
-export function kindsOf(group: string): Kinds {
-  const apiVersion = `${group}/${version}`;
-  const kind = (name: string, plural: string): KubernetesKind => ({ apiVersion, kind: name, plural });
-  return {
-    group,
-    apiVersion,
-    deployment: kind("Deployment", "deployments"),
-    deploymentClass: kind("DeploymentClass", "deploymentclasses"),
-    deploymentRequest: kind("DeploymentRequest", "deploymentrequests"),
-    deploymentAccess: kind("DeploymentAccess", "deploymentaccesses"),
-    deploymentAccessClass: kind("DeploymentAccessClass", "deploymentaccessclasses"),
-  };
-}
+export type Kinds = ReturnType<typeof kindsOf>;
 
 export const { modelNameOf, groupOfModel, kindsOfModel } = groupedModel("deployment-v1alpha1:", kindsOf);
 
