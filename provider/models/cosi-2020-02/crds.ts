@@ -19,8 +19,12 @@ import { protocolBlocks } from "./specs";
 
 const otherGroup = "february.cosi.io";
 
-const accessMode = oneOf("What the credentials allow: ro read, wo write, rw both.", ["ro", "wo", "rw"], "rw");
-const parameters = stringMap("Settings for the driver, sent as they are.");
+const accessMode = oneOf(
+  "Permissions of the credentials: ro (read), wo (write) or rw (both).",
+  ["ro", "wo", "rw"],
+  "rw",
+);
+const parameters = stringMap("Parameters that are passed to the driver unchanged.");
 
 const secretRef = (description: string): Schema =>
   object(
@@ -36,22 +40,22 @@ const secretRef = (description: string): Schema =>
 const blocks: Readonly<Record<ApiProtocol, Schema>> = {
   azureBlob: object({
     storageAccountName: string("Storage account of the container."),
-    accountKey: string("Never filled, as it is a secret: the key is in the Secret of secretRef."),
+    accountKey: string("Always empty. The key is in the Secret that secretRef names."),
     containerName: string("Name of the container in the backend."),
   }),
   s3: object({
-    endpoint: string("Address by which clients reach the bucket."),
-    accessKeyId: string("Id of the key that was issued."),
+    endpoint: string("Endpoint of the object store."),
+    accessKeyId: string("ID of the issued access key."),
     bucketName: string("Name of the bucket in the backend."),
     region: string("Region of the bucket."),
     signatureVersion,
-    userName: string("User that the key is of."),
+    userName: string("User that owns the key."),
   }),
   gcs: object({
     bucketName: string("Name of the bucket in the backend."),
-    privateKeyName: string("Name of the private key that was issued."),
+    privateKeyName: string("Name of the issued private key."),
     projectId: string("Project of the bucket."),
-    serviceAccount: string("Service account that the key is of."),
+    serviceAccount: string("Service account that owns the key."),
   }),
 };
 
@@ -89,14 +93,14 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         spec: object(
           {
             requestProtocol: oneOf("Protocol for which the app gets credentials.", apiProtocols),
-            bucketPrefix: string("Beginning of the name of a new bucket."),
-            bucketClassName: string("BucketClass that the bucket comes from.", notEmpty),
+            bucketPrefix: string("Name prefix of a new bucket."),
+            bucketClassName: string("Name of the BucketClass.", notEmpty),
             secretName: string("Secret in the same namespace that the credentials are written to."),
           },
           ["requestProtocol", "bucketClassName"],
         ),
         status: object({
-          bucketContentName: string("BucketContent that is bound."),
+          bucketContentName: string("Name of the bound BucketContent."),
           phase: oneOf("State of the Bucket.", ["Pending", "Bound"]),
           conditions,
         }),
@@ -116,25 +120,22 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
       fields: {
         spec: object(
           {
-            provisioner: string("Driver; absent for a static bucket without one.", notEmpty),
+            provisioner: string("Name of the driver. Optional for a static bucket.", notEmpty),
             releasePolicy,
             accessMode,
-            bucketClassName: string("BucketClass that the bucket comes from.", notEmpty),
-            protocol: oneOf("Protocol of the bucket: the block of its name is filled.", apiProtocols),
+            bucketClassName: string("Name of the BucketClass.", notEmpty),
+            protocol: oneOf("Protocol of the bucket. Selects one of the protocol fields.", apiProtocols),
             bucketRef: object(
               {
                 name: string("Name of the Bucket.", notEmpty),
                 namespace: string("Namespace of the Bucket.", notEmpty),
-                uuid: string(
-                  "UID of the Bucket: one that was deleted and made again is another one.",
-                  notEmpty,
-                ),
+                uuid: string("UID of the Bucket. A recreated Bucket does not match.", notEmpty),
                 resourceVersion: string("Version of the Bucket when it was bound."),
               },
               ["name", "namespace", "uuid"],
-              { description: "Bucket that is bound." },
+              { description: "The bound Bucket." },
             ),
-            secretRef: secretRef("Secret with the credentials, which the app's is a copy of."),
+            secretRef: secretRef("Source Secret, which is copied to the application's namespace."),
             ...Object.fromEntries(
               apiProtocols.map((protocol) => [protocolBlocks[protocol], blocks[protocol]]),
             ),
@@ -164,7 +165,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
       conflictingCrd: conflictingCrd("2020-02-27", "BucketClass", otherGroup),
       fields: {
         provisioner: string(
-          "Driver of the buckets; one that has none is static, and has secretRef.",
+          "Name of the driver. A class without one is static and requires secretRef.",
           notEmpty,
         ),
         supportedProtocols: stringList("Protocols of the object store: s3, gcs, azureBlob, or others.", {
@@ -174,10 +175,10 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         accessMode,
         releasePolicy,
         bucketIdentifier: stringMap(
-          "Where the bucket is that was there before: fields of a BucketContent's block, and settings for the driver. " +
-            "None for new buckets.",
+          "Identifies an existing bucket by the protocol fields of a BucketContent and by driver parameters. " +
+            "Omit it for new buckets.",
         ),
-        secretRef: secretRef("Secret with the credentials of a static bucket, which no driver is asked for."),
+        secretRef: secretRef("Secret with the credentials of a static bucket. No driver is called."),
         parameters,
       },
       required: ["supportedProtocols"],

@@ -25,13 +25,11 @@ const provisioner = string(
   { pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?/[^/\\s]{1,253}$" },
 );
 const anonymousAccessMode = oneOf(
-  "What callers without credentials may do: private, ro, wo or rw; publicRead is ro, publicReadWrite is rw.",
+  "Anonymous access: private, ro, wo or rw. publicRead means ro, and publicReadWrite means rw.",
   accessModeNames,
   "private",
 );
-const parameters = stringMap(
-  "Settings for the driver; keys that begin with cosi.io/ are for the orchestrator.",
-);
+const parameters = stringMap("Parameters for the driver. Keys with the prefix cosi.io/ are reserved.");
 
 const namespaces = (description: string): Schema => ({
   type: "array",
@@ -39,7 +37,7 @@ const namespaces = (description: string): Schema => ({
   items: object(
     {
       name: string("Name of the Namespace.", { minLength: 1 }),
-      uid: string("UID of the Namespace: one that was deleted and made again is another one."),
+      uid: string("UID of the Namespace. A recreated Namespace does not match."),
     },
     ["name"],
   ),
@@ -61,7 +59,7 @@ const protocolMembers = {
   ),
   s3: object(
     {
-      endpoint: string("Address by which clients reach the bucket."),
+      endpoint: string("Endpoint of the object store."),
       bucketName: string("Name of the bucket in the backend.", notEmpty),
       region: string("Region of the bucket."),
       signatureVersion,
@@ -100,18 +98,19 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
             provisioner,
             releasePolicy,
             anonymousAccessMode,
-            bucketClassName: string("BucketClass that the Bucket was made from; absent for one of an admin."),
-            bindings: stringList(
-              "Accesses that are bound, as <BucketAccess>:<namespace>/<BucketRequest>; without one nobody has access.",
-              { "x-kubernetes-list-type": "set" },
+            bucketClassName: string(
+              "Name of the BucketClass. Absent if an administrator created the Bucket.",
             ),
+            bindings: stringList("Bound accesses, as <BucketAccess>:<namespace>/<BucketRequest>.", {
+              "x-kubernetes-list-type": "set",
+            }),
             permittedNamespaces: namespaces(
               "Namespaces whose BucketRequests may bind to the Bucket; an empty list permits none.",
             ),
             protocol: object(
               {
                 protocolSignature: oneOf(
-                  "Protocol of the bucket: the member of its name is filled.",
+                  "Protocol of the bucket. Selects one of the protocol fields.",
                   protocolNames,
                 ),
                 ...protocolMembers,
@@ -152,12 +151,12 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         protocol: oneOf("Protocol of the buckets.", protocolNames),
         isDefaultBucketClass: {
           type: "boolean",
-          description: "The class is for requests of its protocol that name none; one for each protocol.",
+          description: "Makes this the default class of its protocol. Each protocol can have one.",
           default: false,
         },
         anonymousAccessMode,
         additionalPermittedNamespaces: namespaces(
-          "Namespaces whose BucketRequests may bind to the Buckets, beside the one of the request.",
+          "Additional namespaces whose BucketRequests may bind to the Buckets.",
         ),
         releasePolicy,
         parameters,
@@ -177,16 +176,10 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         spec: object(
           {
             protocol: oneOf("Protocol of the bucket.", protocolNames),
-            bucketPrefix: string(
-              "Beginning of the name of a new bucket; without effect beside bucketInstanceName.",
-            ),
-            bucketClassName: string(
-              "BucketClass of a new bucket; the default one of the protocol if absent.",
-            ),
+            bucketPrefix: string("Name prefix of a new bucket. Ignored if bucketInstanceName is set."),
+            bucketClassName: string("BucketClass of a new bucket. Defaults to the protocol's default class."),
             secretName: string("Secret in the same namespace with credentials for the driver."),
-            bucketInstanceName: string(
-              "Bucket that is bound; given by the user for one that exists, otherwise filled in by binding.",
-            ),
+            bucketInstanceName: string("Name of the bound Bucket. Set it to use an existing Bucket."),
           },
           ["protocol"],
         ),
@@ -214,7 +207,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
             bucketAccessRequestName: string("Name of the BucketAccessRequest.", notEmpty),
             bucketAccessRequestNamespace: string("Namespace of the BucketAccessRequest.", notEmpty),
             serviceAccountName: string(
-              "ServiceAccount of the request; absent where it has a Secret.",
+              "ServiceAccount of the request. Absent if the request uses a Secret.",
               notEmpty,
             ),
             accessSecretName: string(
@@ -247,8 +240,8 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         provisioner,
         protocol: oneOf("Protocol of the Buckets that the class is for.", protocolNames),
         policyActions: object({
-          allow: stringList("Actions that are allowed, in the words of the provisioner."),
-          deny: stringList("Actions that are denied, in the words of the provisioner."),
+          allow: stringList("Allowed actions, as the provisioner names them."),
+          deny: stringList("Denied actions, as the provisioner names them."),
         }),
         parameters,
       },
@@ -266,9 +259,12 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
               "Secret in the same namespace that the credentials are written to.",
               notEmpty,
             ),
-            bucketInstance: string("Bucket that is accessed.", notEmpty),
-            bucketAccessClassName: string("BucketAccessClass, which says what is allowed.", notEmpty),
-            bucketAccessName: string("BucketAccess that is bound; filled in by binding."),
+            bucketInstance: string("Name of the Bucket to access.", notEmpty),
+            bucketAccessClassName: string(
+              "Name of the BucketAccessClass that defines the permissions.",
+              notEmpty,
+            ),
+            bucketAccessName: string("Name of the bound BucketAccess. Set during binding."),
           },
           ["bucketInstance", "bucketAccessClassName"],
           { "x-kubernetes-validations": [exactlyOne("serviceAccountName", "accessSecretName")] },

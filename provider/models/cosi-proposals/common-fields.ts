@@ -1,12 +1,12 @@
 import { object, oneOf, string, type Schema } from "../../kubernetes/crd-schema";
 
 export const releasePolicy = oneOf(
-  "What becomes of the backend's bucket: Retain keeps it, Delete destroys it with its content.",
+  "Whether the backend bucket and its data are retained or deleted: Retain or Delete.",
   ["Retain", "Delete"],
   "Retain",
 );
 
-export const message = string("Reason of the phase, for people.");
+export const message = string("Human-readable details of the phase.");
 
 export const conditions: Schema = {
   type: "array",
@@ -15,13 +15,13 @@ export const conditions: Schema = {
     {
       type: string("Type of the condition."),
       status: oneOf("State of the condition.", ["True", "False", "Unknown"]),
-      reason: string("Reason of the last change, in one word."),
-      message: string("Reason of the last change, for people."),
-      lastTransitionTime: string("When the state changed last.", { format: "date-time" }),
+      reason: string("CamelCase reason for the last transition."),
+      message: string("Human-readable details of the last transition."),
+      lastTransitionTime: string("Time of the last transition.", { format: "date-time" }),
       observedGeneration: {
         type: "integer",
         format: "int64",
-        description: "Generation of the object that the condition is about.",
+        description: "Generation that the condition is based on.",
       },
     },
     ["type", "status"],
@@ -30,4 +30,4 @@ export const conditions: Schema = {
   "x-kubernetes-list-map-keys": ["type"],
 };
 
-export const signatureVersion = oneOf("Version of the signatures of requests.", ["V2", "V4"]);
+export const signatureVersion = oneOf("S3 signature version.", ["V2", "V4"]);

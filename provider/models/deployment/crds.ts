@@ -11,9 +11,9 @@ import {
 } from "../../kubernetes/crd-schema";
 import { kindsOf } from "./kinds";
 
-const driverName = string("Name of the driver, as it reports it.", { ...notEmpty, maxLength: 63 });
+const driverName = string("Name that the driver reports.", { ...notEmpty, maxLength: 63 });
 const deletionPolicy = oneOf(
-  "What becomes of the deployment in the backend: Retain keeps it, Delete destroys it.",
+  "Whether the backend deployment is retained or deleted with this object: Retain or Delete.",
   ["Retain", "Delete"],
   "Retain",
 );
@@ -57,23 +57,23 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         spec: object(
           {
             driverName,
-            deploymentClassName: string("Name of the DeploymentClass that the deployment was made from."),
+            deploymentClassName: string("Name of the DeploymentClass that the deployment was created from."),
             deploymentRequest: object(
               {
                 namespace: string("Namespace of the DeploymentRequest."),
                 name: string("Name of the DeploymentRequest."),
-                uid: string("UID of the DeploymentRequest: one that was made again is another one."),
+                uid: string("UID of the DeploymentRequest. A recreated request does not match."),
               },
               [],
               {
-                description: "The DeploymentRequest that the deployment is for.",
+                description: "The bound DeploymentRequest.",
                 "x-kubernetes-map-type": "atomic",
               },
             ),
-            parameters: stringMap("Parameters of the DeploymentClass, copied when the deployment was made."),
+            parameters: stringMap("Parameters of the DeploymentClass, copied at creation."),
             deletionPolicy,
             existingDeploymentID: string(
-              "Id of a deployment that the backend had before; absent for one made by the driver.",
+              "ID of an existing deployment. Absent if the driver created the deployment.",
               notEmpty,
             ),
           },
@@ -82,7 +82,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         ),
         status: object({
           ready: flag("The deployment exists in the backend."),
-          deploymentID: string("Id of the deployment in the backend, as the driver gave it."),
+          deploymentID: string("Deployment ID that the driver returned."),
         }),
       },
       required: ["spec"],
@@ -114,9 +114,9 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
       fields: {
         spec: object(
           {
-            deploymentClassName: string("Name of the DeploymentClass to make a deployment from.", notEmpty),
+            deploymentClassName: string("Name of the DeploymentClass for a new deployment.", notEmpty),
             existingDeploymentName: string(
-              "Name of a Deployment object that stands for what the backend has already.",
+              "Name of the Deployment object of an existing deployment.",
               notEmpty,
             ),
           },
@@ -124,7 +124,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
           { "x-kubernetes-validations": [newOrExisting] },
         ),
         status: object({
-          ready: flag("The deployment may be used."),
+          ready: flag("The deployment is ready for use."),
           deploymentName: string("Name of the Deployment object."),
         }),
       },
@@ -151,8 +151,8 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
           ["deploymentRequestName", "deploymentAccessClassName", "credentialsSecretName"],
         ),
         status: object({
-          accountID: string("Id of the account in the backend, as the driver gave it."),
-          accessGranted: flag("The Secret holds credentials that work."),
+          accountID: string("Account ID that the driver returned."),
+          accessGranted: flag("The Secret contains valid credentials."),
         }),
       },
       required: ["spec"],

@@ -18,18 +18,18 @@ const nullableMap = (description: string): Schema => ({ ...stringMap(description
 /** No enum, because the two dialects differ in case. */
 const status = object({ phase: string("Phase of the object: Pending, Bound, Released or Failed.") });
 
-const storageClassName = "Name of the StorageClass, which says where buckets come from.";
+const storageClassName = "Name of the StorageClass that selects the provisioner.";
 
 const endpointFields: Readonly<Record<string, Schema>> = {
   bucketHost: string("Host of the object store, without scheme and port."),
   bucketPort: { type: "integer", description: "Port of the object store." },
   bucketName: string("Name of the bucket in the backend."),
   region: string("Region of the bucket."),
-  subRegion: string("Part of the region."),
-  additionalConfig: nullableMap("Further data of the provisioner."),
+  subRegion: string("Subregion of the bucket."),
+  additionalConfig: nullableMap("Provisioner-specific endpoint settings."),
 };
 
-const additionalState = nullableMap("What the provisioner has to know when the bucket goes.");
+const additionalState = nullableMap("Provisioner state that is needed to delete the bucket.");
 
 /**
  * The CRDs of objectbucket.io/v1alpha1, with the fields of both dialects. Columns and short names follow
@@ -45,10 +45,10 @@ export const crds: readonly CustomResourceDefinition[] = [
       spec: object(
         {
           storageClassName: string(storageClassName, notEmpty),
-          bucketName: string("Name of the bucket in the backend: the one that is wanted, then the real one."),
-          generateBucketName: string("What the name of a new bucket begins with."),
-          additionalConfig: nullableMap("Further data for the provisioner."),
-          objectBucketName: string("Name of the ObjectBucket; written when it exists."),
+          bucketName: string("Name of the bucket in the backend. Set during provisioning if it is empty."),
+          generateBucketName: string("Name prefix of a new bucket."),
+          additionalConfig: nullableMap("Provisioner-specific bucket settings."),
+          objectBucketName: string("Name of the bound ObjectBucket."),
         },
         ["storageClassName"],
       ),
@@ -64,17 +64,20 @@ export const crds: readonly CustomResourceDefinition[] = [
     fields: {
       spec: object({
         storageClassName: string(storageClassName),
-        reclaimPolicy: oneOf("What becomes of the bucket when its claim goes.", ["Delete", "Retain"]),
+        reclaimPolicy: oneOf("Whether the bucket is retained or deleted with its claim.", [
+          "Delete",
+          "Retain",
+        ]),
         endpoint: object(endpointFields),
         additionalState,
         connection: object({
           endpoint: object({
             ...endpointFields,
-            ssl: { type: "boolean", description: "The object store is reached by TLS." },
+            ssl: { type: "boolean", description: "The endpoint uses TLS." },
           }),
           additionalState,
         }),
-        claimRef: { ...objectReference, description: "The ObjectBucketClaim that the bucket is for." },
+        claimRef: { ...objectReference, description: "The bound ObjectBucketClaim." },
       }),
       status,
     },

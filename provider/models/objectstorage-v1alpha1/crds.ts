@@ -26,11 +26,11 @@ const approval = {
 };
 
 const deletionPolicy: Schema = {
-  ...string("What becomes of the backend's bucket: Retain or Delete."),
+  ...string("Whether the backend bucket is retained or deleted: Retain or Delete."),
   default: "Retain",
 };
-const driverName = string("Name of the driver, as it reports it.");
-const protocols = stringList("Protocols by which the bucket is reached: S3, Azure or GCP.");
+const driverName = string("Name that the driver reports.");
+const protocols = stringList("Protocols that the bucket must support: S3, Azure or GCP.");
 
 /**
  * The CRDs of objectstorage.k8s.io/v1alpha1. They validate exactly like those of COSI v0.2.2 and add printer
@@ -44,20 +44,18 @@ export const crds: readonly CustomResourceDefinition[] = [
     fields: {
       spec: object(
         {
-          bucketClaim: { ...objectReference, description: "The BucketClaim that the bucket is for." },
-          bucketClassName: string("Name of the BucketClass that the bucket was made from."),
+          bucketClaim: { ...objectReference, description: "The bound BucketClaim." },
+          bucketClassName: string("Name of the BucketClass that the bucket was created from."),
           deletionPolicy,
           driverName,
-          existingBucketID: string(
-            "Id of a bucket that the backend had before; empty for one made by the driver.",
-          ),
-          parameters: stringMap("Parameters of the BucketClass, copied when the bucket was made."),
+          existingBucketID: string("ID of an existing bucket. Empty if the driver created the bucket."),
+          parameters: stringMap("Parameters of the BucketClass, copied at creation."),
           protocols,
         },
         ["bucketClaim", "bucketClassName", "driverName", "protocols"],
       ),
       status: object({
-        bucketID: string("Id of the bucket in the backend, as the driver gave it."),
+        bucketID: string("Bucket ID that the driver returned."),
         bucketReady: flag("The bucket exists in the backend."),
       }),
     },
@@ -82,10 +80,8 @@ export const crds: readonly CustomResourceDefinition[] = [
     fields: {
       spec: object(
         {
-          bucketClassName: string("Name of the BucketClass to make a bucket from."),
-          existingBucketName: string(
-            "Name of a Bucket object that stands for a bucket the backend has already.",
-          ),
+          bucketClassName: string("Name of the BucketClass for a new bucket."),
+          existingBucketName: string("Name of the Bucket object of an existing bucket."),
           protocols,
         },
         ["protocols"],
@@ -93,7 +89,7 @@ export const crds: readonly CustomResourceDefinition[] = [
       status: object(
         {
           bucketName: string("Name of the Bucket object."),
-          bucketReady: flag("The bucket may be used."),
+          bucketReady: flag("The bucket is ready for use."),
         },
         ["bucketReady"],
       ),
@@ -114,16 +110,14 @@ export const crds: readonly CustomResourceDefinition[] = [
           bucketAccessClassName: string("Name of the BucketAccessClass."),
           bucketClaimName: string("Name of the BucketClaim in the same namespace."),
           credentialsSecretName: string("Name of the Secret that the credentials are written to."),
-          protocol: string(
-            "Protocol of the credentials; empty: the one of the credentials that the driver gives.",
-          ),
+          protocol: string("Protocol of the credentials. Defaults to the one that the driver returns."),
           serviceAccountName: string("ServiceAccount that is given access, with authentication type IAM."),
         },
         ["bucketAccessClassName", "bucketClaimName", "credentialsSecretName"],
       ),
       status: object({
-        accessGranted: flag("The Secret holds credentials that work."),
-        accountID: string("Id of the account in the backend, as the driver gave it."),
+        accessGranted: flag("The Secret contains valid credentials."),
+        accountID: string("Account ID that the driver returned."),
       }),
     },
     columns: [
