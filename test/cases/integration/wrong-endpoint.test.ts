@@ -5,6 +5,7 @@ import {
   bucketKind,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
+import { assertCode } from "../../support/errors";
 import type { Stack } from "../../support/stack";
 import { Workflow } from "../../support/workflows/workflow";
 
@@ -48,7 +49,7 @@ describe("a claim deployed with a wrong endpoint, on a real API server without a
     const wrong = { COSI_ENDPOINT: driver.fake.endpoint.replace("cosi.sock", "absent.sock") };
     driver.forget();
     const text = await stack.fail(["up", "--yes", "--skip-preview"], { ...wrong, CLAIMED: "yes" });
-    assert.match(text, /no socket appeared at .*absent\.sock/);
+    assertCode(text, "DriverUnreachable", /no socket .*absent\.sock/);
     assert.equal((await cluster.client.list(bucketClaimKind, { namespace })).length, 1);
 
     await stack.destroy(wrong);

@@ -18,6 +18,7 @@ import {
 } from "../../support/cosi-2020-02/february-steps";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
+import { errorWith } from "../../support/errors";
 import { Lifecycle } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { TcpFront } from "../../support/tcp-front";
@@ -184,7 +185,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
     const guard = { kind: kinds.bucket, ...reference, owner, resource: "applied" };
     await assert.rejects(
       new Lifecycle(nameGuard).create({ ...guard, kubernetes: target }),
-      /Bucket .*\/applied\d+ exists and was not created by pulumi-cosi/,
+      errorWith("ForeignObject", /Bucket \S+\/applied\d+ /, "not created by pulumi-cosi"),
     );
     await steps.destroy(await steps.up(`beside${count}`));
     assert.deepEqual(await client.get(kinds.bucket, reference), applied);

@@ -15,7 +15,7 @@ import {
 } from "../../support/cosi-2020-02/february-steps";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import type { Rpc } from "../../support/cosi-2020-02/storing-handler";
-import { errorWith } from "../../support/errors";
+import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
@@ -219,7 +219,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
         Promise.resolve(rpc === "create" ? wrong : undefined),
       );
       const failed = await failedBucket();
-      assert.match(failed.made.text, /S3 was requested, but the driver returned GCS/);
+      assertCode(failed.made.text, "InvalidCreateResponse", /S3 .*returned GCS/);
       assert.equal(statusOf(await contentOf(failed))["phase"], "Failed");
       beginRun();
       await steps.destroy(failed);
@@ -235,7 +235,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
         Promise.resolve(rpc === "grant" ? wrong : undefined),
       );
       const failed = await failedBucket(brownfield);
-      assert.match(failed.made.text, /S3 was requested, but the driver returned none/);
+      assertCode(failed.made.text, "InvalidCreateResponse", /S3 .*returned none/);
       off();
       beginRun();
       await steps.destroy(failed);
@@ -305,7 +305,10 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     it("sends nothing if no call was sent earlier [K02-097]", async () => {
       workflow.driver.refuse("create", denied);
       const bound = await steps.bindContent(name());
-      await assert.rejects(keep(lifecycles.bucket, steps.bucketInputs(bound)), /PERMISSION_DENIED/);
+      await assert.rejects(
+        keep(lifecycles.bucket, steps.bucketInputs(bound)),
+        errorWith("DriverCallFailed", "PERMISSION_DENIED"),
+      );
       nextRun();
       await steps.destroy(bound);
       assert.deepEqual(workflow.driver.rpcs(), []);
@@ -320,15 +323,18 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       workflow.driver.refuse("create", exists);
       const bound = await steps.bindContent(name());
       const attempt = keep(lifecycles.bucket, steps.bucketInputs(bound));
-      await assert.rejects(attempt, /ALREADY_EXISTS.*cannot be adopted.*credentials/);
+      await assert.rejects(
+        attempt,
+        errorWith("BucketAlreadyExists", "ALREADY_EXISTS", "cannot be adopted", "credentials"),
+      );
       assert.equal(statusOf(await contentOf(bound))["phase"], "Failed");
       assert.equal(await sourceOf(bound), undefined);
     });
 
     it("ALREADY_EXISTS after a lost response reports that the bucket may be this stack's, with a remedy [K02-111]", async () => {
       for (const [options, end] of [
-        [{}, /deletes the bucket by name \(policy Delete\)/],
-        [retain, /retains the bucket .* \(policy Retain\)/],
+        [{}, /deletes .*\(policy Delete\)/],
+        [retain, /retains .*\(policy Retain\)/],
       ] as const) {
         count += 1;
         const off = loseAnswers("create");
@@ -347,7 +353,10 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const gone = { code: status.NOT_FOUND, message: "no such user" };
       const made = await steps.up(name(), retain);
       workflow.driver.refuse("revoke", gone, gone);
-      await assert.rejects(steps.destroy(made), /NOT_FOUND.*set revokeNotFound to "ignore"/s);
+      await assert.rejects(
+        steps.destroy(made),
+        errorWith("RevokeNotFound", "NOT_FOUND", 'revokeNotFound to "ignore"'),
+      );
       if (made.made === undefined) assert.fail("the bucket is not in the state any more");
       made.made.outputs = { ...made.made.outputs, revokeNotFound: "ignore" };
       const lines = await printed(() => steps.destroy(made));
@@ -363,7 +372,10 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       for (const options of [{}, brownfield]) {
         count += 1;
         const bound = await steps.bindContent(name(), options);
-        await assert.rejects(keep(lifecycles.bucket, steps.bucketInputs(bound)), /NOT_FOUND/);
+        await assert.rejects(
+          keep(lifecycles.bucket, steps.bucketInputs(bound)),
+          errorWith("DriverCallFailed", "NOT_FOUND"),
+        );
       }
       assert.deepEqual(workflow.driver.rpcs(), ["create", "grant"]);
     });
@@ -375,7 +387,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       nextRun();
       workflow.driver.refuse("delete", { code: status.UNAVAILABLE, message: "busy" }, denied);
       const { phases, off } = recordPhases(made);
-      await assert.rejects(steps.destroy(made), /PERMISSION_DENIED/);
+      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
       off();
       assert.equal(phases[1], "Retrying");
       const content = await contentOf(made);
@@ -396,7 +408,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const before = await copyOf(made);
       nextRun();
       workflow.driver.refuse("delete", denied);
-      await assert.rejects(steps.destroy(made), /PERMISSION_DENIED/);
+      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
       assert.deepEqual([await copyOf(made), await sourceOf(made)], [undefined, undefined]);
       nextRun();
       await steps.deliver(made);
@@ -412,7 +424,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const made = await steps.up(name(), retain);
       nextRun();
       workflow.driver.refuse("revoke", ...lost);
-      await assert.rejects(steps.destroy(made), /INTERNAL/);
+      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "INTERNAL"));
       nextRun();
       await assert.rejects(steps.deliver(made), errorWith("DeletionIncomplete", "kubectl annotate"));
       nextRun();
@@ -581,7 +593,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       await mark("organization/shop/other");
       await assert.rejects(
         lifecycles.content.update(made.content.outputs, made.content.inputs),
-        /belongs to the stack organization\/shop\/other/,
+        errorWith("ForeignObject", "stack organization/shop/other"),
       );
     });
 
@@ -631,12 +643,12 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const made = await steps.up(name(), retain);
       nextRun();
       const off = loseAnswers("revoke");
-      await assert.rejects(steps.destroy(made), /INTERNAL/);
+      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "INTERNAL"));
       off();
       assert.equal(workflow.driver.accounts.size, 0);
       nextRun();
       workflow.driver.refuse("revoke", denied);
-      await assert.rejects(steps.destroy(made), /PERMISSION_DENIED/);
+      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
       nextRun();
       await assert.rejects(steps.deliver(made), errorWith("DeletionIncomplete"));
       assert.notEqual(statusOf(await contentOf(made))["phase"], "Bound");

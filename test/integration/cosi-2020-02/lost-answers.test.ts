@@ -4,6 +4,7 @@ import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { readContent } from "../../../provider/models/cosi-2020-02/records";
 import { bucketLifecycle } from "../../../provider/resources/model-registry";
 import { FebruaryWorld } from "../../support/cosi-2020-02/february-world";
+import { assertCode, errorWith } from "../../support/errors";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { assertEnded } from "../../support/faults/small-stack";
@@ -32,7 +33,7 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
     const { stoppedAt, message } = await stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
-    assert.match(message, /cannot be adopted/);
+    assertCode(message, "BucketAlreadyExists", "cannot be adopted");
     assert.ok(!stack.state().has("bucket"), "nothing was made");
     assertEnded(await stack.destroy());
   });
@@ -43,11 +44,11 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
     world.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no secret of the administrator" });
     const markOfEnd = /^PATCH \S+\/bucketcontents\/\S+ .*end-sent":"true"/;
     const found = loseAnswer(world.api, markOfEnd, allAttempts);
-    assert.match((await stack.destroy()).message, /500 InternalError/);
+    assertCode((await stack.destroy()).message, "KubernetesUnavailable", "500 InternalError");
     found();
     const { stoppedAt, message } = await stack.destroy();
     assert.equal(stoppedAt, "bucket");
-    assert.match(message, /NOT_FOUND: no secret/);
+    assertCode(message, "RevokeNotFound", "NOT_FOUND: no secret");
     assertEnded(await stack.destroy());
   });
 
@@ -65,7 +66,10 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
     world.api.at = ({ stage, path, body }) =>
       stage === "before" && path.endsWith("/status") && body.includes('"Deleting"') ? forbidden : undefined;
     const going = { name, bucketId, driverName, mayExist: true, deletes: false };
-    await assert.rejects(bucketLifecycle(ctx, objects, { driverName }).beforeDelete(going), /403 Forbidden/);
+    await assert.rejects(
+      bucketLifecycle(ctx, objects, { driverName }).beforeDelete(going),
+      errorWith("KubernetesRejected", "403 Forbidden"),
+    );
     world.api.at = () => undefined;
     const content = await world.cluster.client.get(kinds.bucketContent, { name: objects.bucket.name });
     assert.equal(content === undefined || readContent(content).deleteSent, false);

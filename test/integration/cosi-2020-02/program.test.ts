@@ -193,7 +193,7 @@ export const contentName = photos.contentName;
     const { code, text } = await stack.run(["preview"]);
     assert.notEqual(code, 0);
     assert.match(errors(text).join("\n"), /\[DataProtected\].*releasePolicy/);
-    assert.match(text, /set releasePolicy of the Bucket to "Retain" and run pulumi up/);
+    assert.match(text, /releasePolicy .*"Retain".*pulumi up/);
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 

@@ -175,7 +175,7 @@ describe("Bucket validation before anything is created (COSI proposal of 2020-02
         "Retain",
       );
     });
-    assert.match(lines.join("\n"), /has releasePolicy Delete and is brownfield.* Retain/);
+    assert.match(lines.join("\n"), /releasePolicy Delete .*brownfield.* Retain/);
     assert.equal(specOf(await find(kinds.bucketContent, content))["releasePolicy"], "Retain");
   });
 
@@ -193,10 +193,7 @@ describe("Bucket validation before anything is created (COSI proposal of 2020-02
     });
     const inputs = { bucketClass: null, bucketClassName: className, isManaged: false };
     const lines = await printed(() => steps.up(name, { bucketClass: { name: className }, inputs }));
-    assert.match(
-      lines.join("\n"),
-      /so its buckets are static: the provisioner "rgw.example.com" is not called/,
-    );
+    assert.match(lines.join("\n"), /static: .*"rgw.example.com" is not called/);
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 

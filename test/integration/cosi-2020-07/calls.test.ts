@@ -20,6 +20,7 @@ import {
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { controllerReference } from "../../support/cosi-2020-07";
 import { keysOf, StoringController } from "../../support/cosi-2020-07/storing-controller";
+import { errorWith } from "../../support/errors";
 import { failedResource, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { TcpFront } from "../../support/tcp-front";
@@ -137,7 +138,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       workflow.driver.forget();
       await assert.rejects(
         steps.make(`keys-${count}`, { secretName: "nowhere" }),
-        /Secret .*nowhere does not exist/,
+        errorWith("ObjectMissing", /Secret \S*nowhere /),
       );
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
@@ -150,7 +151,10 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       count += 100;
       workflow.driver.forget();
       const other = { parameters: named("${pod.name}") };
-      await assert.rejects(steps.make(`keys-${count}`, { bucketClass: other }), /\$\{pod\.name\}/);
+      await assert.rejects(
+        steps.make(`keys-${count}`, { bucketClass: other }),
+        errorWith("InvalidArgument", "${pod.name}"),
+      );
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
 
@@ -366,7 +370,10 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       workflow.driver.refuse("create", { code: status.INVALID_ARGUMENT, message: "no such tier" });
       const bound = await steps.bindRequest(`refused-${count}`);
       const inputs = steps.bucketInputs(bound);
-      await assert.rejects(lifecycles.bucket.create(inputs), /no such tier/);
+      await assert.rejects(
+        lifecycles.bucket.create(inputs),
+        errorWith("DriverCallFailed", "INVALID_ARGUMENT", "no such tier"),
+      );
       const { phase, message } = await statusOf(kinds.bucket, bound.bucketName);
       assert.equal(phase, "Creating");
       assert.match(String(message), /no such tier/);
@@ -476,7 +483,10 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       workflow.driver.credentialsFor = () => [];
       const access = await steps.bindAccess(`empty-${count}`, made);
       const inputs = steps.accessInputs(access);
-      await assert.rejects(lifecycles.access.create(inputs), /issued no credentials.*revoked/s);
+      await assert.rejects(
+        lifecycles.access.create(inputs),
+        errorWith("UnusableCredentials", "no credentials", "was revoked"),
+      );
       assert.deepEqual(workflow.driver.rpcs(), ["grant", "revoke"]);
       assert.equal((await statusOf(kinds.bucketAccess, accessNameOf(access.request)))["phase"], "Failed");
       workflow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not now" });
@@ -494,7 +504,10 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       beginRun();
       workflow.driver.forget();
       workflow.driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "not empty" });
-      await assert.rejects(lifecycles.bucket.delete(full.bucket?.outputs ?? {}), /not empty/);
+      await assert.rejects(
+        lifecycles.bucket.delete(full.bucket?.outputs ?? {}),
+        errorWith("DriverCallFailed", "not empty"),
+      );
       assert.deepEqual(workflow.driver.rpcs(), ["delete"]);
       // An `up` after it finds a Bucket that can be bound.
       assert.equal((await statusOf(kinds.bucket, full.bucketName))["phase"], "Creating");
@@ -508,10 +521,16 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
         Promise.resolve(rpc === "delete" ? { code: status.UNKNOWN, message: "cut" } : undefined),
       );
       beginRun();
-      await assert.rejects(lifecycles.bucket.delete(lost.bucket?.outputs ?? {}), /cut/);
+      await assert.rejects(
+        lifecycles.bucket.delete(lost.bucket?.outputs ?? {}),
+        errorWith("DriverCallFailed", "cut"),
+      );
       stop();
       assert.equal((await statusOf(kinds.bucket, lost.bucketName))["phase"], "Deleting");
-      await assert.rejects(steps.bindAccess(`gone-${count}`, lost), /has the phase Deleting/);
+      await assert.rejects(
+        steps.bindAccess(`gone-${count}`, lost),
+        errorWith("ObjectTerminating", "phase Deleting"),
+      );
       await steps.destroyRequest(lost);
       assert.equal(await find(kinds.bucket, lost.bucketName), undefined);
     });
@@ -550,7 +569,10 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
         if (rpc === "revoke") calls += 1;
         return Promise.resolve(calls === 2 ? refusal : undefined);
       });
-      await assert.rejects(lifecycles.access.delete(access.access.outputs), /not that one.*Revoked 1 of 3/s);
+      await assert.rejects(
+        lifecycles.access.delete(access.access.outputs),
+        errorWith("DriverCallFailed", "not that one", "Revoked 1 of 3"),
+      );
       stop();
       beginRun();
       workflow.driver.forget();

@@ -243,7 +243,7 @@ describe("deletion of a shared Bucket (COSI proposal of 2020-07-08)", function (
     const lines = await printed(() => mine.destroyRequest(lost));
     assert.match(
       lines.join("\n"),
-      new RegExp(`the bucket ${lost.request.uid} of provisioner ${workflow.provisioner} is not deleted`),
+      new RegExp(`${lost.request.uid} .*${workflow.provisioner} is not deleted`),
     );
     assert.deepEqual(workflow.driver.rpcs(), ["create", "create"]);
   });
@@ -283,7 +283,10 @@ describe("deletion of a shared Bucket (COSI proposal of 2020-07-08)", function (
     const access = await mine.grant(`kept-${count}`, made);
     await mine.withdraw(access);
     workflow.driver.refuse("revoke", denied);
-    await assert.rejects(lifecycles.access.delete(access.access.outputs), /not yours/);
+    await assert.rejects(
+      lifecycles.access.delete(access.access.outputs),
+      errorWith("DriverCallFailed", "not yours"),
+    );
     const bucket = await bucketObject(made.bucketName);
     assert.deepEqual(specOf(bucket)["bindings"], [
       `bucketaccess-kept-${count}-${mine.namespace}:${mine.namespace}/kept-${count}`,

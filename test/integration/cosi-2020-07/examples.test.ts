@@ -16,6 +16,7 @@ import { diagnostics } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
 import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import { SecretScanner } from "../../support/end-to-end/secret-scanner";
+import { assertCode } from "../../support/errors";
 import { ExampleWorkload } from "../../support/examples/workload";
 import { Stack } from "../../support/stack";
 
@@ -389,7 +390,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
 
       it("is reused only by a request that names it [K07-089]", async () => {
         const refused = await owner.fail(["up", "--yes", "--skip-preview"]);
-        assert.match(refused, new RegExp(`set bucketInstanceName to "${name}" to share it`));
+        assertCode(refused, "ForeignObject", `bucketInstanceName to "${name}"`);
         assert.deepEqual(rpcsOf(refused), []);
         assert.deepEqual(await objects.bucket(name), released);
 

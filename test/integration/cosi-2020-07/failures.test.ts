@@ -3,6 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { diagnostics } from "../../support/end-to-end/output";
+import { assertCode } from "../../support/errors";
 import type { Stack } from "../../support/stack";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 
@@ -72,7 +73,7 @@ for (const name of ["good", "unmade", "ungranted"]) {
 
   it("reports each failure with its object and the driver's message", () => {
     const said = diagnostics(failed);
-    assert.match(said, /no such tier.*BucketRequest .*\/unmade/);
+    assertCode(said, "DriverCallFailed", /no such tier.*BucketRequest .*\/unmade/);
     assert.match(said, /cut.*BucketAccessRequest .*\/ungranted/);
   });
 

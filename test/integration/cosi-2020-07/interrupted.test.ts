@@ -13,7 +13,7 @@ import {
   type RequestSteps,
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
-import { errorWith } from "../../support/errors";
+import { assertCode, errorWith } from "../../support/errors";
 import type { ApiProxy, Refusal } from "../../support/faults/api-proxy";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { doKubectl, kubectlCommands } from "../../support/faults/kubectl";
@@ -225,7 +225,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
       // Makes the next up reject the access.
       await workflow.cluster.client.delete(kinds.bucket, { name: made.bucketName });
       const kept = await failedResource(lifecycles.access.create(inputs));
-      assert.match(kept.message, /is being deleted/);
+      assertCode(kept.message, "ObjectTerminating", made.bucketName, "being deleted");
       nextRun();
       await lifecycles.access.delete(wire(kept.properties));
       await lifecycles.accessRequest.delete(steps.binding.outputs);

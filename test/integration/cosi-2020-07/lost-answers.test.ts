@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { ProposalWorld } from "../../support/cosi-2020-07/proposal-world";
+import { assertCode } from "../../support/errors";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { assertEnded } from "../../support/faults/small-stack";
 
@@ -26,7 +27,7 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
     const { stoppedAt, message } = await stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
-    assert.match(message, /it is taken/);
+    assertCode(message, "BucketAlreadyExists", "it is taken");
     assertEnded(await stack.up());
     assertEnded(await stack.destroy());
   });
@@ -37,11 +38,11 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
     world.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no secret of the administrator" });
     const markOfRevoke = /^PATCH \S+\/bucketaccesses\/\S+ .*revoke-sent":"true"/;
     const found = loseAnswer(world.api, markOfRevoke, allAttempts);
-    assert.match((await stack.destroy()).message, /500 InternalError/);
+    assertCode((await stack.destroy()).message, "KubernetesUnavailable", "500 InternalError");
     found();
     const { stoppedAt, message } = await stack.destroy();
     assert.equal(stoppedAt, "access");
-    assert.match(message, /no secret of the administrator/);
+    assertCode(message, "RevokeNotFound", "no secret of the administrator");
     assertEnded(await stack.destroy());
   });
 });

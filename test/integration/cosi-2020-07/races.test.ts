@@ -15,7 +15,7 @@ import {
   type RequestSteps,
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
-import { errorWith } from "../../support/errors";
+import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
@@ -154,7 +154,7 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
         spec: { protocol: "gcs", bucketInstanceName: made.bucketName },
       });
       const request = { namespace: theirs.namespace, name: metadata.name, uid: metadata.uid ?? "" };
-      await assertRefused(theirs, made, request, /has no BucketRequest/);
+      await assertRefused(theirs, made, request, /\[ObjectConflict\].* no BucketRequest/);
     });
 
     it("is rejected if the request merely derives the same Bucket name [K07-035]", async () => {
@@ -169,7 +169,7 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
         lifecycles.request.create(inputs),
         errorWith("ForeignObject", "bucketInstanceName"),
       );
-      await assertRefused(clash, made, request, /has no BucketRequest/);
+      await assertRefused(clash, made, request, /\[ObjectConflict\].* no BucketRequest/);
     });
 
     it("binds through the request that created or names the Bucket [K07-065]", async () => {
@@ -307,7 +307,7 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       const waiting = await bucketObject(made.bucketName);
       assert.notEqual(waiting?.metadata.deletionTimestamp, undefined);
       assert.equal(workflow.driver.buckets.size, 1);
-      await assert.rejects(theirs.deliver(steps), /is being deleted/);
+      await assert.rejects(theirs.deliver(steps), errorWith("ObjectTerminating", "being deleted"));
       assert.deepEqual(await bindingsOf(made.bucketName), []);
       assert.deepEqual(workflow.driver.rpcs(), ["create", "grant"]);
       beginRun();
@@ -358,7 +358,10 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       const before = await bucketObject(name);
       const steps = await theirs.bindAccess(`reader-${count}`, joined);
       workflow.driver.refuse("grant", refused);
-      await assert.rejects(lifecycles.access.create(theirs.accessInputs(steps)), /no such principal/);
+      await assert.rejects(
+        lifecycles.access.create(theirs.accessInputs(steps)),
+        errorWith("DriverCallFailed", "no such principal"),
+      );
       const object = await bucketObject(name);
       assert.deepEqual(object?.metadata.annotations, before?.metadata.annotations);
       assert.equal(object?.metadata.finalizers, undefined);
@@ -378,7 +381,7 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       });
       const kept = await failedResource(lifecycles.access.create(theirs.accessInputs(steps)));
       stop();
-      assert.match(kept.message, /no such principal/);
+      assertCode(kept.message, "DriverCallFailed", "no such principal");
       assert.notEqual((await bucketObject(made.bucketName))?.metadata.deletionTimestamp, undefined);
       assert.equal(workflow.driver.buckets.size, 1);
       beginRun();
@@ -429,7 +432,10 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       const guest = await theirs.grant(`reader-${count}`, joined);
       beginRun();
       workflow.driver.refuse("create", { code: status.PERMISSION_DENIED, message: "not yours" });
-      await assert.rejects(lifecycles.bucket.create(mine.bucketInputs(made)), /not yours/);
+      await assert.rejects(
+        lifecycles.bucket.create(mine.bucketInputs(made)),
+        errorWith("DriverCallFailed", "not yours"),
+      );
       assert.equal(statusOf(await bucketObject(made.bucketName)).phase, "Bound");
       const read = await lifecycles.binding.read(guest.bound.outputs);
       assert.deepEqual(read.outputs["drift"], []);
@@ -472,7 +478,10 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
         { metadata: { annotations: { [createSentAnnotation]: null } } },
       );
       workflow.driver.refuse("create", { code: status.INVALID_ARGUMENT, message: "no such region" });
-      await assert.rejects(lifecycles.bucket.create(mine.bucketInputs(made)), /no such region/);
+      await assert.rejects(
+        lifecycles.bucket.create(mine.bucketInputs(made)),
+        errorWith("DriverCallFailed", "INVALID_ARGUMENT", "no such region"),
+      );
       const object = await bucketObject(made.bucketName);
       assert.deepEqual(object?.metadata.finalizers, ["cosi.io/finalizer"]);
       assert.deepEqual(specOf(object)["bindings"], [guest.bound.id]);

@@ -19,6 +19,7 @@ import {
   type RequestSteps,
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
+import { errorWith } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
@@ -171,7 +172,12 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
     const { target } = workflow.cluster;
     await assert.rejects(
       new Lifecycle(nameGuard).create({ ...guard, kubernetes: target }),
-      /BucketRequest .*\/applied-\d+ exists and was not created by pulumi-cosi. Choose another name/,
+      errorWith(
+        "ForeignObject",
+        /BucketRequest \S+\/applied-\d+ /,
+        "not created by pulumi-cosi",
+        "another name",
+      ),
     );
     await steps.destroyRequest(await steps.make(`beside-${count}`));
     assert.deepEqual(await find(kinds.bucketRequest, reference.name), before);
@@ -195,7 +201,11 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
     await adminBucket(name);
     for (const phase of ["Deleting", "Deleted"]) {
       await workflow.cluster.client.patchStatus(kinds.bucket, { name }, { phase });
-      await refused({ bucketInstanceName: name }, /has the phase Delet/, "ErrBucketDeletionInProgress");
+      await refused(
+        { bucketInstanceName: name },
+        new RegExp(`\\[ObjectTerminating\\].* phase ${phase}`),
+        "ErrBucketDeletionInProgress",
+      );
       count += 100;
     }
     await adminBucket(`gcs-${count}`, { protocol: { protocolSignature: "gcs", gcs: { bucketName: "x" } } });
@@ -208,7 +218,11 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
       metadata: { finalizers: ["example.com/held"] },
     });
     await workflow.cluster.client.delete(kinds.bucket, reference);
-    await refused({ bucketInstanceName: reference.name }, /is being deleted/, "ErrBucketDeletionInProgress");
+    await refused(
+      { bucketInstanceName: reference.name },
+      /\[ObjectTerminating\].* being deleted/,
+      "ErrBucketDeletionInProgress",
+    );
     await workflow.cluster.client.patch(kinds.bucket, reference, { metadata: { finalizers: [] } });
   });
 
@@ -314,7 +328,7 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
         await strip(kind, of, another);
         await assert.rejects(
           lifecycle.update(outputs, inputs),
-          /belongs to the stack organization\/shop\/other/,
+          errorWith("ForeignObject", "stack organization/shop/other"),
         );
       }
     });
@@ -458,7 +472,7 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
       const access = await steps.bindAccess(`secret-${count}`, made, { accessSecretName: name });
       await assert.rejects(
         keep(lifecycles.access, steps.accessInputs(access)),
-        /does not belong to BucketAccessRequest/,
+        errorWith("ForeignObject", "not belong to BucketAccessRequest"),
       );
       assert.deepEqual(await find(secretKind, name), before);
       assert.deepEqual(workflow.driver.rpcs(), []);
@@ -472,7 +486,7 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
       const inputs = steps.accessInputs(access);
       await assert.rejects(
         keep(lifecycles.access, inputs),
-        /ServiceAccount .*robot does not exist.*serviceAccountName/,
+        errorWith("ObjectMissing", /ServiceAccount \S*robot /, "serviceAccountName"),
       );
       assert.deepEqual(workflow.driver.rpcs(), []);
       await workflow.cluster.client.create(serviceAccountKind, {

@@ -4,6 +4,7 @@ import type { Postgres } from "../../../tools/local/postgres-access";
 import { OwnTemporaryFolder, type FoundProcess } from "../../support/end-to-end/leftovers";
 import { hasStackTrace, tracedRpcs } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
+import { assertCode } from "../../support/errors";
 import { insufficientPrivilege, PostgresContents, queryAs, refusedLogin } from "../../support/postgres/query";
 import { recorded } from "../../support/end-to-end/recorded";
 import { SecretScanner } from "../../support/end-to-end/secret-scanner";
@@ -199,9 +200,10 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       const changed = `onDelete: "drop", connectionLimit: "7"`;
       stack.write(program({ parameters: changed }));
       const refused = await stack.fail(["preview"], unusable);
-      assert.match(
+      assertCode(
         refused,
-        /\[DataProtected\] The deployment orders-\w+ of driver .* would be replaced because of (name, )?parameters.*protectData/,
+        "DataProtected",
+        /deployment orders-\w+ .*because of (name, )?parameters.*protectData/,
       );
       assert.equal((await contents.databases()).length, 2);
 

@@ -12,6 +12,7 @@ import { Cluster, deploymentKinds, objectStorageKinds } from "../../support/end-
 import { diagnostics, tracedRpcs } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
 import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
+import { assertCode } from "../../support/errors";
 import { ExampleObjects } from "../../support/examples/objects";
 import { ExampleWorkload } from "../../support/examples/workload";
 import { insufficientPrivilege, PostgresContents, queryAs, refusedLogin } from "../../support/postgres/query";
@@ -199,7 +200,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     await timeline.whenWatchable();
     await admin.remove(env["BUCKET_NAME"] ?? "", "cat");
     const refused = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
-    assert.match(refused, /DriverDeleteDeployment: FAILED_PRECONDITION: .*orders/);
+    assertCode(refused, "DriverCallFailed", /DriverDeleteDeployment: FAILED_PRECONDITION: .*orders/);
     assert.deepEqual(await contents.databases(), [env["PGDATABASE"]]);
     await assert.rejects(queryAs(env, "SELECT 1"), { code: refusedLogin });
     const texts = await timeline.texts();

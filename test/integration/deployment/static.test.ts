@@ -3,6 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { DeploymentWorkflow, kinds } from "../../support/deployment/deployment-workflow";
 import { errors } from "../../support/end-to-end/output";
+import { assertCode } from "../../support/errors";
 import type { Stack } from "../../support/stack";
 
 const login = (request: string): string => `
@@ -61,7 +62,11 @@ describe("existing backend resources and foreign objects", function () {
     );
     stack.write(`${flow.programHead()}
 new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletionPolicy: "Delete" });`);
-    assert.match(await stack.fail(["preview"]), /existingDeploymentId requires deletionPolicy "Retain"/);
+    assertCode(
+      await stack.fail(["preview"]),
+      "InvalidArgument",
+      /existingDeploymentId .*deletionPolicy "Retain"/,
+    );
     assert.deepEqual(flow.driver.fake.calls, []);
   });
 

@@ -2,6 +2,7 @@ import { PutObjectCommand, S3Client } from "@aws-sdk/client-s3";
 import assert from "node:assert/strict";
 import type { LocalStore, StoreAccess } from "../../../tools/local/store-access";
 import { quickProgram } from "../../support/end-to-end/program";
+import { assertCode } from "../../support/errors";
 import { Stack } from "../../support/stack";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 
@@ -63,7 +64,7 @@ describe("a program with two typed stores", function () {
 
     const otherStore = { ...stores.garage, endpoint: garage.endpoint.replace("127.0.0.1", "localhost") };
     stack.write(program({ ...stores, minio: otherStore }));
-    assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /belongs to the store at/);
+    assertCode(await stack.fail(["up", "--yes", "--skip-preview"]), "WrongStore", "PULUMI_COSI_ACCEPT_STORE");
 
     await stack.destroy();
     for (const key of keys) await assert.rejects(upload(key), { name: /InvalidAccessKeyId|AccessDenied/ });

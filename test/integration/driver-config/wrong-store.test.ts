@@ -5,6 +5,7 @@ import { startStatementProxy } from "../../drivers/postgres/support/statement-pr
 import { startFakeStore, storeError } from "../../drivers/s3/support/fake-store";
 import { startFaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { withEnvironment } from "../../support/environment";
+import { errorWith } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -19,7 +20,7 @@ type Variables = Readonly<Record<string, string>>;
 
 const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);
-const wrongStore = /\[WrongStore\] .*belongs to the store at .*PULUMI_COSI_ACCEPT_STORE.*=[0-9a-f]{8}\.$/;
+const wrongStore = errorWith("WrongStore", /PULUMI_COSI_ACCEPT_STORE.*=[0-9a-f]{8}\.$/);
 const identity = { contract: "cosi.v1alpha1", driverName: "s3.pulumi-cosi.dev", seed: "seed" };
 
 /** One run of `pulumi`, with its own driver process. */
@@ -177,8 +178,7 @@ describe("the store of a resource", function () {
       return [() => login.delete(granted.outputs), () => database.delete(outputs)];
     });
     await run(other.environment, async () => {
-      for (const remove of deletes)
-        await assert.rejects(remove(), /belongs to the store at .* has another ID/);
+      for (const remove of deletes) await assert.rejects(remove(), errorWith("WrongStore", "another ID"));
     });
     await run({ ...home.environment, PGPORT: String(proxy.port) }, async () => {
       for (const remove of deletes) await remove();

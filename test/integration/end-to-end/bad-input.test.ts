@@ -98,25 +98,19 @@ describe("bad input, on a real API server", function () {
     it("a name of more than 63 characters", async () => {
       const name = "n".repeat(64);
       const error = await refusedInPreview(`new cosi.Bucket("photos", { driver, name: "${name}" });`);
-      assert.match(
-        error,
-        /resource 'photos' has a problem: \[InvalidArgument\] name has 64 characters, but the limit is 63/,
-      );
+      assertCode(error, "InvalidArgument", "resource 'photos'", /\] name has 64 .* 63/);
     });
 
     it("an empty id for an existing bucket", async () => {
       const error = await refusedInPreview('new cosi.Bucket("photos", { driver, existingBucketId: "" });');
-      assert.match(error, /resource 'photos' has a problem: \[InvalidArgument\] existingBucketId is empty/);
+      assertCode(error, "InvalidArgument", "resource 'photos'", "existingBucketId is empty");
     });
 
     it("policy Delete for an existing bucket", async () => {
       const error = await refusedInPreview(
         'new cosi.Bucket("photos", { driver, existingBucketId: "old", deletionPolicy: "Delete" });',
       );
-      assert.match(
-        error,
-        /resource 'photos' has a problem: \[InvalidArgument\] existingBucketId requires deletionPolicy "Retain"/,
-      );
+      assertCode(error, "InvalidArgument", "resource 'photos'", /existingBucketId .*deletionPolicy "Retain"/);
     });
   });
 
@@ -151,7 +145,7 @@ describe("bad input, on a real API server", function () {
       stack.write(program(driver.fake.endpoint, classes + pictures + access));
       driver.forget();
       const error = await oneError(up);
-      assert.match(error, /Secret shop\/photos-creds exists and does not belong to BucketAccess pictures-rw/);
+      assertCode(error, "ForeignObject", "Secret shop/photos-creds", "BucketAccess pictures-rw");
       assert.deepEqual(driver.counts(), { DriverGetInfo: 1, DriverCreateBucket: 1 });
       assert.deepEqual(await cluster.get(secretKind, "photos-creds", namespace), foreign);
     });
@@ -184,10 +178,7 @@ describe("bad input, on a real API server", function () {
       await cluster.installDefinitions();
       const objects = await cluster.snapshot();
       const error = await oneError(up);
-      assert.match(
-        error,
-        /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: no socket appeared at (.*) within 2 s/,
-      );
+      assertCode(error, "DriverUnreachable", "DriverGetInfo: UNAVAILABLE", "no socket", "within 2 s");
       assert.ok(error.includes(absent), error);
       assert.deepEqual(await cluster.snapshot(), objects);
       await temporary.remove();
@@ -217,8 +208,7 @@ ${rest}`;
       });
 
       it("sends it nothing, even on destroy, until the program declares a rename [GRPC-009] [CASE-C29]", async () => {
-        const names =
-          /belongs to driver "fake\.example\.com", but .* reports the name "other\.example\.com".*driverName/;
+        const names = /\[WrongDriver\].*driver "fake\.example\.com".* name "other\.example\.com".*driverName/;
         own.write(source("", others + 'new cosi.Bucket("films", { driver, deletionPolicy: "Delete" });'));
         const refusedUp = await own.fail([...up], at(other));
         assert.match(errors(refusedUp).join(), names);

@@ -6,6 +6,7 @@ import { sleep } from "../../../provider/driver/call/retry";
 import { answers } from "../../support/cosi-v1alpha1";
 import { diagnostics } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
+import { assertCode } from "../../support/errors";
 import { Stack } from "../../support/stack";
 import { StrictDriver } from "../../support/strict-driver";
 
@@ -52,7 +53,11 @@ ${rest}
     assert.ok(body.startsWith(`0a10${Buffer.from("id of the answer").toString("hex")}`));
 
     stack.write(program(pair("a") + pair("b")));
-    assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /PERMISSION_DENIED: not yours/);
+    assertCode(
+      await stack.fail(["up", "--yes", "--skip-preview"]),
+      "DriverCallFailed",
+      "PERMISSION_DENIED: not yours",
+    );
     assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create"]);
   });
 
@@ -69,9 +74,10 @@ ${rest}
 
     stack.write(both("2", `deletionPolicy: "Delete"`));
     const refused = await stack.fail(["preview"]);
-    assert.match(
+    assertCode(
       refused,
-      /\[DataProtected\] The bucket (fixed|computed-\w+) of driver .* replaced because of parameters, .*protectData/,
+      "DataProtected",
+      /bucket (fixed|computed-\w+) .*because of parameters, .*protectData/,
     );
     stack.write(both("1"));
     await stack.up();
@@ -117,15 +123,15 @@ ${rest}
     };
     const refusal = (name: string) =>
       new RegExp(
-        `\\[DataProtected\\] The bucket ${name}-\\w+ of driver .* would be replaced because of replacementTrigger.*, and ` +
-          "its deletionPolicy Delete would delete its data.*set protectData to false and run pulumi up before this change",
+        `\\[DataProtected\\].* bucket ${name}-\\w+ .*because of replacementTrigger.*` +
+          "deletionPolicy Delete.*protectData to false.*pulumi up",
       );
     stack.write(all({}));
     await stack.up();
     stack.write(all({ trigger: "2" }));
     await assertRefused(refusal("triggered"));
     stack.write(all({ retained: "2" }));
-    await assertRefused(/\[BucketNameInUse\] The bucket kept .*replacementTrigger/);
+    await assertRefused(/\[BucketNameInUse\].* bucket kept .*replacementTrigger/);
     stack.write(all({ rest: deletable }));
     await stack.up();
     stack.write(all({ trigger: "2", rest: deletable }));
@@ -158,9 +164,10 @@ ${rest}
       /onDelete +: "keeps the bucket and its data \(deletionPolicy Retain\)"/,
     );
     stack.write(all("2", "gone"));
-    assert.match(
+    assertCode(
       await stack.fail(["preview"]),
-      /\[DataProtected\] The bucket gone .*because of parameters, .*protectData/,
+      "DataProtected",
+      /bucket gone .*because of parameters, .*protectData/,
     );
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
   });
@@ -199,7 +206,11 @@ ${rest}
     await stack.up();
     const before = await stack.outputs();
     driver.answer("revoke", denied);
-    assert.match(await stack.fail(["destroy", "--yes", "--skip-preview"]), /PERMISSION_DENIED: not yours/);
+    assertCode(
+      await stack.fail(["destroy", "--yes", "--skip-preview"]),
+      "DriverCallFailed",
+      "PERMISSION_DENIED: not yours",
+    );
     const calls = driver.rpcs().length;
     await stack.up();
     assert.deepEqual(await stack.outputs(), before);
@@ -234,7 +245,7 @@ ${rest}
     stack.write(sized(4096));
     const lines = [...diagnostics(await stack.up()).matchAll(/warning: .*/g)].map(([line]) => line);
     assert.equal(lines.length, 1);
-    assert.match(lines.join(), /bucket_id has 600 bytes, but the contract allows 128/);
+    assert.match(lines.join(), /bucket_id .*600 bytes.* 128/);
     assert.doesNotMatch(await stack.destroy(), /warning: /);
     const [deleted = ""] = driver.fake.bodies("DriverDeleteBucket").slice(-1);
     assert.ok(deleted.startsWith(`0ad804${Buffer.from(id).toString("hex")}`));
@@ -245,7 +256,11 @@ ${rest}
     const taken = (rest: string) =>
       program(`export const id = new cosi.Bucket("b", { driver, name: "theirs", ${rest} }).bucketId;`);
     stack.write(taken(""));
-    assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /ALREADY_EXISTS: theirs is taken/);
+    assertCode(
+      await stack.fail(["up", "--yes", "--skip-preview"]),
+      "BucketAlreadyExists",
+      "ALREADY_EXISTS: theirs is taken",
+    );
     stack.write(taken("nameAsId: true"));
     assert.match(diagnostics(await stack.up()), /warning: bucket theirs: .*nameAsId adopts/);
     assert.deepEqual(await stack.outputs(), { id: "theirs" });

@@ -4,6 +4,7 @@ import { provisioner } from "../../support/cosi-2020-07";
 import { StoringController } from "../../support/cosi-2020-07/storing-controller";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
 import { quickProgram } from "../../support/end-to-end/program";
+import { assertCode } from "../../support/errors";
 import { Stack } from "../../support/stack";
 
 const own = "rgw.example.com";
@@ -38,9 +39,17 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
       const calls = driver.fake.calls.length;
       stack.write(program(driver.fake.endpoint, newer, both));
       const refused = await stack.fail(["preview"]);
-      assert.match(refused, /the bucket photos was created with cosi-2020-07, .* existingBucketId/);
+      assertCode(
+        refused,
+        "InvalidArgument",
+        /bucket photos .*created with cosi-2020-07, .* existingBucketId/,
+      );
       assert.equal(driver.fake.calls.length, calls);
-      assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /was created with cosi-2020-07/);
+      assertCode(
+        await stack.fail(["up", "--yes", "--skip-preview"]),
+        "InvalidArgument",
+        "created with cosi-2020-07",
+      );
 
       // This also holds if only the Driver has the new contract in the state.
       stack.write(program(driver.fake.endpoint, newer, ""));
@@ -63,7 +72,11 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
       stack = await Stack.create({ source: program(driver.fake.endpoint, older, first) }, quickProgram);
       await stack.up();
       stack.write(program(driver.fake.endpoint, newer, first));
-      assert.match(await stack.fail(["preview"]), /the bucket photos was created with cosi-2020-02/);
+      assertCode(
+        await stack.fail(["preview"]),
+        "InvalidArgument",
+        /bucket photos .*created with cosi-2020-02/,
+      );
 
       const second = `
 const next = new cosi.Driver("next", { endpoint, ${newer} });

@@ -8,6 +8,7 @@ import { obligingDriver } from "../../support/cosi-v1alpha1";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { diagnostics } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { restoreFromBackup } from "../../support/faults/restored";
 import { Stack } from "../../support/stack";
@@ -72,11 +73,13 @@ describe("objects that now have another owner or UID, on a real API server", fun
 
     await stack.succeed(["stack", "select", first]);
     const refused = diagnostics(await stack.fail(["destroy", "--yes", "--skip-preview"]));
-    assert.match(
+    assertCode(
       refused,
-      /BucketAccess shop\/photos-rw belongs to the stack organization\/program\/copy\. Nothing was deleted/,
+      "ForeignObject",
+      /BucketAccess shop\/photos-rw .*stack organization\/program\/copy\./,
+      "Nothing was deleted",
     );
-    assert.match(refused, /pulumi stack rm --force`, never with `pulumi destroy/);
+    assert.match(refused, /pulumi stack rm --force.*never.*pulumi destroy/);
     assert.deepEqual(rpcs(), []);
     assert.equal((await cluster.get(secretKind, secret.name, namespace)).metadata.uid, uid);
     await stack.succeed(["stack", "rm", "--yes", "--force", first]);

@@ -6,6 +6,7 @@ import { Cluster } from "../../support/end-to-end/cluster";
 import { errors, hasStackTrace } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
 import { WatchedDriver } from "../../support/end-to-end/watched-driver";
+import { assertCode } from "../../support/errors";
 import type { Answer } from "../../support/fake-driver";
 import { Stack } from "../../support/stack";
 
@@ -123,9 +124,11 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       const printed = await stack.fail(["up", "--yes", "--skip-preview"], { CLAIMS: "5", ACCESSES: "3" });
       const [error = "", ...others] = errors(printed);
       assert.deepEqual(others, [], printed);
-      assert.match(
+      assertCode(
         error,
-        /^\[DriverCallFailed\] DriverGrantBucketAccess: ALREADY_EXISTS: it is there \[.*its keys cannot be read again\.$/,
+        "DriverCallFailed",
+        "DriverGrantBucketAccess: ALREADY_EXISTS: it is there [",
+        "cannot be read again",
       );
       assert.ok(!hasStackTrace(printed) && !/unhandled/i.test(printed), printed);
       assert.equal(calls("grant"), 3);
@@ -189,14 +192,9 @@ describe("claims and accesses whose calls fail, on a real API server", function 
         said(/^\s+\* \[DriverCallFailed\] DriverCreateBucket: UNKNOWN: reply lost \(3 attempts in /),
         3,
       );
+      assert.equal(said(/^\s+\* \[InvalidCreateResponse\] DriverCreateBucket: .* no bucket_id /), 1);
       assert.equal(
-        said(/^\s+\* \[InvalidCreateResponse\] DriverCreateBucket: .* returned no bucket_id for /),
-        1,
-      );
-      assert.equal(
-        said(
-          /^\s+\* \[UnusableCredentials\] DriverGrantBucketAccess: .* OK without account_id for .*Credentials may exist/,
-        ),
+        said(/^\s+\* \[UnusableCredentials\] DriverGrantBucketAccess: .* without account_id .*may exist/),
         1,
       );
     });

@@ -4,6 +4,7 @@ import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alp
 import { diagnostics, hasStackTrace } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
 import { WatchedDriver, type Meanwhile, type ProvisionerCall } from "../../support/end-to-end/watched-driver";
+import { assertCode } from "../../support/errors";
 import type { Answer } from "../../support/fake-driver";
 import { Stack } from "../../support/stack";
 
@@ -166,15 +167,22 @@ describe("a driver that rejects calls, with the real CLI", function () {
     }
 
     it("reports that an existing account's keys cannot be read again [OS1-061]", () => {
-      assert.match(errorsWith(printed, "account known is there").join(), /its keys cannot be read again/);
+      assertCode(
+        errorsWith(printed, "account known is there").join(),
+        "DriverCallFailed",
+        "ALREADY_EXISTS",
+        "cannot be read again",
+      );
     });
 
     it("gives up on a persistent fault, and reports the attempts and time [GRPC-051] [GRPC-079] [OS1-063]", () => {
       assert.equal(calls("create vague"), 3);
       const [vague = ""] = errorsWith(printed, "something went wrong");
-      assert.match(
+      assertCode(
         vague,
-        /UNKNOWN: something went wrong \(3 attempts in \d+\.\d s\).*Check the driver's log/,
+        "DriverCallFailed",
+        /UNKNOWN: something went wrong \(3 attempts in \d+\.\d s\)/,
+        "driver's log",
       );
       const [away = ""] = errorsWith(printed, "the store is down");
       assert.ok(away.includes(`(${calls("create away")} attempts in `), away);
@@ -274,13 +282,16 @@ describe("a driver that rejects calls, with the real CLI", function () {
         return Promise.resolve({ code, message });
       };
       const printed = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
-      assert.match(
+      assertCode(
         errorsWith(printed, "it holds 3 objects").join(),
-        /DriverDeleteBucket: FAILED_PRECONDITION: it holds 3 objects \[bucket good, driver .*remove its objects/,
+        "DriverCallFailed",
+        "DriverDeleteBucket: FAILED_PRECONDITION: it holds 3 objects [bucket good, ",
+        "remove its objects",
       );
-      assert.match(
+      assertCode(
         errorsWith(printed, "a disk is gone").join(),
-        /DATA_LOSS: a disk is gone \[bucket lossy, /,
+        "DriverCallFailed",
+        "DATA_LOSS: a disk is gone [bucket lossy, ",
       );
       assert.deepEqual([calls("delete good"), calls("delete lossy")], [1, 1]);
       assert.deepEqual(await entries(), ["good", "lossy", "store"]);

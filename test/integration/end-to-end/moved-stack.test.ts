@@ -6,6 +6,7 @@ import { obligingDriver } from "../../support/cosi-v1alpha1";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { diagnostics } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Stack } from "../../support/stack";
 
@@ -100,7 +101,7 @@ describe("a stack that is renamed or whose components are moved, on a real API s
     await stack.succeed(["stack", "select", "renamed"]);
     assert.deepEqual(await stack.plannedSteps(), []);
     const text = await stack.fail(["up", "--yes", "--skip-preview"], withPhotos);
-    assert.match(diagnostics(text), /belongs to the stack organization\/program\/other/);
+    assertCode(diagnostics(text), "ForeignObject", "stack organization/program/other");
     assert.deepEqual(rpcs(), []);
     await stack.destroy();
     assert.deepEqual(rpcs(), []);

@@ -12,6 +12,7 @@ import {
 import { ownerAnnotation } from "../../../provider/kubernetes/ownership";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { quickProgram } from "../../support/end-to-end/program";
+import { assertCode } from "../../support/errors";
 import { definitions, program, startFakeDrivers, type FakeDrivers } from "../../support/recovery/every-model";
 import { Stack, type PreviewStep } from "../../support/stack";
 import { removeByHand } from "../../support/workflows/by-hand";
@@ -127,9 +128,10 @@ describe("recovery of lost Kubernetes objects in every API model", function () {
   it("recreates deleted CRDs and their objects with the same buckets and keys [OBC-081] [DEP-096]", async () => {
     for (const { metadata } of definitions)
       await cluster.client.delete(customResourceDefinitionKind, metadata);
-    assert.match(
+    assertCode(
       await stack.fail([...up, "--continue-on-error"], variables),
-      /CRDs are being deleted.*`pulumi up --refresh` again/,
+      "ObjectTerminating",
+      /CRDs .*`pulumi up --refresh` again/,
     );
     await assertRecovers();
   });
@@ -148,7 +150,7 @@ describe("recovery of lost Kubernetes objects in every API model", function () {
     await restore(claims, { [ownerAnnotation]: "organization/other/live" });
     const before = await backUp();
     const refused = await stack.fail(["up", "--yes", "--skip-preview", "--continue-on-error"], variables);
-    assert.match(refused, /belongs to the stack organization\/other\/live/);
+    assertCode(refused, "ForeignObject", "stack organization/other/live");
     assert.deepEqual(await backUp(), before);
     await remove(claims);
     await assertRecovers();

@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { quickProgram } from "../../support/end-to-end/program";
 import { WatchedDriver } from "../../support/end-to-end/watched-driver";
+import { assertCode } from "../../support/errors";
 import { Stack } from "../../support/stack";
 
 interface Kubeconfig {
@@ -98,7 +99,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
       stack = await Stack.create({ source: ofComponents(text) }, quickProgram);
       await stack.up();
       stack.write(ofComponents(fs.readFileSync(other.plane.kubeconfig, "utf8")));
-      assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /belongs to another cluster than/);
+      assertCode(await stack.fail(["up", "--yes", "--skip-preview"]), "ClusterChanged", "another cluster");
       assert.equal((await stack.state()).text.includes(other.plane.server), false);
       stack.write(ofComponents(text));
       await stack.succeed(["preview", "--expect-no-changes"]);
@@ -133,9 +134,10 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     await stack.succeed(["preview", "--expect-no-changes"]);
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
     await configure("clusterIdentifier", "yours");
-    assert.match(
+    assertCode(
       await stack.fail(["preview"]),
-      /\[ClusterChanged\] kubernetes:clusterIdentifier changed from mine to yours/,
+      "ClusterChanged",
+      /kubernetes:clusterIdentifier .*mine to yours/,
     );
     await configure("clusterIdentifier", "mine");
     await stack.destroy();

@@ -6,6 +6,7 @@ import { CertificateAuthority } from "../../support/certificate-authority";
 import { hasStackTrace, tracedRpcs } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
 import { WatchedDriver } from "../../support/end-to-end/watched-driver";
+import { assertCode } from "../../support/errors";
 import { Stack } from "../../support/stack";
 import { StubDriver } from "../../support/stub-driver";
 import { TlsFront } from "../../support/tls-front";
@@ -67,10 +68,7 @@ describe("driver connections", function () {
     it("up rejects an unknown CA without an RPC [GRPC-085]", async () => {
       const stranger = { ...machine(front.endpoint()), CA: new CertificateAuthority("another").cert };
       const text = await stack.fail(["up", "--yes", "--skip-preview"], stranger);
-      assert.match(
-        text,
-        /the certificate of the driver at dns:\/\/\/localhost:\d+ was rejected.*tls\.caFile/s,
-      );
+      assertCode(text, "DriverTlsFailed", /dns:\/\/\/localhost:\d+ was rejected/, "tls.caFile");
       assert.ok(!hasStackTrace(text));
       assert.deepEqual(driver.fake.calls, []);
       printed["the refusal"] = text;

@@ -7,6 +7,7 @@ import {
   bucketClaimKind,
   bucketKind,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { assertCode } from "../../support/errors";
 import type { ApiPoint } from "../../support/faults/api-proxy";
 import { ClaimWorld } from "../../support/faults/claim-world";
 import { assertEnded } from "../../support/faults/small-stack";
@@ -190,9 +191,12 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
         throw new Gone();
       };
       const { message } = await claim.stack[command]();
-      assert.match(
+      assertCode(
         message,
-        /: \w+: the API server https:\S+ cannot be reached \(the given kubeconfig, context "\S+"\)\. .*reachable/,
+        "KubernetesUnavailable",
+        /: \w+: the API server https:\S+ /,
+        /\(the given kubeconfig, context "\S+"\)/,
+        "reachable",
       );
       assert.deepEqual(world.driver.rpcs(), sent);
       world.api.at = () => undefined;

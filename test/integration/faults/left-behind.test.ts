@@ -4,6 +4,7 @@ import {
   bucketKind,
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { assertCode } from "../../support/errors";
 import { ClaimWorld, type ClaimStack } from "../../support/faults/claim-world";
 import { doKubectl, kubectlCommands } from "../../support/faults/kubectl";
 import { assertEnded } from "../../support/faults/small-stack";
@@ -53,9 +54,13 @@ describe("deleting the object of a backend resource that is missing from the sta
 
     it("blocks the deletion with an explanation, and is deleted by up followed by destroy", async () => {
       const message = await refused();
-      assert.match(
+      assertCode(
         message,
-        /^\[UntrackedResource\] Bucket bucket-.*its bucket "[^"]+".*\/bucket-protection.*`pulumi up`.*kubectl patch buckets\.objectstorage\.k8s\.io bucket-\S+ --type=merge/,
+        "UntrackedResource",
+        /\] Bucket bucket-.*its bucket "[^"]+"/,
+        "/bucket-protection",
+        "`pulumi up`",
+        /kubectl patch buckets\.objectstorage\.k8s\.io bucket-\S+ --type=merge/,
       );
       const bucket = await world.cluster.client.get(bucketKind, { name });
       assert.equal(bucket?.metadata.deletionTimestamp, undefined);
@@ -114,10 +119,7 @@ describe("deleting the object of a backend resource that is missing from the sta
 
     it("is reported and blocks its bucket's deletion; up followed by destroy deletes both", async () => {
       const message = await refused();
-      assert.ok(
-        message.includes(`is used by BucketAccess ${claim.namespace}/rw, whose account was not revoked`),
-        message,
-      );
+      assertCode(message, "UntrackedResource", `BucketAccess ${claim.namespace}/rw`, "not revoked");
       assert.match(message, /\[UntrackedResource\].*`pulumi up`/);
       assertEnded(await claim.stack.up());
       await world.assertGranted(claim);

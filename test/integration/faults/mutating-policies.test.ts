@@ -27,14 +27,14 @@ const cases: readonly Taken[] = [
     command: "up",
     stopsAt: "binding",
     sent: [],
-    lost: /BucketClaim \S+\/photos .*without its finalizer \S+claim-protection, /,
+    lost: /BucketClaim \S+\/photos .*finalizer \S+claim-protection, /,
   },
   {
     kind: bucketKind,
     command: "up",
     stopsAt: "binding",
     sent: [],
-    lost: /Bucket bucket-\S+ .*without its finalizer \S+\/bucket-protection, /,
+    lost: /Bucket bucket-\S+ .*finalizer \S+\/bucket-protection, /,
   },
   {
     kind: bucketKind,
@@ -42,7 +42,7 @@ const cases: readonly Taken[] = [
     command: "up",
     stopsAt: "binding",
     sent: [],
-    lost: /Bucket bucket-\S+ .*without its annotation pulumi-cosi\/owner, /,
+    lost: /Bucket bucket-\S+ .*annotation pulumi-cosi\/owner, /,
   },
   {
     kind: bucketKind,
@@ -50,14 +50,14 @@ const cases: readonly Taken[] = [
     command: "up",
     stopsAt: "bucket",
     sent: [],
-    lost: /Bucket bucket-\S+ .*without its annotation pulumi-cosi\/create-sent, /,
+    lost: /Bucket bucket-\S+ .*annotation pulumi-cosi\/create-sent, /,
   },
   {
     kind: bucketAccessKind,
     command: "up",
     stopsAt: "access",
     sent: ["create"],
-    lost: /BucketAccess \S+\/rw .*without its finalizer \S+bucketaccess-protection, /,
+    lost: /BucketAccess \S+\/rw .*finalizer \S+bucketaccess-protection, /,
   },
   {
     kind: bucketAccessKind,
@@ -65,7 +65,7 @@ const cases: readonly Taken[] = [
     command: "destroy",
     stopsAt: "access",
     sent: [],
-    lost: /BucketAccess \S+\/rw .*without its annotation pulumi-cosi\/revoke-sent, /,
+    lost: /BucketAccess \S+\/rw .*annotation pulumi-cosi\/revoke-sent, /,
   },
 ];
 

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { resourceAnnotation } from "../../../provider/kubernetes/ownership";
+import { assertCode } from "../../support/errors";
 import { modelWorlds, referenceOf, type World } from "../../support/faults/model-worlds";
 import { restoreFromBackup } from "../../support/faults/restored";
 import { assertEnded } from "../../support/faults/small-stack";
@@ -44,7 +45,7 @@ for (const api of modelWorlds) {
         await client.patch(kind, reference, { metadata: { finalizers: null } });
         await client.delete(kind, reference);
       } else {
-        assert.ok(result.message.includes(`it was created by the resource "${renamed}"`), result.message);
+        assertCode(result.message, "ForeignObject", `resource "${renamed}"`);
         await mark(resource ?? null);
         assertEnded(await made.stack.destroy());
       }

@@ -21,7 +21,7 @@ const others = {
 };
 const ours = { [ownerAnnotation]: owner, [stackIdAnnotation]: stackId };
 const refused =
-  /^\[ForeignObject\] \S+ \S+ belongs to (the stack organization\/shop\/copy|a stack organization\/shop\/test with a different state: .*)\. .*pulumi state delete.*pulumi stack rm --force/;
+  /^\[ForeignObject\] .*stack organization\/shop\/(copy\.|test .*different state).*pulumi state delete.*pulumi stack rm --force/;
 
 /** The location of an object in the state. */
 interface Marked {

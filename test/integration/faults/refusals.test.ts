@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { revokeSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { assertCode } from "../../support/errors";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { ClaimWorld } from "../../support/faults/claim-world";
 import { assertEnded, type RunResult } from "../../support/faults/small-stack";
@@ -289,9 +290,12 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
         point.stage === "before" && object.test(textOf(point)) && point.body.includes(`"finalizers":[]`)
           ? forbidden
           : undefined;
-      assert.match(
+      assertCode(
         (await claim.stack.up()).message,
-        /not yours.*stays in the state as failed.*pulumi destroy/,
+        "DriverCallFailed",
+        "not yours",
+        "as failed",
+        "pulumi destroy",
       );
       world.api.at = () => undefined;
       world.driver.forget();

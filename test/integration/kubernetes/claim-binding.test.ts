@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import { assertCode, errorWith } from "../../support/errors";
 import { claimBindingProvider as provider } from "../../support/providers";
 import { addFinalizers, removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import {
@@ -87,7 +88,7 @@ describe("the binding of a claim to its Bucket", function () {
     assert.equal(id, `gold${inputs.claim.uid}`);
     const long = { ...gold, name: "a".repeat(28) };
     const { failures } = await binding.check({}, { ...inputs, bucketClass: long });
-    assert.match(failures.join(), /bucketNameFormat "v0\.2\.0".*at most 27 .*has 28/);
+    assertCode(failures.join(), "InvalidArgument", /bucketNameFormat "v0\.2\.0".*at most 27 .*has 28/);
     const named = await inputsFor({ claim: await newClaim("named"), bucketNameFormat: "v0.2.0" });
     await kube.client.patchStatus(bucketClaimKind, named.claim, {
       bucketName: "bucket-kept",
@@ -103,18 +104,18 @@ describe("the binding of a claim to its Bucket", function () {
     await createOwned(kube, bucketKind, { name, spec, annotations: {} });
     await assert.rejects(
       binding.create(inputs),
-      new RegExp(`Bucket ${name} exists and was not created by pulumi-cosi`),
+      errorWith("ForeignObject", `Bucket ${name} `, "not created by pulumi-cosi"),
     );
     assert.deepEqual(await finalizersOf(kube, bucketClaimKind, inputs.claim), []);
   });
 
   it("rejects a claim that this stack does not own", async () => {
     for (const [name, annotations, text] of [
-      ["nobodys", {}, /nobodys exists and was not created by pulumi-cosi/],
+      ["nobodys", {}, errorWith("ForeignObject", "nobodys", "not created by pulumi-cosi")],
       [
         "theirs",
         { [ownerAnnotation]: "organization/shop/other" },
-        /belongs to the stack organization\/shop\/other/,
+        errorWith("ForeignObject", "stack organization/shop/other"),
       ],
     ] as const) {
       const claim = await newClaim(name, annotations);
@@ -355,7 +356,10 @@ describe("the binding of a claim to its Bucket", function () {
       const foreign = await createOwned(kube, bucketKind, { name: id, spec, annotations: {} });
       const seen = await binding.read(outputs);
       assert.deepEqual(seen.outputs["drift"], [`Bucket ${id} no longer belongs to this stack`]);
-      await assert.rejects(binding.update(seen.outputs, inputs), /was not created by pulumi-cosi/);
+      await assert.rejects(
+        binding.update(seen.outputs, inputs),
+        errorWith("ForeignObject", `Bucket ${id} `, "not created by pulumi-cosi"),
+      );
       await binding.delete(outputs);
       assert.equal((await bucketOf(id)).metadata.resourceVersion, foreign.metadata.resourceVersion);
     });
@@ -399,7 +403,7 @@ describe("the binding of a claim to its Bucket", function () {
       const before = await kube.client.get(bucketKind, { name: bucket });
       await assert.rejects(
         binding.create(await inputsOf(bucket)),
-        /reserved for BucketClaim .*photos \(UID another\)/,
+        errorWith("BucketInUse", /BucketClaim \S*photos \(UID another\)/),
       );
       const after = await kube.client.get(bucketKind, { name: bucket });
       assert.equal(after?.metadata.resourceVersion, before?.metadata.resourceVersion);
@@ -414,7 +418,7 @@ describe("the binding of a claim to its Bucket", function () {
       const second = await inputsOf(bucket, await newClaim("second"));
       await assert.rejects(
         binding.create(second),
-        new RegExp(`reserved for BucketClaim ${namespace}/photos/${first.claim.uid}`),
+        errorWith("BucketInUse", `BucketClaim ${namespace}/photos/${first.claim.uid}`),
       );
       assert.deepEqual(await spec(), before);
       await binding.delete(outputs);
@@ -441,7 +445,7 @@ describe("the binding of a claim to its Bucket", function () {
     it("rejects a Bucket that is not ready without waiting", async () => {
       const bucket = await newBucket({}, false);
       const inputs = await inputsOf(bucket);
-      await assert.rejects(binding.create(inputs), /is not ready \(status\.bucketReady\)/);
+      await assert.rejects(binding.create(inputs), errorWith("BucketNotReady", bucket, "status.bucketReady"));
       assert.deepEqual(await finalizersOf(kube, bucketClaimKind, inputs.claim), []);
     });
   });

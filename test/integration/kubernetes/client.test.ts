@@ -5,6 +5,7 @@ import { changeMetadata } from "../../../provider/kubernetes/metadata";
 import { configMapKind, namespaceKind, secretKind } from "../../../provider/kubernetes/object";
 import { asNobody, cluster, newNamespace, type Cluster } from "./cluster";
 import { openTransport } from "../../../provider/kubernetes/transport";
+import { errorWith } from "../../support/errors";
 import { ctx } from "../../support/run";
 
 describe("the API server client", function () {
@@ -22,7 +23,7 @@ describe("the API server client", function () {
     assert.equal(await ctx.clusters.connect({ ...kube.target, clusterUid }), kube.client);
     await assert.rejects(
       ctx.clusters.connect({ ...kube.target, clusterUid: "other" }),
-      /\[ClusterChanged\] .* other is recorded/,
+      errorWith("ClusterChanged", "other is recorded"),
     );
   });
 
@@ -57,7 +58,7 @@ describe("the API server client", function () {
     const secret = await kube.client.create(secretKind, { metadata: { namespace, name: "a" } });
     await assert.rejects(
       kube.client.delete(secretKind, { namespace, name: "a" }, { uid: "another" }),
-      /409 Conflict/,
+      errorWith("KubernetesRejected", "409 Conflict"),
     );
     await kube.client.delete(secretKind, { namespace, name: "a" }, { uid: secret.metadata.uid ?? "" });
     await kube.client.delete(secretKind, { namespace, name: "a" });
@@ -114,7 +115,10 @@ describe("the API server client", function () {
     await client.get(configMapKind, map);
     assert.equal(version(), foreign.metadata.resourceVersion);
     const stale = { metadata: { resourceVersion: patched.metadata.resourceVersion } };
-    await assert.rejects(client.patch(configMapKind, map, stale), /409 Conflict/);
+    await assert.rejects(
+      client.patch(configMapKind, map, stale),
+      errorWith("KubernetesRejected", "409 Conflict"),
+    );
     assert.equal(version(), undefined);
     await client.patch(configMapKind, map, { data: { a: "d" } });
     await client.delete(configMapKind, map);

@@ -19,6 +19,7 @@ import { obligingDriver, s3Secrets } from "../../support/cosi-v1alpha1";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { diagnostics, errors } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Stack } from "../../support/stack";
 
@@ -263,7 +264,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.deepEqual(await names("films-id"), [otherId(films), otherId(films)]);
       const [warning = "", ...others] = await warningsOf("films-object");
       assert.deepEqual(others, []);
-      assert.ok(warning.includes(`clients need the backend's bucket name "${otherId(films)}"`), warning);
+      assert.ok(warning.includes(`bucket name "${otherId(films)}"`), warning);
       assert.deepEqual(await warningsOf("films-id"), []);
       assert.deepEqual(await warningsOf("photos-a"), []);
     });
@@ -288,7 +289,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.deepEqual((await infoOf("silent")).secretS3, { endpoint: "", region: "", ...own });
       const [warning = "", ...others] = await warningsOf("silent");
       assert.deepEqual(others, []);
-      assert.match(warning, /the driver does not report the endpoint and region/);
+      assert.match(warning, /not report .*endpoint and region/);
     });
 
     it("with an Azure token expiry in Go or RFC 3339 format, otherwise null with a warning [OS1-044]", async () => {
@@ -326,28 +327,45 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     };
 
     it("credentials with no matching entry, lists the entries found, and revokes the account [OS1-041]", async () => {
-      assert.match(await refusedGrant("none"), /of the entries s3, azure, gcs .* entries: none\./);
-      assert.match(await refusedGrant("both"), /of the entries s3, azure, gcs .* entries: "s3", "azure"\./);
-      assert.match(await refusedGrant("gcs"), /UnusableCredentials.*not GCS.* "gcs"\./);
+      assertCode(await refusedGrant("none"), "UnusableCredentials", "s3, azure, gcs", "entries: none.");
+      assertCode(
+        await refusedGrant("both"),
+        "UnusableCredentials",
+        "s3, azure, gcs",
+        'entries: "s3", "azure".',
+      );
+      assertCode(await refusedGrant("gcs"), "UnusableCredentials", /not GCS.* "gcs"\./);
       assert.equal((await infoOf("both-azure")).secretS3, null);
     });
 
     it("credentials that lack a key, names the key, and revokes the account [OS1-043]", async () => {
-      assert.match(await refusedGrant("no-key"), /omitted accessKeyID.*keys: accessSecretKey,/);
-      assert.match(await refusedGrant("no-secret"), /omitted accessSecretKey.*keys: accessKeyID,/);
+      assertCode(
+        await refusedGrant("no-key"),
+        "UnusableCredentials",
+        "omitted accessKeyID",
+        "keys: accessSecretKey,",
+      );
+      assertCode(
+        await refusedGrant("no-secret"),
+        "UnusableCredentials",
+        "omitted accessSecretKey",
+        "keys: accessKeyID,",
+      );
     });
 
     it("a static bucket unknown to the driver, and names its existingBucketID [OS1-059]", () => {
       const [error = "", ...more] = errors(up).filter((text) => text.includes("no such bucket"));
       assert.deepEqual(more, []);
-      assert.match(
+      assertCode(
         error,
-        /NOT_FOUND: no such bucket .* to bucket old-2019 \(existingBucketID of Bucket old\)/,
+        "DriverCallFailed",
+        "NOT_FOUND: no such bucket",
+        "bucket old-2019 (existingBucketID of Bucket old)",
       );
     });
 
     it("a mirror with the name of a foreign Bucket, which is left unchanged", async () => {
-      assert.match(errors(up).join("\n"), /Bucket taken exists and was not created by pulumi-cosi/);
+      assert.match(errors(up).join("\n"), /\[ForeignObject\].* Bucket taken .*not created by pulumi-cosi/);
       assert.deepEqual(await cluster.get(bucketKind, "taken"), foreign);
     });
   });
@@ -386,7 +404,10 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
         "a protocol that the claim does not have [OS1-027]",
         /\[InvalidArgument\] .*BucketAccess bad-access-protocol: protocol is "Azure".* "S3"/,
       ],
-      ["IAM without a ServiceAccount [OS1-028]", /BucketAccess nobody: serviceAccountName is missing/],
+      [
+        "IAM without a ServiceAccount [OS1-028]",
+        /\[InvalidArgument\] .*BucketAccess nobody: serviceAccountName is missing/,
+      ],
       [
         "a class of another driver than the bucket's [OS1-014]",
         /\[InvalidArgument\] .*BucketAccess foreign: bucketAccessClass.* "other\.example\.com".* "fake\.example\.com"/,

@@ -3,6 +3,7 @@ import { isRecord } from "../../../provider/util/values";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { configMapKind, namespaceKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { cluster, newNamespace, type Cluster } from "./cluster";
+import { errorWith } from "../../support/errors";
 import { configMapProvider as provider } from "../../support/providers";
 
 type Inputs = Parameters<typeof provider.create>[0];
@@ -111,9 +112,12 @@ describe("the ConfigMap of a claim", function () {
     });
     await assert.rejects(
       provider.create(inputs),
-      /ConfigMap .*\/photos exists and does not belong to Namespace .*another name/,
+      errorWith("ForeignObject", /ConfigMap \S+\/photos .* Namespace /, "another name"),
     );
-    await assert.rejects(provider.update(id, olds, { ...inputs, data: { a: "b" } }), /does not belong/);
+    await assert.rejects(
+      provider.update(id, olds, { ...inputs, data: { a: "b" } }),
+      errorWith("ForeignObject", /ConfigMap \S+\/photos .* Namespace /),
+    );
     await provider.delete(id, olds);
     assert.deepEqual(await provider.read(id, olds), {});
     assert.equal((await live())?.metadata.resourceVersion, foreign.metadata.resourceVersion);

@@ -13,6 +13,7 @@ import {
 } from "../../../provider/models/objectbucket/kinds";
 import { bucketClaimKind, controllerDeployment } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { driverName } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import { ClaimWorld } from "../../support/faults/claim-world";
 import { assertEnded, SmallStack } from "../../support/faults/small-stack";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
@@ -107,19 +108,25 @@ describe("detection of controllers that would act on the same claims", function 
         await deployment(name);
         await assert.rejects(
           guard.create(claim()),
-          new RegExp(`controller is running.*${namespace}/${name}`),
+          errorWith("ControllerConflict", "COSI controller", `${namespace}/${name}`),
         );
       });
     }
 
     it("finds the controller by its Lease", async () => {
       await lease("leader-lock-cosi-controller-manager");
-      await assert.rejects(guard.create(claim()), /COSI controller is running in this cluster \(Lease /);
+      await assert.rejects(
+        guard.create(claim()),
+        errorWith("ControllerConflict", "COSI controller", "(Lease "),
+      );
     });
 
     it("rejects a claim beside the driver's sidecar, unless the check is disabled", async () => {
       await lease("versitygw-cosi-dev-cosi");
-      await assert.rejects(guard.create(claim()), /sidecar of driver VersityGW\.cosi\.dev is running/);
+      await assert.rejects(
+        guard.create(claim()),
+        errorWith("ControllerConflict", "sidecar", "VersityGW.cosi.dev"),
+      );
       await guard.create(claim({ conflictingDeployment: undefined }));
     });
 
@@ -133,7 +140,7 @@ describe("detection of controllers that would act on the same claims", function 
     it("warns about the sidecar of another driver", async () => {
       await lease("ceph-objectstorage-k8s-io-cosi");
       const lines = await printed(() => guard.create(claim()));
-      assert.match(lines.join("\n"), /^warning: Lease \S+\/ceph-\S+ the COSI sidecar of another driver.*$/);
+      assert.match(lines.join("\n"), /^warning: Lease \S+\/ceph-\S+ .*another driver.*$/);
     });
 
     it("warns and continues for a user who may list neither Leases nor Deployments", async () => {
@@ -164,7 +171,7 @@ describe("detection of controllers that would act on the same claims", function 
     it("sends no grant for an access that is recreated beside the sidecar", async () => {
       await lease(`${driverName.replaceAll(".", "-")}-cosi`);
       const stack = withCheck((await world.stack()).stack, { kubernetes: newTarget() });
-      assert.match((await stack.up()).message, /sidecar of driver \S+ is running/);
+      assertCode((await stack.up()).message, "ControllerConflict", "sidecar");
       assert.deepEqual(world.driver.rpcs(), ["create"]);
       assertEnded(await stack.destroy());
     });
@@ -213,7 +220,7 @@ describe("detection of controllers that would act on the same claims", function 
       it(`rejects a claim that ${name} serves, and accepts it with the default provisioner`, async () => {
         await deployment(name);
         const { message } = await new SmallStack(program({ provisioner: `${namespace}.${suffix}` })).up();
-        assert.match(message, /Cannot create ObjectBucketClaim \S+ the \w+ operator is running/);
+        assertCode(message, "ControllerConflict", "create ObjectBucketClaim", "operator");
         assert.deepEqual(await world.cluster.client.list(objectBucketClaimKind, { namespace }), []);
         const stack = new SmallStack(program());
         assertEnded(await stack.up());
@@ -226,10 +233,7 @@ describe("detection of controllers that would act on the same claims", function 
       const stack = new SmallStack(program({ provisioner: "retired.ceph.rook.io/bucket" }));
       const result = await stack.up();
       assertEnded(result);
-      assert.match(
-        result.warnings.join("\n"),
-        /Rook operator is running .* If it serves the provisioner retired\./,
-      );
+      assert.match(result.warnings.join("\n"), /Rook operator .* provisioner retired\./);
       assertEnded(await stack.destroy());
     });
 
@@ -244,9 +248,11 @@ describe("detection of controllers that would act on the same claims", function 
       await deployment("rook-ceph-operator");
       const inputs = { adopt: true, storageClass: null, storageClassName: namespace };
       const stack = new SmallStack(program(inputs).filter(({ name }) => name === "claim"));
-      assert.match(
+      assertCode(
         (await stack.up()).message,
-        /Cannot adopt ObjectBucketClaim \S+ the Rook operator is running/,
+        "ControllerConflict",
+        "adopt ObjectBucketClaim",
+        "Rook operator",
       );
       await client.delete(storageClassKind, { name: namespace });
       assertEnded(await stack.up());

@@ -13,6 +13,7 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
+import { errorWith } from "../../support/errors";
 import { validatingBindingKind, validatingPolicyKind } from "../../support/faults/admission-kinds";
 import { untilHeeded } from "../../support/faults/heeded";
 import { Lifecycle, printed } from "../../support/lifecycle";
@@ -151,19 +152,19 @@ describe("the custom resource definitions", function () {
     await createForeign("Bucket", { versions });
     await assert.rejects(
       installed.create(inputs),
-      /buckets\.objectstorage\.k8s\.io exists and it serves v1alpha2, but v1alpha1 is needed/,
+      errorWith("UnusableCrd", "buckets.objectstorage.k8s.io", /serves v1alpha2.* v1alpha1/),
     );
     assert.equal(await read("bucketclaims.objectstorage.k8s.io"), undefined);
     await remove("buckets.objectstorage.k8s.io");
     await createForeign("Bucket", { scope: "Namespaced" });
-    await assert.rejects(installed.create(inputs), /its scope is Namespaced, but Cluster is needed/);
+    await assert.rejects(installed.create(inputs), errorWith("UnusableCrd", /scope is Namespaced.* Cluster/));
   });
 
   it("are deleted on request, but not while objects of their kinds exist [OS1-004] [CASE-U24]", async () => {
     const { outputs } = await installed.create({ ...inputs, removeCrds: true });
     const spec = { driverName: "d", bucketClassName: "c", bucketClaim: {}, protocols: ["S3"] };
     await client.create(bucketKind, { metadata: { name: "left" }, spec });
-    await assert.rejects(installed.delete(outputs), /removeCrds: true would delete Bucket left with its CRD/);
+    await assert.rejects(installed.delete(outputs), errorWith("ObjectConflict", "removeCrds", "Bucket left"));
     for (const { metadata } of crds) assert.ok(await read(metadata.name), metadata.name);
     await client.delete(bucketKind, { name: "left" });
     await installed.delete(outputs);

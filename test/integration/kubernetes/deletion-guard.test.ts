@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import { bucketClassKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { assertCode, errorWith } from "../../support/errors";
 import { Lifecycle } from "../../support/lifecycle";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { installDefinitions, marks, owner } from "./objects";
@@ -54,7 +55,7 @@ describe("the deletion guard", function () {
     const { outputs: seen } = await guard.read(outputs);
     await assert.rejects(
       guard.delete(seen),
-      new RegExp(`BucketClass ${name} was replaced by another object.*Delete it`),
+      errorWith("ForeignObject", `BucketClass ${name} was replaced`, "Delete it"),
     );
   });
 
@@ -74,9 +75,12 @@ describe("the deletion guard", function () {
       const { outputs } = await guard.create(inputsFor(await newClass()));
       const refused = async (): Promise<void> => {
         await assert.rejects(guard.delete(outputs), ({ message }: Error) => {
-          assert.match(
+          assertCode(
             message,
-            /^\[ForeignObject\] BucketClass \S+ belongs to .*pulumi state delete.*pulumi stack rm --force`, never with `pulumi destroy/,
+            "ForeignObject",
+            "BucketClass ",
+            "pulumi state delete",
+            /pulumi stack rm --force.*never.*pulumi destroy/,
           );
           assert.ok(message.includes(told), message);
           assert.doesNotMatch(message, /delete it/i);

@@ -110,7 +110,7 @@ describe("the binding of a request to its Deployment", function () {
     });
     await assert.rejects(
       binding.create(inputs),
-      new RegExp(`Deployment ${name} exists and was not created by pulumi-cosi`),
+      errorWith("ForeignObject", `Deployment ${name} `, "not created by pulumi-cosi"),
     );
     const found = await kube.client.get(kinds.deployment, { name });
     assert.equal(found?.metadata.resourceVersion, foreign.metadata.resourceVersion);
@@ -118,7 +118,7 @@ describe("the binding of a request to its Deployment", function () {
     const nobodys = await inputsFor(await requestIn(kube, namespace, "nobodys", {}));
     await assert.rejects(
       binding.create(nobodys),
-      /DeploymentRequest .*nobodys exists and was not created by pulumi-cosi/,
+      errorWith("ForeignObject", /DeploymentRequest \S*nobodys /, "not created by pulumi-cosi"),
     );
   });
 
@@ -193,7 +193,10 @@ describe("the binding of a request to its Deployment", function () {
       const name = await existing();
       const { outputs } = await binding.create(await inputsOf(name));
       const second = await inputsOf(name, await requestIn(kube, namespace, "second"));
-      await assert.rejects(binding.create(second), /reserved for DeploymentRequest .*\/orders\//);
+      await assert.rejects(
+        binding.create(second),
+        errorWith("BucketInUse", /DeploymentRequest \S*\/orders\//),
+      );
       await binding.delete(outputs);
       await binding.create(second);
     });
@@ -201,7 +204,11 @@ describe("the binding of a request to its Deployment", function () {
     it("rejects a missing Deployment without waiting, and names the field", async () => {
       await assert.rejects(
         binding.create(await inputsOf("absent")),
-        /\[ObjectMissing\] Deployment absent .*existingDeploymentName of DeploymentRequest .*\/orders/,
+        errorWith(
+          "ObjectMissing",
+          "Deployment absent",
+          /existingDeploymentName of DeploymentRequest \S*\/orders/,
+        ),
       );
     });
   });

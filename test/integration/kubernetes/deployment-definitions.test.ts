@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { errorWith } from "../../support/errors";
 import { customResourceDefinitionsProvider as provider } from "../../support/providers";
 import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 import {
@@ -184,25 +185,15 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
           "Deployment",
           texts("pluralId", "repoUrl"),
           texts("databaseID"),
-          /deployments\..* has the field spec\.pluralId, .* the published API .* group.*deployment\.install/,
+          /deployments\..* spec\.pluralId, .*published API.* group.*deployment\.install/,
         ],
-        [
-          "Deployment",
-          texts("driverName"),
-          texts("databaseID"),
-          /has no field status\.deploymentID, which the API server would drop/,
-        ],
-        [
-          "DeploymentRequest",
-          texts("existingBucketName"),
-          undefined,
-          /has the field spec\.existingBucketName/,
-        ],
+        ["Deployment", texts("driverName"), texts("databaseID"), /no field status\.deploymentID/],
+        ["DeploymentRequest", texts("existingBucketName"), undefined, /the field spec\.existingBucketName/],
       ];
       for (const [kind, spec, status, message] of cases) {
         const group = newGroup();
         await createPublished(group, kind, spec, status);
-        await assert.rejects(installed.create(inputsFor(group)), message);
+        await assert.rejects(installed.create(inputsFor(group)), errorWith("UnusableCrd", message));
         const [, absent] = crdsFor(group);
         assert.ok(absent);
         assert.equal(await read(absent), undefined);

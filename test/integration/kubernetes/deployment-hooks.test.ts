@@ -180,7 +180,7 @@ describe("the Kubernetes hooks of a deployment access (platform.plural.sh/v1alph
     const foreign = await kube.client.create(secretKind, { metadata, data: { key: "c2VjcmV0" } });
     await assert.rejects(
       accessLifecycle(ctx, access).beforeGrant(asked),
-      new RegExp(`Secret ${namespace}/rw-login exists and does not belong to DeploymentAccess rw`),
+      errorWith("ForeignObject", `Secret ${namespace}/rw-login`, "DeploymentAccess rw"),
     );
     assert.deepEqual(await kube.client.get(secretKind, metadata), foreign);
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, access.access), []);

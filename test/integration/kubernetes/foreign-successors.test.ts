@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { errorWith } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -55,7 +56,7 @@ describe("a foreign BucketAccess that replaced one for which no revoke is sent",
       await printed(() =>
         assert.rejects(
           access.delete({ ...outputs, ...kept }),
-          /BucketAccess .*rw was replaced by another object/,
+          errorWith("ForeignObject", /BucketAccess \S*rw was replaced/),
         ),
       );
       assert.deepEqual(driver.rpcs(), calls);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { errorWith } from "../../support/errors";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 import { bucketAccessKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
@@ -115,7 +116,10 @@ describe("a retained Bucket object that is declared with different attributes", 
       const other = { ...inputs, bucketClassName: "silver", parameters: { tier: "cold" } };
       for (let run = 1; run <= 2; run += 1) {
         beginRun();
-        await assert.rejects(bucket.create(other), /ALREADY_EXISTS.*in use with different settings/s);
+        await assert.rejects(
+          bucket.create(other),
+          errorWith("BucketAlreadyExists", "ALREADY_EXISTS", "different settings"),
+        );
       }
     } finally {
       await closeConnections();

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
 import { createSentAnnotation, revokeSentAnnotation } from "../../../provider/lifecycle/pending-operation";
+import { errorWith } from "../../support/errors";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 import { accountsOf } from "../../../provider/lifecycle/account-record";
@@ -93,7 +94,10 @@ describe("a pending-operation annotation whose write response was lost (objectst
     const { outputs, reference } = await granted();
     driver.answer("revoke", absent);
     const found = loseAnswer(proxy.api, markOfRevoke);
-    await assert.rejects(access.delete(outputs), /NOT_FOUND: no secret.*revokeNotFound/s);
+    await assert.rejects(
+      access.delete(outputs),
+      errorWith("RevokeNotFound", "NOT_FOUND: no secret", "revokeNotFound"),
+    );
     found();
     assert.ok(!(await isMarked(bucketAccessKind, reference, revokeSentAnnotation)));
   });
@@ -101,19 +105,22 @@ describe("a pending-operation annotation whose write response was lost (objectst
   it("aborts the revoke if every response is lost, and is not trusted by the next run [GRPC-075]", async () => {
     const { outputs, reference } = await granted();
     const found = loseAnswer(proxy.api, markOfRevoke, allAttempts);
-    await assert.rejects(access.delete(outputs), /500 InternalError/);
+    await assert.rejects(access.delete(outputs), errorWith("KubernetesUnavailable", "500 InternalError"));
     found();
     assert.deepEqual(driver.rpcs(), ["Create", "Grant"]);
     assert.ok(!(await isMarked(bucketAccessKind, reference, revokeSentAnnotation)));
     beginRun();
     driver.answer("revoke", absent);
-    await assert.rejects(access.delete(outputs), /NOT_FOUND: no secret/);
+    await assert.rejects(access.delete(outputs), errorWith("RevokeNotFound", "NOT_FOUND: no secret"));
   });
 
   it("does not suppress ALREADY_EXISTS on create, and is removed [OS1-060]", async () => {
     driver.buckets.set(objects.bucket.name, "of somebody else");
     const found = loseAnswer(proxy.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
-    await assert.rejects(bucket.create(ofBucket), /ALREADY_EXISTS.*a static Bucket with existingBucketId/);
+    await assert.rejects(
+      bucket.create(ofBucket),
+      errorWith("BucketAlreadyExists", "ALREADY_EXISTS", "static Bucket", "existingBucketId"),
+    );
     found();
     assert.ok(!(await isMarked(bucketKind, objects.bucket, createSentAnnotation)));
   });
@@ -176,7 +183,10 @@ describe("a pending-operation annotation whose write response was lost (objectst
       await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", retiring });
       await lifecycle.granted({ name: "ba-2", accountId: "account-2", bucketId: objects.bucket.name });
       const found = loseAnswer(proxy.api, recordOfAccounts, allAttempts);
-      await assert.rejects(lifecycle.beforeRevoke(key), /500 InternalError/);
+      await assert.rejects(
+        lifecycle.beforeRevoke(key),
+        errorWith("KubernetesUnavailable", "500 InternalError"),
+      );
       found();
       assert.deepEqual(await lifecycle.beforeRevoke(key), { earlierAttempt: false });
     });

@@ -3,6 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { revokeSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import { bucketAccessKind, finalizers } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -82,7 +83,10 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
     driver.buckets.set(objects.bucket.name, "of somebody else");
     for (let run = 0; run < 2; run += 1) {
       beginRun();
-      await assert.rejects(bucket.create(ofBucket), /ALREADY_EXISTS.*a static Bucket with existingBucketId/);
+      await assert.rejects(
+        bucket.create(ofBucket),
+        errorWith("BucketAlreadyExists", "ALREADY_EXISTS", "static Bucket", "existingBucketId"),
+      );
     }
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
   });
@@ -91,7 +95,7 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
     const { outputs, about } = await granted();
     driver.answer("revoke", lost);
     beginRun();
-    await assert.rejects(access.delete(outputs), /UNAVAILABLE: reply lost/);
+    await assert.rejects(access.delete(outputs), errorWith("DriverCallFailed", "UNAVAILABLE: reply lost"));
     assert.equal(driver.accounts.size, 0);
     assert.ok(await isMarked(about));
     beginRun();
@@ -140,7 +144,7 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
     driver.refusesKnownNames = false;
     const attempts = [
       // Killed before the state was written, and an account that the state holds without credentials.
-      () => assert.rejects(access.create(news), /PERMISSION_DENIED: no/),
+      () => assert.rejects(access.create(news), errorWith("DriverCallFailed", "PERMISSION_DENIED: no")),
       () => failedResource(access.update({ ...outputs, granted: null }, news)),
     ];
     for (const attempt of attempts) {
@@ -167,7 +171,7 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
       await kube.client.delete(bucketAccessKind, about.access);
     };
     const failed = await failedResource(access.create(news));
-    assert.match(failed.message, /is granted, but its objects could not be written/);
+    assertCode(failed.message, "KubernetesRejected", "is granted", "not be written");
     beginRun();
     await access.delete(wire(failed.properties));
     assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Revoke"]);

@@ -6,6 +6,7 @@ import {
   stackIdAnnotation,
 } from "../../../provider/kubernetes/ownership";
 import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { assertCode, errorWith } from "../../support/errors";
 import { Lifecycle, printed } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { asNobody, cluster, newNamespace, stackId, type Cluster } from "./cluster";
@@ -61,8 +62,11 @@ describe("the name guard", function () {
     const found = await claim({});
     await assert.rejects(
       guard.create(inputs),
-      new RegExp(
-        `BucketClaim ${inputs.namespace}/photos exists and was not created by pulumi-cosi. Choose another name`,
+      errorWith(
+        "ForeignObject",
+        `BucketClaim ${inputs.namespace}/photos`,
+        "not created by pulumi-cosi",
+        "another name",
       ),
     );
     const after = await kube.client.get(bucketClaimKind, inputs);
@@ -71,7 +75,10 @@ describe("the name guard", function () {
 
   it("rejects another stack's claim and names the stack", async () => {
     await claim({ [ownerAnnotation]: "organization/shop/production" });
-    await assert.rejects(guard.create(inputs), /belongs to the stack organization\/shop\/production/);
+    await assert.rejects(
+      guard.create(inputs),
+      errorWith("ForeignObject", "stack organization/shop/production"),
+    );
   });
 
   it("accepts an object that this component wrote in a killed run", async () => {
@@ -92,9 +99,12 @@ describe("the name guard", function () {
     await claim({ ...marks, [stackIdAnnotation]: other, [resourceAnnotation]: resource });
     await assert.rejects(
       guard.create(inputs),
-      new RegExp(
-        `belongs to a stack ${owner} with a different state: its pulumi-cosi/stack-id is ${other}, but this ` +
-          `stack's is ${stackId}.*install\\(\\{ stackId: "${other}" \\}\\)$`,
+      errorWith(
+        "ForeignObject",
+        `stack ${owner} `,
+        `pulumi-cosi/stack-id is ${other}`,
+        `stack's is ${stackId}`,
+        new RegExp(`install\\(\\{ stackId: "${other}" \\}\\)$`),
       ),
     );
   });
@@ -103,18 +113,21 @@ describe("the name guard", function () {
     await claim({ ...marks, [stackIdAnnotation]: "other", [resourceAnnotation]: resource });
     await assert.rejects(
       guard.create(inputs),
-      new RegExp(
-        `kubectl annotate --overwrite -n ${inputs.namespace} ` +
-          `bucketclaims\\.objectstorage\\.k8s\\.io photos pulumi-cosi/stack-id=${stackId}$`,
+      errorWith(
+        "ForeignObject",
+        new RegExp(
+          `kubectl annotate --overwrite -n ${inputs.namespace} ` +
+            `bucketclaims\\.objectstorage\\.k8s\\.io photos pulumi-cosi/stack-id=${stackId}$`,
+        ),
       ),
     );
   });
 
   it("rejects an object that a same-named stack wrote without an id", async () => {
     await claim({ [ownerAnnotation]: owner, [resourceAnnotation]: resource });
-    await assert.rejects(guard.create(inputs), /its pulumi-cosi\/stack-id is absent/);
+    await assert.rejects(guard.create(inputs), errorWith("ForeignObject", "pulumi-cosi/stack-id is absent"));
     const withoutId = { ...inputs, kubernetes: { ...kube.target, stackId: null } };
-    await assert.rejects(guard.create(withoutId), /this stack's is absent/);
+    await assert.rejects(guard.create(withoutId), errorWith("ForeignObject", "stack's is absent"));
   });
 
   it("rejects an object that the component wrote under another parent, and suggests the alias for the move", async () => {
@@ -123,7 +136,7 @@ describe("the name guard", function () {
       return claim({ ...marks, [resourceAnnotation]: before })
         .then(() =>
           assert.rejects(guard.create({ ...inputs, resource: now }), (error: Error) => {
-            assert.match(error.message, /belongs to the resource/);
+            assertCode(error.message, "ForeignObject", "aliases");
             seen.push(/aliases: \[\{ (.*) \}\]/.exec(error.message)?.[1] ?? "");
             return true;
           }),
@@ -214,7 +227,7 @@ describe("the name guard", function () {
     assert.deepEqual(await guard.diff(seen.outputs, seen.inputs), { changes: true, replaces: [] });
     await assert.rejects(
       guard.update(seen.outputs, inputs),
-      /photos exists and was not created by pulumi-cosi. Choose another name, or delete it first/,
+      errorWith("ForeignObject", "photos", "not created by pulumi-cosi", "another name", "delete it"),
     );
     assert.deepEqual(await kube.client.get(bucketClaimKind, inputs), theirs);
 
@@ -253,7 +266,7 @@ describe("the name guard", function () {
       await strip(ownerAnnotation);
       // The UID is unknown until that resource is read.
       const early = await printed(() => guard.read(outputs));
-      assert.match(early.join(), /has no pulumi-cosi\/owner, but the pulumi-cosi\/stack-id of this stack/);
+      assert.match(early.join(), /no pulumi-cosi\/owner.* pulumi-cosi\/stack-id/);
       const entry = {
         kubernetes: kube.target,
         kind: bucketClaimKind,
@@ -274,7 +287,7 @@ describe("the name guard", function () {
       const seen = await guard.read(recorded.outputs);
       await assert.rejects(
         guard.update(seen.outputs, inputs),
-        /belongs to the stack organization\/shop\/successor/,
+        errorWith("ForeignObject", "stack organization/shop/successor"),
       );
     });
 
@@ -346,7 +359,7 @@ describe("the name guard", function () {
       await deployment("running-controller", 1);
       await assert.rejects(
         guard.create({ ...inputs, conflictingDeployment: "running-controller" }),
-        /The COSI controller is running in this cluster \(Deployment \S+\/running-controller\)\. It would act on the same claims/,
+        errorWith("ControllerConflict", "COSI controller", /\(Deployment \S+\/running-controller\)/),
       );
       await guard.create(inputs);
     });
@@ -357,7 +370,10 @@ describe("the name guard", function () {
       const kubernetes = { kubeconfig: asNobody(kube) };
       const other = { ...inputs, name: "other", kubernetes, conflictingDeployment: "stopped-controller" };
       // A forbidden list is tolerated, but a forbidden name lookup is not.
-      await assert.rejects(guard.create(other), /get BucketClaim .*: 403 Forbidden/);
+      await assert.rejects(
+        guard.create(other),
+        errorWith("KubernetesRejected", /get BucketClaim .*: 403 Forbidden/),
+      );
     });
   });
 });

@@ -12,6 +12,7 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { accessLifecycle, bucketLifecycle } from "../../../provider/resources/model-registry";
 import { freePorts } from "../../../tools/local/free-ports";
+import { errorWith } from "../../support/errors";
 import { ctx } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, createOwned, finalizersOf, installDefinitions, statusOf } from "./objects";
@@ -106,7 +107,7 @@ describe("the Kubernetes lifecycle of a bucket (objectstorage.k8s.io/v1alpha1)",
     const objects = await claimedBucket(kube, namespace);
     const claim = { ...objects.claim, uid: "another" };
     const lifecycle = lifecycleOf({ ...objects, claim });
-    await assert.rejects(lifecycle.beforeCreate(), /\[ForeignObject\] .*UID is .*, but another is recorded/);
+    await assert.rejects(lifecycle.beforeCreate(), errorWith("ForeignObject", "UID", "another is recorded"));
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), []);
     await lifecycleOf(objects).beforeCreate();
     await assert.rejects(lifecycle.beforeCreate());
@@ -131,7 +132,7 @@ describe("the Kubernetes lifecycle of a bucket (objectstorage.k8s.io/v1alpha1)",
     const lifecycle = lifecycleOf({ ...objects, kubernetes: { kubeconfig: gone } });
     await assert.rejects(
       lifecycle.beforeDelete(goingBucket),
-      /ECONNREFUSED: the API server .* cannot be reached/,
+      errorWith("KubernetesUnavailable", "ECONNREFUSED"),
     );
   });
 
@@ -232,7 +233,7 @@ describe("the Kubernetes lifecycle of an access (objectstorage.k8s.io/v1alpha1)"
     });
     await assert.rejects(
       accessLifecycle(ctx, objects).beforeGrant(asked),
-      new RegExp(`Secret ${namespace}/rw-creds exists and does not belong to BucketAccess rw`),
+      errorWith("ForeignObject", `Secret ${namespace}/rw-creds`, "BucketAccess rw"),
     );
     const after = await kube.client.get(secretKind, { namespace, name: objects.secretName });
     assert.equal(after?.metadata.resourceVersion, secret.metadata.resourceVersion);
@@ -241,7 +242,10 @@ describe("the Kubernetes lifecycle of an access (objectstorage.k8s.io/v1alpha1)"
 
   it("grants nothing before claim and bucket are ready", async () => {
     const objects = await accessTo(kube, await claimedBucket(kube, namespace), "rw");
-    await assert.rejects(accessLifecycle(ctx, objects).beforeGrant(asked), /BucketClaim .* is not ready/);
+    await assert.rejects(
+      accessLifecycle(ctx, objects).beforeGrant(asked),
+      errorWith("BucketNotReady", /BucketClaim \S+ is not ready/),
+    );
   });
 
   it("stores the account, but does not report access as granted before the Secret exists", async () => {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { errorWith } from "../../support/errors";
 import { secretProvider as provider } from "../../support/providers";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
@@ -89,9 +90,12 @@ describe("the Secret of an access", function () {
     const foreign = await kube.client.create(secretKind, { metadata: { namespace, name: inputs.name } });
     await assert.rejects(
       provider.create(inputs),
-      /exists and does not belong to BucketAccess rw.*another name/,
+      errorWith("ForeignObject", "BucketAccess rw", "another name"),
     );
-    await assert.rejects(update("id", olds, { ...inputs, data: { a: "b" } }), /does not belong/);
+    await assert.rejects(
+      update("id", olds, { ...inputs, data: { a: "b" } }),
+      errorWith("ForeignObject", "BucketAccess rw", "another name"),
+    );
     await provider.delete("id", olds);
     assert.equal((await live())?.metadata.resourceVersion, foreign.metadata.resourceVersion);
   });
@@ -260,7 +264,10 @@ describe("the Secret of an access", function () {
   it("leaves an immutable foreign Secret unchanged", async () => {
     const metadata = { namespace, name: inputs.name };
     const foreign = await kube.client.create(secretKind, { metadata, immutable: true });
-    await assert.rejects(provider.create(inputs), /does not belong to BucketAccess rw.*another name/);
+    await assert.rejects(
+      provider.create(inputs),
+      errorWith("ForeignObject", "BucketAccess rw", "another name"),
+    );
     assert.equal((await live())?.metadata.resourceVersion, foreign.metadata.resourceVersion);
   });
 

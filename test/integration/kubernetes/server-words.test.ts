@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
 import { errorText } from "../../../provider/util/error-text";
+import { assertCode } from "../../support/errors";
 import {
   validatingBindingKind,
   validatingPolicyKind,
@@ -64,7 +65,7 @@ describe("the advice for a write that the API server rejected", function () {
       try {
         const text = await refusal();
         assert.match(text, /no Secrets here/);
-        assert.match(text, /Satisfy the admission policy/);
+        assertCode(text, "KubernetesRejected", "Satisfy the admission policy");
       } finally {
         await kube.client.delete(validatingBindingKind, { name });
         await kube.client.delete(validatingPolicyKind, { name });
@@ -89,7 +90,11 @@ describe("the advice for a write that the API server rejected", function () {
       ],
     });
     try {
-      assert.match(await refusal(), /failed calling webhook "away\.example\.com".*Repair .* webhook/);
+      assertCode(
+        await refusal(),
+        "KubernetesUnavailable",
+        /failed calling webhook "away\.example\.com".*Repair .* webhook/,
+      );
     } finally {
       await kube.client.delete(validatingWebhookKind, { name });
     }
@@ -109,6 +114,6 @@ describe("the advice for a write that the API server rejected", function () {
         used: { "count/secrets": "0" },
       },
     );
-    assert.match(await refusal(), /exceeded quota: few.*raise the quota/);
+    assertCode(await refusal(), "KubernetesRejected", "exceeded quota: few", "raise the quota");
   });
 });

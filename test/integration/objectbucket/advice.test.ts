@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { objectBucketNameOf, type ObjectBucketNaming } from "../../../provider/models/objectbucket/names";
+import { assertCode } from "../../support/errors";
 import { assertEnded } from "../../support/faults/small-stack";
 import { Lifecycle } from "../../support/lifecycle";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
@@ -21,7 +22,7 @@ describe("following the advice in the errors of an ObjectBucketClaim", function 
     bench.workflow.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "taken" });
     const failed = bench.stack("taken", { inputs: { bucketName: "legacy", generateBucketName: undefined } });
     const { message } = await failed.up();
-    assert.match(message, /a StorageClass that names it in parameters\.bucketName/);
+    assertCode(message, "BucketAlreadyExists", "StorageClass", "parameters.bucketName");
     assert.doesNotMatch(message, /existingBucketId|nameAsId/);
     assertEnded(await failed.destroy());
 
@@ -37,7 +38,13 @@ describe("following the advice in the errors of an ObjectBucketClaim", function 
     const stack = bench.stack("stuck");
     assertEnded(await stack.up());
     bench.workflow.driver.refuse("delete", { code: status.UNIMPLEMENTED, message: "no" });
-    assert.match((await stack.destroy()).message, /Set reclaimPolicy to "Retain", run pulumi up/);
+    assertCode(
+      (await stack.destroy()).message,
+      "DriverCallFailed",
+      "UNIMPLEMENTED",
+      'reclaimPolicy to "Retain"',
+      "pulumi up",
+    );
 
     bench.workflow.driver.forget();
     const edited = bench.edited(stack, "stuck", {

@@ -3,6 +3,7 @@ import { configMapKind, secretKind, type KubernetesKind } from "../../../provide
 import { objectBucketClaimKind, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { answers } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
@@ -161,7 +162,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
     const refresh = await stack.refresh();
     assert.match(refresh.warnings.join("\n"), /ObjectBucketClaim .*photos: has been terminating/);
     const { message } = await stack.up();
-    assert.match(message, /\[ObjectTerminating\].*To keep it.*Remove it from the program.*--replace/);
+    assertCode(message, "ObjectTerminating", "To keep it", "Remove it", "--replace");
     assert.deepEqual(driver.rpcs(), []);
     assert.equal(driver.buckets.size > 0, true);
     assertEnded(await stack.destroy());
@@ -203,7 +204,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
       const edited = bench.edited(stack, name, config("10"));
       const { message, stoppedAt } = await edited.up();
       assert.equal(stoppedAt, "claim");
-      assert.match(message, /additionalConfig was changed.*"resend".*"replace"/);
+      assertCode(message, "ClaimImmutable", "additionalConfig", '"resend"', '"replace"');
       assert.deepEqual(bench.workflow.driver.rpcs(), []);
     });
 
@@ -211,7 +212,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
       const { message } = await bench
         .edited(stack, name, config("10", { inputs: { configChange: "replace" } }))
         .up();
-      assert.match(message, /claim would be replaced because of additionalConfig/);
+      assertCode(message, "DataProtected", "because of additionalConfig");
     });
 
     it("is sent by repeating the create on request, keeping the account and keys [OBC-076]", async () => {
@@ -245,7 +246,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
       const edited = bench.edited(stack, name, config("10", resend));
       const { stoppedAt, message } = await edited.up();
       assert.equal(stoppedAt, "bucket");
-      assert.match(message, /ALREADY_EXISTS.*send them again/);
+      assertCode(message, "BucketAlreadyExists", "ALREADY_EXISTS", "send them again");
       driver.refuse("create", answers.created((await bench.claim(name))?.bucketName ?? ""));
       assertEnded(await edited.up());
       assert.deepEqual(driver.rpcs(), ["create", "create"]);
@@ -277,7 +278,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
   it("replaces the claim if its class, bucket name or namespace changes, but not its prefix [OBC-077]", async () => {
     const replaced = async (options: ClaimOptions, by: string): Promise<void> => {
       const { message } = await bench.edited(stack, name, options).up();
-      assert.match(message, new RegExp(`claim would be replaced because of ${by}`));
+      assertCode(message, "DataProtected", `because of ${by}`);
     };
     await replaced({ storageClass: { name: "other" } }, "storageClassName");
     await replaced({ inputs: { bucketName: "another-name", generateBucketName: null } }, "bucketName");

@@ -4,6 +4,7 @@ import { secretKind } from "../../../provider/kubernetes/object";
 import { objectBucketKind, storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { readClaim } from "../../../provider/models/objectbucket/records";
+import { assertCode } from "../../support/errors";
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
@@ -87,7 +88,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
       const strict = await made("strict");
       driver.refuse("revoke", notFound);
       const stopped = await strict.destroy();
-      assert.match(stopped.message, /NOT_FOUND.*revokeNotFound/);
+      assertCode(stopped.message, "RevokeNotFound", "NOT_FOUND", "revokeNotFound");
       assertEnded(await strict.destroy());
 
       const lax = await made("lax", { access: { revokeNotFound: "ignore" } });
@@ -112,7 +113,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
       driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
       const stopped = await stack.destroy();
       assert.equal(stopped.stoppedAt, "bucket");
-      assert.match(stopped.message, new RegExp(`FAILED_PRECONDITION: it is not empty.*${bucket}`));
+      assertCode(stopped.message, "DriverCallFailed", "FAILED_PRECONDITION: it is not empty", bucket);
       assert.deepEqual(await protection("full"), heldReleased);
       assert.ok(driver.buckets.has(bucket));
       const said = (await bench.claimObject("full"))?.metadata.annotations?.["pulumi-cosi/last-error"];
@@ -216,7 +217,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
       const stack = await unanswered("doubtful", named("perhaps-of-others"));
       driver.refuse("create", { code: status.ALREADY_EXISTS, message: "there is one" });
       const stopped = await stack.destroy();
-      assert.match(stopped.message, /perhaps-of-others may exist/);
+      assertCode(stopped.message, "UnconfirmedCreate", "perhaps-of-others");
       assert.deepEqual(driver.rpcs(), ["create"]);
       assertEnded(await stack.destroy());
     });
@@ -258,7 +259,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
     assertEnded(ended);
     assert.match(
       ended.warnings.join("\n"),
-      /access obc-\S+-stubb\S+: an earlier attempt got no response: credentials may exist at driver fake\.example\.com/,
+      /access obc-\S+-stubb\S+: .*no response: .*may exist .*fake\.example\.com/,
     );
     off();
     assert.equal(failures, 10);

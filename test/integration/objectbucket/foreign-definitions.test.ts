@@ -12,6 +12,7 @@ import {
 } from "../../../provider/models/objectbucket/kinds";
 import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
+import { assertCode } from "../../support/errors";
 import { assertEnded, SmallStack } from "../../support/faults/small-stack";
 import { Lifecycle } from "../../support/lifecycle";
 import { claimProgram, type ClaimPlace } from "../../support/objectbucket/claim-program";
@@ -151,7 +152,12 @@ describe("object bucket claims with an operator's CRDs installed", function () {
     const { message } = await new SmallStack(
       claimProgram(place, "lower", { inputs: { dialect: "seed" } }),
     ).up();
-    assert.match(message, /objectbucketclaims.objectbucket.io allows only Pending, Bound, Released, Failed/);
+    assertCode(
+      message,
+      "UnusableCrd",
+      "objectbucketclaims.objectbucket.io",
+      "Pending, Bound, Released, Failed",
+    );
     assert.deepEqual(driver.rpcs(), []);
   });
 
@@ -172,10 +178,7 @@ describe("object bucket claims with an operator's CRDs installed", function () {
     const { message } = await new SmallStack(
       claimProgram(place, "fields", { inputs: { dialect: "seed" } }),
     ).up();
-    assert.match(
-      message,
-      /writes spec.connection, but CustomResourceDefinition objectbuckets.objectbucket.io has no such field/,
-    );
+    assertCode(message, "UnusableCrd", "spec.connection", "objectbuckets.objectbucket.io");
     assert.deepEqual(driver.rpcs(), []);
   });
 });

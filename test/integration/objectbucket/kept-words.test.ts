@@ -6,6 +6,7 @@ import { configMapKind } from "../../../provider/kubernetes/object";
 import { objectBucketKind, storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
+import { assertCode } from "../../support/errors";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
@@ -66,7 +67,7 @@ describe("changing the inputs of an existing claim (object bucket claims)", func
       const stack = bench.stack(name, resent("10"));
       assertEnded(await stack.up());
       const edited = bench.edited(stack, name, resent("20"));
-      assert.match((await edited.up()).message, /ALREADY_EXISTS/);
+      assertCode((await edited.up()).message, "BucketAlreadyExists", "ALREADY_EXISTS");
       bench.workflow.driver.forget();
       const silent = { inputs: { additionalConfig: { maxObjects: "20" } } };
       const { stoppedAt, message } = await bench.edited(edited, name, silent).up();
@@ -90,7 +91,7 @@ describe("changing the inputs of an existing claim (object bucket claims)", func
       const edited = bench.edited(stack, name, resent("20"));
       const { stoppedAt, message } = await edited.up();
       assert.equal(stoppedAt, "bucket");
-      assert.match(message, /lost.*send them again/);
+      assertCode(message, "DriverCallFailed", "lost", "send them again");
       assert.equal(driver.buckets.get(bucket)?.parameters.get("maxObjects"), "20");
       isLost = false;
       driver.forget();

@@ -8,6 +8,7 @@ import {
 } from "../../../provider/lifecycle/pending-operation";
 import { objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import { bucketLifecycle } from "../../../provider/resources/model-registry";
+import { assertCode, errorWith } from "../../support/errors";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { assertEnded } from "../../support/faults/small-stack";
@@ -47,7 +48,7 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     const { stoppedAt, message } = await made.stack.destroy();
     found();
     assert.equal(stoppedAt, "access");
-    assert.match(message, /NOT_FOUND: no secret.*revokeNotFound/s);
+    assertCode(message, "RevokeNotFound", "NOT_FOUND: no secret", "revokeNotFound");
     assert.ok(!(await isMarked(made, revokeSentAnnotation)));
     assertEnded(await made.stack.destroy());
     await world.assertNothingLeft(made);
@@ -59,10 +60,10 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     const found = loseAnswer(world.api, markOfRevoke, allAttempts);
     const unanswered = await made.stack.destroy();
     found();
-    assert.match(unanswered.message, /500 InternalError/);
+    assertCode(unanswered.message, "KubernetesUnavailable", "500 InternalError");
     assert.deepEqual(world.rpcs(), []);
     world.driver.refuse("revoke", absent);
-    assert.match((await made.stack.destroy()).message, /NOT_FOUND: no secret/);
+    assertCode((await made.stack.destroy()).message, "RevokeNotFound", "NOT_FOUND: no secret");
   });
 
   it("does not suppress ALREADY_EXISTS on create, and is removed", async () => {
@@ -72,7 +73,7 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     const { stoppedAt, message } = await made.stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
-    assert.match(message, /ALREADY_EXISTS: it is taken/);
+    assertCode(message, "BucketAlreadyExists", "ALREADY_EXISTS: it is taken");
     assert.ok(!(await isMarked(made, createSentAnnotation)));
   });
 
@@ -83,7 +84,7 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     const { stoppedAt, message } = await made.stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
-    assert.match(message, /ALREADY_EXISTS.*cannot be adopted/s);
+    assertCode(message, "BucketAlreadyExists", "ALREADY_EXISTS", "cannot be adopted");
     assert.ok(!(await isMarked(made, createSentAnnotation)));
   });
 
@@ -94,7 +95,7 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     const forbidden: Refusal = { code: 403, reason: "Forbidden", message: "not by this user" };
     world.api.at = ({ stage, path, body }) =>
       stage === "before" && path.endsWith("/status") && body.includes('"Pending"') ? forbidden : undefined;
-    assert.match((await made.stack.up()).message, /403 Forbidden/);
+    assertCode((await made.stack.up()).message, "KubernetesRejected", "403 Forbidden");
     assert.ok(!(await isMarked(made, createSentAnnotation)));
   });
 
@@ -111,7 +112,10 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     const lifecycle = bucketLifecycle(ctx, objects, { driverName, parameters, grantsAtCreate: true });
     const going = { name, bucketId, driverName, mayExist: true, deletes: false };
     const unanswered = loseAnswer(world.api, markOfEnd, allAttempts);
-    await assert.rejects(lifecycle.beforeDelete(going), /500 InternalError/);
+    await assert.rejects(
+      lifecycle.beforeDelete(going),
+      errorWith("KubernetesUnavailable", "500 InternalError"),
+    );
     unanswered();
     assert.ok(!(await isMarked(made, deleteSentAnnotation)));
     const repeated = loseAnswer(world.api, markOfEnd);

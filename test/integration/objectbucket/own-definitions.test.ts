@@ -5,6 +5,7 @@ import { crds } from "../../../provider/models/objectbucket/crds";
 import { modelName, objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
+import { errorWith } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { owner } from "../kubernetes/objects";
 import { ctx } from "../../support/run";
@@ -56,7 +57,7 @@ describe("the object bucket claim CRDs on a server without CRDs", function () {
     await client.create(objectBucketClaimKind, { metadata: foreign, spec: { storageClassName: "theirs" } });
     await assert.rejects(
       installed.delete(outputs),
-      /removeCrds: true would delete ObjectBucketClaim default\/of-others with its CRD/,
+      errorWith("ObjectConflict", "removeCrds", "ObjectBucketClaim default/of-others"),
     );
     assert.deepEqual(await names(), [claims, buckets]);
     await client.delete(objectBucketClaimKind, foreign);

@@ -11,6 +11,7 @@ import {
   storageClassKind,
 } from "../../../provider/models/objectbucket/kinds";
 import { errors } from "../../support/end-to-end/output";
+import { assertCode } from "../../support/errors";
 import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
 import type { Stack } from "../../support/stack";
 import { assertInOrder } from "../../support/workflows/in-order";
@@ -265,11 +266,8 @@ export const secretAccessKey = photos.secretAccessKey;
       edited(changes);
       const { code, text } = await stack.run(["preview"]);
       assert.notEqual(code, 0);
-      assert.match(
-        errors(text).join("\n"),
-        /would be replaced because of .*reclaimPolicy Delete would delete its data/,
-      );
-      assert.match(text, /set reclaimPolicy of the claim to "Retain" and run pulumi up/);
+      assertCode(errors(text).join("\n"), "DataProtected", /because of .*reclaimPolicy Delete/);
+      assert.match(text, /reclaimPolicy .*"Retain".*pulumi up/);
     }
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
@@ -283,8 +281,8 @@ export const secretAccessKey = photos.secretAccessKey;
     const { code, text } = await stack.run(["preview"]);
     assert.notEqual(code, 0);
     const said = text.replaceAll(/\s+/g, " ");
-    assert.match(said, /bucketName is "My_Bucket"/);
-    assert.match(said, /Secret .*photos is declared by both/);
+    assertCode(said, "InvalidArgument", 'bucketName is "My_Bucket"');
+    assertCode(said, "DuplicateName", /Secret .*photos is declared/);
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 

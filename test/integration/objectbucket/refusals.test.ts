@@ -8,6 +8,7 @@ import {
 } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { answers } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import type { Answer } from "../../support/fake-driver";
 import { assertEnded, type ProgramResource, type SmallStack } from "../../support/faults/small-stack";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
@@ -58,7 +59,7 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       for (const kind of [secretKind, configMapKind]) {
         const made = await put(kind, { metadata: { namespace, name: "taken", ownerReferences: owners } });
         const message = await refused(bench.stack("taken"));
-        assert.match(message, new RegExp(`${kind.kind} ${namespace}/taken exists and does not belong to`));
+        assertCode(message, "ForeignObject", `${kind.kind} ${namespace}/taken`);
         const after = await bench.workflow.cluster.client.get(kind, { namespace, name: "taken" });
         assert.equal(after?.metadata.resourceVersion, made.metadata.resourceVersion);
         await bench.workflow.cluster.client.delete(kind, { namespace, name: "taken" });
@@ -70,10 +71,10 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       const name = objectBucketNameOf({ namespace: bench.namespace, name: "met" });
       await put(objectBucketKind, { metadata: { name }, spec: { storageClassName: "x" } });
       const message = await refused(bench.stack("met"));
-      assert.match(message, new RegExp(`ObjectBucket ${name} exists and has no claimRef`));
+      assertCode(message, "ForeignObject", `ObjectBucket ${name}`, "no claimRef");
       const claimRef = { namespace: "elsewhere", name: "met", uid: "0b1f3f0e-0000-4000-8000-000000000000" };
       await bench.workflow.cluster.client.patch(objectBucketKind, { name }, { spec: { claimRef } });
-      assert.match(await refused(bench.stack("met")), /belongs to ObjectBucketClaim elsewhere\/met \(UID/);
+      assertCode(await refused(bench.stack("met")), "ForeignObject", "ObjectBucketClaim elsewhere/met (UID");
       const hashed = objectBucketNameOf({ namespace: bench.namespace, name: "met" }, "hashed");
       const stack = bench.stack("met", { inputs: { objectBucketName: hashed } });
       assertEnded(await stack.up());
@@ -96,10 +97,7 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       assertEnded(await first.up());
       bench.workflow.driver.forget();
       const second = bench.stack("second", { inputs });
-      assert.match(
-        await refused(second),
-        /\[BucketInUse\] Bucket shared-name belongs to ObjectBucket .*first/,
-      );
+      assertCode(await refused(second), "BucketInUse", "Bucket shared-name", /ObjectBucket .*first/);
       assertEnded(await second.destroy());
       assert.deepEqual(bench.workflow.driver.rpcs(), []);
       assert.equal((await bench.claim("first"))?.phase, "Bound");
@@ -110,9 +108,11 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       const { namespace } = bench;
       const spec = { storageClassName: "other" };
       const made = await put(objectBucketClaimKind, { metadata: { namespace, name: "byhand" }, spec });
-      assert.match(
+      assertCode(
         await refused(bench.stack("byhand")),
-        /ObjectBucketClaim .*\/byhand exists and was not created by/,
+        "ForeignObject",
+        /ObjectBucketClaim \S+\/byhand /,
+        "not created by",
       );
       const after = await bench.claimObject("byhand");
       assert.equal(after?.metadata.resourceVersion, made.metadata.resourceVersion);
@@ -163,11 +163,7 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
     });
 
     for (const [title, inputs, expected] of [
-      [
-        "neither name [OBC-021]",
-        { generateBucketName: null },
-        /generateBucketName or bucketName is required/,
-      ],
+      ["neither name [OBC-021]", { generateBucketName: null }, /generateBucketName or bucketName/],
       ["both names [OBC-022]", { bucketName: "exact" }, /bucketName "exact" .*generateBucketName "wrong"/],
       ["no text in additionalConfig [OBC-024]", { additionalConfig: { maxObjects: 10 } }, /"maxObjects"/],
       [
@@ -184,11 +180,11 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       [
         "brownfield without a bucket [OBC-069]",
         { brownfield: true },
-        /brownfield is true.*StorageClass .* has no parameter bucketName/,
+        /brownfield .*StorageClass .*no parameter bucketName/,
       ],
     ] as const) {
       it(`rejects ${title}`, async () => {
-        assert.match(await refused(bench.stack("wrong", { inputs })), expected);
+        assertCode(await refused(bench.stack("wrong", { inputs })), "InvalidArgument", expected);
         assert.equal(await bench.claim("wrong"), undefined);
       });
     }
@@ -203,14 +199,11 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
     it("rejects two claims in one program that would share an object or a bucket [OBC-102]", async () => {
       const { namespace } = bench;
       for (const [inputs, expected] of [
-        [{ name: "same" }, new RegExp(`ObjectBucketClaim ${namespace}/same is declared by both`)],
-        [{ secretName: "same" }, new RegExp(`Secret ${namespace}/same is declared by both`)],
-        [{ configMapName: "same" }, new RegExp(`ConfigMap ${namespace}/same is declared by both`)],
-        [{ objectBucketName: "obc-same" }, /ObjectBucket obc-same is declared by both/],
-        [
-          { bucketName: "same", generateBucketName: null },
-          /bucket of StorageClass gold-.* same is declared by both/,
-        ],
+        [{ name: "same" }, `ObjectBucketClaim ${namespace}/same `],
+        [{ secretName: "same" }, `Secret ${namespace}/same `],
+        [{ configMapName: "same" }, `ConfigMap ${namespace}/same `],
+        [{ objectBucketName: "obc-same" }, "ObjectBucket obc-same "],
+        [{ bucketName: "same", generateBucketName: null }, /StorageClass gold-.* same /],
       ] as const) {
         beginRun();
         const claims = new Lifecycle(claimProvider);
@@ -218,7 +211,7 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
         assert.deepEqual((await claims.check({}, inputsOf(one))).failures, []);
         const [problem = "", ...others] = (await claims.check({}, inputsOf(two))).failures;
         assert.deepEqual(others, []);
-        assert.match(problem, expected);
+        assertCode(problem, "DuplicateName", expected);
         assert.match(problem, /"one".*"two"/);
       }
     });

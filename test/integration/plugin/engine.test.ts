@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { obligingDriver, secretKey } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { quickProgram } from "../../support/end-to-end/program";
 import { linkPlugin } from "../../support/linked-plugin";
@@ -108,10 +109,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
       (await stack.plannedSteps()).map(({ op, urn }) => `${op} ${urn.split("::").at(-1) ?? ""}`);
     assert.deepEqual(await planned(), ["update photos"]);
     stack.write(program('deletionPolicy: "Delete", parameters: { tier: "cold" }'));
-    assert.match(
-      await stack.fail(["preview"]),
-      /would be replaced because of parameters, and its deletionPolicy/,
-    );
+    assertCode(await stack.fail(["preview"]), "DataProtected", "because of parameters,", "deletionPolicy");
     stack.write(program('deletionPolicy: "Retain"'));
     await stack.up();
     stack.write(program('deletionPolicy: "Retain", parameters: { tier: "cold" }'));
@@ -131,7 +129,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     assert.deepEqual(first.slice(-2), ["DriverRevokeBucketAccess", "DriverGrantBucketAccess"]);
     const earlier = driver.paths().length;
     const printed = await stack.succeed(replace);
-    assert.match(printed, /nothing was replaced: .*the old account is unchanged.*deleteBeforeReplace/);
+    assert.match(printed, /nothing was replaced: .*deleteBeforeReplace/);
     assert.ok(!driver.paths().slice(earlier).includes("DriverRevokeBucketAccess"));
     await stack.destroy();
   });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { crdsOf } from "../../../provider/resources/model-registry";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
+import { assertCode } from "../../support/errors";
 import { modelWorlds, type World } from "../../support/faults/model-worlds";
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
 import type { Properties } from "../../support/lifecycle";
@@ -76,7 +77,7 @@ for (const { model, start } of modelWorlds) {
     it("recommends this model's inputs if the bucket's name is taken", async () => {
       assert.ok(world.driver instanceof StoringFake);
       world.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "taken" });
-      assert.match((await stack.up()).message, advice);
+      assertCode((await stack.up()).message, "BucketAlreadyExists", advice);
       assertEnded(await stack.destroy());
     });
   });

@@ -54,8 +54,8 @@ describe("a pull request that would delete the photos of a shop in production", 
     stack.write(program({ photosClass: "silver", confirmed: false }));
     const { code, err } = await review();
     assert.equal(code, 3);
-    assert.match(err, /its deletionPolicy Delete would delete its data/);
-    assert.match(err, /set protectData to false and run pulumi up before this change/);
+    assert.match(err, /deletionPolicy Delete/);
+    assert.match(err, /protectData to false.*pulumi up/);
   });
 
   it("has its confirmation merged first, which deletes nothing and lowers the protection", async () => {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
+import { assertCode, errorWith } from "../../support/errors";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 import {
   bucketAccessKind,
@@ -99,7 +100,12 @@ describe("delete and revoke failures, on a real API server", function () {
       driver.refuse("revoke", notFound);
       await assert.rejects(
         accessLife.delete(outputs),
-        /DriverRevokeBucketAccess: NOT_FOUND: no such thing .*revokeNotFound to "ignore", or PULUMI_COSI_REVOKE_NOT_FOUND=ignore/,
+        errorWith(
+          "RevokeNotFound",
+          "DriverRevokeBucketAccess: NOT_FOUND: no such thing",
+          'revokeNotFound to "ignore"',
+          "PULUMI_COSI_REVOKE_NOT_FOUND=ignore",
+        ),
       );
       assert.deepEqual(await finalizersOf(kube, bucketAccessKind, around.access), [finalizers.access]);
       assert.deepEqual(await statusOf(kube, bucketAccessKind, around.access), {
@@ -129,9 +135,10 @@ describe("delete and revoke failures, on a real API server", function () {
     const bucket = await madeBucket();
     driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
     await assert.rejects(bucketLife.delete(bucket), (error: Error) => {
-      assert.match(
+      assertCode(
         error.message,
-        /^\[DriverCallFailed\] DriverDeleteBucket: FAILED_PRECONDITION: it is not empty \[/,
+        "DriverCallFailed",
+        "DriverDeleteBucket: FAILED_PRECONDITION: it is not empty [",
       );
       assert.ok(error.message.includes(`store:/${objects.bucket.name}`), error.message);
       return true;
@@ -147,7 +154,7 @@ describe("delete and revoke failures, on a real API server", function () {
     const [port = 0] = await freePorts(1);
     const kubernetes = { kubeconfig: kube.kubeconfig.replace(/127\.0\.0\.1:\d+/, `127.0.0.1:${port}`) };
     driver.fake.calls.length = 0;
-    const unreachable = /ECONNREFUSED: the API server .* cannot be reached/;
+    const unreachable = errorWith("KubernetesUnavailable", "ECONNREFUSED");
     await assert.rejects(accessLife.delete({ ...outputs, objects: { ...around, kubernetes } }), unreachable);
     const bucket = bucketInputs({ objects: { ...objects, kubernetes } });
     await assert.rejects(bucketLife.delete({ ...outputs, ...bucket, onDelete: "" }), unreachable);
@@ -178,7 +185,7 @@ describe("delete and revoke failures, on a real API server", function () {
       const objectsOfState = { ...around, owner: objects.owner };
       await assert.rejects(
         accessLife.delete({ ...outputs, objects: objectsOfState }),
-        new RegExp(`BucketAccess ${access.namespace}/rw was replaced by another object`),
+        errorWith("ForeignObject", `BucketAccess ${access.namespace}/rw was replaced`),
       );
       assert.deepEqual(driver.requests().revoke, []);
       assert.deepEqual(await kube.client.get(bucketAccessKind, access), theirs);
@@ -192,7 +199,7 @@ describe("delete and revoke failures, on a real API server", function () {
       const theirs = await createOwned(kube, bucketKind, { name, spec, annotations: {} });
       await assert.rejects(
         bucketLife.delete(bucket),
-        new RegExp(`Bucket ${name} was replaced by another object`),
+        errorWith("ForeignObject", `Bucket ${name} was replaced`),
       );
       assert.deepEqual(driver.requests().delete, []);
       assert.deepEqual(await kube.client.get(bucketKind, { name }), theirs);

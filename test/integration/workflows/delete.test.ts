@@ -15,6 +15,7 @@ import {
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { errors } from "../../support/end-to-end/output";
+import { assertCode } from "../../support/errors";
 import type { Stack } from "../../support/stack";
 import { removeByHand, touch } from "../../support/workflows/by-hand";
 import { Workflow } from "../../support/workflows/workflow";
@@ -112,7 +113,11 @@ describe("delete, step by step, on a real API server without a controller", func
         const access = `${workflow.namespace}/${name}-rw`;
         const [message, ...others] = errors(text).filter((error) => error.includes(access));
         assert.deepEqual(others, []);
-        assert.match(message ?? "", /DriverRevokeBucketAccess: PERMISSION_DENIED: not yours/);
+        assertCode(
+          message ?? "",
+          "DriverCallFailed",
+          "DriverRevokeBucketAccess: PERMISSION_DENIED: not yours",
+        );
         assert.match(message ?? "", new RegExp(`of BucketAccess ${access} to bucket ${bucketOf(name)}`));
         assert.deepEqual((await get(bucketAccessKind, `${name}-rw`))?.["status"], {
           accessGranted: false,
@@ -228,7 +233,7 @@ describe("delete, step by step, on a real API server without a controller", func
       const messages = errors(text);
       assert.equal(messages.length, 1, text);
       const [message = ""] = messages;
-      assert.match(message, /DriverDeleteBucket: UNAVAILABLE: the store is down/);
+      assertCode(message, "DriverCallFailed", "DriverDeleteBucket: UNAVAILABLE: the store is down");
       assert.match(message, new RegExp(`bucket ${bucketOf("photos")} of BucketClaim ${claim}`));
       assert.deepEqual(await held(get(bucketKind, bucketOf("photos"))), [finalizers.bucket]);
       assert.deepEqual(await held(get(bucketClaimKind, "photos")), [finalizers.claim]);

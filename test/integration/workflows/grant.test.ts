@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { bucketAccessKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { sleep } from "../../../provider/driver/call/retry";
+import { assertCode } from "../../support/errors";
 import { beginRun } from "../../support/run";
 import { KilledRun } from "../../support/workflows/killed-run";
 import { lifecycles, Steps, type ClaimSteps } from "../../support/workflows/steps";
@@ -45,9 +46,14 @@ describe("create and grant, step by step, on a real API server", function () {
       await flow.driver.becomes("other.example.com");
       flow.driver.forget();
       await assert.rejects(action, (error: Error) => {
-        assert.match(error.message, new RegExp(`^\\[WrongDriver\\] ${rpc} for .* was not sent`));
-        assert.match(error.message, /belongs to driver "fake\.example\.com"/);
-        assert.match(error.message, /reports the name "other\.example\.com"/);
+        assertCode(
+          error.message,
+          "WrongDriver",
+          `] ${rpc} for `,
+          "not sent",
+          'driver "fake.example.com"',
+          'name "other.example.com"',
+        );
         return true;
       });
       assert.deepEqual(flow.driver.fake.paths(), ["DriverGetInfo"]);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { bucketAccessKind, bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { errors } from "../../support/end-to-end/output";
+import { assertCode } from "../../support/errors";
 import type { Stack } from "../../support/stack";
 import { Workflow } from "../../support/workflows/workflow";
 import { statusOf } from "../kubernetes/objects";
@@ -57,8 +58,7 @@ describe("replacement, on a real API server", function () {
     stack.write(head + program({ protocols: '["S3", "Azure"]', protectData: "false" }));
     flow.driver.forget();
     const [refusal = ""] = errors(await stack.fail(["preview"]));
-    assert.match(refusal, /would be replaced because of .*deletionPolicy Delete would delete its data/);
-    assert.match(refusal, /set protectData to false and run pulumi up before this change/);
+    assertCode(refusal, "DataProtected", "deletionPolicy Delete", "protectData to false", "pulumi up");
     assert.deepEqual(flow.driver.fake.calls, []);
     await change({ protectData: "false" });
     assert.deepEqual(flow.driver.fake.calls, []);

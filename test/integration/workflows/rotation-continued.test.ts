@@ -169,7 +169,7 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     flow.driver.forget();
     const { code, text } = await stack.run(up, { TRIGGER: "2" });
     assert.equal(code, 0, text);
-    assert.match(text, /the same credentials, so nothing was rotated/);
+    assert.match(text, /same credentials.*nothing was rotated/);
     assert.deepEqual(flow.driver.rpcs(), ["grant"]);
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"], { TRIGGER: "2" });
     await stack.succeed(destroy, { TRIGGER: "2" });

@@ -3,6 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { accountsOf } from "../../../provider/lifecycle/account-record";
+import { assertCode } from "../../support/errors";
 import type { Stack } from "../../support/stack";
 import { Workflow } from "../../support/workflows/workflow";
 
@@ -106,7 +107,11 @@ new k8s.core.v1.ConfigMap("workload", {
   it("retries a failed revoke in the next run, and records it in the state and on the object", async () => {
     await flow.restart();
     flow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
-    assert.match(await stack.fail(["up", "--yes", "--skip-preview"], { TRIGGER: "3" }), /not yours/);
+    assertCode(
+      await stack.fail(["up", "--yes", "--skip-preview"], { TRIGGER: "3" }),
+      "DriverCallFailed",
+      "not yours",
+    );
     const entries = (await stack.state()).resources.filter(({ type }) => type.endsWith(":BucketAccess"));
     const accesses = entries.filter(({ urn }) => urn.includes("dynamic"));
     assert.equal(accesses.length, 2, "the old one waits for its end");

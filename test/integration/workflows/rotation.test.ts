@@ -6,6 +6,7 @@ import {
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { accountsOf } from "../../../provider/lifecycle/account-record";
+import { errorWith } from "../../support/errors";
 import { failedResource, wire, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { lifecycles, Steps, type AccessSteps, type ClaimSteps } from "../../support/workflows/steps";
@@ -155,7 +156,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
   it("keeps the old account working if the new grant is rejected or its outcome is unknown", async () => {
     await nextRun(old, 2);
     flow.driver.refuse("grant", { code: status.PERMISSION_DENIED, message: "not now" });
-    await assert.rejects(accesses.create(inputs(2)), /not now/);
+    await assert.rejects(accesses.create(inputs(2)), errorWith("DriverCallFailed", "not now"));
     assert.deepEqual(await told(), [[old["accountId"], "active"]]);
     const granted = { accountID: old["accountId"], accessGranted: true };
     assert.deepEqual(await statusOf(flow.cluster, bucketAccessKind, asked.access), granted);
@@ -181,10 +182,13 @@ describe("the rotation of an access, step by step, on a real API server", functi
     const made = (await accesses.create(inputs(2))).outputs;
     await secrets.update(secret, asked.secret);
     flow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
-    await assert.rejects(accesses.delete(old), /not yours/);
+    await assert.rejects(
+      accesses.delete(old),
+      errorWith("DriverCallFailed", "PERMISSION_DENIED", "not yours"),
+    );
     beginRun();
     flow.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no such account" });
-    await assert.rejects(accesses.delete(old), /no such account/);
+    await assert.rejects(accesses.delete(old), errorWith("RevokeNotFound", "no such account"));
     beginRun();
     await accesses.delete(old);
     assert.deepEqual(liveAccounts(), [made["accountId"]]);

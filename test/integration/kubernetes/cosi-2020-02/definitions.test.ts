@@ -9,6 +9,7 @@ import { crdsFor as julyFor } from "../../../../provider/models/cosi-2020-07/crd
 import * as july from "../../../../provider/models/cosi-2020-07/kinds";
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
+import { errorWith } from "../../../support/errors";
 import { Lifecycle } from "../../../support/lifecycle";
 import { bucketSpec as julySpec } from "../cosi-2020-07/july";
 import { owner } from "../objects";
@@ -185,7 +186,7 @@ describe("the CRDs of the 2020-02-27 proposal", function () {
     const removing = await installed.update(outputs, { ...inputs, removeCrds: true });
     await assert.rejects(
       installed.delete(removing),
-      /removeCrds: true would delete Bucket default\/kept with its CRD/,
+      errorWith("ObjectConflict", "removeCrds", "Bucket default/kept"),
     );
     for (const name of names) assert.ok(await read(name), name);
     assert.ok(await client.get(bucket, reference));
@@ -235,7 +236,10 @@ describe("the CRDs of the 2020-02-27 proposal", function () {
   it("coexist with the 2020-07-08 CRDs under another group [K02-014]", async () => {
     const beside = july.kindsOf("july.example.com");
     await installed.create(inputsOf(july.modelNameOf(beside.group)));
-    await assert.rejects(installed.create(inputsOf(modelNameOf(beside.group))), /such as february\.cosi\.io/);
+    await assert.rejects(
+      installed.create(inputsOf(modelNameOf(beside.group))),
+      errorWith("UnusableCrd", "february.cosi.io"),
+    );
     const own = kindsOf("february.example.com");
     await installed.create(inputsOf(modelNameOf(own.group)));
     await client.create(beside.bucket, { metadata: { name: "photos" }, spec: julySpec });

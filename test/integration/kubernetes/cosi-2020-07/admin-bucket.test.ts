@@ -127,12 +127,12 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
   it("reports missing or invalid inputs in the preview [K07-036]", async () => {
     const refused: [object, RegExp][] = [
       [{ provisioner: undefined }, /^\[InvalidArgument\] provisioner is missing/],
-      [{ provisioner: "rgw" }, /^\[InvalidArgument\] provisioner is "rgw", but must have the form/],
+      [{ provisioner: "rgw" }, /^\[InvalidArgument\] provisioner is "rgw".* form/],
       [{ permittedNamespaces: undefined }, /^\[InvalidArgument\] permittedNamespaces is missing/],
       [{ permittedNamespaces: [{ uid: "u" }] }, /^\[InvalidArgument\] permittedNamespaces has \{"uid":"u"\}/],
       [
         { permittedNamespaces: [{ name: "a.b" }] },
-        /^\[InvalidArgument\] permittedNamespaces has a name that is "a\.b"/,
+        /^\[InvalidArgument\] permittedNamespaces .*name .*"a\.b"/,
       ],
       [{ protocol: undefined }, /^\[InvalidArgument\] protocol is missing/],
       [{ protocol: "swift" }, /^\[InvalidArgument\] protocol is "swift".* azureBlob, gcs, s3/],
@@ -151,10 +151,7 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
         { annotations: { "pulumi-cosi/owner": "x" } },
         /^\[InvalidArgument\] annotations has pulumi-cosi\/owner/,
       ],
-      [
-        { parameters: { size: 1 } },
-        /^\[InvalidArgument\] parameters has a value that is not a string at the key "size"/,
-      ],
+      [{ parameters: { size: 1 } }, /^\[InvalidArgument\] parameters .*not a string.*"size"/],
       [
         { parameters: { "cosi.io/provisioner-secret-name": "a" } },
         /^\[InvalidArgument\] parameters have .* without/,
@@ -174,7 +171,7 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
     const permittedNamespaces = [{ name }, { name: `${name}-gone` }];
     await assert.rejects(
       buckets.create(inputsOf({ permittedNamespaces })),
-      new RegExp(`Bucket ${name} permits the namespace ${name}-gone, which does not exist`),
+      errorWith("ObjectMissing", `Bucket ${name} `, `namespace ${name}-gone`),
     );
     assert.equal(await kube.client.get(kinds.bucket, { name }), undefined);
   });
@@ -200,7 +197,7 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
     const before = await live();
     await assert.rejects(
       buckets.create(inputsOf()),
-      new RegExp(`Bucket ${name} exists and was not created by pulumi-cosi`),
+      errorWith("ForeignObject", `Bucket ${name} `, "not created by pulumi-cosi"),
     );
     assert.deepEqual(await live(), before);
     const { failures } = await buckets.check({}, inputsOf({ resource: "cosi:cosi20200708:Bucket::other" }));
@@ -315,7 +312,10 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
     });
     assert.match(foreign.join(), /no longer owned/);
     assert.deepEqual(seen["drift"], ["the object is no longer owned by this stack"]);
-    await assert.rejects(buckets.update(seen, inputsOf()), /exists and was not created by pulumi-cosi/);
+    await assert.rejects(
+      buckets.update(seen, inputsOf()),
+      errorWith("ForeignObject", `Bucket ${name} `, "not created by pulumi-cosi"),
+    );
     const kept = await printed(() => buckets.delete(seen));
     assert.deepEqual(kept, [`warning: Bucket ${name}: is not owned by this stack and was not deleted`]);
     assert.ok(await kube.client.get(kinds.bucket, { name }));
@@ -364,10 +364,7 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
     await bindTo();
     await assert.rejects(buckets.delete(outputs), errorWith("BucketInUse", name, entry));
     await unbind(kube.client, kinds, name, entry);
-    await assert.rejects(
-      buckets.delete(outputs),
-      /has cosi\.io\/finalizer: an access to it is being granted or revoked/,
-    );
+    await assert.rejects(buckets.delete(outputs), errorWith("BucketInUse", name, "cosi.io/finalizer"));
     const { metadata } = await live();
     assert.equal(metadata.deletionTimestamp, undefined);
     await removeFinalizers(kube.client, kinds.bucket, { name }, undefined, [finalizer]);

@@ -6,6 +6,7 @@ import { crdsFor } from "../../../../provider/models/cosi-2020-07/crds";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-07/kinds";
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
+import { errorWith } from "../../../support/errors";
 import { Lifecycle } from "../../../support/lifecycle";
 import { owner } from "../objects";
 import { bucketSpec, kinds, provisioner } from "./july";
@@ -199,7 +200,7 @@ describe("the CRDs of the 2020-07-08 proposal", function () {
     const removing = await installed.update(outputs, { ...inputs, removeCrds: true });
     await assert.rejects(
       installed.delete(removing),
-      /removeCrds: true would delete Bucket kept with its CRD/,
+      errorWith("ObjectConflict", "removeCrds", "Bucket kept"),
     );
     for (const name of names) assert.ok(await read(name), name);
     assert.ok(await client.get(bucket, { name: "kept" }));
@@ -248,7 +249,7 @@ describe("the CRDs of the 2020-07-08 proposal", function () {
     assert.equal((await installed.diff(seen.outputs, inputsOf(group))).changes, true);
     await assert.rejects(
       installed.update(seen.outputs, inputsOf(group)),
-      /has the field supportedProtocols, so it belongs to .*2020-02-27/,
+      errorWith("UnusableCrd", "supportedProtocols", "2020-02-27"),
     );
   });
 
@@ -260,7 +261,7 @@ describe("the CRDs of the 2020-07-08 proposal", function () {
     );
     await assert.rejects(
       installed.create(inputsOf(group)),
-      /bucketclasses\.dropping\.example\.com exists and has no field protocol/,
+      errorWith("UnusableCrd", "bucketclasses.dropping.example.com", "no field protocol"),
     );
     assert.equal(await read(`buckets.${group}`), undefined);
   });

@@ -4,7 +4,7 @@ import {
   provisionerSecrets,
   type SecretSource,
 } from "../../../../provider/models/cosi-2020-07/provisioner-secrets";
-import { errorWith } from "../../../support/errors";
+import { assertCode, errorWith } from "../../../support/errors";
 import { asNobody, cluster, newNamespace, type Cluster } from "../cluster";
 import { ctx } from "../../../support/run";
 
@@ -71,7 +71,7 @@ describe("the Secret sent to a provisioner", function () {
       provisionerSecrets(ctx, kube.client, [
         { ...source(secretParameters("a", `${prefix}\${bucket.namespace}`)), namespace: namespace.slice(5) },
       ]),
-      new RegExp(`Secret ${namespace}/a does not exist`),
+      errorWith("ObjectMissing", `Secret ${namespace}/a `),
     );
   });
 
@@ -107,7 +107,7 @@ describe("the Secret sent to a provisioner", function () {
     await assert.rejects(
       provisionerSecrets(ctx, kube.client, [source(secretParameters("binary", namespace))]),
       (error: Error) => {
-        assert.match(error.message, new RegExp(`Secret ${namespace}/binary .*"token" .* UTF-8`));
+        assertCode(error.message, "InvalidArgument", `Secret ${namespace}/binary `, '"token"', "UTF-8");
         assert.doesNotMatch(error.message, /plant|AKIA/);
         return true;
       },
@@ -130,11 +130,11 @@ describe("the Secret sent to a provisioner", function () {
     }
     await assert.rejects(
       provisionerSecrets(ctx, nobody, [source(secretParameters("${bucket.name}", namespace), "Not a name")]),
-      /have "\$\{bucket\.name\}" as cosi\.io\/provisioner-secret-name, which is "Not a name"/,
+      errorWith("InvalidArgument", '"${bucket.name}"', "cosi.io/provisioner-secret-name", '"Not a name"'),
     );
     await assert.rejects(
       provisionerSecrets(ctx, nobody, [source(secretParameters("admin", namespace))]),
-      /get Secret .*\/admin: 403 Forbidden/,
+      errorWith("KubernetesRejected", /get Secret .*\/admin: 403 Forbidden/),
     );
   });
 
