@@ -212,7 +212,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
       const { message } = await bench
         .edited(stack, name, config("10", { inputs: { configChange: "replace" } }))
         .up();
-      assertCode(message, "DataProtected", "because of additionalConfig");
+      assert.match(message, /claim would be replaced because of additionalConfig/);
     });
 
     it("is sent by repeating the create on request, keeping the account and keys [OBC-076]", async () => {
@@ -278,7 +278,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
   it("replaces the claim if its class, bucket name or namespace changes, but not its prefix [OBC-077]", async () => {
     const replaced = async (options: ClaimOptions, by: string): Promise<void> => {
       const { message } = await bench.edited(stack, name, options).up();
-      assertCode(message, "DataProtected", `because of ${by}`);
+      assert.match(message, new RegExp(`claim would be replaced because of ${by}`));
     };
     await replaced({ storageClass: { name: "other" } }, "storageClassName");
     await replaced({ inputs: { bucketName: "another-name", generateBucketName: null } }, "bucketName");
