@@ -4,6 +4,7 @@ import * as path from "node:path";
 import type { Review } from "../../../cli/review/review";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { reviewOf } from "../../support/ci/review";
+import { assertCode } from "../../support/errors";
 import type { Stack } from "../../support/stack";
 import { Workflow } from "../../support/workflows/workflow";
 import { plainPack, violationsIn, writePolicyPack } from "../policy/policy-pack";
@@ -54,8 +55,7 @@ describe("a pull request that would delete the photos of a shop in production", 
     stack.write(program({ photosClass: "silver", confirmed: false }));
     const { code, err } = await review();
     assert.equal(code, 3);
-    assert.match(err, /deletionPolicy Delete/);
-    assert.match(err, /protectData to false.*pulumi up/);
+    assertCode(err, "DataProtected", "deletionPolicy Delete", "protectData to false", "pulumi up");
   });
 
   it("has its confirmation merged first, which deletes nothing and lowers the protection", async () => {
