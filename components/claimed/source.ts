@@ -6,11 +6,11 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { Lookup } from "../../provider/resources/kubernetes/lookup";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
+  objectNameInput,
   ProblemError,
   requireValue,
   validateInput,
   validateNow,
-  validObjectName,
 } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
 import { resolveDriverName } from "./class-driver";
@@ -66,18 +66,6 @@ interface SourceArgs<Bucket> {
   ) => Bucket;
 }
 
-/** Returns the one argument of `names` that is set. */
-export function requireExactlyOne<Name extends string>(
-  args: Partial<Record<NoInfer<Name>, unknown>>,
-  ...names: [Name, ...Name[]]
-): Name {
-  const [first, second] = names.filter((name) => (args[name] ?? null) !== null);
-  if (first === undefined) throw new ProblemError(`${names[0]} is missing. Set one of ${names.join(", ")}.`);
-  if (second !== undefined)
-    throw new ProblemError(`${first} and ${second} are both set. Remove one of them.`);
-  return first;
-}
-
 /** Rejects the arguments that do not apply to the claim's source, which the argument `source` names. */
 export function rejectWithSource<Args extends { driver?: unknown }>(
   args: Args,
@@ -105,7 +93,7 @@ export function resolveSource<Bucket>(scope: ObjectScope, args: SourceArgs<Bucke
   });
   if (bucketClass) return { resource: bucketClass, driver, bucketClass };
 
-  const name = objectName(scope, argument, existingName ?? args.className);
+  const name = objectNameInput(scope, argument, existingName ?? args.className);
   const target =
     existingName === undefined
       ? { kind: args.classKind }
@@ -136,7 +124,7 @@ export function resolveAccessClass(
   { argument, ...named }: Omit<LookupTarget, "name"> & { readonly argument: string; readonly name: unknown },
 ): { readonly resource: pulumi.Resource; readonly values: AccessClassValues } {
   if (declared) return { resource: declared, values: declared };
-  const name = objectName(scope, argument, named.name);
+  const name = objectNameInput(scope, argument, named.name);
   const lookup = lookUp(scope, { ...named, name });
   const type = validateInput<string | null, AuthenticationType>(
     scope,
@@ -144,10 +132,6 @@ export function resolveAccessClass(
     (text) => authenticationType(requireValue("authenticationType of the class", text)).value,
   );
   return { resource: lookup, values: { ...classValues(lookup, name), authenticationType: type } };
-}
-
-export function objectName(scope: ObjectScope, argument: string, name: unknown): pulumi.Output<string> {
-  return validateInput<unknown, string>(scope, name, (value) => validObjectName(argument, value));
 }
 
 interface LookupTarget {

@@ -1,18 +1,18 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { BucketArgs } from "../../provider/resources/bucket/bucket";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
 import type { BucketObjects } from "../../provider/lifecycle/model";
+import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
+import type { BucketArgs } from "../../provider/resources/bucket/bucket";
 import {
+  asInput,
   customResource,
   guardedResource,
   guardName,
-  asInput,
   uidOf,
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { ProblemError, requireValue, validateInput } from "../kubernetes/validation";
+import { ProblemError, validateInput } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
 import { deletionPolicy } from "./values";
 
@@ -83,14 +83,6 @@ export function writeStatic(
     bucket: reference,
   });
   return { object, reference, bucketArgs: { parameters, objects } };
-}
-
-export function existingId(
-  scope: ObjectScope,
-  argument: string,
-  id: pulumi.Input<string>,
-): pulumi.Output<string> {
-  return validateInput<string, string>(scope, id, (known) => requireValue(argument, known));
 }
 
 /** OS1-068, DEP-095: an existing bucket is never deleted. */

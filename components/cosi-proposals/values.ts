@@ -5,31 +5,12 @@ import {
   type ApiProtocol,
   type ReleasePolicy,
 } from "../../provider/models/cosi-proposals/protocols";
-import { type NamedComponent, optional, type ObjectScope } from "../kubernetes/custom-resource";
-import type { Installation } from "../kubernetes/installation";
-import { ProblemError, quoted, validateInput, invalidValue, oneOf } from "../kubernetes/validation";
-
-/** Applies `validate` to the argument `name`. */
-export function validArgument<A, R>(
-  scope: NamedComponent,
-  args: A,
-  name: keyof A & string,
-  validate: (argument: string, value: unknown) => R,
-): pulumi.Output<R> {
-  return validateInput<unknown, R>(scope, args[name], (value) => validate(name, value));
-}
+import { optional } from "../kubernetes/custom-resource";
+import { bothMissing, bothSet, invalidValue, oneOf, ProblemError, quoted } from "../kubernetes/validation";
 
 /** An empty name counts as not set. */
 export function isSet(name: unknown): boolean {
   return name !== undefined && name !== "";
-}
-
-export function bothSet(first: string, second: string): ProblemError {
-  return new ProblemError(`${first} and ${second} are both set. Remove one of them.`);
-}
-
-export function bothMissing(first: string, second: string): ProblemError {
-  return new ProblemError(`${first} and ${second} are both missing. Set one of them.`);
 }
 
 /** K02-021, K07-020, K07-021: accepts any letter case and returns the API's spelling. */
@@ -87,12 +68,13 @@ export function backendName(
   );
 }
 
-/** The inputs that every dynamic resource of the proposals takes. */
-export function modelInputs({
-  installation: { target, owner, model },
-}: ObjectScope): Pick<Installation, "owner" | "model"> & { kubernetes: Installation["target"] } {
-  return { kubernetes: target, owner, model };
-}
-
 /** A namespaced object whose fields become known separately. */
 export type ObjectOutputs = Readonly<Record<"namespace" | "name" | "uid", pulumi.Output<string>>>;
+
+/** Returns which of two alternative arguments is set. */
+export function exactlyOne<A, K extends keyof A & string>(args: A, first: K, second: K): K {
+  const [argument, other] = [first, second].filter((key) => args[key] !== undefined);
+  if (argument === undefined) throw bothMissing(first, second);
+  if (other !== undefined) throw bothSet(first, second);
+  return argument;
+}

@@ -1,29 +1,29 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessMode } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/resources/driver/driver";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/pulumi/resource";
 import { caseOf, type BucketCase, type BucketClassCopy } from "../../provider/models/cosi-2020-02/specs";
 import type { ReleasePolicy } from "../../provider/models/cosi-proposals/protocols";
+import type { DeepInput } from "../../provider/pulumi/resource";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { resolveProvisioner } from "../cosi-proposals/driver-name";
-import { validArgument, validReleasePolicy, retainOnly, policyWarnings } from "../cosi-proposals/values";
+import { policyWarnings, retainOnly, validReleasePolicy } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
+import { guardedResource, guardName, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import { ProblemError, validArgument, validateInput, validateNow } from "../kubernetes/validation";
 import { createScope, sourceNamespaceOf } from "./installation";
 import {
   driverRules,
-  validProtocolList,
-  validAccessMode,
-  validStringMap,
-  plainIdentifier,
-  validIdentifier,
-  type IdentifiedClass,
-  type ProvisionerArgs,
   hasSecretRef,
+  plainIdentifier,
+  validAccessMode,
+  validIdentifier,
+  validProtocolList,
   validSecretRef,
+  validStringMap,
+  type IdentifiedClass,
   type NamedSecret,
+  type ProvisionerArgs,
   type SecretReferenceArgs,
 } from "./values";
 

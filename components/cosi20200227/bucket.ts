@@ -1,7 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
-import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import type { Driver } from "../../provider/resources/driver/driver";
+import type { BucketObjects } from "../../provider/lifecycle/model";
 import { BucketBinding } from "../../provider/models/cosi-2020-02/bucket-binding";
 import { staticWarning } from "../../provider/models/cosi-2020-02/class-choice";
 import { ContentBinding } from "../../provider/models/cosi-2020-02/content-binding";
@@ -12,46 +10,42 @@ import {
   type BucketClassCopy,
 } from "../../provider/models/cosi-2020-02/specs";
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import type { BucketObjects } from "../../provider/lifecycle/model";
+import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
+import { secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { select } from "../../provider/util/select";
 import { nameOfDriver } from "../cosi-proposals/driver-name";
-import {
-  isSet,
-  validProtocol,
-  validArgument,
-  validPrefix,
-  modelInputs,
-  bothMissing,
-  bothSet,
-  type ObjectOutputs,
-  backendName,
-} from "../cosi-proposals/values";
-import { namespaceArgument } from "../kubernetes/connection-namespace";
+import { backendName, isSet, validPrefix, validProtocol, type ObjectOutputs } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
+import { namespaceArgument } from "../kubernetes/connection-namespace";
 import {
+  asInput,
   customResource,
   guardName,
-  asInput,
+  modelInputs,
   optional,
   uidOf,
   type MetadataArgs,
 } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import {
-  validObjectName,
+  bothMissing,
+  bothSet,
+  policyOverride,
   ProblemError,
+  validArgument,
   validateInput,
   validateNow,
-  policyOverride,
+  validObjectName,
 } from "../kubernetes/validation";
+import { customizesSecret, secretCustomizer, type SecretContentArgs } from "../secrets/secret-content";
 import type { BucketClass } from "./bucket-class";
-import { matchClass, type MatchedClass, type ClassRequirements } from "./class-match";
+import { matchClass, type ClassRequirements, type MatchedClass } from "./class-match";
 import { createScope, sourceNamespaceOf, type Scope } from "./installation";
 import { driverRules, validSeconds } from "./values";
-import { secretCustomizer, type SecretContentArgs, customizesSecret } from "../secrets/secret-content";
 
 /** Arguments of a {@link Bucket}. */
 export interface BucketArgs extends MetadataArgs, ClusterArgs, SecretContentArgs {

@@ -7,18 +7,18 @@ import {
   type Kinds,
 } from "../../provider/models/cosi-2020-02/kinds";
 import { withOtherNames } from "../../provider/pulumi/inputs/described";
-import { requireGroup } from "../cosi-proposals/group";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
   Installations,
+  requireGroup,
   requireOptions,
   type ClusterArgs,
   type DefinitionsArgs,
   type Installation,
 } from "../kubernetes/installation";
 import { componentScope } from "../kubernetes/scope";
+import { validateInput, validNamespace } from "../kubernetes/validation";
 import types from "./argument-types.json";
-import { validNamespace, validateInput } from "../kubernetes/validation";
 
 /** K02-055: the proposal uses `bucketIdentifier` in its text and `bucketContentRef` in its YAML. */
 const described = withOtherNames(types, "BucketClass", { bucketContentRef: "bucketIdentifier" });

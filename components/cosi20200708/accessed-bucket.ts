@@ -1,7 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import { bothSet, bothMissing, validArgument } from "../cosi-proposals/values";
-import { validObjectName } from "../kubernetes/validation";
+import { bothMissing, bothSet, validArgument, validObjectName } from "../kubernetes/validation";
 import type { BucketRequest } from "./bucket-request";
 import type { Scope } from "./installation";
 

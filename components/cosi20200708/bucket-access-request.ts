@@ -1,50 +1,51 @@
 import * as pulumi from "@pulumi/pulumi";
-import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
-import type { RevokeNotFound } from "../../provider/run/deletion";
 import type { IssuedCredential } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/resources/driver/driver";
-import { Secret } from "../../provider/resources/kubernetes/secret-resource";
+import type { AccessObjects } from "../../provider/lifecycle/model";
 import { AccessRequestBinding } from "../../provider/models/cosi-2020-07/access-request-binding";
 import { BucketBinding } from "../../provider/models/cosi-2020-07/bucket-binding";
 import { accessNameOf, namespaceOfProvisioner } from "../../provider/models/cosi-2020-07/names";
 import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
-import type { AccessObjects } from "../../provider/lifecycle/model";
+import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
+import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { Secret } from "../../provider/resources/kubernetes/secret-resource";
+import type { RevokeNotFound } from "../../provider/run/deletion";
+import { select } from "../../provider/util/select";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
-import {
-  modelInputs,
-  validArgument,
-  bothMissing,
-  bothSet,
-  type ObjectOutputs,
-} from "../cosi-proposals/values";
-import { namespaceArgument } from "../kubernetes/connection-namespace";
+import { exactlyOne, type ObjectOutputs } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
+import { namespaceArgument } from "../kubernetes/connection-namespace";
 import {
+  asInput,
   customResource,
   guardName,
-  asInput,
+  modelInputs,
   optional,
   uidOf,
   type MetadataArgs,
 } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
-import { validObjectName, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import {
+  ProblemError,
+  validArgument,
+  validateInput,
+  validateNow,
+  validObjectName,
+} from "../kubernetes/validation";
 import { connectionKeys, issuedKeys } from "../secrets/driver-keys";
-import { accessedBucket, type AccessedBucketArgs } from "./accessed-bucket";
-import type { BucketAccessClass } from "./bucket-access-class";
-import type { BucketRequest } from "./bucket-request";
-import { createScope, type Scope } from "./installation";
-import { driverFor, nameOfDriver } from "./provisioner";
-import { requireDerivedName } from "./values";
 import {
   customizesSecret,
   s3Connection,
   secretCustomizer,
   type SecretContentArgs,
 } from "../secrets/secret-content";
-import { select } from "../../provider/util/select";
+import { accessedBucket, type AccessedBucketArgs } from "./accessed-bucket";
+import type { BucketAccessClass } from "./bucket-access-class";
+import type { BucketRequest } from "./bucket-request";
+import { createScope, type Scope } from "./installation";
+import { driverFor, nameOfDriver } from "./provisioner";
+import { requireDerivedName } from "./values";
 
 /** Arguments of a {@link BucketAccessRequest}. */
 export interface BucketAccessRequestArgs
@@ -341,14 +342,6 @@ function recipientOf(scope: Scope, args: BucketAccessRequestArgs): Recipient {
 function classNameOf(scope: Scope, args: BucketAccessRequestArgs): pulumi.Output<string> {
   const argument = exactlyOne(args, "bucketAccessClass", "bucketAccessClassName");
   return args.bucketAccessClass?.className ?? validArgument(scope, args, argument, validObjectName);
-}
-
-/** Returns which of two alternative arguments is set. */
-function exactlyOne<A, K extends keyof A & string>(args: A, first: K, second: K): K {
-  const [argument, other] = [first, second].filter((key) => args[key] !== undefined);
-  if (argument === undefined) throw bothMissing(first, second);
-  if (other !== undefined) throw bothSet(first, second);
-  return argument;
 }
 
 function selectDriver(

@@ -1,8 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AnonymousAccess } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/resources/driver/driver";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/pulumi/resource";
 import { DefaultClassGuard } from "../../provider/models/cosi-2020-07/default-class";
 import type { BucketClassCopy, PermittedNamespace } from "../../provider/models/cosi-2020-07/specs";
 import {
@@ -10,23 +7,26 @@ import {
   type ApiProtocol,
   type ReleasePolicy,
 } from "../../provider/models/cosi-proposals/protocols";
-import {
-  validProtocol,
-  validArgument,
-  validReleasePolicy,
-  policyWarnings,
-  modelInputs,
-} from "../cosi-proposals/values";
+import type { DeepInput } from "../../provider/pulumi/resource";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { policyWarnings, validProtocol, validReleasePolicy } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
+import {
+  guardedResource,
+  guardName,
+  modelInputs,
+  stableName,
+  type MetadataArgs,
+} from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { validateInput } from "../kubernetes/validation";
+import { validArgument, validateInput } from "../kubernetes/validation";
 import { registerDefaultClass } from "./default-classes";
 import { createScope } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
-import { isDefaultClass, validNamespaces, type PermittedNamespaceArgs, validAccessMode } from "./values";
+import { isDefaultClass, validAccessMode, validNamespaces, type PermittedNamespaceArgs } from "./values";
 
 /** Arguments of a {@link BucketClass}. */
 export interface BucketClassArgs extends ProvisionerArgs, ParametersArgs, MetadataArgs, ClusterArgs {

@@ -1,42 +1,43 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { ArgsOf } from "../../provider/lifecycle/object-provider";
-import type { RequestInputs } from "../../provider/models/cosi-2020-07/request-state";
-import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketObjects } from "../../provider/lifecycle/model";
+import type { ArgsOf } from "../../provider/lifecycle/object-provider";
 import { bucketNameOf } from "../../provider/models/cosi-2020-07/names";
 import { RequestBinding } from "../../provider/models/cosi-2020-07/request-binding";
+import type { RequestInputs } from "../../provider/models/cosi-2020-07/request-state";
 import type { BucketClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import { requireDriverOf } from "../cosi-proposals/driver-name";
-import {
-  isSet,
-  validProtocol,
-  validArgument,
-  modelInputs,
-  bothSet,
-  type ObjectOutputs,
-  backendName,
-} from "../cosi-proposals/values";
-import { namespaceArgument } from "../kubernetes/connection-namespace";
-import { ComponentResource } from "../kubernetes/component-resource";
-import { customResource, guardName, asInput, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
-import type { ClusterArgs } from "../kubernetes/installation";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { requireDriverOf } from "../cosi-proposals/driver-name";
+import { backendName, isSet, validProtocol, type ObjectOutputs } from "../cosi-proposals/values";
+import { ComponentResource } from "../kubernetes/component-resource";
+import { namespaceArgument } from "../kubernetes/connection-namespace";
 import {
-  validObjectName,
+  asInput,
+  customResource,
+  guardName,
+  modelInputs,
+  uidOf,
+  type MetadataArgs,
+} from "../kubernetes/custom-resource";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
+import type { ClusterArgs } from "../kubernetes/installation";
+import {
+  bothSet,
+  policyOverride,
   ProblemError,
+  validArgument,
   validateInput,
   validateNow,
-  policyOverride,
+  validObjectName,
 } from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
 import { defaultClassFor } from "./default-classes";
 import { createScope, type Scope } from "./installation";
 import { driverFor, registerDriver } from "./provisioner";
-import { validBucketPrefix, requireDerivedName } from "./values";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import { requireDerivedName, validBucketPrefix } from "./values";
 
 /** Arguments of a {@link BucketRequest}. */
 export interface BucketRequestArgs extends MetadataArgs, ClusterArgs {

@@ -1,17 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
 import { AdminBucket } from "../../provider/models/cosi-2020-07/admin-bucket";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import { modelInputs, validArgument, retainOnly } from "../cosi-proposals/values";
+import { retainOnly } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
-import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { modelInputs, type MetadataArgs } from "../kubernetes/custom-resource";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { validateInput } from "../kubernetes/validation";
+import { validArgument, validateInput } from "../kubernetes/validation";
 import { bucketProtocol, type BucketProtocol, type BucketProtocolArgs } from "./bucket-protocol";
 import { createScope } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
-import { validNamespaces, type PermittedNamespaceArgs, validAccessMode } from "./values";
+import { validAccessMode, validNamespaces, type PermittedNamespaceArgs } from "./values";
 
 /** Arguments of a {@link Bucket}. */
 export interface BucketArgs extends ProvisionerArgs, ParametersArgs, MetadataArgs, ClusterArgs {

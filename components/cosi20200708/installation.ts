@@ -6,10 +6,10 @@ import {
   type Kinds,
 } from "../../provider/models/cosi-2020-07/kinds";
 import { withOtherNames } from "../../provider/pulumi/inputs/described";
-import { requireGroup } from "../cosi-proposals/group";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
   Installations,
+  requireGroup,
   requireOptions,
   type ClusterArgs,
   type DefinitionsArgs,

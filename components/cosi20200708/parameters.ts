@@ -5,8 +5,7 @@ import {
   secretNamespaceParameter,
   secretParametersProblem,
 } from "../../provider/models/cosi-2020-07/provisioner-secrets";
-import { bothSet } from "../cosi-proposals/values";
-import { ProblemError, requireValue, validateInput } from "../kubernetes/validation";
+import { bothSet, ProblemError, requireValue, validateInput } from "../kubernetes/validation";
 import type { Scope } from "./installation";
 
 /** A Secret with the driver's credentials for its store. */

@@ -1,23 +1,29 @@
 import * as pulumi from "@pulumi/pulumi";
+import { accountPrefix } from "../../provider/models/deployment/kinds";
 import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
 import {
   DeploymentAccess as DriverAccess,
   type ExistingDeploymentAccount,
 } from "../../provider/resources/deployment-access/deployment-access";
-import { accountPrefix } from "../../provider/models/deployment/kinds";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";
-import { requireExactlyOne, resolveAccessClass } from "../claimed/source";
+import { resolveAccessClass } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { nameFromUid, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { requireValue, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
+import {
+  requireArgs,
+  requireExactlyOne,
+  requireValue,
+  validateInput,
+  validateNow,
+} from "../kubernetes/validation";
 import { entryKeys } from "../secrets/driver-keys";
+import { secretCustomizer, type SecretKeysArgs } from "../secrets/secret-content";
 import type { DeploymentAccessClass } from "./deployment-access-class";
 import type { DeploymentRequest } from "./deployment-request";
 import { createScope } from "./installation";
-import { secretCustomizer, type SecretKeysArgs } from "../secrets/secret-content";
 
 /** {@link DeploymentAccessOptions} with a class declared in this program. */
 export interface DeploymentAccessArgs extends DeploymentAccessOptions {

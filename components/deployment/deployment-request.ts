@@ -1,24 +1,24 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../provider/contracts/contract";
-import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { RequestBinding } from "../../provider/models/deployment/request-binding";
+import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import {
   bindingIgnorePaths,
-  bucketIgnorePaths,
-  snapshotClass,
   boundBucket,
+  bucketIgnorePaths,
   effectivePolicy,
+  snapshotClass,
   type BucketObjectReference,
 } from "../claimed/bucket-object";
 import { bindingOutputs, writeClaim } from "../claimed/claim-object";
-import { rejectWithSource, requireExactlyOne, resolveSource } from "../claimed/source";
+import { rejectWithSource, resolveSource } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { requireValue, validateInput, validateNow } from "../kubernetes/validation";
+import { requireExactlyOne, requireValue, validateInput, validateNow } from "../kubernetes/validation";
 import type { Deployment } from "./deployment";
 import type { DeploymentClass } from "./deployment-class";
 import { createScope } from "./installation";

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import type { StaticSource } from "../claimed/source";
-import { requireRetain, existingId, writeStatic } from "../claimed/static-object";
+import { requireRetain, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { requireArgs, validateNow } from "../kubernetes/validation";
+import { requireArgs, requiredInput, validateNow } from "../kubernetes/validation";
 import type { DeploymentClass } from "./deployment-class";
 import { createScope } from "./installation";
 
@@ -71,7 +71,7 @@ export class Deployment extends ComponentResource {
     validateNow(scope, () => {
       requireArgs(args, "deploymentClass");
     });
-    const existingDeploymentId = existingId(scope, "existingDeploymentId", args.existingDeploymentId);
+    const existingDeploymentId = requiredInput(scope, "existingDeploymentId", args.existingDeploymentId);
     const policy = requireRetain(scope, args.deletionPolicy, "existingDeploymentId");
 
     const { object, reference, bucketArgs } = writeStatic(scope, {

@@ -1,16 +1,16 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
 import {
+  apiOf,
   defaultGroup,
   kindsOfModel,
   modelNameOf,
   type Kinds,
-  apiOf,
 } from "../../provider/models/deployment/kinds";
-import { requireGroup } from "../cosi-proposals/group";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
   Installations,
+  requireGroup,
   requireOptions,
   type ClusterArgs,
   type DefinitionsArgs,

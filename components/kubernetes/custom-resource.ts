@@ -279,3 +279,10 @@ export function optional<T>(output: pulumi.Output<T | undefined>): pulumi.Output
 export function asInput<T>(parts: DeepInput<T>): pulumi.Input<T> {
   return parts as pulumi.Input<T>;
 }
+
+/** The inputs that identify the cluster, the stack and the API model. */
+export function modelInputs({
+  installation: { target, owner, model },
+}: ObjectScope): Pick<Installation, "owner" | "model"> & { kubernetes: Installation["target"] } {
+  return { kubernetes: target, owner, model };
+}

@@ -1,12 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Mode } from "../../provider/kubernetes/mode";
+import { objectNameProblem } from "../../provider/kubernetes/names";
+import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
-import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import type { DeepInput } from "../../provider/pulumi/resource";
-import type { KubernetesTarget } from "../../provider/kubernetes/target";
+import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import { withCode } from "../../provider/util/errors";
 import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";
+import { invalidValue } from "./validation";
 
 /**
  * Selects the cluster that a component writes to.
@@ -229,4 +231,12 @@ function rejectUnsupportedConfig(module: string): void {
 
 function installError(message: string): pulumi.RunError {
   return new pulumi.RunError(withCode("InvalidArgument", message));
+}
+
+/** Kubernetes requires the group of a CRD to be a domain name with a dot. */
+export function requireGroup(moduleName: string, group: string, example: string): void {
+  if (objectNameProblem(group) === undefined && group.includes(".")) return;
+  throw new pulumi.RunError(
+    invalidValue(`${moduleName}.install: group`, group, `a domain such as "${example}"`).message,
+  );
 }

@@ -159,3 +159,49 @@ export function policyOverride(
     },
   );
 }
+
+/** Applies `validate` to the argument `name`. */
+export function validArgument<A, R>(
+  scope: NamedComponent,
+  args: A,
+  name: keyof A & string,
+  validate: (argument: string, value: unknown) => R,
+): pulumi.Output<R> {
+  return validateInput<unknown, R>(scope, args[name], (value) => validate(name, value));
+}
+
+export function bothSet(first: string, second: string): ProblemError {
+  return new ProblemError(`${first} and ${second} are both set. Remove one of them.`);
+}
+
+export function bothMissing(first: string, second: string): ProblemError {
+  return new ProblemError(`${first} and ${second} are both missing. Set one of them.`);
+}
+
+/** Returns the one argument of `names` that is set. */
+export function requireExactlyOne<Name extends string>(
+  args: Partial<Record<NoInfer<Name>, unknown>>,
+  ...names: [Name, ...Name[]]
+): Name {
+  const [first, second] = names.filter((name) => (args[name] ?? null) !== null);
+  if (first === undefined) throw new ProblemError(`${names[0]} is missing. Set one of ${names.join(", ")}.`);
+  if (second !== undefined)
+    throw new ProblemError(`${first} and ${second} are both set. Remove one of them.`);
+  return first;
+}
+
+export function objectNameInput(
+  scope: NamedComponent,
+  argument: string,
+  name: unknown,
+): pulumi.Output<string> {
+  return validateInput<unknown, string>(scope, name, (value) => validObjectName(argument, value));
+}
+
+export function requiredInput(
+  scope: NamedComponent,
+  argument: string,
+  id: pulumi.Input<string>,
+): pulumi.Output<string> {
+  return validateInput<string, string>(scope, id, (known) => requireValue(argument, known));
+}

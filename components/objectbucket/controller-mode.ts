@@ -6,7 +6,6 @@ import { secretOptionNames } from "../../provider/resources/bucket-access/secret
 import { ControlledObjectBucketClaim } from "../../provider/resources/controller/resources";
 import { ConfigMap } from "../../provider/resources/kubernetes/config-map";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
-import { objectName, requireExactlyOne } from "../claimed/source";
 import {
   after,
   controlledInputs,
@@ -18,7 +17,13 @@ import {
 } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
-import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import {
+  objectNameInput,
+  ProblemError,
+  requireExactlyOne,
+  validateInput,
+  validateNow,
+} from "../kubernetes/validation";
 import {
   configMapKeys,
   extraConfigMapKeys,
@@ -171,7 +176,7 @@ function declareClaim(
       ...controlledInputs(scope, args, namespace),
       spec: {
         storageClassName:
-          storageClass?.className ?? objectName(scope, "storageClassName", args.storageClassName),
+          storageClass?.className ?? objectNameInput(scope, "storageClassName", args.storageClassName),
         ...(bucketName === undefined ? { generateBucketName } : { bucketName }),
         additionalConfig,
       },

@@ -1,38 +1,35 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
+import { api, serviceAccountWarning } from "../../provider/models/objectstorage-v1alpha1/api";
+import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import {
   BucketAccess as DriverAccess,
   type BucketAccessRotation,
   type ExistingBucketAccount,
 } from "../../provider/resources/bucket-access/bucket-access";
-import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
-import { api, serviceAccountWarning } from "../../provider/models/objectstorage-v1alpha1/api";
-import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { select } from "../../provider/util/select";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/additional-claims";
 import { requireSameDriver } from "../claimed/class-driver";
-import { requireExactlyOne, resolveAccessClass } from "../claimed/source";
+import { resolveAccessClass } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
-import type { ControllerArgs } from "../kubernetes/controller-mode";
-import { rejectInMode, requireSameMode } from "../kubernetes/controller-mode";
-import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { nameFromUid, optional, type ObjectScope } from "../kubernetes/custom-resource";
+import { rejectInMode, requireSameMode, type ControllerArgs } from "../kubernetes/controller-mode";
+import { nameFromUid, optional, type MetadataArgs, type ObjectScope } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import {
   ProblemError,
   requireArgs,
+  requireExactlyOne,
   requireOneOf,
   requireValue,
   validateInput,
   validateNow,
   type Normalised,
 } from "../kubernetes/validation";
-import { bucketInfo, bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
+import { bucketInfo, bucketInfoNames, type BucketInfoName, type GrantedAccess } from "../secrets/bucket-info";
 import { extraKeys, extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
-import type { GrantedAccess } from "../secrets/granted-access";
-import type { SecretContentArgs } from "../secrets/secret-content";
-import { s3Connection, secretCustomizer } from "../secrets/secret-content";
+import { s3Connection, secretCustomizer, type SecretContentArgs } from "../secrets/secret-content";
 import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketClaim, DirectClaim } from "./bucket-claim";
 import { controlledAccess } from "./controller-mode";

@@ -1,24 +1,26 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { BucketInfo } from "../../provider/contracts/contract";
+import type { BucketSettings } from "../../provider/contracts/extension/settings";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
-import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import type { BucketInfo } from "../../provider/contracts/contract";
 import type { BucketNameFormat } from "../../provider/models/objectstorage-v1alpha1/bucket-name";
 import { ClaimBinding } from "../../provider/models/objectstorage-v1alpha1/claim-binding";
 import { bucketClaimKind, bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import type { ClaimBucket } from "../claimed/access-object";
 import {
   bindingIgnorePaths,
-  bucketIgnorePaths,
-  snapshotClass,
   boundBucket,
+  bucketIgnorePaths,
   effectivePolicy,
+  snapshotClass,
 } from "../claimed/bucket-object";
 import { bindingOutputs, writeClaim } from "../claimed/claim-object";
-import { rejectWithSource, requireExactlyOne, resolveSource } from "../claimed/source";
+import { claimSettings } from "../claimed/claim-settings";
+import { rejectWithSource, resolveSource } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
 import {
   rejectInMode,
@@ -29,14 +31,18 @@ import {
 import type { MetadataArgs, ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { type Normalised, requireValue, validateInput, validateNow } from "../kubernetes/validation";
+import {
+  requireExactlyOne,
+  requireValue,
+  validateInput,
+  validateNow,
+  type Normalised,
+} from "../kubernetes/validation";
 import type { Bucket } from "./bucket";
 import type { BucketClass } from "./bucket-class";
 import { controlledClaim } from "./controller-mode";
 import { createScope } from "./installation";
 import { claimProtocols } from "./protocols";
-import type { BucketSettings } from "../../provider/contracts/extension/settings";
-import { claimSettings } from "../claimed/claim-settings";
 
 /** A claim for a new or an existing bucket. */
 export interface BucketClaimArgs extends MetadataArgs, ClusterArgs, ModeArgs, ControllerArgs {

@@ -1,19 +1,25 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { BucketSettings } from "../../provider/contracts/extension/settings";
 import type { Mode } from "../../provider/kubernetes/mode";
-import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { StaticSource } from "../claimed/source";
-import { requireRetain, existingId, writeStatic } from "../claimed/static-object";
+import { requireRetain, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { rejectInMode } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { type Normalised, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
+import {
+  requireArgs,
+  requiredInput,
+  validateInput,
+  validateNow,
+  type Normalised,
+} from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
 import { createScope } from "./installation";
 import { claimProtocols } from "./protocols";
-import type { BucketSettings } from "../../provider/contracts/extension/settings";
 
 /** The claim that a static Bucket is reserved for. */
 export interface BucketClaimReference {
@@ -95,7 +101,7 @@ export class Bucket extends ComponentResource {
       requireArgs(args, "bucketClass");
       if (bucketClass.mode === "controller") rejectInMode("controller", args, ["settings"]);
     });
-    const existingBucketId = existingId(scope, "existingBucketId", args.existingBucketId);
+    const existingBucketId = requiredInput(scope, "existingBucketId", args.existingBucketId);
     this.mode = bucketClass.mode;
     const policy = requireRetain(scope, args.deletionPolicy, "existingBucketId");
     const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);

@@ -4,7 +4,6 @@ import { secretOptionNames } from "../../provider/resources/bucket-access/secret
 import { ControlledBucketAccess, ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import { NameGuard } from "../../provider/resources/kubernetes/name-guard";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
-import { objectName } from "../claimed/source";
 import {
   after,
   controlledInputs,
@@ -15,10 +14,9 @@ import {
 } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
-import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
-import { bucketInfo } from "../secrets/bucket-info";
+import { objectNameInput, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import { bucketInfo, type GrantedAccess } from "../secrets/bucket-info";
 import { extraKeys } from "../secrets/extra-keys";
-import type { GrantedAccess } from "../secrets/granted-access";
 import { secretCustomizer } from "../secrets/secret-content";
 import type { AccessOutputs, BucketAccessOptions } from "./bucket-access";
 import type { BucketClaim, BucketClaimArgs } from "./bucket-claim";
@@ -43,9 +41,9 @@ export function controlledClaim(
     existing === undefined
       ? {
           bucketClassName:
-            args.bucketClass?.className ?? objectName(scope, "bucketClassName", args.bucketClassName),
+            args.bucketClass?.className ?? objectNameInput(scope, "bucketClassName", args.bucketClassName),
         }
-      : { existingBucketName: objectName(scope, "existingBucketName", existing) };
+      : { existingBucketName: objectNameInput(scope, "existingBucketName", existing) };
   return new ControlledBucketClaim(
     scope.logicalName,
     {
@@ -94,9 +92,9 @@ export function controlledAccess(
     }
   });
   const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
-  const credentialsSecretName = objectName(scope, "credentialsSecretName", args.credentialsSecretName);
+  const credentialsSecretName = objectNameInput(scope, "credentialsSecretName", args.credentialsSecretName);
   const workloadSecretName = secretArguments.some((name) => args[name] !== undefined)
-    ? objectName(scope, "secretName", args.secretName ?? workloadName(credentialsSecretName))
+    ? objectNameInput(scope, "secretName", args.secretName ?? workloadName(credentialsSecretName))
     : undefined;
   const access = new ControlledBucketAccess(
     scope.logicalName,
@@ -107,7 +105,7 @@ export function controlledAccess(
         bucketClaimName: claim.name,
         bucketAccessClassName:
           bucketAccessClass?.className ??
-          objectName(scope, "bucketAccessClassName", args.bucketAccessClassName),
+          objectNameInput(scope, "bucketAccessClassName", args.bucketAccessClassName),
         credentialsSecretName,
         protocol,
         serviceAccountName: args.serviceAccountName,

@@ -1,6 +1,18 @@
+import type { Credentials } from "../../provider/contracts/credentials/credentials";
 import { apiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
 import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
-import type { GrantedAccess } from "./granted-access";
+
+/** The values from which the Secret of a COSI BucketAccess is generated. */
+export interface GrantedAccess {
+  /** UID of the BucketAccess object. */
+  accessUid: string;
+  /** Name of the Bucket object. */
+  bucketName: string;
+  /** The backend's ID, which S3 clients use as the bucket name. */
+  bucketId: string;
+  authenticationType: "Key" | "IAM";
+  credentials: Credentials;
+}
 
 /** Selects the value of `spec.bucketName` in BucketInfo: the name of the Bucket object, or the backend's ID. */
 export type BucketInfoName = "object" | "id";

@@ -1,6 +1,6 @@
 import { isAmazonEndpoint } from "../../provider/driver/s3-settings";
 import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
-import type { GrantedAccess } from "./granted-access";
+import type { GrantedAccess } from "./bucket-info";
 
 /** A set of keys to write in addition to `BucketInfo`. */
 export type ExtraKeys = "aws-environment" | "path-style";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { extraKeys } from "../../../components/secrets/extra-keys";
-import type { GrantedAccess } from "../../../components/secrets/granted-access";
+import type { GrantedAccess } from "../../../components/secrets/bucket-info";
 import type { Credentials } from "../../../provider/contracts/credentials/credentials";
 
 function access(changes: Partial<Credentials> = {}): GrantedAccess {

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { bucketInfo } from "../../../components/secrets/bucket-info";
-import type { GrantedAccess } from "../../../components/secrets/granted-access";
+import { bucketInfo, type GrantedAccess } from "../../../components/secrets/bucket-info";
 import type { Credentials } from "../../../provider/contracts/credentials/credentials";
 import writtenByGo from "./bucket-info.fixtures.json";
 
