@@ -8,15 +8,8 @@ import {
 } from "../../provider/models/cosi-2020-02/kinds";
 import { withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import {
-  Installations,
-  requireGroup,
-  requireOptions,
-  type ClusterArgs,
-  type DefinitionsArgs,
-  type Installation,
-} from "../kubernetes/installation";
-import { componentScope } from "../kubernetes/scope";
+import { Installations, type DefinitionsArgs, type Installation } from "../kubernetes/installation";
+import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import { validateInput, validNamespace } from "../kubernetes/validation";
 import types from "./argument-types.json";
 
@@ -40,8 +33,7 @@ export interface InstallArgs extends DefinitionsArgs {
   sourceSecretNamespace?: pulumi.Input<string>;
 }
 
-const moduleName = "cosi20200227";
-const installations = new Installations(moduleName);
+const installations = new Installations("cosi20200227", described, { model: modelNameOf(defaultGroup) });
 const sourceNamespaces = new WeakMap<Installation, pulumi.Input<string>>();
 
 /**
@@ -56,28 +48,15 @@ const sourceNamespaces = new WeakMap<Installation, pulumi.Input<string>>();
  * ```
  */
 export function install(args: InstallArgs = {}): void {
-  requireOptions(moduleName, described, args);
+  installations.requireOptions(args);
   const { group = defaultGroup, sourceSecretNamespace, ...rest } = args;
-  requireGroup(moduleName, group, "february.cosi.io");
+  installations.requireGroup(group, "february.cosi.io");
   const installation = installations.install(rest, { model: modelNameOf(group) });
   if (sourceSecretNamespace !== undefined) sourceNamespaces.set(installation, sourceSecretNamespace);
 }
 
 export interface Scope extends ObjectScope {
   readonly kinds: Kinds;
-}
-
-export function createScope(
-  component: pulumi.ComponentResource,
-  logicalName: string,
-  args: ClusterArgs,
-  opts: pulumi.ComponentResourceOptions | undefined,
-  ignorable: readonly string[],
-): Scope {
-  const scope = componentScope(component, described, logicalName, args, opts, ignorable, () =>
-    installations.of(args, { model: modelNameOf(defaultGroup) }),
-  );
-  return { ...scope, kinds: kindsOfModel(scope.installation.model) };
 }
 
 /** K02-020: the namespace of the source Secrets. The class's setting overrides the installation's. */
@@ -89,4 +68,9 @@ export function sourceNamespaceOf(
   return validateInput<unknown, string>(scope, namespace, (value) =>
     validNamespace("sourceSecretNamespace", value),
   );
+}
+
+export function createScope(...args: ScopeArgs): Scope {
+  const scope = componentScope(installations, args);
+  return { ...scope, kinds: kindsOfModel(scope.installation.model) };
 }

@@ -1,4 +1,3 @@
-import type * as pulumi from "@pulumi/pulumi";
 import {
   defaultGroup,
   kindsOfModel,
@@ -7,14 +6,8 @@ import {
 } from "../../provider/models/cosi-2020-07/kinds";
 import { withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import {
-  Installations,
-  requireGroup,
-  requireOptions,
-  type ClusterArgs,
-  type DefinitionsArgs,
-} from "../kubernetes/installation";
-import { componentScope } from "../kubernetes/scope";
+import { Installations, type DefinitionsArgs } from "../kubernetes/installation";
+import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import types from "./argument-types.json";
 
 /** K07-053: one protocol for each class. */
@@ -31,8 +24,7 @@ export interface InstallArgs extends DefinitionsArgs {
   group?: string;
 }
 
-const moduleName = "cosi20200708";
-const installations = new Installations(moduleName);
+const installations = new Installations("cosi20200708", described, { model: modelNameOf(defaultGroup) });
 
 /**
  * Installs the CRDs on a cluster. Components do this automatically. To set options, call it before the first
@@ -46,9 +38,9 @@ const installations = new Installations(moduleName);
  * ```
  */
 export function install(args: InstallArgs = {}): void {
-  requireOptions(moduleName, described, args);
+  installations.requireOptions(args);
   const { group = defaultGroup, ...rest } = args;
-  requireGroup(moduleName, group, "july.cosi.io");
+  installations.requireGroup(group, "july.cosi.io");
   installations.install(rest, { model: modelNameOf(group) });
 }
 
@@ -56,15 +48,7 @@ export interface Scope extends ObjectScope {
   readonly kinds: Kinds;
 }
 
-export function createScope(
-  component: pulumi.ComponentResource,
-  logicalName: string,
-  args: ClusterArgs,
-  opts: pulumi.ComponentResourceOptions | undefined,
-  ignorable: readonly string[],
-): Scope {
-  const scope = componentScope(component, described, logicalName, args, opts, ignorable, () =>
-    installations.of(args, { model: modelNameOf(defaultGroup) }),
-  );
+export function createScope(...args: ScopeArgs): Scope {
+  const scope = componentScope(installations, args);
   return { ...scope, kinds: kindsOfModel(scope.installation.model) };
 }

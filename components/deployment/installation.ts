@@ -1,4 +1,3 @@
-import type * as pulumi from "@pulumi/pulumi";
 import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
 import {
   apiOf,
@@ -8,14 +7,8 @@ import {
   type Kinds,
 } from "../../provider/models/deployment/kinds";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import {
-  Installations,
-  requireGroup,
-  requireOptions,
-  type ClusterArgs,
-  type DefinitionsArgs,
-} from "../kubernetes/installation";
-import { componentScope } from "../kubernetes/scope";
+import { Installations, type DefinitionsArgs } from "../kubernetes/installation";
+import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import described from "./argument-types.json";
 
 /** Options shared by this module's components on one cluster. */
@@ -29,8 +22,7 @@ export interface InstallArgs extends DefinitionsArgs {
   group?: string;
 }
 
-const moduleName = "deployment";
-const installations = new Installations(moduleName);
+const installations = new Installations("deployment", described, { model: modelNameOf(defaultGroup) });
 
 /**
  * Installs the CRDs and sets options for one cluster. Optional: the first component does this with the defaults.
@@ -42,9 +34,9 @@ const installations = new Installations(moduleName);
  * ```
  */
 export function install(args: InstallArgs = {}): void {
-  requireOptions(moduleName, described, args);
+  installations.requireOptions(args);
   const { group = defaultGroup, ...rest } = args;
-  requireGroup(moduleName, group, "deployment.example.com");
+  installations.requireGroup(group, "deployment.example.com");
   installations.install(rest, { model: modelNameOf(group) });
 }
 
@@ -54,16 +46,8 @@ export interface Scope extends ObjectScope {
   readonly api: ClaimedApi;
 }
 
-export function createScope(
-  component: pulumi.ComponentResource,
-  logicalName: string,
-  args: ClusterArgs,
-  opts: pulumi.ComponentResourceOptions | undefined,
-  ignorable: readonly string[],
-): Scope {
-  const scope = componentScope(component, described, logicalName, args, opts, ignorable, () =>
-    installations.of(args, { model: modelNameOf(defaultGroup) }),
-  );
+export function createScope(...args: ScopeArgs): Scope {
+  const scope = componentScope(installations, args);
   const kinds = kindsOfModel(scope.installation.model);
   return { ...scope, kinds, api: apiOf(kinds.group) };
 }

@@ -87,7 +87,7 @@ export interface Installation {
 }
 
 export interface ModelOptions {
-  /** @default the mode passed to `install`, or else "direct" */
+  /** @default "direct" */
   readonly mode?: string | undefined;
   /** Name of the API model. */
   readonly model: string;
@@ -104,21 +104,37 @@ interface Entry {
   readonly installation: Installation;
 }
 
-/** Validates the options of a module's `install` function. */
-export function requireOptions(module: string, described: DescribedArguments, args: unknown): void {
-  const problem = argumentsProblem(described["install"], args);
-  if (problem !== undefined) throw installError(`${module}.install: ${problem}`);
-}
-
 /** The installations of one module, one per program, cluster and mode. */
 export class Installations {
   /** Keyed by program, because several can run in one process. */
   readonly #programs = new WeakMap<object, Entry[]>();
   readonly #module: string;
+  readonly #defaults: ModelOptions;
+  /** The argument types of the module's components and of `install`, by name. */
+  readonly described: DescribedArguments;
 
-  /** @param module The module's public name, which is also the default name of the shared resources. */
-  constructor(module: string) {
+  /**
+   * @param module The module's public name, which is also the default name of the shared resources.
+   * @param defaults The options for a cluster on which `install` was not called.
+   */
+  constructor(module: string, described: DescribedArguments, defaults: ModelOptions) {
     this.#module = module;
+    this.#defaults = defaults;
+    this.described = described;
+  }
+
+  /** Validates the options of the module's `install` function. */
+  requireOptions(args: unknown): void {
+    const problem = argumentsProblem(this.described["install"], args);
+    if (problem !== undefined) throw installError(`${this.#module}.install: ${problem}`);
+  }
+
+  /** Kubernetes requires the group of a CRD to be a domain name with a dot. */
+  requireGroup(group: string, example: string): void {
+    if (objectNameProblem(group) === undefined && group.includes(".")) return;
+    throw new pulumi.RunError(
+      invalidValue(`${this.#module}.install: group`, group, `a domain such as "${example}"`).message,
+    );
   }
 
   /** Creates the installation for a cluster. Fails if it already exists. */
@@ -132,12 +148,12 @@ export class Installations {
   }
 
   /** Returns the cluster's installation, and creates it with default options on first use. */
-  of(args: ClusterArgs, defaults: ModelOptions): Installation {
+  of(args: ClusterArgs, requestedMode: Mode | undefined): Installation {
     const entries = this.#find(args);
-    const mode = defaults.mode ?? entries.find(({ isExplicit }) => isExplicit)?.installation.mode ?? "direct";
+    const mode = requestedMode ?? entries.find(({ isExplicit }) => isExplicit)?.installation.mode ?? "direct";
     return (
       entries.find(({ installation }) => installation.mode === mode)?.installation ??
-      this.#setUp(args, { ...defaults, mode }, false)
+      this.#setUp(args, { ...this.#defaults, mode }, false)
     );
   }
 
@@ -231,12 +247,4 @@ function rejectUnsupportedConfig(module: string): void {
 
 function installError(message: string): pulumi.RunError {
   return new pulumi.RunError(withCode("InvalidArgument", message));
-}
-
-/** Kubernetes requires the group of a CRD to be a domain name with a dot. */
-export function requireGroup(moduleName: string, group: string, example: string): void {
-  if (objectNameProblem(group) === undefined && group.includes(".")) return;
-  throw new pulumi.RunError(
-    invalidValue(`${moduleName}.install: group`, group, `a domain such as "${example}"`).message,
-  );
 }

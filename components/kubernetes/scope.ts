@@ -1,32 +1,34 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { parentUrn } from "../../provider/pulumi/resource";
+import type { Mode } from "../../provider/kubernetes/mode";
 import { namesProblem } from "../../provider/pulumi/inputs/arguments";
-import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
 import { typeOfResource } from "../../provider/pulumi/inputs/value-kinds";
+import { parentUrn } from "../../provider/pulumi/resource";
+import type { ModeArgs } from "./controller-mode";
 import type { MetadataArgs, ObjectScope } from "./custom-resource";
-import type { ClusterArgs, Installation } from "./installation";
 import { ignoredArguments } from "./ignored-changes";
+import { Installations, type ClusterArgs } from "./installation";
 import { userProvider } from "./providers";
-import { validateNow, InvalidArgumentError } from "./validation";
+import { InvalidArgumentError, validateNow } from "./validation";
 
-/**
- * Validates a component's argument names and options, and returns the settings that its objects share.
- *
- * @param described The argument types of the module's components, by class name.
- * @param ignorable The arguments that `ignoreChanges` may name, in addition to labels and annotations.
- * @param installation Called only after validation, because it can register resources.
- */
-export function componentScope(
+/** The parameters of a module's `createScope`. */
+export type ScopeArgs = [
   component: pulumi.ComponentResource,
-  described: DescribedArguments,
   logicalName: string,
-  args: ClusterArgs & Pick<MetadataArgs, "name">,
+  args: ClusterArgs & MetadataArgs & ModeArgs,
   opts: pulumi.ComponentResourceOptions | undefined,
+  /** The arguments that `ignoreChanges` may name, in addition to labels and annotations. */
   ignorable: readonly string[],
-  installation: () => Installation,
+  /** The mode of the component's class or claim. Called after the argument types are validated. */
+  inheritedMode?: () => Mode | undefined,
+];
+
+/** Validates a component's argument names and options, and returns the settings that its objects share. */
+export function componentScope(
+  installations: Installations,
+  [component, logicalName, args, opts, ignorable, inheritedMode]: ScopeArgs,
 ): ObjectScope {
   const [className = ""] = /\w+$/.exec(typeOfResource(component) ?? "") ?? [];
-  const problem = namesProblem(described[className], args);
+  const problem = namesProblem(installations.described[className], args);
   if (problem !== undefined) throw new InvalidArgumentError(component, logicalName, problem);
   const ignored = validateNow({ component, logicalName }, () => ignoredArguments(opts, ignorable));
   const provider = component.getProvider(customResourceType);
@@ -38,7 +40,8 @@ export function componentScope(
         "Status, finalizers and Secrets could be written to another cluster. Set kubeconfig or context to the provider's cluster.",
     );
   }
-  const shared = installation();
+  // This can register resources, so it follows the validation.
+  const shared = installations.of(args, args.mode ?? inheritedMode?.());
   const isOwn = provider !== undefined && provider !== opts?.parent?.getProvider(customResourceType);
   return {
     component,

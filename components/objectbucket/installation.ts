@@ -3,13 +3,8 @@ import type { Mode } from "../../provider/kubernetes/mode";
 import { modelName } from "../../provider/models/objectbucket/kinds";
 import { withIgnored, withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import {
-  Installations,
-  requireOptions,
-  type ClusterArgs,
-  type DefinitionsArgs,
-} from "../kubernetes/installation";
-import { componentScope } from "../kubernetes/scope";
+import { Installations, type DefinitionsArgs } from "../kubernetes/installation";
+import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import types from "./argument-types.json";
 
 /** OBC-032: the design document also calls it `retainPolicy`. */
@@ -35,7 +30,7 @@ export interface InstallArgs extends DefinitionsArgs {
   removeCrds?: pulumi.Input<boolean>;
 }
 
-const installations = new Installations("objectbucket");
+const installations = new Installations("objectbucket", described, { model: modelName });
 
 /**
  * Installs the CRDs and sets options for one cluster. Optional: the first component does this with the defaults.
@@ -47,20 +42,10 @@ const installations = new Installations("objectbucket");
  * ```
  */
 export function install(args: InstallArgs = {}): void {
-  requireOptions("objectbucket", described, args);
+  installations.requireOptions(args);
   installations.install(args, { mode: args.mode, model: modelName });
 }
 
-/** @param inheritedMode Called after the argument types are validated. */
-export function createScope(
-  component: pulumi.ComponentResource,
-  logicalName: string,
-  args: ClusterArgs & { readonly mode?: Mode },
-  opts: pulumi.ComponentResourceOptions | undefined,
-  ignorable: readonly string[],
-  inheritedMode?: () => Mode | undefined,
-): ObjectScope {
-  return componentScope(component, described, logicalName, args, opts, ignorable, () =>
-    installations.of(args, { mode: args.mode ?? inheritedMode?.(), model: modelName }),
-  );
+export function createScope(...args: ScopeArgs): ObjectScope {
+  return componentScope(installations, args);
 }

@@ -1,14 +1,7 @@
-import type * as pulumi from "@pulumi/pulumi";
-import type { Mode } from "../../provider/kubernetes/mode";
 import { controllerDeployment, modelName } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import {
-  Installations,
-  requireOptions,
-  type ClusterArgs,
-  type DefinitionsArgs,
-} from "../kubernetes/installation";
-import { componentScope } from "../kubernetes/scope";
+import { Installations, type DefinitionsArgs } from "../kubernetes/installation";
+import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import described from "./argument-types.json";
 
 /** Options shared by this module's components on one cluster. */
@@ -29,7 +22,10 @@ export interface InstallArgs extends DefinitionsArgs {
   mode?: string;
 }
 
-const installations = new Installations("objectstorage");
+const installations = new Installations("objectstorage", described, {
+  model: modelName,
+  conflictingDeployment: controllerDeployment,
+});
 
 /**
  * Installs the CRDs and sets options for one cluster. Optional: the first component does this with the defaults.
@@ -41,26 +37,12 @@ const installations = new Installations("objectstorage");
  * ```
  */
 export function install(args: InstallArgs = {}): void {
-  requireOptions("objectstorage", described, args);
+  installations.requireOptions(args);
   const { mode = "direct", allowController = false, ...rest } = args;
   const conflictingDeployment = allowController ? undefined : controllerDeployment;
   installations.install(rest, { mode, model: modelName, conflictingDeployment });
 }
 
-/** @param inheritedMode Called after the argument types are validated. */
-export function createScope(
-  component: pulumi.ComponentResource,
-  logicalName: string,
-  args: ClusterArgs & { readonly mode?: Mode },
-  opts: pulumi.ComponentResourceOptions | undefined,
-  ignorable: readonly string[],
-  inheritedMode?: () => Mode | undefined,
-): ObjectScope {
-  return componentScope(component, described, logicalName, args, opts, ignorable, () =>
-    installations.of(args, {
-      mode: args.mode ?? inheritedMode?.(),
-      model: modelName,
-      conflictingDeployment: controllerDeployment,
-    }),
-  );
+export function createScope(...args: ScopeArgs): ObjectScope {
+  return componentScope(installations, args);
 }
