@@ -1,20 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { AccessObjects } from "../../provider/lifecycle/model";
+import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
-import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
-import type { AccessObjects } from "../../provider/lifecycle/model";
-import {
-  customResource,
-  guardName,
-  asInput,
-  uidOf,
-  type MetadataArgs,
-  type ObjectScope,
-} from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { asInput, customResource, guardName, uidOf, type ObjectScope } from "../kubernetes/custom-resource";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { ProblemError } from "../kubernetes/validation";
-import type { BucketObjectReference } from "./bucket-object";
 import type { SecretContent, SecretKeysArgs } from "../secrets/secret-content";
+import type { BucketObjectReference } from "./bucket-object";
 
 /** The bucket of a claim, as its accesses need it. */
 export interface ClaimBucket {
@@ -34,11 +27,9 @@ type ModelObjects = {
 export interface AccessParts<Account extends pulumi.CustomResource> {
   readonly api: ClaimedApi;
   readonly namespace: pulumi.Output<string>;
-  readonly name: pulumi.Input<string>;
-  readonly args: MetadataArgs &
-    SecretKeysArgs & {
-      readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-    };
+  readonly args: SecretKeysArgs & {
+    readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  };
   readonly claim: pulumi.Resource & { readonly namespace: pulumi.Output<string> };
   readonly bucket: ClaimBucket;
   readonly claimName: pulumi.Output<string>;
@@ -68,25 +59,13 @@ export function writeAccess<Account extends pulumi.CustomResource>(
   const { api, namespace, args, claim, accessClass, credentialsSecretName, spec, conflictingSidecar } = parts;
   const { component, logicalName, installation } = scope;
   const { access: kind } = api.kinds;
-  const guard = guardName(
-    scope,
-    kind,
-    { namespace, name: parts.name },
-    parts.warnings,
-    conflictingSidecar === undefined ? {} : { conflictingSidecar },
-  );
+  const guard = guardName(scope, kind, { namespace, warnings: parts.warnings, conflictingSidecar });
   const { name } = guard;
-  const reference = { namespace, name };
-  const object = customResource(scope, {
-    kind,
-    name,
+  const object = customResource(scope, guard, {
     namespace: parts.bucket.boundNamespace,
-    labels: args.labels,
-    annotations: args.annotations,
     fields: { spec },
     immutable: { ...spec, ...parts.identity },
-    guard,
-    dependsOn: [guard, claim, accessClass],
+    dependsOn: [claim, accessClass],
   });
   const uid = uidOf(object);
   const { conflictingDeployment } = installation;
@@ -94,7 +73,7 @@ export function writeAccess<Account extends pulumi.CustomResource>(
     model: installation.model,
     kubernetes: installation.target,
     owner: installation.owner,
-    access: { ...reference, uid },
+    access: { namespace, name, uid },
     bucket: parts.bucket.object,
     claim: { namespace: claim.namespace, name: parts.claimName },
     secretName: credentialsSecretName,

@@ -1,19 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
-import type { NameGuard } from "../../provider/resources/kubernetes/name-guard";
-import {
-  customResource,
-  guardName,
-  uidOf,
-  type MetadataArgs,
-  type ObjectScope,
-} from "../kubernetes/custom-resource";
+import { customResource, guardName, uidOf, type ObjectScope } from "../kubernetes/custom-resource";
+import type { DeletionArgs } from "./bucket-object";
+import type { Source } from "./source";
 
 export interface ClaimParts {
   readonly kind: KubernetesKind;
   readonly namespace: pulumi.Output<string>;
-  readonly name: pulumi.Input<string>;
-  readonly args: MetadataArgs;
+  readonly args: DeletionArgs;
   /** A change replaces the claim. */
   readonly spec: Record<string, pulumi.Input<unknown>>;
   /** The CRD rejects a class name together with an existing bucket's name. @default false */
@@ -21,14 +15,10 @@ export interface ClaimParts {
   readonly warnings: pulumi.Output<string[]>;
   /** Name of the driver whose COSI sidecar must not run. @default no check */
   readonly conflictingSidecar?: pulumi.Output<string>;
-  /** The class, or the static Bucket. */
-  readonly source: pulumi.Resource;
-  /** The claim's own deletion policy, or the current policy of its class. A static claim has none. */
-  readonly programPolicy: pulumi.Input<string> | undefined;
+  readonly source: Source<unknown>;
 }
 
 export interface ClaimObject {
-  readonly guard: NameGuard;
   readonly object: pulumi.CustomResource;
   readonly claim: {
     readonly namespace: pulumi.Output<string>;
@@ -40,38 +30,29 @@ export interface ClaimObject {
 }
 
 /** Declares the claim object and the guard for its name. */
-export function writeClaim(
-  scope: ObjectScope,
-  {
+export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
+  const {
     kind,
     namespace,
-    name,
     args,
     spec,
     exclusiveFields = false,
     warnings,
     source,
-    programPolicy,
     conflictingSidecar,
-  }: ClaimParts,
-): ClaimObject {
-  const guard = guardName(scope, kind, { namespace, name }, warnings, {
-    programPolicy,
-    ...(conflictingSidecar === undefined ? {} : { conflictingSidecar }),
-  });
-  const reference = { namespace, name: guard.name };
-  const object = customResource(scope, {
-    kind,
-    ...reference,
-    labels: args.labels,
-    annotations: args.annotations,
+  } = parts;
+  // A static claim has no deletion policy.
+  const programPolicy =
+    "existing" in source ? undefined : (args.deletionPolicy ?? source.bucketClass.deletionPolicy);
+  const guard = guardName(scope, kind, { namespace, warnings, programPolicy, conflictingSidecar });
+  const object = customResource(scope, guard, {
     fields: { spec },
     immutable: spec,
     exclusiveFields,
-    guard,
-    dependsOn: [guard, source],
+    dependsOn: [source.resource],
   });
-  return { guard, object, claim: { ...reference, uid: uidOf(object) }, namespace: object.metadata.namespace };
+  const claim = { namespace, name: guard.name, uid: uidOf(object) };
+  return { object, claim, namespace: object.metadata.namespace };
 }
 
 /**

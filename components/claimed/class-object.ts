@@ -91,20 +91,9 @@ function writeClass(
   fields: Record<string, pulumi.Input<unknown>>,
   warnings: pulumi.Output<string[]>,
 ): pulumi.Output<string> {
-  const name = args.name ?? scope.logicalName;
-  const guard = guardName(scope, kind, { name }, warnings, { told: { driverName } });
-  guardedResource(scope, {
-    kind,
-    name: guard.name,
-    labels: args.labels,
-    annotations: args.annotations,
-    fields: {
-      driverName: guard.told["driverName"],
-      ...fields,
-      parameters: args.parameters,
-    },
-    guard,
-    dependsOn: [guard],
+  const guard = guardName(scope, kind, { warnings, remembered: { driverName } });
+  guardedResource(scope, guard, {
+    fields: { driverName: guard.remembered["driverName"], ...fields, parameters: args.parameters },
   });
   return stableName(guard, args);
 }

@@ -9,7 +9,6 @@ import {
   guardedResource,
   guardName,
   uidOf,
-  type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
@@ -18,8 +17,7 @@ import { deletionPolicy } from "./values";
 
 export interface StaticParts {
   readonly api: ClaimedApi;
-  readonly name: pulumi.Output<string>;
-  readonly args: MetadataArgs & {
+  readonly args: {
     readonly parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   };
   readonly bucketClass: pulumi.Resource & {
@@ -35,24 +33,25 @@ export interface StaticParts {
 /** Declares a static Bucket object and returns the arguments that adopt its bucket. */
 export function writeStatic(
   scope: ObjectScope,
-  { api, args, bucketClass, spec, warnings, ...parts }: StaticParts,
+  { api, args, bucketClass, spec, warnings }: StaticParts,
 ): {
   object: pulumi.Resource;
   reference: BucketObjectReference;
   bucketArgs: Required<Pick<BucketArgs, "parameters" | "objects">>;
 } {
-  const { kinds } = api;
   const { installation } = scope;
-  const guard = guardName(scope, kinds.bucket, { name: parts.name }, warnings, {
+  const guard = guardName(scope, api.kinds.bucket, {
+    name: pulumi.output(scope.objectName),
+    warnings,
     copied: {
       key: bucketClass.className,
       value: bucketClass.parameters.apply((parameters) => parameters ?? {}),
       secret: isSecretInput(bucketClass.parameters),
     },
-    told: { driverName: bucketClass.driverName },
+    remembered: { driverName: bucketClass.driverName },
   });
-  const { name } = guard;
-  const parameters = args.parameters === undefined ? guard.copied.value : pulumi.output(args.parameters);
+  const parameters =
+    args.parameters === undefined ? guard.resource.copied.value : pulumi.output(args.parameters);
   // OS1-010: omit empty parameters.
   const written = parameters.apply((known) => (Object.keys(known).length === 0 ? undefined : known));
   const isDirect = installation.mode === "direct";
@@ -62,19 +61,11 @@ export function writeStatic(
     subpath: "",
   }));
   const write = isDirect ? customResource : guardedResource;
-  const object = write(
-    { ...scope, ignored: [...scope.ignored, ...rewritten] },
-    {
-      kind: kinds.bucket,
-      name,
-      labels: args.labels,
-      annotations: args.annotations,
-      fields: { spec: { driverName: guard.told["driverName"], ...spec, parameters: written } },
-      guard,
-      dependsOn: [guard, bucketClass],
-    },
-  );
-  const reference = { name, uid: uidOf(object) };
+  const object = write({ ...scope, ignored: [...scope.ignored, ...rewritten] }, guard, {
+    fields: { spec: { driverName: guard.remembered["driverName"], ...spec, parameters: written } },
+    dependsOn: [bucketClass],
+  });
+  const reference = { name: guard.name, uid: uidOf(object) };
   const objects = asInput<BucketObjects>({
     model: installation.model,
     kubernetes: installation.target,

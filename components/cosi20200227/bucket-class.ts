@@ -158,24 +158,18 @@ export class BucketClass extends ComponentResource {
           );
     this.#secretRef = secretRef === undefined ? null : validSecretRef(scope, secretRef);
 
-    const guard = guardName(
-      scope,
-      kinds.bucketClass,
-      { name: args.name ?? name },
-      policyWarnings(this.releasePolicy, "Bucket"),
-      provisioner === undefined ? {} : { told: { provisioner } },
-    );
+    const guard = guardName(scope, kinds.bucketClass, {
+      warnings: policyWarnings(this.releasePolicy, "Bucket"),
+      remembered: provisioner === undefined ? {} : { provisioner },
+    });
     this.className = stableName(guard, args);
     const fixed = {
-      ...(provisioner === undefined ? {} : { provisioner: guard.told["provisioner"] }),
+      ...(provisioner === undefined ? {} : { provisioner: guard.remembered["provisioner"] }),
       ...(this.#bucketIdentifier === null ? {} : { bucketIdentifier: this.#bucketIdentifier }),
       ...(args.parameters === undefined ? {} : { parameters: this.parameters }),
     };
-    guardedResource(scope, {
-      kind: kinds.bucketClass,
+    guardedResource(scope, guard, {
       name: this.className,
-      labels: args.labels,
-      annotations: args.annotations,
       fields: {
         ...fixed,
         supportedProtocols: this.supportedProtocols,
@@ -185,8 +179,6 @@ export class BucketClass extends ComponentResource {
       },
       immutable: fixed,
       exclusiveFields: true,
-      guard,
-      dependsOn: [guard],
     });
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });
   }

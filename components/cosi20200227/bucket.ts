@@ -171,32 +171,27 @@ export class Bucket extends ComponentResource {
     );
     const bucketClassName =
       args.bucketClass?.className ?? validArgument(scope, args, "bucketClassName", validObjectName);
-    const given = { namespace: this.namespace, name: args.name ?? name };
     const policy = policyOverride(scope, "releasePolicy", args.releasePolicy, driver === undefined);
-    const guard = guardName(scope, kinds.bucket, given, warningsOf(args), {
+    const guard = guardName(scope, kinds.bucket, {
+      namespace: this.namespace,
+      warnings: warningsOf(args),
       programPolicy: policy ?? (driver === undefined ? undefined : args.bucketClass?.releasePolicy),
     });
     this.bucketName = guard.name;
     const secretName = isSet(args.secretName)
       ? validArgument(scope, args, "secretName", validObjectName)
       : this.bucketName;
-    const reference = { namespace: this.namespace, name: this.bucketName };
     const fixed = {
       requestProtocol: this.requestProtocol,
       ...(isSet(args.bucketPrefix) ? { bucketPrefix: prefix } : {}),
       bucketClassName,
     };
-    const object = customResource(scope, {
-      kind: kinds.bucket,
-      ...reference,
-      labels: args.labels,
-      annotations: args.annotations,
+    const object = customResource(scope, guard, {
       fields: { spec: { ...fixed, secretName } },
       immutable: fixed,
-      guard,
-      dependsOn: [guard, ...(args.bucketClass === undefined ? [] : [args.bucketClass])],
+      dependsOn: [args.bucketClass],
     });
-    const bucket = { ...reference, uid: uidOf(object) };
+    const bucket = { namespace: this.namespace, name: this.bucketName, uid: uidOf(object) };
     const sourceNamespace = args.bucketClass?.sourceSecretNamespace ?? sourceNamespaceOf(scope, undefined);
     const common = {
       ...modelInputs(scope),

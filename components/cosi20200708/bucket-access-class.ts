@@ -89,21 +89,15 @@ export class BucketAccessClass extends ComponentResource {
       },
     );
 
-    const guard = guardName(
-      scope,
-      kinds.bucketAccessClass,
-      { name: args.name ?? name },
-      this.parameters.apply(() => []),
-      { told: { provisioner: this.provisioner } },
-    );
+    const guard = guardName(scope, kinds.bucketAccessClass, {
+      warnings: this.parameters.apply(() => []),
+      remembered: { provisioner: this.provisioner },
+    });
     this.className = stableName(guard, args);
-    guardedResource(scope, {
-      kind: kinds.bucketAccessClass,
+    guardedResource(scope, guard, {
       name: this.className,
-      labels: args.labels,
-      annotations: args.annotations,
       fields: {
-        provisioner: guard.told["provisioner"],
+        provisioner: guard.remembered["provisioner"],
         protocol: this.protocol,
         policyActions:
           args.policyActions === undefined
@@ -111,8 +105,6 @@ export class BucketAccessClass extends ComponentResource {
             : this.policyActions.apply((actions) => actions ?? undefined),
         parameters: hasParameters(args) ? this.parameters : undefined,
       },
-      guard,
-      dependsOn: [guard],
     });
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });
   }

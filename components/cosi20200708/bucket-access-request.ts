@@ -160,7 +160,7 @@ export class BucketAccessRequest extends ComponentResource {
     const { driver, provisioner, isClassDriver } = validateNow(scope, () => selectDriver(scope, args));
     const { bucketAccessClass, bucketRequest } = args;
     this.namespace = namespaceArgument(scope, args);
-    const given = pulumi.output(args.name ?? name);
+    const given = pulumi.output(scope.objectName);
     const warnings = validateInput(
       scope,
       pulumi.all([given, this.namespace, bucketRequest?.namespace]),
@@ -170,12 +170,11 @@ export class BucketAccessRequest extends ComponentResource {
         return [];
       },
     );
-    const guard = guardName(
-      scope,
-      kinds.bucketAccessRequest,
-      { namespace: this.namespace, name: given },
+    const guard = guardName(scope, kinds.bucketAccessRequest, {
+      namespace: this.namespace,
+      name: given,
       warnings,
-    );
+    });
     this.requestName = guard.name;
     const reference = { namespace: this.namespace, name: this.requestName };
     this.accessName = pulumi
@@ -186,22 +185,13 @@ export class BucketAccessRequest extends ComponentResource {
       bucketAccessClassName: className,
       ...("serviceAccountName" in recipient ? recipient : {}),
     };
-    const object = customResource(scope, {
-      kind: kinds.bucketAccessRequest,
-      name: reference.name,
+    const object = customResource(scope, guard, {
       namespace: bucketRequest?.boundNamespace ?? reference.namespace,
-      labels: args.labels,
-      annotations: args.annotations,
       fields: { spec: { ...fixed, ...recipient } },
       // Replacing the BucketRequest creates a new bucket under the same object name.
       immutable: { ...fixed, bucket: accessed.resource },
       exclusiveFields: true,
-      guard,
-      dependsOn: [
-        guard,
-        ...(bucketRequest === undefined ? [] : [bucketRequest]),
-        ...(bucketAccessClass === undefined ? [] : [bucketAccessClass]),
-      ],
+      dependsOn: [bucketRequest, bucketAccessClass],
     });
     const request = { ...reference, uid: uidOf(object) };
     const binding = new AccessRequestBinding(

@@ -107,17 +107,14 @@ export class BucketClass extends ComponentResource {
     this.parameters = parametersOf(scope, args);
     const isDefault = validateInput<unknown, boolean>(scope, args.isDefaultBucketClass, isDefaultClass);
 
-    const guard = guardName(
-      scope,
-      kinds.bucketClass,
-      { name: args.name ?? name },
-      policyWarnings(this.releasePolicy, "BucketRequest"),
-      { told: { provisioner: this.provisioner } },
-    );
+    const guard = guardName(scope, kinds.bucketClass, {
+      warnings: policyWarnings(this.releasePolicy, "BucketRequest"),
+      remembered: { provisioner: this.provisioner },
+    });
     this.className = stableName(guard, args);
-    const dependsOn: pulumi.Resource[] = [guard];
+    let defaultGuard: DefaultClassGuard | undefined;
     if (args.isDefaultBucketClass !== undefined && args.isDefaultBucketClass !== false) {
-      const defaultGuard = new DefaultClassGuard(
+      defaultGuard = new DefaultClassGuard(
         name,
         {
           ...modelInputs(scope),
@@ -128,11 +125,10 @@ export class BucketClass extends ComponentResource {
         },
         {
           parent: this,
-          dependsOn: [guard],
+          dependsOn: [guard.resource],
           ...ignoreChangesFor(scope, { isDefaultBucketClass: ["isDefault"] }),
         },
       );
-      dependsOn.push(defaultGuard);
       // If the flag is an output, requests cannot select this class yet.
       const isPlain = args.isDefaultBucketClass === true;
       registerDefaultClass(installation, {
@@ -141,15 +137,12 @@ export class BucketClass extends ComponentResource {
       });
     }
     const fixed = {
-      provisioner: guard.told["provisioner"],
+      provisioner: guard.remembered["provisioner"],
       protocol: this.protocol,
       ...(hasParameters(args) ? { parameters: this.parameters } : {}),
     };
-    guardedResource(scope, {
-      kind: kinds.bucketClass,
+    guardedResource(scope, guard, {
       name: this.className,
-      labels: args.labels,
-      annotations: args.annotations,
       fields: {
         ...fixed,
         isDefaultBucketClass: isDefault,
@@ -159,8 +152,7 @@ export class BucketClass extends ComponentResource {
           args.additionalPermittedNamespaces === undefined ? undefined : this.additionalPermittedNamespaces,
       },
       immutable: fixed,
-      guard,
-      dependsOn,
+      dependsOn: [defaultGuard],
     });
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });
   }

@@ -165,7 +165,7 @@ export class BucketRequest extends ComponentResource {
     const source = validateNow(scope, () => sourceOf(scope, args));
     this.namespace = namespaceArgument(scope, args);
     this.protocol = validArgument(scope, args, "protocol", validProtocol);
-    const given = { namespace: this.namespace, name: pulumi.output(args.name ?? name) };
+    const given = { namespace: this.namespace, name: pulumi.output(scope.objectName) };
     const isNew = !("bucketInstanceName" in source);
     const prefix = isNew
       ? validateInput(scope, pulumi.all([args.bucketPrefix, this.protocol]), ([text, protocol]) =>
@@ -174,21 +174,18 @@ export class BucketRequest extends ComponentResource {
       : pulumi.output(args.bucketPrefix ?? "");
     const named = referencedNames(scope, args);
     const policy = policyOverride(scope, "releasePolicy", args.releasePolicy, !isNew);
-    const guard = guardName(scope, kinds.bucketRequest, given, warningsOf(scope, args, given, isNew), {
+    const guard = guardName(scope, kinds.bucketRequest, {
+      ...given,
+      warnings: warningsOf(scope, args, given, isNew),
       programPolicy: policy ?? (isNew ? source.bucketClass?.releasePolicy : undefined),
     });
     this.requestName = guard.name;
-    const reference = { namespace: this.namespace, name: this.requestName };
     const spec = {
       protocol: this.protocol,
       ...(isSet(args.bucketPrefix) ? { bucketPrefix: prefix } : {}),
       ...(named.bucketClassName === undefined ? {} : { bucketClassName: named.bucketClassName }),
     };
-    const object = customResource(scope, {
-      kind: kinds.bucketRequest,
-      ...reference,
-      labels: args.labels,
-      annotations: args.annotations,
+    const object = customResource(scope, guard, {
       fields: {
         spec: {
           ...spec,
@@ -196,11 +193,9 @@ export class BucketRequest extends ComponentResource {
           ...(isNew ? {} : { bucketInstanceName: source.bucketInstanceName }),
         },
       },
-      ...(isNew ? { immutable: spec } : {}),
-      guard,
-      dependsOn: [guard, ...(isNew ? source.classes : [])],
+      ...(isNew ? { immutable: spec, dependsOn: source.classes } : {}),
     });
-    const request = { ...reference, uid: uidOf(object) };
+    const request = { namespace: this.namespace, name: this.requestName, uid: uidOf(object) };
     const binding = new RequestBinding(
       name,
       {

@@ -76,10 +76,9 @@ export class Bucket extends ComponentResource {
       {
         ...modelInputs(scope),
         resource: scope.resource,
-        name: args.name ?? name,
+        name: scope.objectName,
         ...(scope.hasDefaultName ? { isDefaultName: true } : {}),
-        ...(args.labels === undefined ? {} : { labels: args.labels }),
-        ...(args.annotations === undefined ? {} : { annotations: args.annotations }),
+        ...scope.metadata,
         provisioner: this.provisioner,
         releasePolicy: validArgument(scope, args, "releasePolicy", retainOnly),
         anonymousAccessMode: validArgument(scope, args, "anonymousAccessMode", validAccessMode),

@@ -156,7 +156,6 @@ export class DeploymentAccess extends ComponentResource {
     const { account, secretName, checksum } = writeAccess(scope, {
       api: scope.api,
       namespace,
-      name: args.name ?? name,
       args,
       claim: deploymentRequest,
       bucket: deploymentRequest,

@@ -154,7 +154,6 @@ export class DeploymentRequest extends ComponentResource {
     const requestObject = writeClaim(scope, {
       kind: scope.kinds.deploymentRequest,
       namespace: this.namespace,
-      name: args.name ?? name,
       args,
       spec:
         "existing" in source
@@ -162,9 +161,7 @@ export class DeploymentRequest extends ComponentResource {
           : { deploymentClassName: source.bucketClass.className },
       exclusiveFields: true,
       warnings: this.namespace.apply(() => []),
-      programPolicy:
-        "existing" in source ? undefined : (args.deletionPolicy ?? source.bucketClass.deletionPolicy),
-      source: source.resource,
+      source,
     });
     this.requestName = requestObject.claim.name;
     const { installation } = scope;

@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import type { StaticSource } from "../claimed/source";
 import { requireRetain, writeStatic } from "../claimed/static-object";
@@ -76,7 +76,6 @@ export class Deployment extends ComponentResource {
 
     const { object, reference, bucketArgs } = writeStatic(scope, {
       api: scope.api,
-      name: pulumi.output(args.name ?? name),
       args,
       bucketClass: deploymentClass,
       spec: {

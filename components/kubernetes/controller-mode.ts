@@ -3,7 +3,7 @@ import type { Mode } from "../../provider/kubernetes/mode";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import type { ControlledResource } from "../../provider/resources/controller/resources";
 import { select } from "../../provider/util/select";
-import type { MetadataArgs, ObjectScope } from "./custom-resource";
+import type { ObjectScope } from "./custom-resource";
 import { ignoreChangesFor, sameNames } from "./ignored-changes";
 import { ProblemError } from "./validation";
 
@@ -78,18 +78,15 @@ export function requireSameMode(
 }
 
 /** The inputs that all controller-mode resources share. */
-export function controlledInputs(
-  scope: ObjectScope,
-  args: MetadataArgs & ControllerArgs,
-  namespace: pulumi.Input<string>,
-) {
+export function controlledInputs(scope: ObjectScope, args: ControllerArgs, namespace: pulumi.Input<string>) {
   return {
-    ...select(args, ["labels", "annotations", "adopt", "timeoutSeconds"]),
+    ...scope.metadata,
+    ...select(args, ["adopt", "timeoutSeconds"]),
     kubernetes: scope.installation.target,
     owner: scope.installation.owner,
     resource: scope.resource,
     namespace,
-    name: args.name ?? scope.logicalName,
+    name: scope.objectName,
     isDefaultName: scope.hasDefaultName,
   };
 }

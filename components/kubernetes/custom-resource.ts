@@ -42,8 +42,12 @@ export interface NamedComponent {
 export interface ObjectScope extends NamedComponent {
   /** The component's URN relative to the stack. Distinguishes equal names under different parents. */
   readonly resource: Promise<string>;
+  /** The `name` argument, or else the component's name. */
+  readonly objectName: pulumi.Input<string>;
   /** The `name` argument is not set. */
   readonly hasDefaultName: boolean;
+  /** The arguments that every object of the component gets. Unset ones are absent. */
+  readonly metadata: Pick<MetadataArgs, "labels" | "annotations">;
   /** From the component's `ignoreChanges` option. */
   readonly ignored: readonly IgnoredArgument[];
   readonly installation: Installation;
@@ -51,12 +55,34 @@ export interface ObjectScope extends NamedComponent {
   readonly provider: pulumi.ProviderResource | undefined;
 }
 
-export interface CustomResourceArgs {
+export interface GuardArgs extends Pick<
+  NameGuardArgs,
+  "namespace" | "copied" | "conflictingSidecar" | "programPolicy"
+> {
+  /** @default the scope's `objectName` */
+  readonly name?: pulumi.Input<string>;
+  /** Shown to the user. If this output fails, nothing is read or written. */
+  readonly warnings: pulumi.Input<string[]>;
+  /** Fields from other resources' outputs. While one is unknown, its recorded value is used. */
+  readonly remembered?: Record<string, pulumi.Input<string>>;
+}
+
+/** A name that the component may write an object to. */
+export interface GuardedName {
+  readonly resource: NameGuard;
   readonly kind: KubernetesKind;
-  readonly name: pulumi.Input<string>;
-  readonly namespace?: pulumi.Input<string> | undefined;
-  readonly labels: MetadataArgs["labels"] | undefined;
-  readonly annotations: MetadataArgs["annotations"] | undefined;
+  readonly namespace: pulumi.Input<string> | undefined;
+  /** Preserves a default name when an alias renames the component. */
+  readonly name: pulumi.Output<string>;
+  /** The `remembered` fields and the stack's id, which stay known in previews. */
+  readonly remembered: pulumi.Output<Record<string, string>>;
+}
+
+export interface CustomResourceArgs {
+  /** The guard's name with other dependencies. @default the guard's output */
+  readonly name?: pulumi.Output<string>;
+  /** The guard's namespace with other dependencies. @default the guard's argument */
+  readonly namespace?: pulumi.Output<string>;
   /** Top-level fields other than `metadata`. Omitted fields are `undefined`. */
   readonly fields: Record<string, pulumi.Input<unknown>>;
   /**
@@ -70,9 +96,8 @@ export interface CustomResourceArgs {
    * A fixed manager removes the old fields.
    */
   readonly exclusiveFields?: boolean;
-  /** The component's guard, which keeps the stack's id known in previews. */
-  readonly guard: NameGuard;
-  readonly dependsOn: pulumi.Resource[];
+  /** In addition to the guard. */
+  readonly dependsOn?: readonly (pulumi.Resource | undefined)[];
 }
 
 /**
@@ -89,37 +114,30 @@ const programManager = "pulumi-cosi-program";
 /** A longer delete is blocked by a foreign finalizer, which the timeout error names. */
 const deleteTimeout = "90s";
 
-/**
- * Checks that a name is free or owned by this stack before anything is written. Use the guard's `name` output: it
- * preserves a default name when an alias renames the component.
- *
- * @param warnings Shown to the user. If this output fails, nothing is read or written.
- */
+/** Checks that a name is free or owned by this stack before anything is written. */
 export function guardName(
-  { component, logicalName, resource, hasDefaultName, installation }: ObjectScope,
+  scope: ObjectScope,
   kind: KubernetesKind,
-  reference: { name: pulumi.Input<string>; namespace?: pulumi.Input<string> | undefined },
-  warnings: pulumi.Input<string[]>,
-  extras: Pick<NameGuardArgs, "copied" | "conflictingSidecar" | "programPolicy"> & {
-    told?: Record<string, pulumi.Input<string>>;
-  } = {},
-): NameGuard {
-  return new NameGuard(
-    logicalName,
+  { remembered, ...args }: GuardArgs,
+): GuardedName {
+  const { installation } = scope;
+  const resource = new NameGuard(
+    scope.logicalName,
     {
       kubernetes: installation.target,
       kind,
-      ...reference,
-      ...(hasDefaultName ? { isDefaultName: true } : {}),
+      name: scope.objectName,
+      ...(scope.hasDefaultName ? { isDefaultName: true } : {}),
       owner: installation.owner,
-      resource,
+      resource: scope.resource,
       conflictingDeployment: installation.conflictingDeployment,
-      warnings,
-      ...extras,
-      told: { ...extras.told, stackId: installation.crds.stackId },
+      ...args,
+      // The key is in released states.
+      told: { ...remembered, stackId: installation.crds.stackId },
     },
-    { parent: component, dependsOn: installation.crds, ...controllerAlias(kind) },
+    { parent: scope.component, dependsOn: installation.crds, ...controllerAlias(kind) },
   );
+  return { resource, kind, namespace: args.namespace, name: resource.name, remembered: resource.told };
 }
 
 /** Lets the guard of a COSI claim or access detect a change of mode. See `rejectModeChange`. */
@@ -133,18 +151,25 @@ function controllerAlias({ apiVersion, kind }: KubernetesKind): pulumi.ResourceO
  * The name of an object, such as a class, whose replacement must not replace the resources that refer to it. Only a
  * default name depends on a resource: the guard that preserves it.
  */
-export function stableName(
-  guard: NameGuard,
-  { name }: { readonly name?: pulumi.Input<string> },
-): pulumi.Output<string> {
+export function stableName(guard: GuardedName, { name }: MetadataArgs): pulumi.Output<string> {
   return name === undefined ? guard.name : pulumi.output(name);
 }
 
 /** Creates an object with this stack's ownership annotations. */
-export function customResource(scope: ObjectScope, args: CustomResourceArgs): WrittenObject {
+export function customResource(
+  scope: ObjectScope,
+  guard: GuardedName,
+  args: CustomResourceArgs,
+): WrittenObject {
   const { component, logicalName, installation, provider } = scope;
-  const { kind, name, namespace, labels, annotations, fields, immutable, exclusiveFields, guard, dependsOn } =
-    args;
+  const {
+    name = guard.name,
+    namespace = guard.namespace,
+    fields,
+    immutable,
+    exclusiveFields,
+    dependsOn = [],
+  } = args;
   const managed = {
     [ownerAnnotation]: installation.owner,
     // Foreground deletion, the default, waits for a garbage collector.
@@ -156,19 +181,13 @@ export function customResource(scope: ObjectScope, args: CustomResourceArgs): Wr
   const metadata = metadataOutput({
     name,
     ...(namespace === undefined ? { crdsId: installation.crds.id } : { namespace }),
-    ...(labels === undefined ? {} : { labels }),
-    ...(annotations === undefined ? {} : { annotations }),
+    ...scope.metadata,
     managed: ownershipAnnotations(guard, managed),
   });
-  const object = {
-    apiVersion: kind.apiVersion,
-    kind: kind.kind,
-    metadata,
-    ...fields,
-  };
+  const { apiVersion, kind } = guard.kind;
   const opts = {
     parent: component,
-    dependsOn,
+    dependsOn: [guard.resource, ...dependsOn].filter((resource) => resource !== undefined),
     ...ignoreChangesFor(scope, argumentPaths(fields)),
     ...(immutable === undefined ? {} : { replacementTrigger: immutable }),
     deleteBeforeReplace: true,
@@ -177,7 +196,7 @@ export function customResource(scope: ObjectScope, args: CustomResourceArgs): Wr
   };
   const undo = fromProgram();
   try {
-    return new k8s.apiextensions.CustomResource(logicalName, object, opts);
+    return new k8s.apiextensions.CustomResource(logicalName, { apiVersion, kind, metadata, ...fields }, opts);
   } finally {
     undo();
   }
@@ -187,17 +206,21 @@ export function customResource(scope: ObjectScope, args: CustomResourceArgs): Wr
  * Creates an object that has no driver resource, such as a class or a role. No bucket or access verifies its
  * ownership before it is deleted, so a DeletionGuard does.
  */
-export function guardedResource(scope: ObjectScope, args: CustomResourceArgs): WrittenObject {
+export function guardedResource(
+  scope: ObjectScope,
+  guard: GuardedName,
+  args: CustomResourceArgs,
+): WrittenObject {
   const { logicalName, installation } = scope;
-  const { kind, name, namespace } = args;
-  const object = customResource(scope, args);
+  const { name = guard.name, namespace = guard.namespace } = args;
+  const object = customResource(scope, guard, args);
   const { target: kubernetes, owner } = installation;
   // A child of the object, so that dependents of the component do not wait for the guard.
   new DeletionGuard(
     logicalName,
     {
       kubernetes,
-      kind,
+      kind: guard.kind,
       object: { ...(namespace === undefined ? {} : { namespace }), name, uid: uidOf(object) },
       owner,
     },
@@ -218,11 +241,9 @@ function argumentPaths(fields: CustomResourceArgs["fields"]): ArgumentPaths {
   };
 }
 
-interface MetadataParts {
+interface MetadataParts extends MetadataArgs {
   readonly name: pulumi.Input<string>;
   readonly namespace?: pulumi.Input<string>;
-  readonly labels?: NonNullable<MetadataArgs["labels"]>;
-  readonly annotations?: NonNullable<MetadataArgs["annotations"]>;
   readonly managed: pulumi.Output<Readonly<Record<string, string>>>;
   /** Unknown until the CRDs are installed. */
   readonly crdsId?: pulumi.Output<string>;
@@ -244,11 +265,11 @@ function metadataOutput(parts: MetadataParts): pulumi.Output<object> {
 
 /** Nesting `apply` loses no dependency here, because both outputs belong to the guard. */
 function ownershipAnnotations(
-  { resource, told }: NameGuard,
+  { resource: guard, remembered }: GuardedName,
   managed: Readonly<Record<string, string>>,
 ): pulumi.Output<Readonly<Record<string, string>>> {
-  return resource.apply((writer) =>
-    told.apply(({ stackId }): Readonly<Record<string, string>> => ({
+  return guard.resource.apply((writer) =>
+    remembered.apply(({ stackId }): Readonly<Record<string, string>> => ({
       ...managed,
       [resourceAnnotation]: writer,
       ...(stackId === undefined ? {} : { [stackIdAnnotation]: stackId }),

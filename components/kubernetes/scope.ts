@@ -3,6 +3,7 @@ import type { Mode } from "../../provider/kubernetes/mode";
 import { namesProblem } from "../../provider/pulumi/inputs/arguments";
 import { typeOfResource } from "../../provider/pulumi/inputs/value-kinds";
 import { parentUrn } from "../../provider/pulumi/resource";
+import { select } from "../../provider/util/select";
 import type { ModeArgs } from "./controller-mode";
 import type { MetadataArgs, ObjectScope } from "./custom-resource";
 import { ignoredArguments } from "./ignored-changes";
@@ -48,7 +49,9 @@ export function componentScope(
     logicalName,
     resource: relativeUrn(component),
     ignored,
+    objectName: args.name ?? logicalName,
     hasDefaultName: (args.name ?? undefined) === undefined,
+    metadata: select(args, ["labels", "annotations"]),
     installation: shared,
     provider: isOwn ? userProvider(provider) : shared.provider,
   };

@@ -1,16 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ControlledObjectBucketClaim } from "../../provider/resources/controller/resources";
-import type { Driver } from "../../provider/resources/driver/driver";
 import { defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { Claim } from "../../provider/models/objectbucket/claim";
 import { provisionerOfDriver } from "../../provider/models/objectbucket/class-parameters";
 import { objectBucketNameOf } from "../../provider/models/objectbucket/names";
+import { ControlledObjectBucketClaim } from "../../provider/resources/controller/resources";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { select } from "../../provider/util/select";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
-import { validObjectName, validateInput } from "../kubernetes/validation";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
+import { validateInput, validObjectName } from "../kubernetes/validation";
 import type { ObjectBucketClaimArgs } from "./claim-args";
-import type { ObjectNames, DeclaredClaim } from "./declared-claim";
+import type { DeclaredClaim, ObjectNames } from "./declared-claim";
 import { validProvisioner } from "./values";
 
 export interface ClaimName {
@@ -47,16 +48,14 @@ export function declareClaim(
 ): Claim {
   const { component, logicalName, resource, installation } = scope;
   const { storageClass } = args;
-  const optionals = {
-    labels: args.labels,
-    annotations: args.annotations,
-    bucketName: args.bucketName,
-    generateBucketName: args.generateBucketName,
-    additionalConfig: args.additionalConfig,
-    configChange: args.configChange,
-    protectData: args.protectData,
-    reclaimPolicy: args.reclaimPolicy,
-  };
+  const optionals: pulumi.Inputs = select(args, [
+    "bucketName",
+    "generateBucketName",
+    "additionalConfig",
+    "configChange",
+    "protectData",
+    "reclaimPolicy",
+  ]);
   return new Claim(
     logicalName,
     {
@@ -66,7 +65,8 @@ export function declareClaim(
       namespace,
       name: claimName,
       ...(scope.hasDefaultName ? { isDefaultName: true } : {}),
-      ...Object.fromEntries(Object.entries(optionals).filter(([, value]) => value !== undefined)),
+      ...scope.metadata,
+      ...optionals,
       ...(storageClass === undefined ? {} : { storageClass: storageClass.copy() }),
       storageClassName:
         storageClass?.className ??

@@ -45,7 +45,7 @@ export class ClaimUserRole extends ComponentResource {
     );
     this.roleName = writeRole(scope, {
       logicalName: name,
-      name: args.name ?? name,
+      name: scope.objectName,
       namespace: this.namespace,
       rules: [
         {
@@ -56,8 +56,6 @@ export class ClaimUserRole extends ComponentResource {
       ],
       subjectsArgument: "subjects",
       subjects: args.subjects,
-      labels: args.labels,
-      annotations: args.annotations,
     });
     this.registerOutputs({ roleName: this.roleName, namespace: this.namespace });
   }

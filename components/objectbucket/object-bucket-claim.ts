@@ -116,7 +116,7 @@ function directClaim(
   namespace: pulumi.Output<string>,
 ): ClaimOutputs {
   const { driver, ...options } = validateNow(scope, () => validateOptions(args));
-  const given = { namespace, claimName: pulumi.output(args.name ?? scope.logicalName) };
+  const given = { namespace, claimName: pulumi.output(scope.objectName) };
   const claim = declareClaim(scope, args, given, {
     driver,
     options,

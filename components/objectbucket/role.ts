@@ -1,13 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { isRecord } from "../../provider/util/values";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
-import {
-  guardName,
-  guardedResource,
-  type MetadataArgs,
-  type ObjectScope,
-} from "../kubernetes/custom-resource";
-import { describeValue, validNamespace, ProblemError, quoted, validateInput } from "../kubernetes/validation";
+import { isRecord } from "../../provider/util/values";
+import { guardedResource, guardName, type ObjectScope } from "../kubernetes/custom-resource";
+import { describeValue, ProblemError, quoted, validateInput, validNamespace } from "../kubernetes/validation";
 
 /** A user, group or service account that gets a role. */
 export interface SubjectArgs {
@@ -60,52 +55,28 @@ export interface RoleArgs {
   /** Argument name of `subjects`, for errors. */
   readonly subjectsArgument: string;
   readonly subjects: readonly SubjectArgs[];
-  readonly labels: MetadataArgs["labels"] | undefined;
-  readonly annotations: MetadataArgs["annotations"] | undefined;
 }
 
 /** Declares a role and its binding, and returns their shared name. */
 export function writeRole(scope: ObjectScope, args: RoleArgs): pulumi.Output<string> {
-  const { logicalName, name, namespace, rules, subjectsArgument, labels, annotations } = args;
+  const { logicalName, name, namespace, rules, subjectsArgument } = args;
   const kinds = namespace === undefined ? clusterKinds : namespacedKinds;
   const subjects = validateInput<unknown, Subject[]>(scope, args.subjects, (given) =>
     validSubjects(subjectsArgument, given),
   );
-  const write = (part: ObjectScope, kind: KubernetesKind, fields: RoleFields): WrittenObject => {
-    const guard = guardName(part, kind, { name, namespace }, []);
-    const { immutable, dependsOn = [], ...others } = fields;
-    const object = guardedResource(part, {
-      kind,
-      name: guard.name,
-      namespace,
-      labels,
-      annotations,
-      fields: { ...others, ...immutable },
-      ...(immutable === undefined ? {} : { immutable }),
-      guard,
-      dependsOn: [guard, ...dependsOn],
-    });
-    return { object, name: guard.name };
-  };
-  const role = write({ ...scope, logicalName }, kinds.role, { rules: rules.map((rule) => ({ ...rule })) });
-  write({ ...scope, logicalName: `${logicalName}-binding` }, kinds.binding, {
-    subjects,
-    immutable: { roleRef: { apiGroup: rbacGroup, kind: kinds.role.kind, name: role.name } },
-    dependsOn: [role.object],
+  const roleScope = { ...scope, logicalName };
+  const roleGuard = guardName(roleScope, kinds.role, { name, namespace, warnings: [] });
+  const role = guardedResource(roleScope, roleGuard, { fields: { rules } });
+
+  const bindingScope = { ...scope, logicalName: `${logicalName}-binding` };
+  const bindingGuard = guardName(bindingScope, kinds.binding, { name, namespace, warnings: [] });
+  const roleRef = { apiGroup: rbacGroup, kind: kinds.role.kind, name: roleGuard.name };
+  guardedResource(bindingScope, bindingGuard, {
+    fields: { subjects, roleRef },
+    immutable: { roleRef },
+    dependsOn: [role],
   });
-  return role.name;
-}
-
-interface WrittenObject {
-  readonly object: pulumi.Resource;
-  readonly name: pulumi.Output<string>;
-}
-
-interface RoleFields {
-  readonly rules?: pulumi.Input<unknown>;
-  readonly subjects?: pulumi.Input<unknown>;
-  readonly immutable?: Record<string, pulumi.Input<unknown>>;
-  readonly dependsOn?: pulumi.Resource[];
+  return roleGuard.name;
 }
 
 /** A subject with the API server's defaults applied. */

@@ -140,30 +140,18 @@ export class StorageClass extends ComponentResource {
       ({ parameters, policy }) => parametersFor(policy, parameters),
     );
 
-    const guard = guardName(
-      scope,
-      storageClassKind,
-      { name: args.name ?? name },
-      this.provisioner.apply((provisioner) => provisionerWarnings(provisioner)),
-      { told: { provisioner: this.provisioner } },
-    );
+    const guard = guardName(scope, storageClassKind, {
+      warnings: this.provisioner.apply(provisionerWarnings),
+      remembered: { provisioner: this.provisioner },
+    });
     this.className = stableName(guard, args);
     const fields = {
-      provisioner: guard.told["provisioner"],
+      provisioner: guard.remembered["provisioner"],
       reclaimPolicy: this.reclaimPolicy,
       ...(args.parameters === undefined ? {} : { parameters: this.parameters }),
     };
-    const { labels, annotations, viewers = [] } = args;
-    guardedResource(scope, {
-      kind: storageClassKind,
-      name: this.className,
-      labels,
-      annotations,
-      fields,
-      immutable: fields,
-      guard,
-      dependsOn: [guard],
-    });
+    guardedResource(scope, guard, { name: this.className, fields, immutable: fields });
+    const { viewers = [] } = args;
     // `writeRole` rejects a value that is not an array.
     if (viewers.length !== 0) {
       writeRole(scope, {
@@ -172,8 +160,6 @@ export class StorageClass extends ComponentResource {
         rules: viewerRules(this.className),
         subjectsArgument: "viewers",
         subjects: viewers,
-        labels,
-        annotations,
       });
     }
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });

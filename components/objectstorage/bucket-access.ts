@@ -301,7 +301,6 @@ function directAccess(
   return writeAccess(scope, {
     api,
     namespace,
-    name: args.name ?? name,
     args,
     claim: bucketClaim,
     bucket: claim,

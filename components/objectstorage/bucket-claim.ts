@@ -221,7 +221,6 @@ function directClaim(
   const claimObject = writeClaim(scope, {
     kind: bucketClaimKind,
     namespace,
-    name: args.name ?? name,
     args,
     spec: {
       ...("existing" in source
@@ -231,9 +230,7 @@ function directClaim(
     },
     warnings,
     conflictingSidecar: source.driver.driverName,
-    programPolicy:
-      "existing" in source ? undefined : (args.deletionPolicy ?? source.bucketClass.deletionPolicy),
-    source: source.resource,
+    source,
   });
   const binding = new ClaimBinding(
     name,

@@ -89,23 +89,16 @@ export class BucketMirror extends ComponentResource {
       args.protocols ?? ["S3"],
       claimProtocols,
     );
-    const guard = guardName(
-      scope,
-      bucketKind,
-      { name: args.name ?? name },
-      protocols.apply(({ warnings }) => warnings),
-      { told: { driverName: driver.driverName } },
-    );
+    const guard = guardName(scope, bucketKind, {
+      warnings: protocols.apply(({ warnings }) => warnings),
+      remembered: { driverName: driver.driverName },
+    });
     this.bucketName = guard.name;
     const parameters = args.parameters === undefined ? {} : { parameters: args.parameters };
-    const object = customResource(scope, {
-      kind: bucketKind,
-      name: this.bucketName,
-      labels: args.labels,
-      annotations: args.annotations,
+    const object = customResource(scope, guard, {
       fields: {
         spec: {
-          driverName: guard.told["driverName"],
+          driverName: guard.remembered["driverName"],
           bucketClassName: args.bucketClassName ?? "",
           bucketClaim: {},
           protocols: protocols.apply(({ value }) => value),
@@ -116,8 +109,6 @@ export class BucketMirror extends ComponentResource {
       },
       // The driver must still see the old parameters when it deletes the old bucket.
       immutable: { name: this.bucketName, ...parameters },
-      guard,
-      dependsOn: [guard],
     });
     const mirrored = {
       driver,

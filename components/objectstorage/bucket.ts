@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import type { BucketSettings } from "../../provider/contracts/extension/settings";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
@@ -108,7 +108,6 @@ export class Bucket extends ComponentResource {
 
     const { object, reference, bucketArgs } = writeStatic(scope, {
       api,
-      name: pulumi.output(args.name ?? name),
       args,
       bucketClass,
       spec: {
