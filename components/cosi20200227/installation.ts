@@ -10,7 +10,7 @@ import { withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { Installations, type DefinitionsArgs, type Installation } from "../kubernetes/installation";
 import { componentScope, type ScopeArgs } from "../kubernetes/scope";
-import { validateInput, validNamespace } from "../kubernetes/validation";
+import { namespaceInput } from "../kubernetes/validation";
 import types from "./argument-types.json";
 
 /** K02-055: the proposal uses `bucketIdentifier` in its text and `bucketContentRef` in its YAML. */
@@ -65,9 +65,7 @@ export function sourceNamespaceOf(
   override: pulumi.Input<string> | undefined,
 ): pulumi.Output<string> {
   const namespace = override ?? sourceNamespaces.get(scope.installation) ?? defaultSourceNamespace;
-  return validateInput<unknown, string>(scope, namespace, (value) =>
-    validNamespace("sourceSecretNamespace", value),
-  );
+  return namespaceInput(scope, "sourceSecretNamespace", namespace);
 }
 
 export function createScope(...args: ScopeArgs): Scope {

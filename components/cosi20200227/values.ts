@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessMode } from "../../provider/contracts/contract";
 import { anyNaming } from "../../provider/contracts/cosi-2020-02/naming";
-import { parametersProblem } from "../../provider/contracts/fields/parameters";
 import { identifierFields, type BucketCase } from "../../provider/models/cosi-2020-02/specs";
 import {
   bucketNameField,
@@ -14,13 +13,13 @@ import type { DriverRules } from "../cosi-proposals/driver-name";
 import { signatureVersions } from "../cosi-proposals/values";
 import {
   describeValue,
-  ProblemError,
-  validNamespace,
-  validObjectName,
-  validateInput,
-  oneOf,
   invalidValue,
+  namespaceInput,
+  objectNameInput,
+  oneOf,
+  ProblemError,
   requireOneOf,
+  validParameterMap,
 } from "../kubernetes/validation";
 import type { Scope } from "./installation";
 
@@ -39,13 +38,7 @@ export function validProtocolList(argument: string, value: unknown): string[] {
 
 /** K02-056, K02-058. */
 export function validStringMap(argument: string, value: unknown): Record<string, string> {
-  const problem = parametersProblem(value ?? {}, { contract: "cosi-2020-02" });
-  if (problem !== undefined) throw new ProblemError(`${argument} ${problem}`);
-  const texts: Record<string, string> = {};
-  for (const [key, text] of Object.entries(isRecord(value) ? value : {})) {
-    if (typeof text === "string") texts[key] = text;
-  }
-  return texts;
+  return validParameterMap(argument, value, { contract: "cosi-2020-02" });
 }
 
 /** K02-026. */
@@ -96,10 +89,8 @@ export function hasSecretRef(value: unknown): boolean {
 /** K02-057: both parts are required. */
 export function validSecretRef(scope: Scope, { name, namespace }: SecretReferenceArgs): NamedSecret {
   return {
-    namespace: validateInput<unknown, string>(scope, namespace, (value) =>
-      validNamespace("secretRef.namespace", value),
-    ),
-    name: validateInput<unknown, string>(scope, name, (value) => validObjectName("secretRef.name", value)),
+    namespace: namespaceInput(scope, "secretRef.namespace", namespace),
+    name: objectNameInput(scope, "secretRef.name", name),
   };
 }
 

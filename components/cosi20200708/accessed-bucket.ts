@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import { bothMissing, bothSet, validArgument, validObjectName } from "../kubernetes/validation";
+import { exactlyOne } from "../cosi-proposals/values";
+import { objectNameInput } from "../kubernetes/validation";
 import type { BucketRequest } from "./bucket-request";
 import type { Scope } from "./installation";
 
@@ -27,24 +28,15 @@ export interface AccessedBucket {
   readonly resource: pulumi.Output<string>;
   /** Absent if another request or an administrator created the bucket. */
   readonly bucket?: DriverBucket;
-  /** If absent, it is looked up during `up`. */
-  readonly request?: BucketRequest;
 }
 
 /** K07-065. */
-export function accessedBucket(
-  scope: Scope,
-  { bucketRequest, bucketInstance }: AccessedBucketArgs,
-): AccessedBucket {
-  if (bucketRequest !== undefined && bucketInstance !== undefined) {
-    throw bothSet("bucketRequest", "bucketInstance");
+export function accessedBucket(scope: Scope, args: AccessedBucketArgs): AccessedBucket {
+  exactlyOne(args, "bucketRequest", "bucketInstance");
+  if (args.bucketRequest === undefined) {
+    const name = objectNameInput(scope, "bucketInstance", args.bucketInstance);
+    return { name, resource: name };
   }
-  if (bucketRequest !== undefined) {
-    const { bucketName: name, bucket } = bucketRequest;
-    if (bucket === undefined) return { name, resource: name, request: bucketRequest };
-    return { name, resource: bucket.id, bucket, request: bucketRequest };
-  }
-  if (bucketInstance === undefined) throw bothMissing("bucketRequest", "bucketInstance");
-  const name = validArgument(scope, { bucketInstance }, "bucketInstance", validObjectName);
-  return { name, resource: name };
+  const { bucketName: name, bucket } = args.bucketRequest;
+  return bucket === undefined ? { name, resource: name } : { name, resource: bucket.id, bucket };
 }

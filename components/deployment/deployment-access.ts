@@ -14,8 +14,8 @@ import { nameFromUid, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import {
   requireArgs,
+  requiredInput,
   requireExactlyOne,
-  requireValue,
   validateInput,
   validateNow,
 } from "../kubernetes/validation";
@@ -117,13 +117,9 @@ export class DeploymentAccess extends ComponentResource {
       "secretLabels",
     ]);
     const { deploymentRequest } = args;
-    validateNow(scope, () => {
-      requireArgs(args, "namespace", "deploymentRequest", "credentialsSecretName");
-      requireExactlyOne(args, "deploymentAccessClass", "deploymentAccessClassName");
-    });
-    const credentialsSecretName = validateInput<string, string>(scope, args.credentialsSecretName, (secret) =>
-      requireValue("credentialsSecretName", secret),
-    );
+    requireArgs(scope, args, "namespace", "deploymentRequest", "credentialsSecretName");
+    validateNow(scope, () => requireExactlyOne(args, "deploymentAccessClass", "deploymentAccessClassName"));
+    const credentialsSecretName = requiredInput(scope, "credentialsSecretName", args.credentialsSecretName);
     const namespace = pulumi.output(args.namespace);
     const { resource: accessClass, values: deploymentAccessClass } = resolveAccessClass(
       scope,

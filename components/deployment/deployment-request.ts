@@ -18,7 +18,7 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { requireExactlyOne, requireValue, validateInput, validateNow } from "../kubernetes/validation";
+import { requiredInput, requireExactlyOne, validateNow } from "../kubernetes/validation";
 import type { Deployment } from "./deployment";
 import type { DeploymentClass } from "./deployment-class";
 import { createScope } from "./installation";
@@ -148,9 +148,7 @@ export class DeploymentRequest extends ComponentResource {
         new DriverDeployment(name, { ...rest, existingDeploymentId }, { parent: scope.component }),
     });
     this.isStatic = "existing" in source;
-    this.namespace = validateInput<string, string>(scope, args.namespace, (namespace) =>
-      requireValue("namespace", namespace),
-    );
+    this.namespace = requiredInput(scope, "namespace", args.namespace);
     const requestObject = writeClaim(scope, {
       kind: scope.kinds.deploymentRequest,
       namespace: this.namespace,

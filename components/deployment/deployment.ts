@@ -6,7 +6,7 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { requireArgs, requiredInput, validateNow } from "../kubernetes/validation";
+import { requireArgs, requiredInput } from "../kubernetes/validation";
 import type { DeploymentClass } from "./deployment-class";
 import { createScope } from "./installation";
 
@@ -68,9 +68,7 @@ export class Deployment extends ComponentResource {
     super(Deployment.__pulumiType, name, opts);
     const scope = createScope(this, name, args, opts, ["parameters"]);
     const { deploymentClass } = args;
-    validateNow(scope, () => {
-      requireArgs(args, "deploymentClass");
-    });
+    requireArgs(scope, args, "deploymentClass");
     const existingDeploymentId = requiredInput(scope, "existingDeploymentId", args.existingDeploymentId);
     const policy = requireRetain(scope, args.deletionPolicy, "existingDeploymentId");
 

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { readKubeconfig } from "../../provider/kubernetes/kubeconfig";
 import type { NamedComponent } from "./custom-resource";
 import type { ClusterArgs } from "./installation";
-import { validNamespace, validateInput } from "./validation";
+import { namespaceInput } from "./validation";
 
 const defaultNamespace = "default";
 
@@ -12,7 +12,7 @@ export function namespaceArgument(
   args: ClusterArgs & { readonly namespace?: pulumi.Input<string> },
 ): pulumi.Output<string> {
   if (args.namespace === undefined) return connectionNamespace(args);
-  return validateInput<unknown, string>(scope, args.namespace, (value) => validNamespace("namespace", value));
+  return namespaceInput(scope, "namespace", args.namespace);
 }
 
 /**

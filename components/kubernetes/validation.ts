@@ -1,3 +1,5 @@
+import { parametersProblem } from "../../provider/contracts/fields/parameters";
+import { isRecord } from "../../provider/util/values";
 import { inspect } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import type { DeepInput } from "../../provider/pulumi/resource";
@@ -99,8 +101,12 @@ export function requireValue<T>(argument: string, value: T): NonNullable<T> {
   return value;
 }
 
-export function requireArgs<T extends object>(args: T, ...required: (keyof T & string)[]): void {
-  for (const argument of required) requireValue(argument, args[argument]);
+export function requireArgs<T extends object>(
+  scope: NamedComponent,
+  args: T,
+  ...required: (keyof T & string)[]
+): void {
+  for (const argument of required) validateNow(scope, () => requireValue(argument, args[argument]));
 }
 
 /** Validates a required enum value. */
@@ -185,11 +191,11 @@ export function requireExactlyOne<Name extends string>(
 ): Name {
   const [first, second] = names.filter((name) => (args[name] ?? null) !== null);
   if (first === undefined) throw new ProblemError(`${names[0]} is missing. Set one of ${names.join(", ")}.`);
-  if (second !== undefined)
-    throw new ProblemError(`${first} and ${second} are both set. Remove one of them.`);
+  if (second !== undefined) throw bothSet(first, second);
   return first;
 }
 
+/** Validates an input that names an object. */
 export function objectNameInput(
   scope: NamedComponent,
   argument: string,
@@ -198,10 +204,34 @@ export function objectNameInput(
   return validateInput<unknown, string>(scope, name, (value) => validObjectName(argument, value));
 }
 
+/** Validates an input that names a namespace. */
+export function namespaceInput(
+  scope: NamedComponent,
+  argument: string,
+  name: unknown,
+): pulumi.Output<string> {
+  return validateInput<unknown, string>(scope, name, (value) => validNamespace(argument, value));
+}
+
 export function requiredInput(
   scope: NamedComponent,
   argument: string,
-  id: pulumi.Input<string>,
+  input: pulumi.Input<string>,
 ): pulumi.Output<string> {
-  return validateInput<string, string>(scope, id, (known) => requireValue(argument, known));
+  return validateInput<string, string>(scope, input, (value) => requireValue(argument, value));
+}
+
+/** Validates a map of driver parameters and returns its string entries. */
+export function validParameterMap(
+  argument: string,
+  value: unknown,
+  limits: Parameters<typeof parametersProblem>[1],
+): Record<string, string> {
+  const problem = parametersProblem(value ?? {}, limits);
+  if (problem !== undefined) throw new ProblemError(`${argument} ${problem}`);
+  const parameters: Record<string, string> = {};
+  for (const [key, text] of Object.entries(isRecord(value) ? value : {})) {
+    if (typeof text === "string") parameters[key] = text;
+  }
+  return parameters;
 }

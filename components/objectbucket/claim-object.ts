@@ -9,7 +9,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
-import { validateInput, validObjectName } from "../kubernetes/validation";
+import { objectNameInput, validateInput } from "../kubernetes/validation";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import type { DeclaredClaim, ObjectNames } from "./declared-claim";
 import { validProvisioner } from "./values";
@@ -25,9 +25,7 @@ export function objectNames(
   { namespace, claimName }: ClaimName,
 ): ObjectNames {
   const named = (argument: "secretName" | "configMapName"): pulumi.Output<string> =>
-    args[argument] === undefined
-      ? claimName
-      : validateInput<unknown, string>(scope, args[argument], (value) => validObjectName(argument, value));
+    args[argument] === undefined ? claimName : objectNameInput(scope, argument, args[argument]);
   return {
     secretName: named("secretName"),
     configMapName: named("configMapName"),
@@ -69,10 +67,7 @@ export function declareClaim(
       ...optionals,
       ...(storageClass === undefined ? {} : { storageClass: storageClass.copy() }),
       storageClassName:
-        storageClass?.className ??
-        validateInput<unknown, string>(scope, args.storageClassName, (value) =>
-          validObjectName("storageClassName", value),
-        ),
+        storageClass?.className ?? objectNameInput(scope, "storageClassName", args.storageClassName),
       provisioner: resolveProvisioner(scope, args, driver),
       driverName: driver.driverName,
       naming: args.naming ?? "prefixAndUid",

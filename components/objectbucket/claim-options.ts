@@ -1,6 +1,6 @@
 import type { Driver } from "../../provider/resources/driver/driver";
 import { rejectInMode, requireSameMode } from "../kubernetes/controller-mode";
-import { requireOneOf, ProblemError } from "../kubernetes/validation";
+import { bothMissing, bothSet, ProblemError, requireOneOf } from "../kubernetes/validation";
 import { extraKeysProblem, keySetProblem, keySets, type KeySet } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 
@@ -91,14 +91,12 @@ export function validateValues(args: ObjectBucketClaimArgs): void {
 function requireDriver({ storageClass, storageClassName, driver, ...args }: ObjectBucketClaimArgs): Driver {
   if (storageClass === undefined) {
     if (storageClassName === undefined || storageClassName === "") {
-      throw new ProblemError("storageClass and storageClassName are both missing. Set one of them.");
+      throw bothMissing("storageClass", "storageClassName");
     }
     if (driver !== undefined) return driver;
     throw new ProblemError("driver is missing. It is required with storageClassName in direct mode.");
   }
-  if (storageClassName !== undefined) {
-    throw new ProblemError("storageClass and storageClassName are both set. Remove one of them.");
-  }
+  if (storageClassName !== undefined) throw bothSet("storageClass", "storageClassName");
   for (const key of ["provisioner", "allowedAdditionalConfig"] as const) {
     if (args[key] !== undefined) {
       throw new ProblemError(`${key} cannot be combined with storageClass. Set it on the class.`);

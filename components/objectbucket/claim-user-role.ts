@@ -3,7 +3,7 @@ import { group, objectBucketClaimKind } from "../../provider/models/objectbucket
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { validNamespace, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
+import { namespaceInput, requireArgs } from "../kubernetes/validation";
 import { createScope } from "./installation";
 import { writeRole, type SubjectArgs } from "./role";
 
@@ -37,12 +37,8 @@ export class ClaimUserRole extends ComponentResource {
   constructor(name: string, args: ClaimUserRoleArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ClaimUserRole.__pulumiType, name, opts);
     const scope = createScope(this, name, args, opts, ["subjects"]);
-    validateNow(scope, () => {
-      requireArgs(args, "namespace", "subjects");
-    });
-    this.namespace = validateInput<unknown, string>(scope, args.namespace, (value) =>
-      validNamespace("namespace", value),
-    );
+    requireArgs(scope, args, "namespace", "subjects");
+    this.namespace = namespaceInput(scope, "namespace", args.namespace);
     this.roleName = writeRole(scope, {
       logicalName: name,
       name: scope.objectName,

@@ -1,21 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import { readClaimId } from "../../provider/models/objectbucket/claim-state";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
+import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
+import { ComponentResource } from "../kubernetes/component-resource";
 import { after } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { validNamespace, validateInput, validateNow, policyOverride } from "../kubernetes/validation";
+import { namespaceInput, policyOverride, validateNow } from "../kubernetes/validation";
 import { bind } from "./bind";
 import type { ObjectBucketClaimArgs } from "./claim-args";
+import { adopt, declareClaim, objectNames } from "./claim-object";
 import { validateOptions } from "./claim-options";
 import { resolveConnection } from "./connection";
 import { controlledClaim } from "./controller-mode";
-import { createScope } from "./installation";
-import { adopt, declareClaim, objectNames } from "./claim-object";
-import { provision } from "./provision";
 import type { ClaimOutputs, DeclaredClaim } from "./declared-claim";
-import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
-import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
+import { createScope } from "./installation";
+import { provision } from "./provision";
 
 /**
  * An ObjectBucketClaim (objectbucket.io/v1alpha1) with its bucket, account, ObjectBucket, Secret and ConfigMap.
@@ -78,9 +78,7 @@ export class ObjectBucketClaim extends ComponentResource {
       ["additionalConfig", "protectData", "reclaimPolicy", "revokeNotFound", "rotation", "settings"],
       () => args.storageClass?.mode,
     );
-    this.namespace = validateInput<unknown, string>(scope, args.namespace, (value) =>
-      validNamespace("namespace", value),
-    );
+    this.namespace = namespaceInput(scope, "namespace", args.namespace);
     const declare = scope.installation.mode === "controller" ? controlledClaim : directClaim;
     const { last, connection, names, ...outputs } = declare(scope, args, this.namespace);
     this.bucket = outputs.bucket;

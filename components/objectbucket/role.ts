@@ -2,7 +2,14 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import { isRecord } from "../../provider/util/values";
 import { guardedResource, guardName, type ObjectScope } from "../kubernetes/custom-resource";
-import { describeValue, ProblemError, quoted, validateInput, validNamespace } from "../kubernetes/validation";
+import {
+  describeValue,
+  invalidValue,
+  oneOf,
+  ProblemError,
+  validateInput,
+  validNamespace,
+} from "../kubernetes/validation";
 
 /** A user, group or service account that gets a role. */
 export interface SubjectArgs {
@@ -91,19 +98,16 @@ const subjectKinds = ["User", "Group", "ServiceAccount"] as const;
 
 function validSubjects(argument: string, value: unknown): Subject[] {
   if (!Array.isArray(value) || value.length === 0) {
-    throw new ProblemError(`${argument} ${describeValue(value)}. Use a list of at least one subject.`);
+    throw invalidValue(argument, value, "a list of at least one subject");
   }
   return value.map((subject: unknown, index) => validSubject(`${argument}[${index}]`, subject));
 }
 
 function validSubject(argument: string, subject: unknown): Subject {
   const { kind, name, namespace } = isRecord(subject) ? subject : {};
-  const known = subjectKinds.find((entry) => entry === kind);
-  if (known === undefined) {
-    throw new ProblemError(`${argument}.kind ${describeValue(kind)}. Use one of ${quoted(subjectKinds)}.`);
-  }
+  const known = oneOf(`${argument}.kind`, kind, subjectKinds);
   if (typeof name !== "string" || name === "") {
-    throw new ProblemError(`${argument}.name ${describeValue(name)}. Use the name of a ${known}.`);
+    throw invalidValue(`${argument}.name`, name, `the name of a ${known}`);
   }
   if (known === "ServiceAccount") {
     return { kind: known, name, namespace: validNamespace(`${argument}.namespace`, namespace) };

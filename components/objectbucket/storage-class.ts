@@ -1,28 +1,28 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Mode } from "../../provider/kubernetes/mode";
-import type { Driver } from "../../provider/resources/driver/driver";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/pulumi/resource";
 import { defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import {
   brownfieldBucketOf,
   provisionerOfDriver,
   provisionerWarning,
-  type ReclaimPolicy,
   type ClaimClass,
+  type ReclaimPolicy,
 } from "../../provider/models/objectbucket/class-parameters";
 import { storageClassKind } from "../../provider/models/objectbucket/kinds";
+import type { DeepInput } from "../../provider/pulumi/resource";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { rejectInMode, type ModeArgs } from "../kubernetes/controller-mode";
 import {
+  guardedResource,
   guardName,
   stableName,
-  guardedResource,
   type MetadataArgs,
   type NamedComponent,
 } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { validNamespace, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import { bothSet, ProblemError, validateInput, validateNow, validNamespace } from "../kubernetes/validation";
 import { createScope } from "./installation";
 import { writeRole, type SubjectArgs } from "./role";
 import { validAllowedConfig, validClassParameters, validProvisioner, validReclaimPolicy } from "./values";
@@ -185,8 +185,7 @@ function resolveProvisioner(scope: NamedComponent, args: StorageClassArgs): pulu
   if (operatorNamespace !== undefined) {
     const other = provisioner !== undefined ? "provisioner" : driver === undefined ? undefined : "driver";
     validateNow(scope, () => {
-      if (other === undefined) return;
-      throw new ProblemError(`operatorNamespace and ${other} are both set. Remove one of them.`);
+      if (other !== undefined) throw bothSet("operatorNamespace", other);
     });
   }
   if (provisioner !== undefined) {

@@ -1,5 +1,3 @@
-import { isRecord } from "../../provider/util/values";
-import { parametersProblem } from "../../provider/contracts/fields/parameters";
 import { ownerQuotaProblem } from "../../provider/models/objectbucket/additional-config";
 import {
   objectStoreProblem,
@@ -8,23 +6,16 @@ import {
   reclaimPolicies,
   type ReclaimPolicy,
 } from "../../provider/models/objectbucket/class-parameters";
-import { describeValue, ProblemError, quoted } from "../kubernetes/validation";
+import { invalidValue, oneOf, ProblemError, validParameterMap } from "../kubernetes/validation";
 
 /** OBC-030, OBC-032. */
 export function validReclaimPolicy(value: unknown): ReclaimPolicy {
-  const policy = reclaimPolicies.find((known) => known === (value ?? "Retain"));
-  if (policy !== undefined) return policy;
-  throw new ProblemError(`reclaimPolicy ${describeValue(value)}. Use one of ${quoted(reclaimPolicies)}.`);
+  return oneOf("reclaimPolicy", value ?? "Retain", reclaimPolicies);
 }
 
 /** OBC-033, OBC-034, OBC-119. Size limits depend on the driver and are checked before the call. */
 export function validClassParameters(value: unknown): Record<string, string> {
-  const problem = parametersProblem(value ?? {}, { largeFields: true });
-  if (problem !== undefined) throw new ProblemError(`parameters ${problem}`);
-  const parameters: Record<string, string> = {};
-  for (const [key, text] of Object.entries(isRecord(value) ? value : {})) {
-    if (typeof text === "string") parameters[key] = text;
-  }
+  const parameters = validParameterMap("parameters", value, { largeFields: true });
   const store = objectStoreProblem(parameters);
   if (store !== undefined) throw new ProblemError(store);
   const quota = ownerQuotaProblem(parameters);
@@ -37,17 +28,13 @@ export function validAllowedConfig(value: unknown): string[] {
   const entries: unknown[] = Array.isArray(value) ? value : [];
   const names = entries.filter((entry) => typeof entry === "string").filter((entry) => entry !== "");
   if (Array.isArray(value) && names.length === entries.length) return names;
-  throw new ProblemError(
-    `allowedAdditionalConfig ${describeValue(value)}. Use a list of keys, such as ["maxSize", "bucketPolicy"].`,
-  );
+  throw invalidValue("allowedAdditionalConfig", value, 'a list of keys, such as ["maxSize", "bucketPolicy"]');
 }
 
 /** OBC-035, OBC-036. */
 export function validProvisioner(value: unknown, allowOperator: boolean): string {
   if (typeof value !== "string" || value === "") {
-    throw new ProblemError(
-      `provisioner ${describeValue(value)}. Use a name such as "cosi.objectbucket.io/store".`,
-    );
+    throw invalidValue("provisioner", value, 'a name such as "cosi.objectbucket.io/store"');
   }
   const problem =
     provisionerProblem(value) ?? (allowOperator ? undefined : operatorProvisionerProblem(value));

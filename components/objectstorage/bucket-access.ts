@@ -20,9 +20,9 @@ import type { ClusterArgs } from "../kubernetes/installation";
 import {
   ProblemError,
   requireArgs,
+  requiredInput,
   requireExactlyOne,
   requireOneOf,
-  requireValue,
   validateInput,
   validateNow,
   type Normalised,
@@ -209,8 +209,8 @@ export class BucketAccess extends ComponentResource {
       () => args.bucketClaim.mode,
     );
     const { bucketClaim } = args;
+    requireArgs(scope, args, "namespace", "bucketClaim", "credentialsSecretName");
     validateNow(scope, () => {
-      requireArgs(args, "namespace", "bucketClaim", "credentialsSecretName");
       requireExactlyOne(args, "bucketAccessClass", "bucketAccessClassName");
       requireSameMode(bucketClaim.mode, "bucketAccessClass", args.bucketAccessClass);
       if (bucketClaim.mode === "direct")
@@ -256,9 +256,7 @@ function directAccess(
 ): AccessOutputs {
   const { logicalName: name } = scope;
   const { bucketClaim } = args;
-  const credentialsSecretName = validateInput<string, string>(scope, args.credentialsSecretName, (secret) =>
-    requireValue("credentialsSecretName", secret),
-  );
+  const credentialsSecretName = requiredInput(scope, "credentialsSecretName", args.credentialsSecretName);
   const namespace = pulumi.output(args.namespace);
   const { resource: accessClass, values: bucketAccessClass } = resolveAccessClass(
     scope,

@@ -32,8 +32,8 @@ import type { MetadataArgs, ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import {
+  requiredInput,
   requireExactlyOne,
-  requireValue,
   validateInput,
   validateNow,
   type Normalised,
@@ -164,9 +164,7 @@ export class BucketClaim extends ComponentResource {
       requireSameMode(this.mode, argument, args.bucketClass ?? args.existingBucket);
       if (this.mode === "direct") rejectInMode("direct", args, ["adopt", "timeoutSeconds"]);
     });
-    this.namespace = validateInput<string, string>(scope, args.namespace, (namespace) =>
-      requireValue("namespace", namespace),
-    );
+    this.namespace = requiredInput(scope, "namespace", args.namespace);
     const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
     this.protocols = checked.apply(({ value }) => value);
 

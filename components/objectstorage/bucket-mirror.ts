@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { BucketArgs as DriverBucketArgs } from "../../provider/resources/bucket/bucket";
-import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import { bucketKind, modelName } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import type { BucketArgs as DriverBucketArgs } from "../../provider/resources/bucket/bucket";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { customResource, guardName, asInput, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
+import { asInput, customResource, guardName, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { type Normalised, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
+import { requireArgs, validateInput, type Normalised } from "../kubernetes/validation";
 import { createScope } from "./installation";
 import { claimProtocols } from "./protocols";
 
@@ -80,9 +80,7 @@ export class BucketMirror extends ComponentResource {
   constructor(name: string, args: BucketMirrorArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketMirror.__pulumiType, name, opts);
     const scope = createScope(this, name, args, opts, ["bucketClassName", "protocols"], () => "direct");
-    validateNow(scope, () => {
-      requireArgs(args, "driver");
-    });
+    requireArgs(scope, args, "driver");
     const { driver } = args;
     const protocols = validateInput<string[], Normalised<string[]>>(
       scope,

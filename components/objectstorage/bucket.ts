@@ -97,8 +97,8 @@ export class Bucket extends ComponentResource {
       () => args.bucketClass.mode,
     );
     const { bucketClass } = args;
+    requireArgs(scope, args, "bucketClass");
     validateNow(scope, () => {
-      requireArgs(args, "bucketClass");
       if (bucketClass.mode === "controller") rejectInMode("controller", args, ["settings"]);
     });
     const existingBucketId = requiredInput(scope, "existingBucketId", args.existingBucketId);
