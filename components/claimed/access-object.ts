@@ -3,7 +3,14 @@ import type { AccessObjects } from "../../provider/lifecycle/model";
 import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
-import { asInput, customResource, guardName, uidOf, type ObjectScope } from "../kubernetes/custom-resource";
+import {
+  asInput,
+  customResource,
+  guardName,
+  modelInputs,
+  uidOf,
+  type ObjectScope,
+} from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { ProblemError } from "../kubernetes/validation";
 import type { SecretContent, SecretKeysArgs } from "../secrets/secret-content";
@@ -70,9 +77,7 @@ export function writeAccess<Account extends pulumi.CustomResource>(
   const uid = uidOf(object);
   const { conflictingDeployment } = installation;
   const objects = asInput<AccessObjects>({
-    model: installation.model,
-    kubernetes: installation.target,
-    owner: installation.owner,
+    ...modelInputs(scope),
     access: { namespace, name, uid },
     bucket: parts.bucket.object,
     claim: { namespace: claim.namespace, name: parts.claimName },

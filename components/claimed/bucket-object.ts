@@ -1,14 +1,15 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { BucketObjects } from "../../provider/lifecycle/model";
+import type { BindingInputs, BucketClassCopy } from "../../provider/models/claimed/binding-state";
+import type { DeepInput } from "../../provider/pulumi/resource";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { BucketArgs } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/pulumi/resource";
-import type { BindingInputs, BucketClassCopy } from "../../provider/models/claimed/binding-state";
-import type { BucketObjects } from "../../provider/lifecycle/model";
-import { asInput, type ObjectScope } from "../kubernetes/custom-resource";
+import { asInput, modelInputs, type ObjectScope } from "../kubernetes/custom-resource";
 import { sameNames, type ArgumentPaths } from "../kubernetes/ignored-changes";
 import { validateInput } from "../kubernetes/validation";
+import type { BucketClassValues } from "./class-object";
 import { deletionPolicy } from "./values";
 
 export interface BucketObjectReference {
@@ -45,12 +46,7 @@ export function bindingIgnorePaths(fields: string): ArgumentPaths {
 }
 
 /** The class values that a claim stores when its bucket is created. */
-export function snapshotClass(bucketClass: {
-  readonly className: pulumi.Output<string>;
-  readonly driverName: pulumi.Output<string>;
-  readonly deletionPolicy: pulumi.Output<string>;
-  readonly parameters: pulumi.Output<Record<string, string> | undefined>;
-}): DeepInput<BucketClassCopy> {
+export function snapshotClass(bucketClass: BucketClassValues): DeepInput<BucketClassCopy> {
   const parameters = bucketClass.parameters.apply((known) => known ?? null);
   return {
     name: bucketClass.className,
@@ -77,7 +73,6 @@ export function boundBucket(
   { resource, claim, copy, uid }: BoundClaim,
   args: DeletionArgs,
 ): { reference: BucketObjectReference; bucketArgs: CoreBucketArgs } {
-  const { installation } = scope;
   const { deletionPolicy: ownPolicy, protectData } = args;
   const reference = { name: resource.id, uid };
   const bucketArgs = {
@@ -88,9 +83,7 @@ export function boundBucket(
     ...(ownPolicy === undefined ? {} : { ownDeletionPolicy: true }),
     ...(protectData === undefined ? {} : { protectData }),
     objects: asInput<BucketObjects>({
-      model: installation.model,
-      kubernetes: installation.target,
-      owner: installation.owner,
+      ...modelInputs(scope),
       claim,
       bucket: reference,
     }),

@@ -63,18 +63,20 @@ function classDriverName(given: string | undefined, reported: string): string {
 }
 
 /**
- * OS1-014.
+ * OS1-014. The result fails if an access class and its bucket have different drivers.
  *
  * @param terms The model's terms for the class argument and for a bucket.
  */
 export function requireSameDriver(
-  classDriver: string,
-  bucketDriver: string,
+  scope: NamedComponent,
+  drivers: [ofClass: pulumi.Output<string>, ofBucket: pulumi.Output<string>],
   terms: { readonly accessClass: string; readonly bucket: string },
-): void {
-  if (sameDriverName(classDriver, bucketDriver)) return;
-  throw new ProblemError(
-    `${terms.accessClass} uses driver ${JSON.stringify(classDriver)}, but the ${terms.bucket} uses ` +
-      `${JSON.stringify(bucketDriver)}. Use a class of the same driver.`,
-  );
+): pulumi.Output<unknown> {
+  return validateInput<[string, string], unknown>(scope, drivers, ([classDriver, bucketDriver]) => {
+    if (sameDriverName(classDriver, bucketDriver)) return;
+    throw new ProblemError(
+      `${terms.accessClass} uses driver ${JSON.stringify(classDriver)}, but the ${terms.bucket} uses ` +
+        `${JSON.stringify(bucketDriver)}. Use a class of the same driver.`,
+    );
+  });
 }

@@ -23,11 +23,20 @@ interface ClassKind {
   readonly resourceType: string;
 }
 
-interface WrittenClass {
+/** The fields of a class that the program declares or looks up. */
+export interface ClassValues {
   readonly className: pulumi.Output<string>;
   readonly driverName: pulumi.Output<string>;
   /** `undefined` for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string> | undefined>;
+}
+
+export interface BucketClassValues extends ClassValues {
+  readonly deletionPolicy: pulumi.Output<string>;
+}
+
+export interface AccessClassValues extends ClassValues {
+  readonly authenticationType: pulumi.Output<AuthenticationType>;
 }
 
 /** Declares a BucketClass or DeploymentClass. */
@@ -35,7 +44,7 @@ export function writeBucketClass(
   scope: ObjectScope,
   args: ClassArgs & { deletionPolicy?: pulumi.Input<string> },
   kind: ClassKind,
-): WrittenClass & { readonly deletionPolicy: pulumi.Output<DeletionPolicy> } {
+): ClassValues & { readonly deletionPolicy: pulumi.Output<DeletionPolicy> } {
   const common = commonClassFields(scope, args, kind);
   const policy = validateInput<string, DeletionPolicy>(
     scope,
@@ -52,7 +61,7 @@ export function writeAccessClass(
   scope: ObjectScope,
   args: ClassArgs & { authenticationType: pulumi.Input<string> },
   kind: ClassKind,
-): WrittenClass & { readonly authenticationType: pulumi.Output<AuthenticationType> } {
+): AccessClassValues {
   const common = commonClassFields(scope, args, kind);
   const checked = validateInput(scope, args.authenticationType, (text: string) =>
     authenticationType(requireValue("authenticationType", text)),
@@ -67,7 +76,7 @@ function commonClassFields(
   scope: ObjectScope,
   args: ClassArgs,
   { resourceType }: ClassKind,
-): Omit<WrittenClass, "className"> {
+): Omit<ClassValues, "className"> {
   const parameters = pulumi.output(args.parameters);
   if (scope.installation.mode === "direct") {
     const driver = validateNow(scope, () => requireValue("driver", args.driver));
@@ -87,7 +96,7 @@ function writeClass(
   scope: ObjectScope,
   args: ClassArgs,
   { kind }: ClassKind,
-  { driverName }: Pick<WrittenClass, "driverName">,
+  { driverName }: Pick<ClassValues, "driverName">,
   fields: Record<string, pulumi.Input<unknown>>,
   warnings: pulumi.Output<string[]>,
 ): pulumi.Output<string> {

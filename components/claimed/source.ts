@@ -14,21 +14,8 @@ import {
 } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
 import { resolveDriverName } from "./class-driver";
+import type { AccessClassValues, BucketClassValues, ClassValues } from "./class-object";
 import { authenticationType } from "./values";
-
-interface ClassValues {
-  readonly className: pulumi.Output<string>;
-  readonly driverName: pulumi.Output<string>;
-  readonly parameters: pulumi.Output<Record<string, string> | undefined>;
-}
-
-interface BucketClassValues extends ClassValues {
-  readonly deletionPolicy: pulumi.Output<string>;
-}
-
-interface AccessClassValues extends ClassValues {
-  readonly authenticationType: pulumi.Output<AuthenticationType>;
-}
 
 interface SourceBase {
   /** The claim depends on this resource. */

@@ -8,11 +8,13 @@ import {
   customResource,
   guardedResource,
   guardName,
+  modelInputs,
   uidOf,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
+import type { ClassValues } from "./class-object";
 import { deletionPolicy } from "./values";
 
 export interface StaticParts {
@@ -20,11 +22,7 @@ export interface StaticParts {
   readonly args: {
     readonly parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   };
-  readonly bucketClass: pulumi.Resource & {
-    readonly className: pulumi.Output<string>;
-    readonly driverName: pulumi.Output<string>;
-    readonly parameters: pulumi.Output<Record<string, string> | undefined>;
-  };
+  readonly bucketClass: pulumi.Resource & ClassValues;
   /** The spec without driver name and parameters. */
   readonly spec: Record<string, pulumi.Input<unknown>>;
   readonly warnings: pulumi.Output<string[]>;
@@ -39,7 +37,6 @@ export function writeStatic(
   reference: BucketObjectReference;
   bucketArgs: Required<Pick<BucketArgs, "parameters" | "objects">>;
 } {
-  const { installation } = scope;
   const guard = guardName(scope, api.kinds.bucket, {
     name: pulumi.output(scope.objectName),
     warnings,
@@ -54,7 +51,7 @@ export function writeStatic(
     args.parameters === undefined ? guard.resource.copied.value : pulumi.output(args.parameters);
   // OS1-010: omit empty parameters.
   const written = parameters.apply((known) => (Object.keys(known).length === 0 ? undefined : known));
-  const isDirect = installation.mode === "direct";
+  const isDirect = scope.installation.mode === "direct";
   // The controller rewrites these fields when it binds a claim.
   const rewritten = (isDirect ? [] : ["bucketClaim", "protocols"]).map((argument) => ({
     argument,
@@ -66,13 +63,7 @@ export function writeStatic(
     dependsOn: [bucketClass],
   });
   const reference = { name: guard.name, uid: uidOf(object) };
-  const objects = asInput<BucketObjects>({
-    model: installation.model,
-    kubernetes: installation.target,
-    owner: installation.owner,
-    claim: null,
-    bucket: reference,
-  });
+  const objects = asInput<BucketObjects>({ ...modelInputs(scope), claim: null, bucket: reference });
   return { object, reference, bucketArgs: { parameters, objects } };
 }
 

@@ -213,7 +213,7 @@ export class Bucket extends ComponentResource {
         isManaged: driver !== undefined,
         ...(provisioner === undefined ? {} : { provisioner }),
         sourceNamespace,
-        ...(args.protectData === undefined ? {} : { protectData: args.protectData }),
+        ...select(args, ["protectData"]),
         ...(policy === undefined ? {} : { releasePolicy: policy }),
       },
       {

@@ -255,8 +255,7 @@ export class BucketAccessRequest extends ComponentResource {
         ...("serviceAccountName" in recipient
           ? { serviceAccount: { namespace: this.namespace, name: recipient.serviceAccountName } }
           : {}),
-        ...(args.revokeNotFound === undefined ? {} : { revokeNotFound: args.revokeNotFound }),
-        ...select(args, ["endpointOverride", "caBundle"]),
+        ...select(args, ["revokeNotFound", "endpointOverride", "caBundle"]),
         objects: asInput<AccessObjects>({
           ...modelInputs(scope),
           access: request,

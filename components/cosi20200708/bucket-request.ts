@@ -10,6 +10,7 @@ import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
+import { select } from "../../provider/util/select";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
 import { backendName, isSet, validProtocol, type ObjectOutputs } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -203,7 +204,7 @@ export class BucketRequest extends ComponentResource {
         resource: scope.resource,
         request,
         protocol: this.protocol,
-        ...(args.protectData === undefined ? {} : { protectData: args.protectData }),
+        ...select(args, ["protectData"]),
         ...(policy === undefined ? {} : { releasePolicy: policy }),
         ...(isNew
           ? { bucketPrefix: prefix, ...classOf(source, named.bucketClassName) }

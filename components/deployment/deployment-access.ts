@@ -6,6 +6,7 @@ import {
   type ExistingDeploymentAccount,
 } from "../../provider/resources/deployment-access/deployment-access";
 import type { RevokeNotFound } from "../../provider/run/deletion";
+import { select } from "../../provider/util/select";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";
 import { resolveAccessClass } from "../claimed/source";
@@ -139,13 +140,10 @@ export class DeploymentAccess extends ComponentResource {
         requireSameNamespace(ownNamespace, requestNamespace, "request");
       },
     );
-    const drivers = validateInput<[string, string], unknown>(
+    const drivers = requireSameDriver(
       scope,
       [deploymentAccessClass.driverName, deploymentRequest.driverName],
-      ([classDriver, deploymentDriver]) => {
-        const terms = { accessClass: "deploymentAccessClass", bucket: "deployment" };
-        requireSameDriver(classDriver, deploymentDriver, terms);
-      },
+      { accessClass: "deploymentAccessClass", bucket: "deployment" },
     );
 
     const customize = secretCustomizer(scope, args, { driverDefined: true });
@@ -175,9 +173,7 @@ export class DeploymentAccess extends ComponentResource {
             authenticationType: deploymentAccessClass.authenticationType,
             deploymentAccessClassName: deploymentAccessClass.className,
             parameters: deploymentAccessClass.parameters.apply((known) => known ?? {}),
-            ...(args.revokeNotFound === undefined ? {} : { revokeNotFound: args.revokeNotFound }),
-            ...(args.rotation === undefined ? {} : { rotation: args.rotation }),
-            ...(args.existingAccount === undefined ? {} : { existingAccount: args.existingAccount }),
+            ...select(args, ["revokeNotFound", "rotation", "existingAccount"]),
             objects,
           },
           options,

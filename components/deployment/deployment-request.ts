@@ -15,7 +15,7 @@ import {
 import { bindingOutputs, writeClaim } from "../claimed/claim-object";
 import { rejectWithSource, resolveSource } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
-import type { MetadataArgs } from "../kubernetes/custom-resource";
+import { modelInputs, type MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { requiredInput, requireExactlyOne, validateNow } from "../kubernetes/validation";
@@ -162,13 +162,10 @@ export class DeploymentRequest extends ComponentResource {
       source,
     });
     this.requestName = requestObject.claim.name;
-    const { installation } = scope;
     const binding = new RequestBinding(
       name,
       {
-        kubernetes: installation.target,
-        model: installation.model,
-        owner: installation.owner,
+        ...modelInputs(scope),
         resource: scope.resource,
         request: requestObject.claim,
         ...select(args, ["protectData"]),
@@ -200,10 +197,7 @@ export class DeploymentRequest extends ComponentResource {
         {
           ...bucketArgs,
           deploymentClassName: source.bucketClass.className,
-          ...(args.waitUntilReady === undefined ? {} : { waitUntilReady: args.waitUntilReady }),
-          ...(args.readyTimeoutSeconds === undefined
-            ? {}
-            : { readyTimeoutSeconds: args.readyTimeoutSeconds }),
+          ...select(args, ["waitUntilReady", "readyTimeoutSeconds"]),
         },
         {
           parent: this,

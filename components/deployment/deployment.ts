@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
+import { select } from "../../provider/util/select";
 import type { StaticSource } from "../claimed/source";
 import { requireRetain, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -78,7 +79,7 @@ export class Deployment extends ComponentResource {
       bucketClass: deploymentClass,
       spec: {
         deploymentClassName: deploymentClass.className,
-        ...(args.deploymentRequest === undefined ? {} : { deploymentRequest: args.deploymentRequest }),
+        ...select(args, ["deploymentRequest"]),
         deletionPolicy: policy,
         existingDeploymentID: existingDeploymentId,
       },

@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { Claim } from "../../provider/models/objectbucket/claim";
 import { provisionerOfDriver } from "../../provider/models/objectbucket/class-parameters";
@@ -73,9 +72,7 @@ export function declareClaim(
       naming: args.naming ?? "prefixAndUid",
       preferBucketName: args.bothNames === "preferBucketName",
       brownfield: args.brownfield ?? false,
-      allowedAdditionalConfig: [
-        ...(storageClass?.allowedAdditionalConfig ?? args.allowedAdditionalConfig ?? defaultAllowedConfig),
-      ],
+      allowedAdditionalConfig: [...options.allowedConfig],
       allowOperatorProvisioner: args.allowOperatorProvisioner ?? storageClass !== undefined,
       ...names,
       dialect: args.dialect ?? "rook",

@@ -1,3 +1,4 @@
+import { defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { rejectInMode, requireSameMode } from "../kubernetes/controller-mode";
 import { bothMissing, bothSet, ProblemError, requireOneOf } from "../kubernetes/validation";
@@ -11,6 +12,8 @@ export interface ClaimOptions {
   /** Clients use the bucket ID as the bucket name. */
   readonly idsAreNames: boolean;
   readonly keySets: readonly KeySet[];
+  /** Keys allowed in `additionalConfig`. */
+  readonly allowedConfig: readonly string[];
   readonly adopt: boolean;
   readonly emptyOnDelete: boolean;
   readonly warnings: string[];
@@ -60,6 +63,8 @@ export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions & { d
     grantsAtCreate,
     idsAreNames,
     keySets: sets,
+    allowedConfig:
+      args.storageClass?.allowedAdditionalConfig ?? args.allowedAdditionalConfig ?? defaultAllowedConfig,
     adopt,
     emptyOnDelete: args.emptyOnDelete ?? false,
     warnings: "objectBucketName" in args ? [ignoredName] : [],

@@ -1,18 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
-import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
-import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { AccessObjects, BucketObjects } from "../../provider/lifecycle/model";
-import { createParameters, defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
+import { createParameters } from "../../provider/models/objectbucket/additional-config";
 import type { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
-import { modelName } from "../../provider/models/objectbucket/kinds";
 import { accountNameOf } from "../../provider/models/objectbucket/names";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
+import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { select } from "../../provider/util/select";
 import { additionalBucketsOf } from "../claimed/additional-claims";
 import { claimSettings } from "../claimed/claim-settings";
-import { asInput, optional, type ObjectScope } from "../kubernetes/custom-resource";
+import { asInput, modelInputs, optional, type ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import { classFallback } from "./connection";
@@ -53,13 +52,8 @@ function declareBucket(
         scope,
         args.settings,
         () => pulumi.output(args.storageClass?.copy() ?? copy).apply(({ parameters }) => parameters),
-        [
-          ...(args.storageClass?.allowedAdditionalConfig ??
-            args.allowedAdditionalConfig ??
-            defaultAllowedConfig),
-          // Every claim can also set this through its own argument.
-          "emptyOnDelete",
-        ],
+        // Every claim can also set `emptyOnDelete` through its own argument.
+        [...options.allowedConfig, "emptyOnDelete"],
       ),
       // OBC-064: never reconfigure a bucket that may belong to someone else.
       parametersChange:
@@ -73,7 +67,7 @@ function declareBucket(
             return isRetained ? "Retain" : reclaimPolicy;
           }),
       ...(args.onExistingBucket === "adopt" ? { nameAsId: true } : {}),
-      ...(args.protectData === undefined ? {} : { protectData: args.protectData }),
+      ...select(args, ["protectData"]),
       ...(options.grantsAtCreate && args.revokeNotFound !== undefined
         ? { revokeNotFound: args.revokeNotFound }
         : {}),
@@ -110,14 +104,12 @@ function driverParameters({ claim, copy, options }: DeclaredClaim): pulumi.Outpu
 }
 
 function commonObjects(
-  { installation }: ObjectScope,
+  scope: ObjectScope,
   { bucketMirror }: ObjectBucketClaimArgs,
   { claim }: DeclaredClaim,
 ) {
   return {
-    model: modelName,
-    kubernetes: installation.target,
-    owner: installation.owner,
+    ...modelInputs(scope),
     bucket: { name: claim.objectBucketName, uid: "" },
     ...(bucketMirror === undefined ? {} : { bucketMirror }),
   };
@@ -152,7 +144,8 @@ function grant(
 ): Granted {
   const { component, logicalName } = scope;
   const { claim, id, copy, reference, names } = declared;
-  const fallback = pulumi.unsecret(copy).apply(({ parameters }) => classFallback(parameters, "endpoint"));
+  const fallback = (key: "endpoint" | "region") =>
+    pulumi.unsecret(copy).apply(({ parameters }) => classFallback(parameters, key));
   const account = new DriverAccess(
     logicalName,
     {
@@ -163,12 +156,8 @@ function grant(
       // The account keeps its parameters while the class name is unchanged.
       bucketAccessClassName: claim.storageClassName,
       parameters: driverParameters(declared),
-      endpoint: optional(pulumi.output(args.endpoint ?? fallback)),
-      region: optional(
-        pulumi.output(
-          args.region ?? pulumi.unsecret(copy).apply(({ parameters }) => classFallback(parameters, "region")),
-        ),
-      ),
+      endpoint: optional(pulumi.output(args.endpoint ?? fallback("endpoint"))),
+      region: optional(pulumi.output(args.region ?? fallback("region"))),
       ...select(args, ["endpointOverride", "caBundle", "pathStyle", "revokeNotFound", "rotation"]),
       ...additionalBucketsOf(scope, args),
       ...(adopted === undefined

@@ -27,14 +27,15 @@ import {
   validateNow,
   type Normalised,
 } from "../kubernetes/validation";
-import { bucketInfo, bucketInfoNames, type BucketInfoName, type GrantedAccess } from "../secrets/bucket-info";
-import { extraKeys, extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
+import { bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
+import { extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
 import { s3Connection, secretCustomizer, type SecretContentArgs } from "../secrets/secret-content";
 import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketClaim, DirectClaim } from "./bucket-claim";
 import { controlledAccess } from "./controller-mode";
 import { createScope } from "./installation";
 import { accessProtocol, credentialProtocol } from "./protocols";
+import { secretData } from "./secret-data";
 
 /** The protocols that the BucketInfo format of COSI v0.2.2 supports. */
 const secretProtocols: CredentialProtocol[] = ["S3", "Azure"];
@@ -284,18 +285,14 @@ function directAccess(
       };
     },
   );
-  const drivers = validateInput<[string, string], unknown>(
-    scope,
-    [bucketAccessClass.driverName, claim.driverName],
-    ([classDriver, bucketDriver]) => {
-      requireSameDriver(classDriver, bucketDriver, { accessClass: "bucketAccessClass", bucket: "bucket" });
-    },
-  );
+  const drivers = requireSameDriver(scope, [bucketAccessClass.driverName, claim.driverName], {
+    accessClass: "bucketAccessClass",
+    bucket: "bucket",
+  });
   const protocol = args.protocol === undefined ? undefined : requested.value;
 
   const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
   const additional = additionalBucketsOf(scope, args);
-  const bucketInfoName = args.bucketInfoName ?? "object";
   return writeAccess(scope, {
     api,
     namespace,
@@ -311,13 +308,13 @@ function directAccess(
       bucketAccessClassName: bucketAccessClass.className,
       credentialsSecretName,
       ...(protocol === undefined ? {} : { protocol }),
-      ...(args.serviceAccountName === undefined ? {} : { serviceAccountName: args.serviceAccountName }),
+      ...select(args, ["serviceAccountName"]),
     },
     // A replaced claim keeps its name but gets a new bucket name.
     identity: { bucketName: claim.bucket.id },
     warnings: pulumi.all([checked, drivers]).apply(([known]) => known.warnings),
     objects: {
-      bucketInfoName,
+      bucketInfoName: args.bucketInfoName ?? "object",
       secretProtocols,
       serviceAccountName: checked.apply((known) => known.serviceAccount),
     },
@@ -341,14 +338,7 @@ function directAccess(
     content: ({ authenticationType, bucketId, credentials, checksum }, uid) => {
       const { bucketName } = bucketClaim;
       const granted = { accessUid: uid, bucketName, bucketId, authenticationType, credentials };
-      const data = validateInput<[GrantedAccess, boolean | undefined], Record<string, string>>(
-        scope,
-        [granted, args.pathStyle],
-        ([access, pathStyle]) => ({
-          ...bucketInfo(access, { bucketInfoName }),
-          ...extraKeys(args.extraKeys ?? [], access, pathStyle),
-        }),
-      );
+      const data = secretData(scope, args, granted);
       return customize({ data, checksum, connection: () => s3Connection(bucketId, credentials) });
     },
   });

@@ -1,10 +1,18 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { BucketObjects } from "../../provider/lifecycle/model";
-import { bucketKind, modelName } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { bucketKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { BucketArgs as DriverBucketArgs } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
+import { select } from "../../provider/util/select";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { asInput, customResource, guardName, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
+import {
+  asInput,
+  customResource,
+  guardName,
+  modelInputs,
+  uidOf,
+  type MetadataArgs,
+} from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { requireArgs, validateInput, type Normalised } from "../kubernetes/validation";
 import { createScope } from "./installation";
@@ -92,7 +100,7 @@ export class BucketMirror extends ComponentResource {
       remembered: { driverName: driver.driverName },
     });
     this.bucketName = guard.name;
-    const parameters = args.parameters === undefined ? {} : { parameters: args.parameters };
+    const parameters = select(args, ["parameters"]);
     const object = customResource(scope, guard, {
       fields: {
         spec: {
@@ -112,9 +120,7 @@ export class BucketMirror extends ComponentResource {
       driver,
       parameters: args.parameters ?? {},
       objects: asInput<BucketObjects>({
-        model: modelName,
-        kubernetes: scope.installation.target,
-        owner: scope.installation.owner,
+        ...modelInputs(scope),
         claim: null,
         bucket: { name: this.bucketName, uid: uidOf(object) },
       }),

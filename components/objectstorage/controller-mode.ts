@@ -14,12 +14,11 @@ import {
 } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
-import { objectNameInput, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
-import { bucketInfo, type GrantedAccess } from "../secrets/bucket-info";
-import { extraKeys } from "../secrets/extra-keys";
+import { objectNameInput, ProblemError, validateNow } from "../kubernetes/validation";
 import { secretCustomizer } from "../secrets/secret-content";
 import type { AccessOutputs, BucketAccessOptions } from "./bucket-access";
 import type { BucketClaim, BucketClaimArgs } from "./bucket-claim";
+import { secretData } from "./secret-data";
 
 export function controlledClaim(
   scope: ObjectScope,
@@ -144,14 +143,7 @@ export function controlledAccess(
     credentials: { ...fields, protocol: credentials.protocol },
   };
   const { data, checksum } = customize({
-    data: validateInput<[GrantedAccess, boolean | undefined], Record<string, string>>(
-      scope,
-      [granted, args.pathStyle],
-      ([known, pathStyle]) => ({
-        ...bucketInfo(known, { bucketInfoName: args.bucketInfoName }),
-        ...extraKeys(args.extraKeys ?? [], known, pathStyle),
-      }),
-    ),
+    data: secretData(scope, args, granted),
     checksum: access.checksum,
     connection: () => ({
       bucketName: bucketId,
