@@ -9,8 +9,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { asInput, modelInputs, type ObjectScope } from "../kubernetes/custom-resource";
 import { sameNames, type ArgumentPaths } from "../kubernetes/ignored-changes";
 import { validateInput } from "../kubernetes/validation";
-import type { BucketClassValues } from "./class-object";
-import { deletionPolicy } from "./values";
+import { deletionPolicy, type BucketClassValues } from "./class-object";
 
 export interface BucketObjectReference {
   readonly name: pulumi.Output<string>;

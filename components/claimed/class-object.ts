@@ -1,18 +1,28 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { AuthenticationType } from "../../provider/contracts/contract";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { rejectInMode } from "../kubernetes/controller-mode";
 import {
+  guardedResource,
   guardName,
   stableName,
-  guardedResource,
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { requireValue, validateInput, validateNow } from "../kubernetes/validation";
+import {
+  normalised,
+  ProblemError,
+  quoted,
+  requireValue,
+  validateInput,
+  validateNow,
+  type Normalised,
+} from "../kubernetes/validation";
 import { resolveDriverName, validDriverName, type ClassDriverArgs } from "./class-driver";
-import { authenticationType, deletionPolicy } from "./values";
+
+const deletionPolicies = ["Retain", "Delete"] as const;
+const authenticationTypes = ["Key", "IAM"] as const;
 
 interface ClassArgs extends Partial<ClassDriverArgs>, MetadataArgs {
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
@@ -105,4 +115,24 @@ function writeClass(
     fields: { driverName: guard.remembered["driverName"], ...fields, parameters: args.parameters },
   });
   return stableName(guard, args);
+}
+
+/** OS1-008, DEP-091: the policy is case-sensitive, because controllers compare it exactly. */
+export function deletionPolicy(text: string): (typeof deletionPolicies)[number] {
+  const policy = deletionPolicies.find((known) => known === text);
+  if (policy !== undefined) return policy;
+  throw new ProblemError(
+    `deletionPolicy is ${JSON.stringify(text)}. Use one of ${quoted(deletionPolicies)}.`,
+  );
+}
+
+/** OS1-013, DEP-005: case-insensitive, because some drivers' examples use `KEY` or `key`. */
+export function authenticationType(text: string): Normalised<(typeof authenticationTypes)[number]> {
+  const type = authenticationTypes.find((known) => known.toLowerCase() === text.toLowerCase());
+  if (type === undefined) {
+    throw new ProblemError(
+      `authenticationType is ${JSON.stringify(text)}. Use one of ${quoted(authenticationTypes)}.`,
+    );
+  }
+  return normalised("authenticationType", text, type);
 }

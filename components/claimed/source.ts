@@ -14,8 +14,12 @@ import {
 } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
 import { resolveDriverName } from "./class-driver";
-import type { AccessClassValues, BucketClassValues, ClassValues } from "./class-object";
-import { authenticationType } from "./values";
+import {
+  authenticationType,
+  type AccessClassValues,
+  type BucketClassValues,
+  type ClassValues,
+} from "./class-object";
 
 interface SourceBase {
   /** The claim depends on this resource. */

@@ -14,8 +14,7 @@ import {
 } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
-import type { ClassValues } from "./class-object";
-import { deletionPolicy } from "./values";
+import { deletionPolicy, type ClassValues } from "./class-object";
 
 export interface StaticParts {
   readonly api: ClaimedApi;
