@@ -14,15 +14,7 @@ import {
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { ProblemError } from "../kubernetes/validation";
 import type { SecretContent, SecretKeysArgs } from "../secrets/secret-content";
-import type { BucketObjectReference } from "./bucket-object";
-
-/** The bucket of a claim, as its accesses need it. */
-export interface ClaimBucket {
-  /** See `bindingOutputs`. */
-  readonly boundNamespace: pulumi.Output<string>;
-  readonly object: BucketObjectReference;
-  readonly isStatic: boolean;
-}
+import type { ClaimBucket } from "./bucket-object";
 
 /** The model-specific fields of {@link AccessObjects}. */
 type ModelObjects = {
@@ -38,8 +30,7 @@ export interface AccessParts<Account extends pulumi.CustomResource> {
     readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   };
   readonly claim: pulumi.Resource & { readonly namespace: pulumi.Output<string> };
-  readonly bucket: ClaimBucket;
-  readonly claimName: pulumi.Output<string>;
+  readonly bucket: ClaimBucket<unknown>;
   readonly accessClass: pulumi.Resource;
   readonly credentialsSecretName: pulumi.Output<string>;
   readonly spec: Record<string, pulumi.Input<unknown>>;
@@ -80,7 +71,7 @@ export function writeAccess<Account extends pulumi.CustomResource>(
     ...modelInputs(scope),
     access: { namespace, name, uid },
     bucket: parts.bucket.object,
-    claim: { namespace: claim.namespace, name: parts.claimName },
+    claim: { namespace: claim.namespace, name: parts.bucket.claimName },
     secretName: credentialsSecretName,
     staticBucket: parts.bucket.isStatic,
     ...(conflictingDeployment === undefined ? {} : { conflictingDeployment }),

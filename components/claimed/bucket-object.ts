@@ -1,15 +1,17 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import type { BindingInputs, BucketClassCopy } from "../../provider/models/claimed/binding-state";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { BucketArgs } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
-import type { Driver } from "../../provider/resources/driver/driver";
+import { select } from "../../provider/util/select";
 import { asInput, modelInputs, type ObjectScope } from "../kubernetes/custom-resource";
-import { sameNames, type ArgumentPaths } from "../kubernetes/ignored-changes";
+import { ignoreChangesFor, sameNames, type ArgumentPaths } from "../kubernetes/ignored-changes";
 import { validateInput } from "../kubernetes/validation";
+import type { ClaimObject } from "./claim-object";
 import { deletionPolicy, type BucketClassValues } from "./class-object";
+import type { Source } from "./source";
 
 export interface BucketObjectReference {
   readonly name: pulumi.Output<string>;
@@ -17,13 +19,26 @@ export interface BucketObjectReference {
 }
 
 /** The arguments that `cosi.Bucket` and `cosi.Deployment` share. */
-export type CoreBucketArgs = Pick<
+type CoreBucketArgs = Pick<
   BucketArgs,
   "driver" | "name" | "parameters" | "deletionPolicy" | "ownDeletionPolicy" | "protectData" | "objects"
 >;
 
-/** The binding of a claim, which writes its Bucket object. */
-export interface BoundClaim {
+/** The bucket of a direct-mode claim. */
+export interface ClaimBucket<Bucket> {
+  readonly bucket: Bucket;
+  readonly object: BucketObjectReference;
+  readonly isStatic: boolean;
+  readonly driverName: pulumi.Output<string>;
+  readonly claimName: pulumi.Output<string>;
+  /** A resource that uses it is created after the bucket and deleted before it. */
+  readonly bucketName: pulumi.Output<string>;
+  /** Like `bucketName`, but a resource that uses it is also replaced when the claim or its bucket is. */
+  readonly boundNamespace: pulumi.Output<string>;
+}
+
+/** The binding of a claim, which writes its Bucket object. Its ID is the object's name. */
+interface Binding {
   readonly resource: pulumi.CustomResource;
   readonly claim: pulumi.Output<BindingInputs["claim"]>;
   readonly copy: pulumi.Output<BucketClassCopy>;
@@ -31,13 +46,25 @@ export interface BoundClaim {
   readonly uid: pulumi.Output<string>;
 }
 
+interface BucketParts<Bucket> {
+  readonly args: DeletionArgs;
+  readonly source: Source<Bucket>;
+  readonly claimObject: ClaimObject;
+  readonly binding: Binding;
+  /** The model's own arguments that `ignoreChanges` may name. The bucket has inputs of the same names. */
+  readonly ignorable: readonly string[];
+  /** Declares a new bucket. */
+  readonly create: (
+    args: CoreBucketArgs,
+    bucketClass: BucketClassValues,
+    opts: pulumi.CustomResourceOptions,
+  ) => Bucket;
+}
+
 export interface DeletionArgs {
   readonly deletionPolicy?: pulumi.Input<string>;
   readonly protectData?: pulumi.Input<boolean>;
 }
-
-/** Maps `ignoreChanges` of a claim to its bucket. */
-export const bucketIgnorePaths: ArgumentPaths = sameNames("deletionPolicy", "protectData");
 
 /** Maps `ignoreChanges` of a claim to its binding. @param fields The property that holds the Bucket's spec. */
 export function bindingIgnorePaths(fields: string): ArgumentPaths {
@@ -65,27 +92,40 @@ export function effectivePolicy(
   return validateInput<string, DeletionPolicy>(scope, own ?? classPolicy, deletionPolicy);
 }
 
-/** Returns the claim's Bucket object, whose name is the binding's ID, and the arguments of its bucket. */
-export function boundBucket(
+/** Returns the existing bucket of a static claim, or declares a new one from the binding's copy of the class. */
+export function claimBucket<Bucket extends pulumi.CustomResource>(
   scope: ObjectScope,
-  driver: Driver,
-  { resource, claim, copy, uid }: BoundClaim,
-  args: DeletionArgs,
-): { reference: BucketObjectReference; bucketArgs: CoreBucketArgs } {
-  const { deletionPolicy: ownPolicy, protectData } = args;
-  const reference = { name: resource.id, uid };
+  { args, source, claimObject, binding, ignorable, create }: BucketParts<Bucket>,
+): ClaimBucket<Bucket> {
+  const { resource, claim, copy, uid } = binding;
+  const outputs = (bucket: Bucket) => ({
+    bucket,
+    claimName: claimObject.claim.name,
+    bucketName: pulumi.all([resource.id, bucket.id]).apply(([bucketName]) => bucketName),
+    boundNamespace: pulumi.all([claimObject.namespace, bucket.id]).apply(([namespace]) => namespace),
+  });
+  if ("existing" in source) {
+    return {
+      ...outputs(source.existing),
+      object: source.object,
+      driverName: source.driverName,
+      isStatic: true,
+    };
+  }
+  const object = { name: resource.id, uid };
   const bucketArgs = {
-    driver,
+    driver: source.driver,
     name: resource.id,
     parameters: copy.parameters.apply((known) => known ?? {}),
     deletionPolicy: effectivePolicy(scope, args, copy.deletionPolicy),
-    ...(ownPolicy === undefined ? {} : { ownDeletionPolicy: true }),
-    ...(protectData === undefined ? {} : { protectData }),
-    objects: asInput<BucketObjects>({
-      ...modelInputs(scope),
-      claim,
-      bucket: reference,
-    }),
+    ...(args.deletionPolicy === undefined ? {} : { ownDeletionPolicy: true }),
+    ...select(args, ["protectData"]),
+    objects: asInput<BucketObjects>({ ...modelInputs(scope), claim, bucket: object }),
   };
-  return { reference, bucketArgs };
+  const bucket = create(bucketArgs, source.bucketClass, {
+    parent: scope.component,
+    dependsOn: [resource],
+    ...ignoreChangesFor(scope, sameNames("deletionPolicy", "protectData", ...ignorable)),
+  });
+  return { ...outputs(bucket), object, driverName: copy.driverName, isStatic: false };
 }

@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import { customResource, guardName, uidOf, type ObjectScope } from "../kubernetes/custom-resource";
 import type { DeletionArgs } from "./bucket-object";
@@ -31,16 +31,7 @@ export interface ClaimObject {
 
 /** Declares the claim object and the guard for its name. */
 export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
-  const {
-    kind,
-    namespace,
-    args,
-    spec,
-    exclusiveFields = false,
-    warnings,
-    source,
-    conflictingSidecar,
-  } = parts;
+  const { kind, namespace, args, spec, warnings, source, conflictingSidecar } = parts;
   // A static claim has no deletion policy.
   const programPolicy =
     "existing" in source ? undefined : (args.deletionPolicy ?? source.bucketClass.deletionPolicy);
@@ -48,24 +39,9 @@ export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
   const object = customResource(scope, guard, {
     fields: { spec },
     immutable: spec,
-    exclusiveFields,
+    exclusiveFields: parts.exclusiveFields ?? false,
     dependsOn: [source.resource],
   });
   const claim = { namespace, name: guard.name, uid: uidOf(object) };
   return { object, claim, namespace: object.metadata.namespace };
-}
-
-/**
- * Outputs that carry dependencies. A resource that uses `bucketName` is created after the bucket and deleted before
- * it. One that uses `boundNamespace` is also replaced when the claim or its bucket is.
- */
-export function bindingOutputs(
-  claim: ClaimObject,
-  binding: pulumi.CustomResource,
-  bucket: pulumi.CustomResource,
-): { bucketName: pulumi.Output<string>; boundNamespace: pulumi.Output<string> } {
-  return {
-    bucketName: pulumi.all([binding.id, bucket.id]).apply(([bucketName]) => bucketName),
-    boundNamespace: pulumi.all([claim.namespace, bucket.id]).apply(([namespace]) => namespace),
-  };
 }

@@ -120,6 +120,7 @@ export class DeploymentAccess extends ComponentResource {
     const { deploymentRequest } = args;
     requireArgs(scope, args, "namespace", "deploymentRequest", "credentialsSecretName");
     validateNow(scope, () => requireExactlyOne(args, "deploymentAccessClass", "deploymentAccessClassName"));
+    const { parts } = deploymentRequest;
     const credentialsSecretName = requiredInput(scope, "credentialsSecretName", args.credentialsSecretName);
     const namespace = pulumi.output(args.namespace);
     const { resource: accessClass, values: deploymentAccessClass } = resolveAccessClass(
@@ -129,7 +130,7 @@ export class DeploymentAccess extends ComponentResource {
         argument: "deploymentAccessClassName",
         kind: scope.kinds.deploymentAccessClass,
         name: args.deploymentAccessClassName,
-        driverName: deploymentRequest.driverName,
+        driverName: parts.driverName,
         triggers: { namespace, name: args.name, credentialsSecretName },
       },
     );
@@ -140,11 +141,10 @@ export class DeploymentAccess extends ComponentResource {
         requireSameNamespace(ownNamespace, requestNamespace, "request");
       },
     );
-    const drivers = requireSameDriver(
-      scope,
-      [deploymentAccessClass.driverName, deploymentRequest.driverName],
-      { accessClass: "deploymentAccessClass", bucket: "deployment" },
-    );
+    const drivers = requireSameDriver(scope, [deploymentAccessClass.driverName, parts.driverName], {
+      accessClass: "deploymentAccessClass",
+      bucket: "deployment",
+    });
 
     const customize = secretCustomizer(scope, args, { driverDefined: true });
     const { account, secretName, checksum } = writeAccess(scope, {
@@ -152,8 +152,7 @@ export class DeploymentAccess extends ComponentResource {
       namespace,
       args,
       claim: deploymentRequest,
-      bucket: deploymentRequest,
-      claimName: deploymentRequest.requestName,
+      bucket: parts,
       accessClass,
       credentialsSecretName,
       spec: {
@@ -162,13 +161,13 @@ export class DeploymentAccess extends ComponentResource {
         credentialsSecretName,
       },
       // A replaced request keeps its name but gets a new deployment name.
-      identity: { deploymentName: deploymentRequest.deployment.id },
+      identity: { deploymentName: parts.bucket.id },
       warnings: pulumi.all([sameNamespace, drivers]).apply(() => []),
       grant: (objects, uid, options) =>
         new DriverAccess(
           name,
           {
-            deployment: deploymentRequest.deployment,
+            deployment: parts.bucket,
             name: nameFromUid(accountPrefix, uid),
             authenticationType: deploymentAccessClass.authenticationType,
             deploymentAccessClassName: deploymentAccessClass.className,

@@ -6,17 +6,16 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import {
   bindingIgnorePaths,
-  boundBucket,
-  bucketIgnorePaths,
+  claimBucket,
   effectivePolicy,
   snapshotClass,
-  type BucketObjectReference,
+  type ClaimBucket,
 } from "../claimed/bucket-object";
-import { bindingOutputs, writeClaim } from "../claimed/claim-object";
+import { writeClaim } from "../claimed/claim-object";
 import { rejectWithSource, resolveSource } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { modelInputs, type MetadataArgs } from "../kubernetes/custom-resource";
-import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
+import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { requiredInput, requireExactlyOne, validateNow } from "../kubernetes/validation";
 import type { Deployment } from "./deployment";
@@ -107,15 +106,7 @@ export class DeploymentRequest extends ComponentResource {
   /** Protocol details, if the deployment is a bucket and the driver returns them. */
   readonly deploymentInfo: pulumi.Output<BucketInfo | null>;
   /** @internal */
-  readonly boundNamespace: pulumi.Output<string>;
-  /** @internal */
-  readonly deployment: DriverDeployment;
-  /** @internal */
-  readonly object: BucketObjectReference;
-  /** @internal */
-  readonly driverName: pulumi.Output<string>;
-  /** @internal */
-  readonly isStatic: boolean;
+  readonly parts: ClaimBucket<DriverDeployment>;
 
   constructor(name: string, args: DeploymentRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentRequest.__pulumiType, name, opts);
@@ -147,7 +138,6 @@ export class DeploymentRequest extends ComponentResource {
       adopt: (existingDeploymentId, rest) =>
         new DriverDeployment(name, { ...rest, existingDeploymentId }, { parent: scope.component }),
     });
-    this.isStatic = "existing" in source;
     this.namespace = requiredInput(scope, "namespace", args.namespace);
     const requestObject = writeClaim(scope, {
       kind: scope.kinds.deploymentRequest,
@@ -184,38 +174,27 @@ export class DeploymentRequest extends ComponentResource {
         ...ignoreChangesFor(scope, bindingIgnorePaths("deploymentFields")),
       },
     );
-    if ("existing" in source) {
-      this.deployment = source.existing;
-      this.object = source.object;
-      this.driverName = source.driverName;
-    } else {
-      const { request: claim, deploymentClass: copy, deploymentUid: uid } = binding;
-      const bound = { resource: binding, claim, copy, uid };
-      const { reference, bucketArgs } = boundBucket(scope, source.driver, bound, args);
-      this.deployment = new DriverDeployment(
-        name,
-        {
-          ...bucketArgs,
-          deploymentClassName: source.bucketClass.className,
-          ...select(args, ["waitUntilReady", "readyTimeoutSeconds"]),
-        },
-        {
-          parent: this,
-          dependsOn: [binding],
-          ...ignoreChangesFor(scope, {
-            ...bucketIgnorePaths,
-            ...sameNames("readyTimeoutSeconds", "waitUntilReady"),
-          }),
-        },
-      );
-      this.object = reference;
-      this.driverName = binding.deploymentClass.driverName;
-    }
-    const bound = bindingOutputs(requestObject, binding, this.deployment);
-    this.deploymentName = bound.bucketName;
-    this.boundNamespace = bound.boundNamespace;
-    this.deploymentId = this.deployment.deploymentId;
-    this.deploymentInfo = this.deployment.deploymentInfo;
+    const { request: claim, deploymentClass: copy, deploymentUid: uid } = binding;
+    this.parts = claimBucket(scope, {
+      args,
+      source,
+      claimObject: requestObject,
+      binding: { resource: binding, claim, copy, uid },
+      ignorable: ["readyTimeoutSeconds", "waitUntilReady"],
+      create: (bucketArgs, { className }, options) =>
+        new DriverDeployment(
+          name,
+          {
+            ...bucketArgs,
+            deploymentClassName: className,
+            ...select(args, ["waitUntilReady", "readyTimeoutSeconds"]),
+          },
+          options,
+        ),
+    });
+    this.deploymentName = this.parts.bucketName;
+    this.deploymentId = this.parts.bucket.deploymentId;
+    this.deploymentInfo = this.parts.bucket.deploymentInfo;
     this.registerOutputs({
       deploymentName: this.deploymentName,
       deploymentId: this.deploymentId,

@@ -4,6 +4,7 @@ import { api, serviceAccountWarning } from "../../provider/models/objectstorage-
 import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import {
   BucketAccess as DriverAccess,
+  type AccessedBucket,
   type BucketAccessRotation,
   type ExistingBucketAccount,
 } from "../../provider/resources/bucket-access/bucket-access";
@@ -11,6 +12,7 @@ import type { RevokeNotFound } from "../../provider/run/deletion";
 import { select } from "../../provider/util/select";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/additional-claims";
+import type { ClaimBucket } from "../claimed/bucket-object";
 import { requireSameDriver } from "../claimed/class-driver";
 import { resolveAccessClass } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -31,7 +33,7 @@ import { bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
 import { extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
 import { s3Connection, secretCustomizer, type SecretContentArgs } from "../secrets/secret-content";
 import type { BucketAccessClass } from "./bucket-access-class";
-import type { BucketClaim, DirectClaim } from "./bucket-claim";
+import type { BucketClaim } from "./bucket-claim";
 import { controlledAccess } from "./controller-mode";
 import { createScope } from "./installation";
 import { accessProtocol, credentialProtocol } from "./protocols";
@@ -252,7 +254,7 @@ export class BucketAccess extends ComponentResource {
 function directAccess(
   scope: ObjectScope,
   args: BucketAccessOptions,
-  claim: DirectClaim,
+  claim: ClaimBucket<AccessedBucket>,
   requested: pulumi.Output<Normalised<string | undefined>>,
 ): AccessOutputs {
   const { logicalName: name } = scope;
@@ -299,7 +301,6 @@ function directAccess(
     args,
     claim: bucketClaim,
     bucket: claim,
-    claimName: bucketClaim.claimName,
     accessClass,
     conflictingSidecar: bucketAccessClass.driverName,
     credentialsSecretName,

@@ -10,15 +10,14 @@ import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
-import type { ClaimBucket } from "../claimed/access-object";
 import {
   bindingIgnorePaths,
-  boundBucket,
-  bucketIgnorePaths,
+  claimBucket,
   effectivePolicy,
   snapshotClass,
+  type ClaimBucket,
 } from "../claimed/bucket-object";
-import { bindingOutputs, writeClaim } from "../claimed/claim-object";
+import { writeClaim } from "../claimed/claim-object";
 import { claimSettings } from "../claimed/claim-settings";
 import { rejectWithSource, resolveSource } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -137,7 +136,7 @@ export class BucketClaim extends ComponentResource {
   /** @internal */
   readonly mode: Mode;
   /** @internal */
-  readonly parts: DirectClaim | { readonly controlled: ControlledBucketClaim };
+  readonly parts: ClaimBucket<DriverBucket> | { readonly controlled: ControlledBucketClaim };
   /** @internal */
   readonly bucket: DriverBucket | undefined;
 
@@ -190,20 +189,12 @@ export class BucketClaim extends ComponentResource {
   }
 }
 
-/** The resources of a claim in direct mode. @internal */
-export interface DirectClaim extends ClaimBucket {
-  readonly claimName: pulumi.Output<string>;
-  readonly bucketName: pulumi.Output<string>;
-  readonly driverName: pulumi.Output<string>;
-  readonly bucket: DriverBucket;
-}
-
 function directClaim(
   scope: ObjectScope,
   args: BucketClaimArgs,
   { namespace, protocols }: BucketClaim,
   warnings: pulumi.Output<string[]>,
-): DirectClaim {
+): ClaimBucket<DriverBucket> {
   const { component: parent, logicalName: name } = scope;
   const source = resolveSource(scope, {
     api,
@@ -255,34 +246,21 @@ function directClaim(
       ...ignoreChangesFor(scope, bindingIgnorePaths("bucketFields")),
     },
   );
-  const outputs = (bucket: DriverBucket) => ({
-    ...bindingOutputs(claimObject, binding, bucket),
-    claimName: claimObject.claim.name,
-    bucket,
+  return claimBucket(scope, {
+    args,
+    source,
+    claimObject,
+    binding: { resource: binding, claim: binding.claim, copy: binding.bucketClass, uid: binding.bucketUid },
+    ignorable: ["settings"],
+    create: (bucketArgs, { className, parameters }, opts) =>
+      new DriverBucket(
+        name,
+        {
+          ...bucketArgs,
+          ...claimSettings(scope, args.settings, () => parameters),
+          bucketClassName: className,
+        },
+        opts,
+      ),
   });
-  if ("existing" in source) {
-    return {
-      ...outputs(source.existing),
-      object: source.object,
-      driverName: source.driverName,
-      isStatic: true,
-    };
-  }
-  const { claim, bucketClass: copy, bucketUid: uid } = binding;
-  const bound = { resource: binding, claim, copy, uid };
-  const { reference, bucketArgs } = boundBucket(scope, source.driver, bound, args);
-  const bucket = new DriverBucket(
-    name,
-    {
-      ...bucketArgs,
-      ...claimSettings(scope, args.settings, () => source.bucketClass.parameters),
-      bucketClassName: source.bucketClass.className,
-    },
-    {
-      parent,
-      dependsOn: [binding],
-      ...ignoreChangesFor(scope, { ...bucketIgnorePaths, settings: ["settings"] }),
-    },
-  );
-  return { ...outputs(bucket), object: reference, driverName: copy.driverName, isStatic: false };
 }
