@@ -30,7 +30,7 @@ import { secretCustomizer } from "../secrets/secret-content";
 export function bind(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
-  { claim, reference, copy, policy, names, driver, options }: DeclaredClaim,
+  { claim, reference, copy, policy, options }: DeclaredClaim,
   {
     granted,
     connection,
@@ -85,7 +85,7 @@ export function bind(
     logicalName,
     {
       ...common,
-      name: names.secretName,
+      name: claim.secretName,
       data:
         adopted === undefined
           ? data
@@ -107,7 +107,7 @@ export function bind(
     logicalName,
     {
       ...common,
-      name: names.configMapName,
+      name: claim.configMapName,
       data: pulumi.all([connection, adopted?.configMapData]).apply(([known, found]) => ({
         ...found,
         ...configMapKeys(sets, known),
@@ -142,7 +142,7 @@ export function bind(
       additionalState:
         adopted?.additionalState ??
         pulumi
-          .all([driver.driverName, granted.bucketId, granted.accountId, plainClass])
+          .all([options.driver.driverName, granted.bucketId, granted.accountId, plainClass])
           .apply(([driverName, bucketId, accountId, { parameters }]) =>
             additionalStateOf({ driverName, bucketId, accountId }, parameters),
           ),

@@ -10,18 +10,15 @@ import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { objectNameInput, validateInput } from "../kubernetes/validation";
 import type { ObjectBucketClaimArgs } from "./claim-args";
+import type { ClaimOptions } from "./claim-options";
 import type { DeclaredClaim, ObjectNames } from "./declared-claim";
 import { validProvisioner } from "./values";
 
-export interface ClaimName {
-  readonly namespace: pulumi.Output<string>;
-  readonly claimName: pulumi.Output<string>;
-}
-
-export function objectNames(
+function objectNames(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
-  { namespace, claimName }: ClaimName,
+  namespace: pulumi.Output<string>,
+  claimName: pulumi.Output<string>,
 ): ObjectNames {
   const named = (argument: "secretName" | "configMapName"): pulumi.Output<string> =>
     args[argument] === undefined ? claimName : objectNameInput(scope, argument, args[argument]);
@@ -40,11 +37,14 @@ export function objectNames(
 export function declareClaim(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
-  { namespace, claimName }: ClaimName,
-  { driver, options, names }: Pick<DeclaredClaim, "driver" | "options" | "names">,
+  namespace: pulumi.Output<string>,
+  options: ClaimOptions,
 ): Claim {
   const { component, logicalName, resource, installation } = scope;
   const { storageClass } = args;
+  const { driver } = options;
+  const claimName = pulumi.output(scope.objectName);
+  const names = objectNames(scope, args, namespace, claimName);
   const optionals: pulumi.Inputs = select(args, [
     "bucketName",
     "generateBucketName",
@@ -106,17 +106,16 @@ function resolveProvisioner(
 /** Reads the ObjectBucket, Secret and ConfigMap of an adopted claim. */
 export function adopt(
   { component, logicalName, installation }: ObjectScope,
-  declared: DeclaredClaim,
+  { claim, reference }: DeclaredClaim,
 ): AdoptedClaim {
-  const { claim, reference, names } = declared;
   return new AdoptedClaim(
     logicalName,
     {
       kubernetes: installation.target,
       claim: reference,
       objectBucketName: claim.objectBucketName,
-      secretName: names.secretName,
-      configMapName: names.configMapName,
+      secretName: claim.secretName,
+      configMapName: claim.configMapName,
     },
     { parent: component, dependsOn: [claim] },
   );

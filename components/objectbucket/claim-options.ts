@@ -7,6 +7,7 @@ import type { ObjectBucketClaimArgs } from "./claim-args";
 
 /** Validated options. All are plain values, because they determine which resources are declared. */
 export interface ClaimOptions {
+  readonly driver: Driver;
   /** The create call also returns credentials. */
   readonly grantsAtCreate: boolean;
   /** Clients use the bucket ID as the bucket name. */
@@ -19,7 +20,7 @@ export interface ClaimOptions {
   readonly warnings: string[];
 }
 
-export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions & { driver: Driver } {
+export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions {
   rejectInMode("direct", args, ["timeoutSeconds"]);
   requireSameMode("direct", "storageClass", args.storageClass);
   validateValues(args);

@@ -1,12 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { ClaimId } from "../../provider/models/objectbucket/claim-state";
-import type { Driver } from "../../provider/resources/driver/driver";
 import type { Claim } from "../../provider/models/objectbucket/claim";
+import type { ClaimId } from "../../provider/models/objectbucket/claim-state";
 import type { ClaimClass } from "../../provider/models/objectbucket/class-parameters";
+import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { BucketConnection } from "../secrets/object-bucket-keys";
 import type { ClaimOptions } from "./claim-options";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
-import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
 
 /** Names of the objects that belong to the claim. */
 export interface ObjectNames {
@@ -30,8 +29,6 @@ export interface DeclaredClaim {
   readonly copy: pulumi.Output<ClaimClass>;
   /** The claim's own `reclaimPolicy`. */
   readonly policy: pulumi.Output<DeletionPolicy> | undefined;
-  readonly names: ObjectNames;
-  readonly driver: Driver;
   readonly options: ClaimOptions;
 }
 

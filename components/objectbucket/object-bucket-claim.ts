@@ -9,7 +9,7 @@ import type { ObjectScope } from "../kubernetes/custom-resource";
 import { namespaceInput, policyOverride, validateNow } from "../kubernetes/validation";
 import { bind } from "./bind";
 import type { ObjectBucketClaimArgs } from "./claim-args";
-import { adopt, declareClaim, objectNames } from "./claim-object";
+import { adopt, declareClaim } from "./claim-object";
 import { validateOptions } from "./claim-options";
 import { resolveConnection } from "./connection";
 import { controlledClaim } from "./controller-mode";
@@ -113,13 +113,8 @@ function directClaim(
   args: ObjectBucketClaimArgs,
   namespace: pulumi.Output<string>,
 ): ClaimOutputs {
-  const { driver, ...options } = validateNow(scope, () => validateOptions(args));
-  const given = { namespace, claimName: pulumi.output(scope.objectName) };
-  const claim = declareClaim(scope, args, given, {
-    driver,
-    options,
-    names: objectNames(scope, args, given),
-  });
+  const options = validateNow(scope, () => validateOptions(args));
+  const claim = declareClaim(scope, args, namespace, options);
   const id = claim.id.apply(readClaimId);
   const copy = unknownIfNull(claim.storageClass);
   const isExisting =
@@ -138,8 +133,6 @@ function directClaim(
     },
     copy,
     policy: policyOverride(scope, "reclaimPolicy", args.reclaimPolicy, isExisting),
-    names: claim,
-    driver,
     options,
   };
   const adopted = options.adopt ? adopt(scope, declared) : undefined;

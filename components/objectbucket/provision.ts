@@ -36,7 +36,7 @@ function declareBucket(
   declared: DeclaredClaim,
 ): DriverBucket {
   const { component, logicalName } = scope;
-  const { claim, id, copy, driver, options } = declared;
+  const { claim, id, copy, options } = declared;
   // In the preview of an update, a class read from the cluster is unknown, but the ID is known.
   const existing =
     options.adopt || args.storageClass === undefined
@@ -45,7 +45,7 @@ function declareBucket(
   return new DriverBucket(
     logicalName,
     {
-      driver,
+      driver: options.driver,
       existingBucketId: optional(existing),
       parameters: driverParameters(declared),
       ...claimSettings(
@@ -143,7 +143,7 @@ function grant(
   adopted: AdoptedClaim | undefined,
 ): Granted {
   const { component, logicalName } = scope;
-  const { claim, id, copy, reference, names } = declared;
+  const { claim, id, copy, reference } = declared;
   const fallback = (key: "endpoint" | "region") =>
     pulumi.unsecret(copy).apply(({ parameters }) => classFallback(parameters, key));
   const account = new DriverAccess(
@@ -173,7 +173,7 @@ function grant(
         ...commonObjects(scope, args, declared),
         access: reference,
         claim: { namespace: reference.namespace, name: reference.name },
-        secretName: names.secretName,
+        secretName: claim.secretName,
         ...(adopted === undefined ? {} : { adopted: true }),
       }),
     },
