@@ -7,7 +7,7 @@ import { select } from "../../provider/util/select";
 import type { ModeArgs } from "./controller-mode";
 import type { MetadataArgs, ObjectScope } from "./custom-resource";
 import { ignoredArguments } from "./ignored-changes";
-import { Installations, type ClusterArgs } from "./installation";
+import type { ClusterArgs, Installations } from "./installation";
 import { userProvider } from "./providers";
 import { InvalidArgumentError, validateNow } from "./validation";
 
