@@ -152,7 +152,7 @@ function controllerAlias({ apiVersion, kind }: KubernetesKind): pulumi.ResourceO
  * default name depends on a resource: the guard that preserves it.
  */
 export function stableName(guard: GuardedName, { name }: MetadataArgs): pulumi.Output<string> {
-  return name === undefined ? guard.name : pulumi.output(name);
+  return pulumi.output(name ?? guard.name);
 }
 
 /** Creates an object with this stack's ownership annotations. */

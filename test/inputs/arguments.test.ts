@@ -199,6 +199,15 @@ describe("arguments of an untyped program", () => {
     assert.equal(said, "nothing");
   });
 
+  it("give a class its default name if name is null", async () => {
+    let className: unknown;
+    await run(() => {
+      const gold = new objectstorage.BucketClass("gold", untyped({ driver: driver(), name: null }));
+      gold.className.apply((name) => (className = name));
+    });
+    assert.equal(className, "gold");
+  });
+
   it("accept a user-defined subclass", async () => {
     class OurClass extends objectstorage.BucketClass {}
     class OurDriver extends cosi.Driver {}
