@@ -1,5 +1,5 @@
 import type { DriverGrantBucketAccessResponse } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { isAddressKey } from "../../provider/contracts/credentials/address-keys";
+import { isAddressKey } from "../../provider/contracts/credentials/masking";
 import { secretsWithin } from "../../provider/util/secrets/address-password";
 import { hasSecretWord, isPath, isOrdinary } from "../../provider/util/secrets/secret-names";
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessMode } from "../../provider/contracts/contract";
-import { anyNaming } from "../../provider/contracts/cosi-2020-02/naming";
+import { anyNaming } from "../../provider/contracts/driver-name";
 import { identifierFields, type BucketCase } from "../../provider/models/cosi-2020-02/specs";
 import {
   bucketNameField,

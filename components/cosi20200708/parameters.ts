@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { parametersProblem } from "../../provider/contracts/fields/parameters";
+import { parametersProblem } from "../../provider/contracts/fields/limits";
 import {
   secretNameParameter,
   secretNamespaceParameter,

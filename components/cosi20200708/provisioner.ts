@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { provisionerNaming } from "../../provider/contracts/cosi-2020-07/provisioner";
+import { provisionerNaming } from "../../provider/contracts/driver-name";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { nameOfDriver as nameOf, resolveProvisioner, type DriverRules } from "../cosi-proposals/driver-name";
 import type { Installation } from "../kubernetes/installation";

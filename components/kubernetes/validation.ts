@@ -1,4 +1,4 @@
-import { parametersProblem } from "../../provider/contracts/fields/parameters";
+import { parametersProblem } from "../../provider/contracts/fields/limits";
 import { isRecord } from "../../provider/util/values";
 import { inspect } from "node:util";
 import * as pulumi from "@pulumi/pulumi";

@@ -8,9 +8,8 @@ import {
 } from "./contract";
 import { cosi202002 } from "./cosi-2020-02/adapter";
 import { cosi202007 } from "./cosi-2020-07/adapter";
-import { cosiV1alpha1 } from "./cosi-v1alpha1";
-import { bucketTerms } from "./terms";
-import { databaseV1alpha1, deploymentV1alpha1 } from "./deployment-v1alpha1";
+import { cosiV1alpha1, databaseV1alpha1, deploymentV1alpha1 } from "./v1alpha1-adapter";
+import { bucketTerms } from "./traits";
 
 const contracts: Readonly<Record<ContractName, Contract>> = {
   "cosi.v1alpha1": cosiV1alpha1,

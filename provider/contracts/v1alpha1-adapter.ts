@@ -6,8 +6,21 @@ import {
   type Protocol,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { driverNameFormat, isDriverName } from "./driver-name";
-import type { BucketInfo, Caller, Contract, DriverClient, DriverIdentity, UnaryMethod } from "./contract";
+import type {
+  BucketInfo,
+  Caller,
+  Contract,
+  DriverClient,
+  DriverIdentity,
+  UnaryMethod,
+  Readiness,
+} from "./contract";
 import { method, toMap, withReply } from "./generated-method";
+import { contractTraits } from "./traits";
+import {
+  ProvisionerService as DeploymentService,
+  type DeploymentStatusEnum,
+} from "../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 
 /** The names of a contract that is wire-compatible with cosi.v1alpha1. */
 export interface WireNames {
@@ -128,4 +141,73 @@ function readSignatureVersion(version: S3SignatureVersion): "S3V2" | "S3V4" | nu
       // An enum value from a later release.
       return null;
   }
+}
+
+const names: WireNames = {
+  services: "cosi.v1alpha1",
+  noun: "Bucket",
+  messages: { package: "cosi.v1alpha1", noun: "Bucket" },
+};
+
+/**
+ * The newer revision of cosi.v1alpha1. Delete and revoke contexts are always sent, and older drivers ignore them.
+ * Source: COSI specification, RPC Interface.
+ */
+export const cosiV1alpha1 = {
+  ...commonTraits,
+  ...contractTraits["cosi.v1alpha1"],
+  name: "cosi.v1alpha1",
+  descriptors: "cosi.v1alpha1",
+  limitsNames: true,
+  credentialsAreFree: false,
+  identify: identifyOf(names),
+  client: clientOf(names),
+} satisfies Contract;
+
+/**
+ * The messages of cosi.v1alpha1 under other names, plus an optional status RPC. Source: Deployment Interface;
+ * requirements, sections 3 and 4.
+ */
+export const deploymentV1alpha1 = contractOfPackage("deployment.v1alpha1", "Deployment");
+
+/** Differs from deployment.v1alpha1 only in its RPC paths (DEP-089). */
+export const databaseV1alpha1 = contractOfPackage("database.v1alpha1", "Database");
+
+function contractOfPackage(name: "deployment.v1alpha1" | "database.v1alpha1", noun: string): Contract {
+  const names: WireNames = {
+    services: name,
+    noun,
+    messages: { package: "deployment.v1alpha1", noun: "Deployment" },
+  };
+  return {
+    ...commonTraits,
+    ...contractTraits[name],
+    name,
+    descriptors: "deployment.v1alpha1",
+    limitsNames: false,
+    credentialsAreFree: true,
+    identify: identifyOf(names),
+    client: withReadiness(names),
+  };
+}
+
+function withReadiness(names: WireNames): (caller: Caller) => DriverClient {
+  const client = clientOf(names);
+  const getStatus = renamed(method("status", DeploymentService.driverGetDeploymentStatus), names);
+  return (caller) => ({
+    ...client(caller),
+    readiness: async ({ bucketId }, target) => {
+      const response = await caller.call(getStatus, { deploymentId: bucketId }, target);
+      return withReply(response, ({ deploymentStatus, message }) => ({
+        state: stateOf(deploymentStatus),
+        message,
+      }));
+    },
+  });
+}
+
+/** A missing status, or a member set to false, counts as pending. */
+function stateOf(status: DeploymentStatusEnum | undefined): Readiness["state"] {
+  const type = status?.type;
+  return type?.value === true ? type.$case : "pending";
 }

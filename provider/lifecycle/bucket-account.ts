@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { IssuedCredential } from "../contracts/contract";
-import { rememberCredentials } from "../contracts/credentials/remember";
+import { rememberCredentials } from "../contracts/credentials/masking";
 import { contractTraits } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import type { RunContext } from "../run/context";

@@ -1,6 +1,10 @@
 import { type handleUnaryCall, Metadata, type sendUnaryData, status } from "@grpc/grpc-js";
-import { ownerMetadata, requestMetadata } from "../../../provider/contracts/owner-metadata";
-import { storeMetadata, wrongStoreMetadata } from "../../../provider/contracts/store-metadata";
+import {
+  ownerMetadata,
+  requestMetadata,
+  storeMetadata,
+  wrongStoreMetadata,
+} from "../../../provider/contracts/metadata";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
 import { STATUS_CODE } from "./status";

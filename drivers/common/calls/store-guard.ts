@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ExpectedStore } from "../../../provider/contracts/store-metadata";
+import type { ExpectedStore } from "../../../provider/contracts/metadata";
 import { DriverError } from "../driver-error";
 
 /** Read-only access to the facts that identify a driver's store. */

@@ -31,7 +31,7 @@ import {
   writeIdentifier,
   type Values,
 } from "./fields";
-import { anyNaming } from "./naming";
+import { anyNaming } from "../driver-name";
 
 /** The proposal defines no error names, so only the gRPC code counts. */
 function readError(code: number): InterpretedError {

@@ -21,7 +21,7 @@ import { credentialEntries, readCredential, writeCredential } from "./credential
 import { errorReader } from "./errors";
 import { driverParameters, permissionsOf } from "./permissions";
 import { bucketInfoOf, contextOf, readContext } from "./provider-context";
-import { provisionerNaming } from "./provisioner";
+import { provisionerNaming } from "../driver-name";
 
 const createBucket = {
   ...method("create", CosiControllerService.createBucket),

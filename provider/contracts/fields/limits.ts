@@ -1,5 +1,5 @@
 import { traitsOf } from "../traits";
-import { isUnknown } from "../../util/values";
+import { isUnknown, containsUnknown, isRecord } from "../../util/values";
 import type { ContractName } from "../contract";
 
 /** Largest string field of the contract, in UTF-8 bytes. Source: COSI specification, Size Limits. */
@@ -43,4 +43,18 @@ export function mapSizeProblem(
     `has ${bytes} bytes in its keys and values, but the contract allows ${maximumMapBytes}. Shorten it, or set ` +
     "largeFields on the Driver if the driver supports larger fields"
   );
+}
+
+/** Returns why parameters are invalid, or `undefined`. Values can be secret and are never quoted. */
+export function parametersProblem(parameters: unknown, driver: DriverLimits): string | undefined {
+  if (containsUnknown(parameters)) return undefined;
+  if (!isRecord(parameters)) return "must be a map of strings";
+  const texts: Record<string, string> = {};
+  for (const [key, value] of Object.entries(parameters)) {
+    if (typeof value !== "string") {
+      return `has a value that is not a string at the key ${JSON.stringify(key)}. Quote the value`;
+    }
+    texts[key] = value;
+  }
+  return mapSizeProblem(texts, driver);
 }

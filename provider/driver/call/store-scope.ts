@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { ExpectedStore } from "../../contracts/store-metadata";
+import type { ExpectedStore } from "../../contracts/metadata";
 
 /** Overrides the store check. It is a variable because `destroy` runs no program. */
 export const acceptStoreVariable = "PULUMI_COSI_ACCEPT_STORE";

@@ -14,7 +14,7 @@ import {
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import type { ContractName } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
-import { isAddressKey } from "../../contracts/credentials/address-keys";
+import { isAddressKey } from "../../contracts/credentials/masking";
 import { secretsWithin } from "../../util/secrets/address-password";
 import { errorText } from "../../util/error-text";
 import { isRecord } from "../../util/values";

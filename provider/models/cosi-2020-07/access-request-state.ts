@@ -1,5 +1,5 @@
 import type { BucketInfo } from "../../contracts/contract";
-import { addressOutput } from "../../contracts/credentials/address-output";
+import { addressOutput } from "../../contracts/credentials/masking";
 import type { ObjectIdentity } from "../../kubernetes/object";
 import { withSecretCopy } from "../../lifecycle/class-edits";
 import { type ComponentInputs, type WithDrift, componentKeys, storedOutputs } from "../cosi-proposals/state";

@@ -1,4 +1,4 @@
-import { provisionerNaming } from "../../contracts/cosi-2020-07/provisioner";
+import { provisionerNaming } from "../../contracts/driver-name";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { containsUnknown, isRecord } from "../../util/values";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";

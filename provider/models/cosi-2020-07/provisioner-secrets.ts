@@ -1,4 +1,4 @@
-import { rememberCredentials } from "../../contracts/credentials/remember";
+import { rememberCredentials } from "../../contracts/credentials/masking";
 import { isRecord, isUnknown, readRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RejectedError } from "../../kubernetes/kubernetes-error";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { rememberCredentials } from "../../contracts/credentials/remember";
+import { rememberCredentials } from "../../contracts/credentials/masking";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { RejectedError } from "../../kubernetes/kubernetes-error";

@@ -1,5 +1,5 @@
 import type { Properties } from "../properties";
-import { deploymentProperties } from "../../contracts/terms";
+import { deploymentProperties } from "../../contracts/traits";
 
 /**
  * Inputs that can differ between a preview and its update: the start of a rotation, and secret flags, which some

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { AccessTerms, CallResult, CallTarget, GrantedAccess } from "../../contracts/contract";
 import { UnusableCredentialsError } from "../../contracts/credentials/reader";
 import { extensionClient } from "../../contracts/extension/client";
-import { ownerOf } from "../../contracts/owner-metadata";
+import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
 import { hasCode, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";

@@ -1,6 +1,6 @@
 import { knownContract } from "../../contracts/registry";
 import type { GrantedSecrets } from "../../contracts/credentials/reader";
-import { rememberCredentials } from "../../contracts/credentials/remember";
+import { rememberCredentials } from "../../contracts/credentials/masking";
 import { isUnknown } from "../../util/values";
 import type { KnownAccount } from "./account";
 import type { AccessInputs, ExistingAccount } from "./inputs";

@@ -10,7 +10,7 @@ import {
   UnusableCredentialsError,
   type GrantedCredentials,
 } from "../../contracts/credentials/reader";
-import { rememberCredentials } from "../../contracts/credentials/remember";
+import { rememberCredentials } from "../../contracts/credentials/masking";
 import type { RunContext } from "../../run/context";
 
 const noCredentials = "the driver returned no credentials, so workloads must use the platform's identity";

@@ -1,5 +1,5 @@
 import type { AccessOutputs } from "./state";
-import { isAddressKey } from "../../contracts/credentials/address-keys";
+import { isAddressKey } from "../../contracts/credentials/masking";
 import { secretEntries, type GrantedCredentials } from "../../contracts/credentials/reader";
 import { isRecord } from "../../util/values";
 import type { CredentialDetector } from "../../lifecycle/model";

@@ -20,7 +20,7 @@ import { identityChanges, isRecreated, keepNameFromUid } from "../../kubernetes/
 import { keepObjects } from "../../lifecycle/objects";
 import { computedName, nameProblem } from "../../contracts/fields/naming";
 import { duplicateNameProblem } from "../duplicate-name";
-import { parametersProblem } from "../../contracts/fields/parameters";
+import { parametersProblem } from "../../contracts/fields/limits";
 import type { RecordedRotation, Rotation } from "../../run/rotations";
 import { revokeNotFoundValues } from "../../run/deletion";
 import { warnOfPlainId } from "../../run/input-warnings";

@@ -5,7 +5,7 @@ import {
   type CredentialEntries,
   type GrantedSecrets,
 } from "../../contracts/credentials/reader";
-import { addressOutput } from "../../contracts/credentials/address-output";
+import { addressOutput } from "../../contracts/credentials/masking";
 import type { Credentials } from "../../contracts/credentials/credentials";
 import { referenceOutput } from "../driver/driver-reference";
 import { FailedResourceError } from "../../pulumi/failed";

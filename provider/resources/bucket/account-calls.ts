@@ -1,7 +1,7 @@
 import { requireRevoked } from "../../run/deletion";
 import type { GrantedAccess, IssuedCredential } from "../../contracts/contract";
 import { outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
-import { ownerOf, requestOf } from "../../contracts/owner-metadata";
+import { ownerOf, requestOf } from "../../contracts/metadata";
 import { connect } from "../driver/driver-reference";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";

@@ -5,7 +5,7 @@ import type {
   DeleteBucketRequest,
   IssuedCredential,
 } from "../../contracts/contract";
-import { ownerOf } from "../../contracts/owner-metadata";
+import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
 import { hasCode, outcomeIsUnknown, provesNothingCreated, succeededEarlier } from "../../driver/call/outcome";
 import type { DriverReference } from "../../driver/reference";

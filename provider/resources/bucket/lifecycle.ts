@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { bucketTerms } from "../../contracts/terms";
+import { bucketTerms } from "../../contracts/traits";
 import type { ContractTerms } from "../../contracts/contract";
 import { withoutOverridden } from "../../contracts/extension/declared";
 import { propertyName, contractTerms } from "../../contracts/registry";

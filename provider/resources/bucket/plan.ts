@@ -33,7 +33,7 @@ import { keepObjects } from "../../lifecycle/objects";
 import { takesGrantsAtCreate } from "../model-registry";
 import { nameProblem } from "../../contracts/fields/naming";
 import { duplicateNameProblem } from "../duplicate-name";
-import { parametersProblem } from "../../contracts/fields/parameters";
+import { parametersProblem } from "../../contracts/fields/limits";
 import { revokeNotFoundValues } from "../../run/deletion";
 import { warnOfPlainId, warnOfUnknownIdentity } from "../../run/input-warnings";
 import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement, warnOfSharedId } from "./retention";

@@ -1,6 +1,6 @@
 import type { AccessMode, AnonymousAccess, BucketInfo, Protocol } from "../../contracts/contract";
 import { contractTerms, contractOf } from "../../contracts/registry";
-import { addressOutput } from "../../contracts/credentials/address-output";
+import { addressOutput } from "../../contracts/credentials/masking";
 import { referenceOutput } from "../driver/driver-reference";
 import type { DriverReference } from "../../driver/reference";
 import { FailedResourceError } from "../../pulumi/failed";

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { addressOutput } from "../../contracts/credentials/address-output";
+import { addressOutput } from "../../contracts/credentials/masking";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { fieldAt, stringAt, stringsAt } from "../../kubernetes/fields";

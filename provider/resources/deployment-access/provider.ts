@@ -1,4 +1,4 @@
-import { deploymentProperties } from "../../contracts/terms";
+import { deploymentProperties } from "../../contracts/traits";
 import { hosted } from "../../pulumi/hosted";
 import { renamed } from "../../pulumi/renamed";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";

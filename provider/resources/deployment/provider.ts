@@ -1,8 +1,8 @@
 import { create, read, remove, update } from "../bucket/lifecycle";
 import { check, diff } from "../bucket/plan";
 import type { BucketInputs, BucketOutputs } from "../bucket/state";
-import { deploymentV1alpha1 } from "../../contracts/deployment-v1alpha1";
-import { deploymentProperties } from "../../contracts/terms";
+import { deploymentV1alpha1 } from "../../contracts/v1alpha1-adapter";
+import { deploymentProperties } from "../../contracts/traits";
 import { withStoreRecord } from "../driver/store-record";
 import { hosted } from "../../pulumi/hosted";
 import { renamed } from "../../pulumi/renamed";

@@ -1,7 +1,6 @@
 import type { IssuedCredential } from "../../contracts/contract";
 import { contractTerms, identifyMethod } from "../../contracts/registry";
-import { ownerOf } from "../../contracts/owner-metadata";
-import type { ExpectedStore } from "../../contracts/store-metadata";
+import { ownerOf, type ExpectedStore } from "../../contracts/metadata";
 import { acceptStoreVariable, storeScope, type StoreScope } from "../../driver/call/store-scope";
 import { withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";

@@ -1,4 +1,4 @@
-import { rememberCredentials } from "../../contracts/credentials/remember";
+import { rememberCredentials } from "../../contracts/credentials/masking";
 import { secretFormat, type DataObjectInputs } from "../../kubernetes/data-object-format";
 import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object";
 import type { SecretHooks } from "../../lifecycle/hooks";

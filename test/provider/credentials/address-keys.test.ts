@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isAddressKey } from "../../../provider/contracts/credentials/address-keys";
+import { isAddressKey } from "../../../provider/contracts/credentials/masking";
 
 describe("isAddressKey", () => {
   it("is true for location keys in any spelling", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { addressOutput } from "../../../provider/contracts/credentials/address-output";
+import { addressOutput } from "../../../provider/contracts/credentials/masking";
 import type { AccessOutputs } from "../../../provider/resources/bucket-access/state";
 import { holdsSecret, isSecretOutput, secretOutput } from "../../../provider/util/values";
 import { accessRequestOutputs } from "../../../provider/models/cosi-2020-07/access-request-state";

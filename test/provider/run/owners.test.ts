@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { ownerMetadata } from "../../../provider/contracts/owner-metadata";
+import { ownerMetadata } from "../../../provider/contracts/metadata";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";

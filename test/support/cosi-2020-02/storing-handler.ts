@@ -10,7 +10,7 @@ import {
   RevokeBucketAccessResponse,
   S3SignatureVersion,
 } from "../../../gen/cosi-2020-02/cosi/v1/cosi";
-import { requestMetadata } from "../../../provider/contracts/owner-metadata";
+import { requestMetadata } from "../../../provider/contracts/metadata";
 import { paths, place } from "../cosi-2020-02";
 import type { Answer, RecordedCall } from "../fake-driver";
 import { StoringFake, type CallOf } from "../workflows/storing-fake";

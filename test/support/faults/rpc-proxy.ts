@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import { ownerMetadata, requestMetadata } from "../../../provider/contracts/owner-metadata";
+import { ownerMetadata, requestMetadata } from "../../../provider/contracts/metadata";
 import { paths } from "../cosi-v1alpha1";
 import { FakeDriver, type Answer } from "../fake-driver";
 

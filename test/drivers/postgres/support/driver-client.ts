@@ -10,7 +10,7 @@ import {
   IdentityClient,
   ProvisionerClient,
 } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
-import { ownerMetadata } from "../../../../provider/contracts/owner-metadata";
+import { ownerMetadata } from "../../../../provider/contracts/metadata";
 import { type Params, promised, within } from "../../common/calls";
 
 /** A plain gRPC client without product logic. */

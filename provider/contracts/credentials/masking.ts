@@ -1,0 +1,54 @@
+import { secretsWithin } from "../../util/secrets/address-password";
+import type { Logger } from "../../util/logger";
+import { isRecord, secretOutput } from "../../util/values";
+
+/** Matches driver keys such as `bucketName` and Secret keys such as `AWS_ENDPOINT_URL_S3`. */
+const addressKey = /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername|bucket|pathstyle)$/;
+
+/** Matches the last word of keys such as `PGHOST`, `dbPort` and `sslmode`. */
+const locationWord = /^(?:pg)?(?:host|hostname|hostaddr|port|database|dbname|sslmode)$/;
+
+/** Splits `dbPort`, `DB_PORT` and `db.port` alike. */
+const wordBoundary = /[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])/;
+
+/** True for a credential key that only locates a bucket or database. Masking it would make messages unreadable. */
+export function isAddressKey(key: string): boolean {
+  const last = key
+    .split(wordBoundary)
+    .filter((word) => word !== "")
+    .at(-1);
+  return (
+    locationWord.test((last ?? "").toLowerCase()) ||
+    addressKey.test(key.toLowerCase().replaceAll(/[^a-z0-9]/g, ""))
+  );
+}
+
+/** Users can store the endpoint under any key. */
+const origin = /^https?:\/\/[\w.-]+(:\d+)?$/;
+
+/**
+ * Masks credentials in all later messages. In addresses, only embedded passwords are masked.
+ *
+ * @param names Public names of the resource, which a driver may repeat among the credentials.
+ */
+export function rememberCredentials(
+  log: Logger,
+  values: Readonly<Record<string, string>>,
+  names: readonly (string | null)[] = [],
+): void {
+  for (const [key, value] of Object.entries(values)) {
+    const secrets = [...(isAddressKey(key) || origin.test(value) ? [] : [value]), ...secretsWithin(value)];
+    for (const secret of secrets) if (!names.includes(secret)) log.secrets.remember(secret);
+  }
+}
+
+/** Marks an output as secret if any address in it contains a password or a signature. */
+export function addressOutput<T>(value: T): T {
+  return embedsSecret(value) ? secretOutput(value) : value;
+}
+
+function embedsSecret(value: unknown): boolean {
+  if (typeof value === "string") return secretsWithin(value).length > 0;
+  if (Array.isArray(value)) return value.some(embedsSecret);
+  return isRecord(value) && Object.values(value).some(embedsSecret);
+}
