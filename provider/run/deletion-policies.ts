@@ -2,7 +2,7 @@ import { traitsOf } from "../contracts/traits";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { describeResource } from "../util/type-token";
 import type { DriverReference } from "../driver/reference";
-import { digest } from "../util/values";
+import { digest, isUnknown } from "../util/values";
 
 interface BucketIdentity {
   readonly driver: DriverReference;
@@ -139,4 +139,28 @@ function recordedKey(bucket: BucketIdentity): string {
 
 function claimKey({ kubernetes, namespace, name }: ClaimIdentity): string {
   return digest([kubernetes?.clusterUid ?? null, kubernetes?.stackId ?? null, namespace, name]);
+}
+
+/** A claim in the state. Absent on create and during a replacement. */
+type RecordedClaim = { readonly uid: string } | null | undefined;
+
+/**
+ * The claims for which the program sets `protectData: false`.
+ *
+ * Before the engine replaces a claim, it diffs the bucket with its old inputs. The claim's binding is checked earlier
+ * and records the new setting here. The key is the claim's UID, because aliases, stack renames and state moves change URNs.
+ */
+export class DataProtection {
+  readonly #disabled = new Set<string>();
+
+  set(claim: RecordedClaim, protectData: boolean | null | undefined): void {
+    const uid = claim?.uid ?? "";
+    if (uid === "" || isUnknown(uid)) return;
+    if (protectData === false) this.#disabled.add(uid);
+    else this.#disabled.delete(uid);
+  }
+
+  isDisabled(claim: RecordedClaim): boolean {
+    return this.#disabled.has(claim?.uid ?? "");
+  }
 }

@@ -3,7 +3,7 @@ import type { ContractName } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
 import { recoveryOf } from "./codes";
 import { DriverError } from "./driver-error";
-import { WrongDriverError } from "./wrong-driver-error";
+import { WrongDriverError } from "./guard";
 
 /** True if the failed call may have taken effect. */
 export function outcomeIsUnknown(error: unknown): boolean {

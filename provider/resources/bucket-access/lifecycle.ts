@@ -25,7 +25,7 @@ import {
   setAdditionalBuckets,
 } from "./calls";
 import { adopted, adoptedAccount, retainedAccount } from "./existing-account";
-import { type KnownAccount, issuedFields } from "./account";
+import { issuedFields, warnOfSharedAccount, type KnownAccount } from "./account";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs, type CheckedInputs } from "./inputs";
 import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
@@ -47,7 +47,6 @@ import {
 import { errorDetail, withCode, CosiError } from "../../util/errors";
 import { requireRecorded } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
-import { warnOfSharedAccount } from "./shared-account";
 import { followStoreAddress } from "./store-address";
 
 export async function create(

@@ -8,29 +8,32 @@ import { requestedAccount, ownedAccount, type AccessOutputs } from "./state";
 import type { AuthenticationType } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
-import { keepClassDriver } from "../driver/class-driver";
-import { validateContractChange } from "../driver/contract-change";
+import {
+  keepClassDriver,
+  validateContractChange,
+  keepClassCopy,
+  keepParent,
+  duplicateNameProblem,
+  warnOfPlainId,
+} from "../shared-plan";
 import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { containsUnknown, isUnknown, sameValue, withoutNulls, isRecord } from "../../util/values";
 import { identityChanges, isRecreated, keepNameFromUid } from "../../kubernetes/identity";
 import { keepObjects } from "../../lifecycle/objects";
 import { computedName, nameProblem } from "../../contracts/fields/naming";
-import { duplicateNameProblem } from "../duplicate-name";
 import { parametersProblem } from "../../contracts/fields/limits";
 import type { RecordedRotation, Rotation } from "../../run/rotations";
 import { revokeNotFoundValues } from "../../run/deletion";
-import { warnOfPlainId } from "../../run/input-warnings";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
 import { checkAdditionalBuckets } from "./additional-buckets";
 import { secretOptionNames, validateSecretOptions } from "./secret-data";
 import { LayoutError } from "./secret-layouts";
-import { warnOfSharedAccount } from "./shared-account";
+import { warnOfSharedAccount } from "./account";
 import { guardReplacement } from "./replacement";
 
 const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];

@@ -20,11 +20,17 @@ import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
 import type { AccessMode, AnonymousAccess, Protocol } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
-import { keepClassDriver } from "../driver/class-driver";
-import { validateContractChange } from "../driver/contract-change";
+import {
+  keepClassDriver,
+  validateContractChange,
+  keepClassCopy,
+  keepParent,
+  duplicateNameProblem,
+  warnOfPlainId,
+  warnOfUnknownIdentity,
+} from "../shared-plan";
 import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
@@ -32,10 +38,8 @@ import { warnOfLongId } from "../../driver/issued-fields";
 import { keepObjects } from "../../lifecycle/objects";
 import { takesGrantsAtCreate } from "../model-registry";
 import { nameProblem } from "../../contracts/fields/naming";
-import { duplicateNameProblem } from "../duplicate-name";
 import { parametersProblem } from "../../contracts/fields/limits";
 import { revokeNotFoundValues } from "../../run/deletion";
-import { warnOfPlainId, warnOfUnknownIdentity } from "../../run/input-warnings";
 import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement, warnOfSharedId } from "./retention";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";

@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import type { CallTarget } from "../../../provider/contracts/contract";
 import { Connection } from "../../../provider/driver/connection";
 import { DriverError } from "../../../provider/driver/call/driver-error";
-import { WrongDriverError } from "../../../provider/driver/call/wrong-driver-error";
+import { WrongDriverError } from "../../../provider/driver/call/guard";
 import { sleep } from "../../../provider/driver/call/retry";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, driverName, paths, secretKey } from "../../support/cosi-v1alpha1";

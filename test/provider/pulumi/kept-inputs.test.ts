@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { keepClassCopy, keepParent } from "../../../provider/pulumi/kept-inputs";
+import { keepClassCopy, keepParent } from "../../../provider/resources/shared-plan";
 
 describe("keepParent", () => {
   const kept = (olds: { name?: string; parent?: string }, inputs: { parent?: string }) => {

@@ -1,0 +1,178 @@
+import type { Parameters } from "../pulumi/secret-input";
+import { sameValue, isRecord, containsUnknown, isUnknown } from "../util/values";
+import { modelNamed } from "./model-registry";
+import { currentReference, isOtherDriver } from "./driver/driver-reference";
+import { sharesIds, type DriverReference } from "../driver/reference";
+import type { RunContext } from "../run/context";
+import { propertyName, contractTerms } from "../contracts/registry";
+import type { CheckFailures } from "../pulumi/check-failures";
+import { describeDriver } from "../driver/settings";
+import type { OwnershipIndex } from "../run/ownership";
+import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
+import { describeResource } from "../util/type-token";
+
+/**
+ * Preserves the parent that a name was derived from, so that a rename with an alias changes nothing.
+ *
+ * @param olds Empty on create and during a replacement.
+ */
+export function keepParent(
+  olds: { readonly name?: string; readonly parent?: string },
+  inputs: { parent?: string },
+): void {
+  if (olds.name === undefined) return;
+  if (olds.parent === undefined) delete inputs.parent;
+  else inputs.parent = olds.parent;
+}
+
+/**
+ * Preserves the values copied from a class while the class name is unchanged. Copied parameters can become
+ * secret later, but never stop being secret.
+ */
+export function keepClassCopy<Inputs extends Parameters>(
+  olds: Partial<Inputs>,
+  inputs: Inputs,
+  className: keyof Inputs,
+  copied: readonly (keyof Inputs)[],
+): void {
+  if (olds[className] === undefined || olds[className] !== inputs[className]) return;
+  const isSecretNow = inputs.secretParameters === true && sameValue(olds.parameters, inputs.parameters);
+  for (const key of copied) {
+    const value = olds[key];
+    if (value === undefined) Reflect.deleteProperty(inputs, key);
+    else inputs[key] = value;
+  }
+  if (olds.secretParameters === true || isSecretNow) inputs.secretParameters = true;
+  else delete inputs.secretParameters;
+}
+
+/**
+ * Keeps a resource on its original driver when its class is pointed at a different one. Applies to models whose
+ * classes name a provisioner.
+ *
+ * @returns True if the driver was kept. `check` must then mark its secrets, because they no longer come from the
+ * program.
+ */
+export function keepClassDriver<Inputs extends { driver: DriverReference; objects?: { model: string } }>(
+  ctx: RunContext,
+  olds: Partial<Inputs>,
+  inputs: Inputs,
+  className: keyof Inputs,
+): boolean {
+  const { driver } = olds;
+  if (driver === undefined || olds[className] === undefined || olds[className] !== inputs[className])
+    return false;
+  const { objects } = inputs;
+  if (objects === undefined || !isRecord(objects) || !modelNamed(objects.model).namesProvisioners)
+    return false;
+  if (!isOtherDriver(driver, inputs.driver)) return false;
+  inputs.driver = currentReference(ctx, driver);
+  return true;
+}
+
+interface Entry {
+  readonly driver?: DriverReference;
+  readonly name?: string;
+  readonly objects?: { readonly model: string };
+}
+
+/**
+ * Rejects a change of the Driver's contract, because the new contract could not revoke or delete the existing
+ * resource. Switching to another Driver is allowed and replaces the resource.
+ */
+export function validateContractChange(
+  failures: CheckFailures,
+  olds: Entry,
+  driver: DriverReference,
+  isAccess = false,
+): void {
+  const problem = contractChangeProblem(olds, driver, isAccess);
+  if (problem !== undefined) failures.add("driver", problem);
+}
+
+function contractChangeProblem(
+  { driver: before, name, objects }: Entry,
+  driver: DriverReference,
+  isAccess: boolean,
+): string | undefined {
+  if (before === undefined || sharesIds(before.contract, driver.contract) || isOtherDriver(before, driver)) {
+    return undefined;
+  }
+  const { object } = contractTerms(before);
+  const what = `the ${isAccess ? "access" : object}${name === undefined ? "" : ` ${name}`}`;
+  const existingId =
+    objects === undefined
+      ? propertyName(before, "existingBucketId")
+      : modelNamed(objects.model).advice.existingId;
+  const there = isAccess ? "grant the access again there" : `adopt the ${object} there with ${existingId}`;
+  return (
+    `now has the contract ${driver.contract}, but ${what} was created with ${before.contract}, which has incompatible ids. ` +
+    `Keep this Driver on ${before.contract}, add a second Driver with ${driver.contract}, and ${there}.`
+  );
+}
+
+export interface Sender {
+  readonly driver: DriverReference;
+  readonly name: string | undefined;
+  /** The resource as the program declares it. */
+  readonly resource: {
+    readonly logicalName: string;
+    readonly parent?: string;
+    readonly objects?: { readonly model: string };
+  };
+}
+
+/**
+ * Reports a name that another resource sends to the same driver. The driver would return the same object to
+ * both.
+ */
+export function duplicateNameProblem(
+  ownership: OwnershipIndex,
+  kind: string,
+  { driver, name, resource: { logicalName, parent, objects } }: Sender,
+): string | undefined {
+  if (name === undefined || containsUnknown([name, parent])) return undefined;
+  const other = ownership.reserveName({ driver, ids: [[name]] }, describeResource(logicalName, parent));
+  if (other === undefined) return undefined;
+  const to = isUnknown(driver.driverName)
+    ? `the driver at ${describeDriver(driver)}`
+    : `driver ${driver.driverName}`;
+  // Other claims derive their bucket names from UIDs, which cannot collide.
+  const input = objects?.model === objectBucketModel ? "bucketName" : "name";
+  return (
+    `${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${other}. Give one of them another ` +
+    `${input}. After a rename, change the new resource.`
+  );
+}
+
+/** Pulumi never encrypts resource ids, so a secret name that becomes one is exposed. */
+export function warnOfPlainId(ctx: RunContext, kind: string, logicalName: string, properties: string): void {
+  ctx.log.warn(
+    kind,
+    logicalName,
+    `${properties} is marked as secret, but still appears in plain text in state and previews, because it is ` +
+      `the resource id. Use a value that is not secret.`,
+  );
+}
+
+/**
+ * Warns that a previewed update may turn into a replacement, because an identifying input is unknown.
+ *
+ * @param given The identifying inputs by property name.
+ */
+export function warnOfUnknownIdentity(
+  ctx: RunContext,
+  kind: string,
+  name: string,
+  given: Readonly<Record<string, string | undefined>>,
+): void {
+  for (const [property, value] of Object.entries(given)) {
+    if (!isUnknown(value)) continue;
+    ctx.log.warn(
+      kind,
+      name,
+      `${property} is not known yet. If it changes, the ${kind} and all its accesses are replaced and their ` +
+        `keys revoked. This preview does not show that.`,
+    );
+  }
+}
