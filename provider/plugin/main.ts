@@ -1,6 +1,5 @@
 #!/usr/bin/env node
 /** `pulumi-resource-cosi` serves the core resources to other languages. It prints its loopback port for the engine. */
-import * as fs from "node:fs";
 import * as grpc from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { engineArgument, serveEngine } from "../util/host-process";
@@ -9,12 +8,12 @@ import schema from "./schema.json";
 import { providerService } from "./service";
 import type { RunContext } from "../run/context";
 import { processContext } from "../run/process-context";
+import { packageVersion } from "../util/package-info";
 
 const unlimited = { "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 };
 
 async function serve(ctx: RunContext): Promise<number> {
-  const manifest = fs.readFileSync(require.resolve("pulumi-cosi/package.json"), "utf8");
-  const { version } = JSON.parse(manifest) as { readonly version: string };
+  const version = packageVersion();
   const server = new grpc.Server(unlimited);
   server.addService(
     ResourceProviderService,

@@ -18,15 +18,15 @@ export type CompleteProvider<Inputs, Outputs> = Required<
   Pick<ResourceProvider<Inputs, Outputs>, "configure">;
 
 /**
- * Adapts a provider to Pulumi's host. Decodes and encodes the stored properties, treats `null` inputs as omitted,
- * formats errors, and exits when the engine does.
+ * Adapts a provider to Pulumi's host. Passes the stack's configuration to the cluster pool, decodes and encodes the
+ * stored properties, treats `null` inputs as omitted, formats errors, and exits when the engine does.
  */
 export function hosted<Inputs extends object, Outputs extends object>(
   ctx: RunContext,
   provider: CompleteProvider<Inputs, Outputs>,
 ): CompleteProvider<Inputs, Outputs> {
   return {
-    ...provider,
+    configure: ctx.clusters.configure,
     check: (olds, news) =>
       call(ctx, news, async ({ storeInputs }) => {
         const before = decodeState(olds);

@@ -18,9 +18,11 @@ export function renamed<Inputs extends object, Outputs extends object>(
   // The types cannot express the renaming.
   const inputs = (properties: object): Inputs => toInternal(properties) as Inputs;
   const outputs = (properties: object): Outputs => toInternal(properties) as Outputs;
-  const { configure } = provider;
+  // The partial state of a failed resource is renamed too.
+  const renameFailure = (error: unknown): never => {
+    throw withProperties(error, toPublic);
+  };
   return {
-    ...(configure === undefined ? {} : { configure: (request) => configure.call(provider, request) }),
     check: async (olds, news) => {
       const { inputs: checked, ...result } = await provider.check(inputs(olds), inputs(news));
       return { ...result, ...(checked === undefined ? {} : { inputs: toPublic(checked) }) };
@@ -30,7 +32,7 @@ export function renamed<Inputs extends object, Outputs extends object>(
       return { ...result, replaces: (result.replaces ?? []).map((property) => names[property] ?? property) };
     },
     create: async (news) => {
-      const { id, outs } = await renamingFailure(() => provider.create(inputs(news)), toPublic);
+      const { id, outs } = await provider.create(inputs(news)).catch(renameFailure);
       return { id, outs: toPublic(outs ?? {}) };
     },
     read: async (id, props) => {
@@ -43,26 +45,11 @@ export function renamed<Inputs extends object, Outputs extends object>(
       };
     },
     update: async (id, olds, news) => {
-      const { outs } = await renamingFailure(
-        () => provider.update(id, outputs(olds), inputs(news)),
-        toPublic,
-      );
+      const { outs } = await provider.update(id, outputs(olds), inputs(news)).catch(renameFailure);
       return { outs: toPublic(outs ?? {}) };
     },
     delete: (id, props) => provider.delete(id, outputs(props)),
   };
-}
-
-/** Also renames the partial state of a failed resource. */
-async function renamingFailure<Result>(
-  call: () => Promise<Result>,
-  toPublic: (properties: object) => Properties,
-): Promise<Result> {
-  try {
-    return await call();
-  } catch (error) {
-    throw withProperties(error, toPublic);
-  }
 }
 
 function withNames(properties: object, names: Readonly<Record<string, string>>): Properties {

@@ -9,7 +9,6 @@ import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
 import type { RetiringAccount } from "../../run/rotations";
 import { errorText } from "../../util/error-text";
-import { select } from "../../util/select";
 import { describeResource } from "../../util/type-token";
 import { deleteAtDriver, secretsField } from "../bucket/calls";
 import { accessLifecycle } from "../model-registry";
@@ -45,7 +44,7 @@ import {
   sharesLogin,
 } from "./replacement";
 import { errorDetail, withCode, CosiError } from "../../util/errors";
-import { requireRecorded } from "../../kubernetes/recorded";
+import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
 import { followStoreAddress } from "./store-address";
 
@@ -69,7 +68,6 @@ export async function create(
 /** Applies changed inputs and repairs the Kubernetes objects. Grants again only if there are no usable credentials. */
 export async function update(
   ctx: RunContext,
-  _id: string,
   olds: AccessOutputs,
   news: AccessInputs,
 ): Promise<pulumi.dynamic.UpdateResult<AccessOutputs>> {
@@ -174,8 +172,7 @@ export async function read(
     outputs.keyRejected = true;
     outputs.drift = [...(outputs.drift ?? []), "the store rejects the key"];
   }
-  // Pulumi gives the inputs the type of the outputs.
-  return { id, props: outputs, inputs: select(outputs, inputKeys) as AccessOutputs };
+  return refreshed(id, outputs, inputKeys);
 }
 
 /** True if the key has to be reissued. An inconclusive probe keeps the previous finding. */
@@ -193,7 +190,7 @@ async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<b
 }
 
 /** Revokes the account, then releases its Kubernetes objects. */
-export async function remove(ctx: RunContext, _id: string, outputs: AccessOutputs): Promise<void> {
+export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
   if (outputs.objects !== undefined)

@@ -11,13 +11,12 @@ import { processContext } from "../../run/process-context";
 /** The operations that `BucketAccess` and `DeploymentAccess` share. */
 export function accessOperations(ctx: RunContext, resourceKind: string) {
   return withStoreRecord<AccessInputs, AccessOutputs>(ctx, {
-    configure: ctx.clusters.configure,
     check: (olds, news) => Promise.resolve(check(ctx, olds, news, resourceKind)),
     diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
     create: (inputs) => create(ctx, inputs),
     read: (id, props) => read(ctx, id, props),
-    update: (id, olds, news) => update(ctx, id, olds, news),
-    delete: (id, outputs) => remove(ctx, id, outputs),
+    update: (_id, olds, news) => update(ctx, olds, news),
+    delete: (_id, outputs) => remove(ctx, outputs),
   });
 }
 

@@ -1,5 +1,4 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { bucketTerms } from "../../contracts/traits";
 import type { ContractTerms } from "../../contracts/contract";
 import { withoutOverridden } from "../../contracts/extension/declared";
 import { propertyName, contractTerms } from "../../contracts/registry";
@@ -12,7 +11,6 @@ import { FailedResourceError, withNothingCreated, withProperties } from "../../p
 import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
-import { select } from "../../util/select";
 import { describeResource } from "../../util/type-token";
 import { bucketLifecycle } from "../model-registry";
 import { grantForBucket, recoverAccount, revokeBucketAccount } from "./account-calls";
@@ -35,6 +33,7 @@ import {
 } from "./state";
 import { waitUntilReady } from "./readiness";
 import { CosiError } from "../../util/errors";
+import { refreshed } from "../../kubernetes/recorded";
 
 /** Creates or adopts the bucket. */
 export async function create(
@@ -49,7 +48,6 @@ export async function create(
 /** Completes a failed create, or applies in-place changes and restores the Kubernetes objects. */
 export async function update(
   ctx: RunContext,
-  _id: string,
   olds: BucketOutputs,
   news: BucketInputs,
 ): Promise<pulumi.dynamic.UpdateResult<BucketOutputs>> {
@@ -125,8 +123,8 @@ async function resend(
 export async function read(
   ctx: RunContext,
   id: string,
-  props?: BucketOutputs,
-  { object, properties }: ContractTerms = bucketTerms,
+  props: BucketOutputs | undefined,
+  { object, properties }: ContractTerms,
 ): Promise<pulumi.dynamic.ReadResult<BucketOutputs>> {
   if (props?.schemaVersion === undefined) {
     throw new CosiError(
@@ -144,12 +142,11 @@ export async function read(
     ...(props.parametersUnsettled === true ? { parametersUnsettled: true } : {}),
     ...(props.notReady === true ? { notReady: true } : {}),
   };
-  // Pulumi uses one type for inputs and outputs here.
-  return { id, props: outputs, inputs: select(outputs, inputKeys) as BucketOutputs };
+  return refreshed(id, outputs, inputKeys);
 }
 
 /** Applies the deletion policy, then releases the Kubernetes objects. */
-export async function remove(ctx: RunContext, _id: string, recorded: BucketOutputs): Promise<void> {
+export async function remove(ctx: RunContext, recorded: BucketOutputs): Promise<void> {
   ctx.deletionPolicies.takePlannedDelete(recorded);
   maskParameters(ctx, recorded);
   rememberAccount(ctx, recorded);

@@ -2,31 +2,32 @@ import { create, read, remove, update } from "./lifecycle";
 import { check, diff } from "./plan";
 import type { BucketInputs, BucketOutputs } from "./state";
 import { withStoreRecord } from "../driver/store-record";
-import { hosted } from "../../pulumi/hosted";
+import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { withSettings } from "./settings";
+import type { ContractTerms } from "../../contracts/contract";
+import { bucketTerms } from "../../contracts/traits";
+
+/** The operations that `Bucket` and `Deployment` share. */
+export function bucketOperations(
+  ctx: RunContext,
+  terms: ContractTerms,
+): CompleteProvider<BucketInputs, BucketOutputs> {
+  return {
+    check: (olds, news) => Promise.resolve(check(ctx, olds, news, terms.resource)),
+    diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+    create: (inputs) => create(ctx, inputs),
+    read: (id, props) => read(ctx, id, props, terms),
+    update: (_id, olds, news) => update(ctx, olds, news),
+    delete: (_id, recorded) => remove(ctx, recorded),
+  };
+}
 
 export function createProvider(ctx: RunContext) {
-  return hosted(
-    ctx,
-    withTypeValidation<BucketInputs, BucketOutputs>(
-      "Bucket",
-      withStoreRecord(
-        ctx,
-        withSettings(ctx, {
-          configure: ctx.clusters.configure,
-          check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
-          diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-          create: (inputs) => create(ctx, inputs),
-          read: (id, props) => read(ctx, id, props),
-          update: (id, olds, news) => update(ctx, id, olds, news),
-          delete: (id, recorded) => remove(ctx, id, recorded),
-        }),
-      ),
-    ),
-  );
+  const operations = withSettings(ctx, bucketOperations(ctx, bucketTerms));
+  return hosted(ctx, withTypeValidation("Bucket", withStoreRecord(ctx, operations)));
 }
 
 export const provider = createProvider(processContext);

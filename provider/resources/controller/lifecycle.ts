@@ -48,7 +48,6 @@ export function controlledProvider(
 ): CompleteProvider<ControlledInputs, ControlledOutputs> {
   const lifecycle = new Lifecycle(ctx, model);
   return hosted<ControlledInputs, ControlledOutputs>(ctx, {
-    configure: ctx.clusters.configure,
     check: (olds, news) => Promise.resolve(check(ctx, model, olds, news)),
     diff: (_id, olds, news) => Promise.resolve(diff(ctx, model, olds, news)),
     create: (inputs) => lifecycle.create(inputs),

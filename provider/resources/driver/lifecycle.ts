@@ -25,7 +25,6 @@ export async function create(
 /** Verifies the name with the new settings. The seed never changes, because generated names depend on it. */
 export async function update(
   ctx: RunContext,
-  _id: string,
   olds: DriverOutputs,
   args: DriverInputs,
 ): Promise<pulumi.dynamic.UpdateResult<DriverOutputs>> {

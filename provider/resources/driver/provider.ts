@@ -13,12 +13,11 @@ export function createProvider(ctx: RunContext) {
     withTypeValidation<DriverInputs, DriverOutputs>(
       "Driver",
       withCapabilities(ctx, {
-        configure: ctx.clusters.configure,
         check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
         diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
         create: (inputs) => create(ctx, inputs),
         read: (id, props) => Promise.resolve(read(id, props)),
-        update: (id, olds, news) => update(ctx, id, olds, news),
+        update: (_id, olds, news) => update(ctx, olds, news),
         // The driver is external, or exits with this process.
         delete: () => Promise.resolve(),
       }),

@@ -1,26 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { dataObjectProvider } from "./data-object";
-import type { DataFormat, DataOwner, DataObjectInputs } from "../../kubernetes/data-object-format";
-import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object";
+import { DynamicResource } from "../../pulumi/resource";
+import { dataObjectProvider, type DataObjectArgs } from "./data-object";
+import type { DataFormat, DataObjectInputs } from "../../kubernetes/data-object-format";
+import { dataObjectKeys, dataObjectOutputs } from "../../lifecycle/data-object";
 import { configMapKind } from "../../kubernetes/object";
-import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-export interface ConfigMapArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  namespace: pulumi.Input<string>;
-  name: pulumi.Input<string>;
-  /** Written as the ownerReference, whose UID proves ownership. */
-  owner: DeepInput<DataOwner>;
+export interface ConfigMapArgs extends DataObjectArgs {
   /** Must not contain secrets. */
   data: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  labels?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  /** Finalizer that keeps the ConfigMap until this resource is deleted. @default none */
-  finalizer?: string | undefined;
 }
 
 /**
@@ -51,14 +41,14 @@ const configMapFormat: DataFormat = {
 };
 
 export function createProvider(ctx: RunContext) {
-  return hosted<DataObjectInputs, DataObjectInputs & DataObjectRecord>(ctx, {
-    ...dataObjectProvider<DataObjectInputs>(ctx, {
+  return hosted(
+    ctx,
+    dataObjectProvider<DataObjectInputs>(ctx, {
       format: configMapFormat,
       inputKeys: dataObjectKeys,
       outputsOf: dataObjectOutputs,
     }),
-    configure: ctx.clusters.configure,
-  });
+  );
 }
 
 export const provider = createProvider(processContext);

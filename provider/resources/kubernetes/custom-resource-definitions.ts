@@ -56,8 +56,6 @@ const establishedWaitMs = 30_000;
 
 export function createProvider(ctx: RunContext) {
   return hosted<CrdInputs, CrdOutputs>(ctx, {
-    configure: ctx.clusters.configure,
-
     async check(olds, news) {
       ctx.identity.recordInstallation(news.givenStackId);
       const failures = new CheckFailures();
@@ -387,9 +385,6 @@ function outputsOf(outputs: CrdOutputs): CrdOutputs {
 function managedCrds({
   model,
   external,
-}: {
-  model: string;
-  external?: boolean;
-}): readonly CustomResourceDefinition[] {
+}: Pick<CrdInputs, "model" | "external">): readonly CustomResourceDefinition[] {
   return external === true ? [] : crdsOf(model);
 }

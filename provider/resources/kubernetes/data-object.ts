@@ -14,7 +14,7 @@ import { pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
-import { keepTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import {
   createOrUpdate,
   removeDataObject,
@@ -26,8 +26,22 @@ import { partialFailure } from "../../lifecycle/object-provider";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
+import type { DeepInput } from "../../pulumi/resource";
 
-export interface DataObjectKind<Inputs, Outputs> {
+/** The arguments that Secret and ConfigMap share. */
+export interface DataObjectArgs {
+  kubernetes: DeepInput<KubernetesTarget>;
+  namespace: pulumi.Input<string>;
+  name: pulumi.Input<string>;
+  /** Written as the ownerReference, whose UID proves ownership. */
+  owner: DeepInput<DataOwner>;
+  labels?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
+  /** Finalizer that keeps the object until this resource is deleted. @default none */
+  finalizer?: string | undefined;
+}
+
+interface DataObjectKind<Inputs, Outputs> {
   readonly format: DataFormat;
   /** Inputs that `read` returns. */
   readonly inputKeys: readonly (keyof Inputs & keyof Outputs)[];

@@ -5,12 +5,13 @@ import { describe, type KubernetesKind, type KubernetesObject } from "../../kube
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { CosiError } from "../../util/errors";
 import { isUnknown, sameValue } from "../../util/values";
+import type { ArgsOf } from "../../lifecycle/object-provider";
 
 export interface LookupInputs {
   kubernetes: KubernetesTarget | null;
@@ -46,11 +47,7 @@ export class Lookup extends DynamicResource {
   declare readonly authenticationType: pulumi.Output<string | null>;
   declare readonly parameters: pulumi.Output<Record<string, string> | null>;
 
-  constructor(
-    name: string,
-    args: { [Key in keyof LookupInputs]: DeepInput<LookupInputs[Key]> },
-    opts: pulumi.CustomResourceOptions,
-  ) {
+  constructor(name: string, args: ArgsOf<LookupInputs>, opts: pulumi.CustomResourceOptions) {
     const outputs = { deletionPolicy: undefined, authenticationType: undefined, parameters: undefined };
     super("cosi/kubernetes", "Lookup", "resources/kubernetes/lookup", name, { ...outputs, ...args }, opts);
   }
@@ -64,8 +61,6 @@ export function createProvider(ctx: RunContext) {
   const stored = (state: LookupOutputs) => ({ ...state, kubernetes: targetOutput(state.kubernetes) });
 
   return hosted<LookupInputs, LookupOutputs>(ctx, {
-    configure: ctx.clusters.configure,
-
     check(olds: Partial<LookupInputs>, news) {
       const driverName = isUnknown(news.driverName) ? (olds.driverName ?? news.driverName) : news.driverName;
       return Promise.resolve({

@@ -1,9 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { rejectModeChange } from "../../kubernetes/mode";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { select } from "../../util/select";
 import { isRecord, isUnknown, sameValue, secretValues } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import { isMoved } from "../../kubernetes/cluster-move";
@@ -15,10 +12,10 @@ import { warnOfMissingNamespace } from "../../kubernetes/missing-namespace";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { pathOf, type KubernetesKind } from "../../kubernetes/object";
 import { belongsToStack } from "../../kubernetes/ownership";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { requireRecorded } from "../../kubernetes/recorded";
+import { objectProvider } from "../../lifecycle/object-provider";
 
 export interface NameGuardArgs {
   kubernetes: DeepInput<KubernetesTarget>;
@@ -119,13 +116,13 @@ const inputKeys = [
 ] as const satisfies readonly (keyof NameGuardInputs)[];
 
 export function createProvider(ctx: RunContext) {
-  return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<NameGuardInputs, NameGuardOutputs>(ctx, {
+    type: "NameGuard",
+    inputKeys,
 
-    check(olds, { programPolicy, ...given }) {
+    check(olds, { programPolicy, ...given }, failures) {
       rejectModeChange(olds, "direct");
       ctx.deletionPolicies.setForClaim(given, olds, programPolicy);
-      const failures = new CheckFailures();
       const news = keepNamed(olds, given);
       if (news.conflictingSidecar !== undefined) {
         const key = `${news.kind.apiVersion}/${news.namespace ?? ""}`;
@@ -143,9 +140,7 @@ export function createProvider(ctx: RunContext) {
       }
       const kept = isRecord(olds.copied) && isRecord(news.copied) && olds.copied.key === news.copied.key;
       const copied = withSecretValue((kept ? olds.copied : news.copied) ?? null);
-      const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
-      const told = fillUnknownFields(olds.told, news.told);
-      return Promise.resolve(failures.result({ ...news, kubernetes, copied, told }));
+      return { ...news, copied, told: fillUnknownFields(olds.told, news.told) };
     },
 
     diff(_id, olds, news) {
@@ -157,7 +152,7 @@ export function createProvider(ctx: RunContext) {
         (olds.drift ?? []).length > 0 ||
         recorded.some((key) => !sameValue(olds[key], news[key])) ||
         !sameValue(olds.kubernetes ?? {}, news.kubernetes ?? {});
-      return Promise.resolve({ changes, replaces });
+      return { changes, replaces };
     },
 
     async create(inputs) {
@@ -182,8 +177,7 @@ export function createProvider(ctx: RunContext) {
       return { outs: outputsOf({ ...news, uid }) };
     },
 
-    async read(id, state) {
-      const props = requireRecorded("NameGuard", id, state);
+    async refresh(props) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(props.kind, props);
       const isOwned =
@@ -198,12 +192,7 @@ export function createProvider(ctx: RunContext) {
       // Another stack may take the name before the object is recreated, so the next update looks again.
       if (found === undefined) drift.push("the object does not exist");
       const uid = (isOwned ? found?.metadata.uid : undefined) ?? props.uid ?? null;
-      const outs = outputsOf({ ...props, uid, drift });
-      return { id, props: outs, inputs: select(outs, inputKeys) as NameGuardOutputs };
-    },
-
-    delete() {
-      return Promise.resolve();
+      return outputsOf({ ...props, uid, drift });
     },
   });
 }

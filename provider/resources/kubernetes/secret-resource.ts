@@ -1,21 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import type { KubernetesTarget } from "../../kubernetes/target";
-import type { DataOwner } from "../../kubernetes/data-object-format";
+import { DynamicResource } from "../../pulumi/resource";
 import { split } from "../../util/select";
+import type { DataObjectArgs } from "./data-object";
 
-export interface SecretArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  namespace: pulumi.Input<string>;
-  name: pulumi.Input<string>;
-  /** Written as the ownerReference, whose UID proves ownership. */
-  owner: DeepInput<DataOwner>;
+export interface SecretArgs extends DataObjectArgs {
   /** Unencoded values. Stored as a secret. */
   data: pulumi.Input<Record<string, string>>;
-  labels?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  /** Finalizer that keeps the Secret until this resource is deleted. @default none */
-  finalizer?: string | undefined;
   /** On a rename, creates the new Secret before deleting the old one. @default false */
   moves?: boolean | undefined;
   /** API model whose objects report the Secret in their status. @default none */

@@ -50,7 +50,6 @@ export function createProvider(ctx: RunContext) {
 
   return hosted<SecretInputs, SecretOutputs>(ctx, {
     ...written,
-    configure: ctx.clusters.configure,
 
     async diff(id, olds, news) {
       const plan = await written.diff(id, olds, news);
