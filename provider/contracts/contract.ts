@@ -85,6 +85,14 @@ export interface Caller {
 /** The protocol that workloads use to access a bucket. */
 export type Protocol = "S3" | "Azure" | "GCS";
 
+export const protocols: readonly Protocol[] = ["S3", "Azure", "GCS"];
+
+/** The name of each protocol's entry in the credentials, as in cosi.v1alpha1. */
+export const entryNames = { S3: "s3", Azure: "azure", GCS: "gcs" } as const satisfies Record<
+  Protocol,
+  string
+>;
+
 /** Protocol-specific connection details of a bucket. */
 export type BucketInfo = (
   | { protocol: "S3"; region: string; signatureVersion: "S3V2" | "S3V4" | null }
@@ -107,6 +115,8 @@ export type AnonymousAccess = "private" | "ro" | "wo" | "rw";
 
 /** Permissions of a bucket's credentials: read, write, or both. */
 export type AccessMode = "ro" | "wo" | "rw";
+
+export const accessModes: readonly AccessMode[] = ["ro", "wo", "rw"];
 
 /** How an account authenticates: with keys, or as the platform's service account. */
 export type AuthenticationType = "Key" | "IAM";

@@ -30,3 +30,10 @@ export class CheckFailures {
     return { inputs, failures: [...this.#failures] };
   }
 }
+
+/** Returns why a value is not one of the allowed ones, or `undefined`. Quotes the value, so it must not be secret. */
+export function choiceProblem(value: string, allowed: readonly string[]): string | undefined {
+  return allowed.includes(value)
+    ? undefined
+    : `is ${JSON.stringify(value)}. Use one of: ${allowed.join(", ")}`;
+}

@@ -1,7 +1,9 @@
+// The steps of `check` and `diff` that buckets and accesses share.
+import * as pulumi from "@pulumi/pulumi";
 import type { Parameters } from "../pulumi/secret-input";
 import { sameValue, isRecord, containsUnknown, isUnknown } from "../util/values";
 import { modelNamed } from "./model-registry";
-import { currentReference, isOtherDriver } from "./driver/driver-reference";
+import { currentReference, isOtherDriver, sameReference } from "./driver/driver-reference";
 import { sharesIds, type DriverReference } from "../driver/reference";
 import type { RunContext } from "../run/context";
 import { propertyName, contractTerms } from "../contracts/registry";
@@ -10,6 +12,8 @@ import { describeDriver } from "../driver/settings";
 import type { OwnershipIndex } from "../run/ownership";
 import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
 import { describeResource } from "../util/type-token";
+import { computedName } from "../contracts/fields/naming";
+import type { RevokeNotFound } from "../run/revoke-policies";
 
 /**
  * Preserves the parent that a name was derived from, so that a rename with an alias changes nothing.
@@ -82,22 +86,12 @@ interface Entry {
  */
 export function validateContractChange(
   failures: CheckFailures,
-  olds: Entry,
+  { driver: before, name, objects }: Entry,
   driver: DriverReference,
   isAccess = false,
 ): void {
-  const problem = contractChangeProblem(olds, driver, isAccess);
-  if (problem !== undefined) failures.add("driver", problem);
-}
-
-function contractChangeProblem(
-  { driver: before, name, objects }: Entry,
-  driver: DriverReference,
-  isAccess: boolean,
-): string | undefined {
-  if (before === undefined || sharesIds(before.contract, driver.contract) || isOtherDriver(before, driver)) {
-    return undefined;
-  }
+  if (before === undefined || sharesIds(before.contract, driver.contract) || isOtherDriver(before, driver))
+    return;
   const { object } = contractTerms(before);
   const what = `the ${isAccess ? "access" : object}${name === undefined ? "" : ` ${name}`}`;
   const existingId =
@@ -105,13 +99,14 @@ function contractChangeProblem(
       ? propertyName(before, "existingBucketId")
       : modelNamed(objects.model).advice.existingId;
   const there = isAccess ? "grant the access again there" : `adopt the ${object} there with ${existingId}`;
-  return (
+  failures.add(
+    "driver",
     `now has the contract ${driver.contract}, but ${what} was created with ${before.contract}, which has incompatible ids. ` +
-    `Keep this Driver on ${before.contract}, add a second Driver with ${driver.contract}, and ${there}.`
+      `Keep this Driver on ${before.contract}, add a second Driver with ${driver.contract}, and ${there}.`,
   );
 }
 
-export interface Sender {
+interface Sender {
   readonly driver: DriverReference;
   readonly name: string | undefined;
   /** The resource as the program declares it. */
@@ -156,23 +151,41 @@ export function warnOfPlainId(ctx: RunContext, kind: string, logicalName: string
 }
 
 /**
- * Warns that a previewed update may turn into a replacement, because an identifying input is unknown.
+ * The generated name, or unknown if one of its inputs is unknown.
  *
- * @param given The identifying inputs by property name.
+ * @param identity The inputs that are hashed into the name.
  */
-export function warnOfUnknownIdentity(
-  ctx: RunContext,
-  kind: string,
-  name: string,
-  given: Readonly<Record<string, string | undefined>>,
-): void {
-  for (const [property, value] of Object.entries(given)) {
-    if (!isUnknown(value)) continue;
-    ctx.log.warn(
-      kind,
-      name,
-      `${property} is not known yet. If it changes, the ${kind} and all its accesses are replaced and their ` +
-        `keys revoked. This preview does not show that.`,
-    );
-  }
+export function generatedName(
+  { driver, logicalName }: { readonly driver: DriverReference; readonly logicalName: string },
+  identity: object,
+): string {
+  return isUnknown(driver.seed) || containsUnknown(identity)
+    ? pulumi.runtime.unknownValue
+    : computedName(driver.seed, logicalName, identity);
+}
+
+const revokeNotFoundValues: readonly string[] = ["fail", "ignore"] satisfies RevokeNotFound[];
+
+export function revokeNotFoundProblem(value: string): string | undefined {
+  return revokeNotFoundValues.includes(value)
+    ? undefined
+    : `is ${JSON.stringify(value)}. Use "fail" or "ignore".`;
+}
+
+/** True if the parameters are known and differ. An absent map equals an empty one. */
+export function parametersChanged(olds: Parameters, news: Parameters): boolean {
+  return !containsUnknown(news.parameters) && !sameValue(olds.parameters ?? {}, news.parameters ?? {});
+}
+
+/** True if all inputs are known and equal to the stored ones. */
+export function sameInputs<Inputs extends Parameters & { driver: DriverReference }>(
+  olds: Inputs,
+  news: Inputs,
+  keys: readonly (keyof Inputs)[],
+): boolean {
+  return keys.every((key) => {
+    if (containsUnknown(news[key])) return false;
+    if (key === "driver") return sameReference(olds.driver, news.driver);
+    return key === "parameters" ? !parametersChanged(olds, news) : sameValue(olds[key], news[key]);
+  });
 }

@@ -51,8 +51,6 @@ export function isUsedByAnotherResource(
 
 export type { RevokeNotFound } from "./revoke-policies";
 
-export const revokeNotFoundValues: readonly string[] = ["fail", "ignore"] satisfies RevokeNotFound[];
-
 /** Replaces the `revokeNotFound` input for resources that are no longer in the program. */
 const revokeNotFoundVariable = "PULUMI_COSI_REVOKE_NOT_FOUND";
 

@@ -4,8 +4,7 @@ import { isRecord, isUnknown, withoutNulls } from "../../util/values";
 import { recordedUnsupported } from "../driver/capabilities";
 import { adopted } from "./existing-account";
 import type { AccessInputs, AdditionalBucketInput } from "./inputs";
-
-const accessModes: readonly unknown[] = ["ro", "wo", "rw"];
+import { accessModes, type AccessMode } from "../../contracts/contract";
 
 /**
  * Validates `additionalBuckets` and converts it to its stored form. Call it after the rotation is planned.
@@ -70,7 +69,7 @@ function keepBucketId(
 }
 
 function accessModeProblem(
-  mode: string,
+  mode: AccessMode,
   { bucketAccessClassName, parameters }: AccessInputs,
 ): string | undefined {
   if (!accessModes.includes(mode)) return 'must be "ro", "wo" or "rw".';

@@ -16,8 +16,6 @@ export interface ExistingAccount {
   credentials?: CredentialEntries;
 }
 
-export const credentialProtocols: readonly string[] = ["S3", "Azure", "GCS"] satisfies CredentialProtocol[];
-
 export interface AdditionalBucketInput {
   bucketName: string;
   bucketId: string;

@@ -1,11 +1,11 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { adopted, existingAccountProblem, retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import { loginOf } from "./login";
 import { lineageOf, planRotation, rotatedName, rotationProblem } from "./rotation";
-import { credentialProtocols, inputKeys, type AccessInputs } from "./inputs";
+import { inputKeys, type AccessInputs } from "./inputs";
 import { requestedAccount, ownedAccount, type AccessOutputs } from "./state";
-import type { AuthenticationType } from "../../contracts/contract";
+import { protocols, type AuthenticationType } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
 import {
@@ -15,18 +15,21 @@ import {
   keepParent,
   duplicateNameProblem,
   warnOfPlainId,
+  generatedName,
+  parametersChanged,
+  revokeNotFoundProblem,
+  sameInputs,
 } from "../shared-plan";
-import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
-import { CheckFailures } from "../../pulumi/check-failures";
+import { isOtherDriver, keepIdentity, referenceOutput } from "../driver/driver-reference";
+import { CheckFailures, choiceProblem } from "../../pulumi/check-failures";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { containsUnknown, isUnknown, sameValue, withoutNulls, isRecord } from "../../util/values";
 import { identityChanges, isRecreated, keepNameFromUid } from "../../kubernetes/identity";
 import { keepObjects } from "../../lifecycle/objects";
-import { computedName, nameProblem } from "../../contracts/fields/naming";
+import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
 import type { RecordedRotation, Rotation } from "../../run/rotations";
-import { revokeNotFoundValues } from "../../run/deletion";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
@@ -67,15 +70,9 @@ export function check(
   const given = inputs.authenticationType;
   inputs.authenticationType = normalizeAuthenticationType(given);
   failures.validate("authenticationType", inputs.authenticationType, (value) =>
-    authenticationTypes.includes(value)
-      ? undefined
-      : `is ${JSON.stringify(value)}. Use one of: ${authenticationTypes.join(", ")}`,
+    choiceProblem(value, authenticationTypes),
   );
-  failures.validate("protocol", inputs.protocol, (value) =>
-    credentialProtocols.includes(value)
-      ? undefined
-      : `is ${JSON.stringify(value)}. Use one of: ${credentialProtocols.join(", ")}`,
-  );
+  failures.validate("protocol", inputs.protocol, (value) => choiceProblem(value, protocols));
   failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
   const { policyActions } = inputs;
   failures.validate("parameters", inputs.parameters, (parameters) =>
@@ -101,9 +98,7 @@ export function check(
         "For a second account, declare another cosi.Bucket with existingBucketId.",
     );
   }
-  failures.validate("revokeNotFound", inputs.revokeNotFound, (value) =>
-    revokeNotFoundValues.includes(value) ? undefined : `is ${JSON.stringify(value)}. Use "fail" or "ignore".`,
-  );
+  failures.validate("revokeNotFound", inputs.revokeNotFound, revokeNotFoundProblem);
   // A name taken from a Kubernetes object only has to satisfy that object's limit.
   if (inputs.objects?.account === undefined)
     failures.validate("name", news.name, (value) => nameProblem(value, inputs.driver));
@@ -282,23 +277,11 @@ function normalizeAuthenticationType(type: AuthenticationType | undefined): Auth
   return authenticationTypes.find((known) => known.toLowerCase() === type.toLowerCase()) ?? type;
 }
 
-/** The inputs from which the name is derived. Drivers reject an existing name with different attributes. */
-function accessIdentity({
-  driver,
-  parent,
-  bucketName,
-  authenticationType,
-  parameters,
-}: AccessInputs): object {
-  return { parent, driverName: driver.driverName, bucketName, authenticationType, parameters };
-}
-
+/** The name depends on the attributes, because drivers reject an existing name with different ones. */
 function computeName(inputs: AccessInputs): string {
-  const identity = accessIdentity(inputs);
-  const unknown = isUnknown(inputs.driver.seed) || containsUnknown(identity);
-  return unknown
-    ? pulumi.runtime.unknownValue
-    : computedName(inputs.driver.seed, inputs.logicalName, identity);
+  const { driver, parent, bucketName, authenticationType, parameters } = inputs;
+  const identity = { parent, driverName: driver.driverName, bucketName, authenticationType, parameters };
+  return generatedName(inputs, identity);
 }
 
 /** An access holds no data, so every replacement is allowed. */
@@ -338,7 +321,7 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
       staleBucketLists.has(lineageOf(olds)) ||
       olds.granted === null ||
       (olds.drift ?? null) !== null ||
-      !sameInputs(olds, news),
+      !sameInputs(olds, news, inputKeys),
     replaces: [],
   };
 }
@@ -360,9 +343,7 @@ function replacingInputs(olds: AccessOutputs, news: AccessInputs): string[] {
   if (!isUnknown(news.authenticationType) && news.authenticationType !== olds.authenticationType) {
     replaces.push("authenticationType");
   }
-  if (!containsUnknown(news.parameters) && !sameValue(olds.parameters ?? {}, news.parameters ?? {})) {
-    replaces.push("parameters");
-  }
+  if (parametersChanged(olds, news)) replaces.push("parameters");
   if (!isUnknown(news.protocol) && !sameValue(olds.protocol, news.protocol)) replaces.push("protocol");
   for (const key of ["policyActions", "serviceAccount"] as const) {
     if (!containsUnknown(news[key]) && !sameValue(olds[key], news[key])) replaces.push(key);
@@ -392,17 +373,6 @@ function adoptionChanged(olds: AccessInputs, news: AccessInputs): boolean {
 /** The name that identifies an access across rotations. */
 function firstNameOf({ name, rotation }: AccessInputs): string | undefined {
   return rotation?.firstName ?? name;
-}
-
-function sameInputs(olds: AccessOutputs, news: AccessInputs): boolean {
-  return inputKeys.every((key) => {
-    const value = news[key];
-    if (containsUnknown(value)) return false;
-    if (key === "driver") return sameReference(olds.driver, news.driver);
-    return key === "parameters"
-      ? sameValue(olds.parameters ?? {}, news.parameters ?? {})
-      : sameValue(olds[key], value);
-  });
 }
 
 /** Validates the values that cosi-2020-07 sends in its permissions map. */

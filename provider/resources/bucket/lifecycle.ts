@@ -15,7 +15,7 @@ import { describeResource } from "../../util/type-token";
 import { bucketLifecycle } from "../model-registry";
 import { grantForBucket, recoverAccount, revokeBucketAccount } from "./account-calls";
 import { createBucket, deleteBucket, isUsedElsewhere, recoverBucket, type Secrets } from "./calls";
-import { parametersChanged } from "./plan";
+import { parametersChanged } from "../shared-plan";
 import { isRetainedByProgram, warnOfSharedId } from "./retention";
 import { syncEmptyOnDelete } from "./settings";
 import {

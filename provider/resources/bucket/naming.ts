@@ -1,20 +1,10 @@
-import * as pulumi from "@pulumi/pulumi";
 import type { BucketInputs, CheckedInputs } from "./state";
-import { containsUnknown, isUnknown } from "../../util/values";
-import { computedName } from "../../contracts/fields/naming";
+import { generatedName } from "../shared-plan";
 
-/** The inputs that are hashed into a generated name. Changing one replaces the bucket. */
-function identityOf({ parent, driver, parameters, protocol, accessMode }: BucketInputs): object {
-  return { parent, driverName: driver.driverName, parameters, protocol, accessMode };
-}
-
-/** The generated name, or unknown if one of its inputs is unknown. */
+/** Changing one of the hashed inputs replaces the bucket. */
 export function computeBucketName(inputs: BucketInputs): string {
-  const { driver, logicalName } = inputs;
-  const identity = identityOf(inputs);
-  return isUnknown(driver.seed) || containsUnknown(identity)
-    ? pulumi.runtime.unknownValue
-    : computedName(driver.seed, logicalName, identity);
+  const { parent, driver, parameters, protocol, accessMode } = inputs;
+  return generatedName(inputs, { parent, driverName: driver.driverName, parameters, protocol, accessMode });
 }
 
 /** True if the name was generated or contains a claim's UID, so that nobody else can have used it. */

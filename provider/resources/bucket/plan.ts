@@ -17,7 +17,7 @@ import {
   dataProtectedMessage,
 } from "./plan-errors";
 import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
-import type { AccessMode, AnonymousAccess, Protocol } from "../../contracts/contract";
+import { accessModes, protocols, type AnonymousAccess, type Protocol } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
 import {
@@ -27,10 +27,12 @@ import {
   keepParent,
   duplicateNameProblem,
   warnOfPlainId,
-  warnOfUnknownIdentity,
+  parametersChanged,
+  revokeNotFoundProblem,
+  sameInputs,
 } from "../shared-plan";
-import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
-import { CheckFailures } from "../../pulumi/check-failures";
+import { isOtherDriver, keepIdentity, referenceOutput } from "../driver/driver-reference";
+import { CheckFailures, choiceProblem } from "../../pulumi/check-failures";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
@@ -39,7 +41,6 @@ import { keepObjects } from "../../lifecycle/objects";
 import { takesGrantsAtCreate } from "../model-registry";
 import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
-import { revokeNotFoundValues } from "../../run/deletion";
 import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement, warnOfSharedId } from "./retention";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
@@ -82,9 +83,7 @@ export function check(
   if (wrongContract !== undefined) failures.add("driver", wrongContract);
   inputs.deletionPolicy ??= "Retain";
   failures.validate("deletionPolicy", inputs.deletionPolicy, (value) =>
-    deletionPolicies.includes(value)
-      ? undefined
-      : `is ${JSON.stringify(value)}. Use one of: ${deletionPolicies.join(", ")}`,
+    choiceProblem(value, deletionPolicies),
   );
   failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
   failures.validate("protocol", inputs.protocol, (value) => protocolProblem(value, inputs.driver));
@@ -258,18 +257,12 @@ function onDelete({ existingBucketId, deletionPolicy, name, driver }: BucketInpu
     : `DELETES the ${object} ${String(name)} and what the driver deletes with it (deletionPolicy Delete)`;
 }
 
-const protocols: readonly Protocol[] = ["S3", "Azure", "GCS"];
-
 function protocolProblem(protocol: Protocol, { contract }: BucketInputs["driver"]): string | undefined {
   if (knownContract(contract)?.namesProtocol === false) {
     return `is not supported by the contract ${contract}. Remove it.`;
   }
-  return protocols.includes(protocol)
-    ? undefined
-    : `is ${JSON.stringify(protocol)}. Use one of: ${protocols.join(", ")}`;
+  return choiceProblem(protocol, protocols);
 }
-
-const accessModes: readonly AccessMode[] = ["ro", "wo", "rw"];
 
 /** Validates the inputs for contracts in which a bucket has its own account. */
 function validateAccount(failures: CheckFailures, inputs: BucketInputs): void {
@@ -297,14 +290,8 @@ function validateAccount(failures: CheckFailures, inputs: BucketInputs): void {
       `is not supported by the contract ${contract}, in which a ${object} has no account. Remove it.`,
     );
   }
-  failures.validate("accessMode", accessMode, (value) =>
-    accessModes.includes(value)
-      ? undefined
-      : `is ${JSON.stringify(value)}. Use one of: ${accessModes.join(", ")}`,
-  );
-  failures.validate("revokeNotFound", revokeNotFound, (value) =>
-    revokeNotFoundValues.includes(value) ? undefined : `is ${JSON.stringify(value)}. Use "fail" or "ignore".`,
-  );
+  failures.validate("accessMode", accessMode, (value) => choiceProblem(value, accessModes));
+  failures.validate("revokeNotFound", revokeNotFound, revokeNotFoundProblem);
   if (bucketIdentifier !== undefined && inputs.existingBucketId === undefined && objects === undefined) {
     failures.add("bucketIdentifier", "requires existingBucketId.");
   }
@@ -317,9 +304,7 @@ function accessProblem(access: AnonymousAccess, { contract }: BucketInputs["driv
   if (known?.namesProtocol === false || known?.grantsAtCreate === true) {
     return `is not supported by the contract ${contract}. Remove it.`;
   }
-  return anonymousAccesses.includes(access)
-    ? undefined
-    : `is ${JSON.stringify(access)}. Use one of: ${anonymousAccesses.join(", ")}`;
+  return choiceProblem(access, anonymousAccesses);
 }
 
 /** The changed inputs that require a replacement. */
@@ -354,18 +339,6 @@ function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
 
 function classChanged(olds: BucketOutputs, news: BucketInputs): boolean {
   return !isUnknown(news.bucketClassName) && !sameValue(olds.bucketClassName, news.bucketClassName);
-}
-
-/** True if the parameters are known and differ. An absent map equals an empty one. */
-export function parametersChanged(olds: BucketOutputs, news: BucketInputs): boolean {
-  return !containsUnknown(news.parameters) && !sameParameters(olds.parameters, news.parameters);
-}
-
-function sameParameters(
-  olds: Record<string, string> | undefined,
-  news: Record<string, string> | undefined,
-): boolean {
-  return sameValue(olds ?? {}, news ?? {});
 }
 
 /** Plans an update or replacement, and rejects a replacement that would delete protected data. */
@@ -404,15 +377,24 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
     ctx.deletionPolicies.planDelete(olds, deletesInBackend(olds) && olds.nothingMade !== true);
   }
   const isIncomplete = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
-  return { changes: isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news), replaces: [] };
+  return {
+    changes: isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news, inputKeys),
+    replaces: [],
+  };
 }
 
+/** Warns that a previewed update may turn into a replacement, because an identifying input is unknown. */
 function warnIfIdentityUnknown(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): void {
   const { object } = contractTerms(news.driver);
-  const existingId = propertyName(news.driver, "existingBucketId");
   // An adopted bucket's name is its id.
-  const name = isUnknown(news.existingBucketId) ? undefined : news.name;
-  warnOfUnknownIdentity(ctx, object, olds.name, { name, [existingId]: news.existingBucketId });
+  const input = isUnknown(news.existingBucketId) ? "existingBucketId" : "name";
+  if (!isUnknown(news[input])) return;
+  ctx.log.warn(
+    object,
+    olds.name,
+    `${propertyName(news.driver, input)} is not known yet. If it changes, the ${object} and all its accesses are ` +
+      "replaced and their keys revoked. This preview does not show that.",
+  );
 }
 
 /** True if the replacement would request the old name. Claims derive their names from UIDs. */
@@ -446,14 +428,4 @@ function isLossAccepted(
 /** An unconfirmed create may have produced a bucket that holds data by now. */
 function wouldDeleteData(olds: BucketOutputs): boolean {
   return deletesInBackend(olds) && olds.protectData && olds.nothingMade !== true;
-}
-
-function sameInputs(olds: BucketOutputs, news: BucketInputs): boolean {
-  return inputKeys.every((key) => {
-    const value = news[key];
-    if (containsUnknown(value)) return false;
-    if (key === "driver") return sameReference(olds.driver, news.driver);
-    if (key === "parameters") return sameParameters(olds.parameters, news.parameters);
-    return sameValue(olds[key], value);
-  });
 }

@@ -19,7 +19,7 @@ import { select } from "../../util/select";
 import { isUnknown, sameValue } from "../../util/values";
 import { recordedUnsupported, requireCapabilities } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
-import { parametersChanged } from "./plan";
+import { parametersChanged } from "../shared-plan";
 import { checked, inputKeys, type BucketInputs, type BucketOutputs, type CheckedInputs } from "./state";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";

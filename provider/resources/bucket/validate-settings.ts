@@ -2,7 +2,7 @@ import { bytesOf } from "../../contracts/extension/convert";
 import { isReservedTag } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
 import type { CheckFailures } from "../../pulumi/check-failures";
-import { isRecord, isUnknown } from "../../util/values";
+import { isRecord, isUnknown, tryParseJson } from "../../util/values";
 
 const maxInt32 = 2 ** 31 - 1;
 
@@ -127,10 +127,6 @@ function knownItems<T>(path: string, list: readonly T[] | undefined): (readonly 
 }
 
 function isPolicy(text: string): boolean {
-  try {
-    const document: unknown = JSON.parse(text);
-    return isRecord(document) && "Statement" in document;
-  } catch {
-    return false;
-  }
+  const document = tryParseJson(text);
+  return isRecord(document) && "Statement" in document;
 }
