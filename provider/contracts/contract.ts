@@ -58,11 +58,11 @@ export interface CallTarget {
   /** Idempotency key, for contracts whose requests do not name the resource. */
   readonly request?: string;
   /** Maximum wait for an operation that the driver reports as in progress. @default 600 */
-  readonly inProgressTimeoutSeconds?: number;
+  readonly inProgressTimeoutSeconds?: number | undefined;
   /** Caps the Driver's timeouts for this call. */
   readonly limitSeconds?: number;
   /** Called before each retry with a masked description of the failure. */
-  readonly retrying?: (what: string) => void;
+  readonly retrying?: ((what: string) => void) | undefined;
 }
 
 /** The result of a successful call. */
@@ -126,7 +126,7 @@ export interface CallContext {
   /** @default the protocol of `bucketInfo`, else `S3` */
   readonly protocol?: Protocol;
   /** Store credentials for this call. @default the driver's own */
-  readonly secrets?: Readonly<Record<string, string>>;
+  readonly secrets?: Readonly<Record<string, string>> | undefined;
   /** Permissions of the credentials that are issued with the bucket. @default "rw" */
   readonly accessMode?: AccessMode;
 }
@@ -162,7 +162,7 @@ export interface DeleteBucketRequest extends BucketContext {
   /** The parameters that the bucket was created with. */
   readonly context: Readonly<Record<string, string>>;
   /** The recorded {@link CreatedBucket.issued}, if any. */
-  readonly issued?: IssuedCredential;
+  readonly issued?: IssuedCredential | undefined;
 }
 
 export interface AccessTerms {
@@ -212,7 +212,7 @@ export interface RevokeAccessRequest extends BucketContext, AccessTerms {
   /** The parameters that the access was granted with. */
   readonly context: Readonly<Record<string, string>>;
   /** The element of {@link GrantedAccess.issued} to revoke. */
-  readonly issued?: IssuedCredential;
+  readonly issued?: IssuedCredential | undefined;
 }
 
 /** The provisioning status of a resource. */

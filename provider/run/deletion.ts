@@ -5,20 +5,15 @@ import { status } from "@grpc/grpc-js";
 import { hasCode } from "../driver/call/outcome";
 import type { RevokeNotFound } from "./revoke-policies";
 import { CosiError, errorDetail } from "../util/errors";
+import { describeResource } from "../util/type-token";
 
-/** A resource that Pulumi is deleting. */
-export interface DeletedResource {
-  /** For messages: `bucket`. */
-  readonly kind: string;
+/** The state of a resource that Pulumi is deleting. */
+interface DeletedResource {
   readonly name: string;
+  readonly logicalName: string;
+  readonly parent?: string;
   /** No backend object was created. @default false */
   readonly nothingMade?: boolean | undefined;
-  /** The resource's name in the state. */
-  readonly entry: string;
-  /** For messages: `deleted` or `revoked`. */
-  readonly action: string;
-  /** The warning to show if another resource uses the object. */
-  readonly text: string;
 }
 
 /**
@@ -30,10 +25,13 @@ export function isUsedByAnotherResource(
   ctx: RunContext,
   ownership: OwnershipIndex,
   object: OwnedObject,
-  { kind, name, nothingMade = false, entry, action, text }: DeletedResource,
+  { name, logicalName, parent, nothingMade = false }: DeletedResource,
+  { kind, action }: { readonly kind: string; readonly action: "deleted" | "revoked" },
 ): boolean {
-  const usage = ownership.usageOf(object, entry);
-  if (usage === "kept") ctx.log.warn(kind, name, text);
+  const usage = ownership.usageOf(object, describeResource(logicalName, parent));
+  if (usage === "kept") {
+    ctx.log.warn(kind, name, "another resource now uses it, so it is only removed from the state");
+  }
   if (usage === "kept" || usage === undefined || nothingMade) return usage === "kept";
   const { resource, elsewhere } = usage;
   const { driver } = object;

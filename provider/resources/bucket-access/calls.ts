@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type { AccessTerms, CallResult, CallTarget, GrantedAccess } from "../../contracts/contract";
+import type { CallResult, CallTarget, GrantedAccess } from "../../contracts/contract";
 import { UnusableCredentialsError } from "../../contracts/credentials/reader";
 import { extensionClient } from "../../contracts/extension/client";
 import { ownerOf } from "../../contracts/metadata";
@@ -15,7 +15,7 @@ import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
 import { withBucketMirror } from "../bucket-mirror";
-import { secretsField, type Secrets } from "../bucket/calls";
+import type { Secrets } from "../bucket/calls";
 import { requireCapabilities } from "../driver/capabilities";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { accessLifecycle, modelNamed } from "../model-registry";
@@ -26,6 +26,7 @@ import { KeyVerifier } from "./key-verifier";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { lineageOf } from "./rotation";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
+import { select } from "../../util/select";
 
 /**
  * Grants access and validates the credentials.
@@ -97,7 +98,12 @@ async function sendGrant(
   let result: CallResult<GrantedAccess>;
   try {
     const { bucketId, bucketInfo = null, name, authenticationType, parameters = {} } = inputs;
-    const terms = { authenticationType, parameters, ...termsOf(inputs), ...secrets };
+    const terms = {
+      authenticationType,
+      parameters,
+      ...select(inputs, ["policyActions", "serviceAccount"]),
+      secrets,
+    };
     const request = { bucketId, bucketInfo, name, ...terms };
     result = await connect(ctx, inputs.driver).client.grantAccess(request, target);
   } catch (error) {
@@ -154,14 +160,9 @@ function orphanNotice({ driver }: CheckedInputs): string {
 
 /** True if another resource uses or requests the account. Throws if that cannot be determined. */
 export function isUsedElsewhere(ctx: RunContext, outputs: AccessOutputs, accountId: string | null): boolean {
-  const { name, nothingMade, logicalName, parent } = outputs;
-  return isUsedByAnotherResource(ctx, ctx.accounts, ownedAccount(outputs, accountId), {
+  return isUsedByAnotherResource(ctx, ctx.accounts, ownedAccount(outputs, accountId), outputs, {
     kind: "access",
-    name,
-    nothingMade,
-    entry: describeResource(logicalName, parent),
     action: "revoked",
-    text: "another resource now uses it, so it is only removed from the state",
   });
 }
 
@@ -193,9 +194,7 @@ async function rollBackUnusable(
     const message = `${text} Its account ${accountId} could not be revoked: ${errorDetail(error)}`;
     return failedAccess(inputs, account, message, cause);
   }
-  return new Error(`${text} Its account was revoked.`, {
-    cause,
-  });
+  return new Error(`${text} Its account was revoked.`, { cause });
 }
 
 /** True if another resource of this run has the same account. */
@@ -207,7 +206,7 @@ export function isShared(
   const account = { driver, ids: [[bucketId, accountId]] };
   const resource = describeResource(logicalName, parent);
   if (ctx.rotations.retiring(resource)?.accountId === accountId) return true;
-  return accountId !== name && ctx.accounts.isInUse(account, describeResource(logicalName, parent));
+  return accountId !== name && ctx.accounts.isInUse(account, resource);
 }
 
 /** Repeats a grant with an unknown outcome to find its account. Returns `null` if none was created. */
@@ -255,15 +254,15 @@ export async function revokeAccess(
   const secrets = await driverSecrets(ctx, inputs, false);
   // Users need the ID to find the account in the backend.
   const subject = accountId === inputs.name ? target.subject : `${target.subject}, account ${accountId}`;
-  const terms = { context: parameters, ...termsOf(inputs), ...secrets };
+  const terms = { context: parameters, ...select(inputs, ["policyActions", "serviceAccount"]), secrets };
   const request = { bucketId, bucketInfo, accountId, ...terms };
   await revokeCredentials(
     account,
     async (issued, which) => {
       try {
-        const named = issued === undefined ? request : { ...request, issued };
+        const credentialTarget = { ...target, subject: `${subject}${which}` };
         await withBucketMirror(ctx, inputs, () =>
-          connect(ctx, driver).client.revokeAccess(named, { ...target, subject: `${subject}${which}` }),
+          connect(ctx, driver).client.revokeAccess({ ...request, issued }, credentialTarget),
         );
       } catch (error) {
         const revoked = { kind: "access", ...inputs, entry: lineageOf(inputs) };
@@ -275,13 +274,6 @@ export async function revokeAccess(
   ctx.accounts.forget(ownedAccount(inputs, accountId));
 }
 
-function termsOf({ policyActions = null, serviceAccount = null }: CheckedInputs): AccessTerms {
-  return {
-    ...(policyActions === null ? {} : { policyActions }),
-    ...(serviceAccount === null ? {} : { serviceAccount }),
-  };
-}
-
 /**
  * Reads the provisioner secrets that the model passes to the driver.
  *
@@ -291,11 +283,11 @@ async function driverSecrets(
   ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
-): Promise<{ secrets?: Secrets }> {
+): Promise<Secrets | undefined> {
   const { objects, parameters = {} } = inputs;
-  if (objects === undefined) return {};
+  if (objects === undefined) return undefined;
   try {
-    return secretsField(await accessLifecycle(ctx, objects).driverSecrets(parameters));
+    return await accessLifecycle(ctx, objects).driverSecrets(parameters);
   } catch (error) {
     throw earlierAttempt ? failedAccess(inputs, null, errorText(error), error) : error;
   }

@@ -10,7 +10,7 @@ import type { RunContext } from "../../run/context";
 import type { RetiringAccount } from "../../run/rotations";
 import { errorText } from "../../util/error-text";
 import { describeResource } from "../../util/type-token";
-import { deleteAtDriver, secretsField } from "../bucket/calls";
+import { deleteAtDriver } from "../bucket/calls";
 import { accessLifecycle } from "../model-registry";
 import {
   grantAccess,
@@ -230,8 +230,10 @@ async function releaseObjects(ctx: RunContext, inputs: CheckedInputs, key: Accou
   const bucket = await lifecycle?.revoked(key);
   if (bucket === undefined) return;
   const { name, bucketId, protocol, parameters, bucketInfo, secrets } = bucket;
-  const deletable = { name: bucketId, bucketId, protocol, parameters, bucketInfo, ...secretsField(secrets) };
-  await deleteAtDriver(ctx, inputs.driver, deletable, `bucket ${bucketId} of Bucket ${name}`);
+  const request = { bucketId, protocol, context: parameters, bucketInfo, secrets };
+  await deleteAtDriver(ctx, inputs.driver, bucketId, request, {
+    subject: `bucket ${bucketId} of Bucket ${name}`,
+  });
   await bucket.release();
 }
 

@@ -6,11 +6,17 @@ import { connect } from "../driver/driver-reference";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
 import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
-import { failedBucket, type BucketOutputs, type CheckedInputs, type KnownBucket } from "./state";
+import {
+  failedBucket,
+  invalidResponse,
+  type BucketOutputs,
+  type CheckedInputs,
+  type KnownBucket,
+} from "./state";
 import { targetOf, type Retrying } from "./target";
 import { describeResource, describeRecorded } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
-import { CosiError, errorDetail, withCode } from "../../util/errors";
+import { CosiError, errorDetail } from "../../util/errors";
 
 type GrantedBucket = KnownBucket & { issued: IssuedCredential | null };
 
@@ -38,13 +44,9 @@ export async function grantForBucket(
     throw failedBucket(inputs, null, `${errorText(error)} ${text}`, error);
   }
   if (reply.problem !== undefined) {
-    throw failedBucket(
+    throw invalidResponse(
       inputs,
-      null,
-      withCode(
-        "InvalidCreateResponse",
-        `${reply.problem} An account may be active until this resource is deleted. Fix the driver and run pulumi up again.`,
-      ),
+      `${reply.problem} An account may be active until this resource is deleted. Fix the driver and run pulumi up again.`,
     );
   }
   return { bucketId, bucketInfo: null, adopted: false, issued: issuedOf(reply) };
@@ -56,15 +58,7 @@ async function sendGrant(
   bucketId: string,
   retrying?: Retrying,
 ): Promise<GrantedAccess> {
-  const {
-    driver,
-    name,
-    parameters = {},
-    bucketIdentifier: identifier = {},
-    logicalName,
-    parent,
-    objects,
-  } = inputs;
+  const { driver, name, parameters = {}, bucketIdentifier = {}, logicalName, parent, objects } = inputs;
   const target = {
     ...targetOf(ctx, inputs, bucketId, retrying),
     owner: ownerOf(driver, objects?.kubernetes.stackId),
@@ -73,7 +67,7 @@ async function sendGrant(
   const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.grantAccess(
     {
       bucketId,
-      identifier,
+      identifier: bucketIdentifier,
       name,
       authenticationType: "Key",
       parameters,

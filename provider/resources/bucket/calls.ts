@@ -16,7 +16,6 @@ import { isUsedByAnotherResource } from "../../run/deletion";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode } from "../../util/errors";
 import { select } from "../../util/select";
-import { describeResource } from "../../util/type-token";
 import { withBucketMirror } from "../bucket-mirror";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { warnOfEarlierAccount } from "./account-calls";
@@ -25,6 +24,7 @@ import {
   defaultBucketInfo,
   failedBucket,
   ownedBucket,
+  invalidResponse,
   type BucketOutputs,
   type CheckedInputs,
   type KnownBucket,
@@ -63,13 +63,9 @@ export async function createBucket(
   }
   for (const notice of reply.notices ?? []) ctx.log.warn(object, inputs.name, notice);
   if (reply.problem !== undefined) {
-    throw failedBucket(
+    throw invalidResponse(
       inputs,
-      null,
-      withCode(
-        "InvalidCreateResponse",
-        `${reply.problem} The ${object} may exist in the backend. Fix the driver and run pulumi up again.`,
-      ),
+      `${reply.problem} The ${object} may exist in the backend. Fix the driver and run pulumi up again.`,
     );
   }
   if (reply.bucketId !== "") return { ...reply, adopted: false };
@@ -81,15 +77,11 @@ export async function createBucket(
     );
     return { ...reply, bucketId: inputs.name, adopted: false };
   }
-  throw failedBucket(
+  throw invalidResponse(
     inputs,
-    null,
-    withCode(
-      "InvalidCreateResponse",
-      `${rpc}: driver ${inputs.driver.driverName} returned no ${objectId} for ${subject}. ` +
-        `The ${object} may exist in the backend. Fix the driver and run pulumi up again.` +
-        (inputs.objects === undefined ? " If the driver uses names as ids, set nameAsId." : ""),
-    ),
+    `${rpc}: driver ${inputs.driver.driverName} returned no ${objectId} for ${subject}. ` +
+      `The ${object} may exist in the backend. Fix the driver and run pulumi up again.` +
+      (inputs.objects === undefined ? " If the driver uses names as ids, set nameAsId." : ""),
   );
 }
 
@@ -107,7 +99,7 @@ async function sendCreate(
   };
   // Some stores can enable object lock only at creation.
   const lock = inputs.settings?.objectLock && { objectLock: "true" };
-  const request = { name, parameters: { ...parameters, ...lock }, ...terms, ...secretsField(secrets) };
+  const request = { name, parameters: { ...parameters, ...lock }, ...terms, secrets };
   try {
     const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.createBucket(request, target);
     if (repeatedAfterUnknown && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);
@@ -201,14 +193,9 @@ function adoptionAdvice({ nameAsId = false, objects }: CheckedInputs, isUnique: 
 
 /** True if another resource of this run uses or declares the bucket. Throws if that is unclear. */
 export function isUsedElsewhere(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): boolean {
-  const { driver, name, nothingMade, logicalName, parent } = outputs;
-  return isUsedByAnotherResource(ctx, ctx.buckets, ownedBucket(outputs, bucketId), {
-    kind: contractTerms(driver).object,
-    name,
-    nothingMade,
-    entry: describeResource(logicalName, parent),
+  return isUsedByAnotherResource(ctx, ctx.buckets, ownedBucket(outputs, bucketId), outputs, {
+    kind: contractTerms(outputs.driver).object,
     action: "deleted",
-    text: "another resource now uses it, so it is only removed from the state",
   });
 }
 
@@ -235,9 +222,9 @@ export async function recoverBucket(
   }
 }
 
-export interface RecoveredBucket {
+interface RecoveredBucket {
   readonly bucketId: string;
-  readonly issued?: IssuedCredential;
+  readonly issued?: IssuedCredential | undefined;
 }
 
 /** K02-097: if the driver returns no id, a unique name can serve as one. */
@@ -248,7 +235,7 @@ async function recoverByName(
 ): Promise<RecoveredBucket> {
   try {
     const { bucketId, issued } = await sendCreate(ctx, outputs, secrets);
-    return { bucketId, ...(issued === undefined ? {} : { issued }) };
+    return { bucketId, issued };
   } catch (error) {
     if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
     if (hasUniqueName(outputs)) return { bucketId: outputs.name };
@@ -265,54 +252,34 @@ export async function deleteBucket(
   secrets?: Secrets,
   retrying?: Retrying,
 ): Promise<void> {
-  const { parameters = {}, bucketInfo, driver, deleteTimeoutSeconds } = outputs;
-  const target = targetOf(ctx, outputs, bucketId);
-  // OS1-075: users need the id to find the bucket in the backend.
-  const subject = bucketId === outputs.name ? target.subject : `${target.subject}, id ${bucketId}`;
-  const account = issued === undefined ? {} : { issued };
-  const named = { ...select(outputs, ["protocol", "accessMode"]), ...account, ...secretsField(secrets) };
-  const bucket = { name: outputs.name, bucketId, parameters, bucketInfo, ...named };
+  const { name, parameters: context = {}, bucketInfo, driver, deleteTimeoutSeconds } = outputs;
+  const terms = select(outputs, ["protocol", "accessMode"]);
+  const request = { bucketId, context, bucketInfo, issued, secrets, ...terms };
+  const { subject, advice } = targetOf(ctx, outputs, bucketId);
+  const target = {
+    // OS1-075: users need the id to find the bucket in the backend.
+    subject: bucketId === name ? subject : `${subject}, id ${bucketId}`,
+    advice,
+    retrying,
+    inProgressTimeoutSeconds: deleteTimeoutSeconds,
+  };
   await withBucketMirror(ctx, { ...outputs, bucketId }, () =>
-    deleteAtDriver(
-      ctx,
-      driver,
-      { ...bucket, ...select(target, ["advice"]) },
-      subject,
-      deleteTimeoutSeconds,
-      retrying,
-    ),
+    deleteAtDriver(ctx, driver, name, request, target),
   );
   ctx.buckets.forget(ownedBucket(outputs, bucketId));
 }
 
-export interface DeletableBucket extends Omit<DeleteBucketRequest, "context">, Pick<CallTarget, "advice"> {
-  /** The name used in messages. */
-  readonly name: string;
-  readonly parameters: Readonly<Record<string, string>>;
-}
-
-/** Deletes a bucket that another stack may have created. @param inProgressTimeoutSeconds Timeout for a deletion in progress. */
+/** Deletes a bucket that another stack may have created. @param name The name used in messages. */
 export async function deleteAtDriver(
   ctx: RunContext,
   driver: DriverReference,
-  { name, parameters, advice, ...bucket }: DeletableBucket,
-  subject: string,
-  inProgressTimeoutSeconds?: number,
-  retrying?: Retrying,
+  name: string,
+  request: DeleteBucketRequest,
+  options: Omit<CallTarget, "bucket" | "driverName">,
 ): Promise<void> {
-  const retryOptions = {
-    ...(inProgressTimeoutSeconds === undefined ? {} : { inProgressTimeoutSeconds }),
-    ...(retrying === undefined ? {} : { retrying }),
-  };
-  const target = {
-    bucket: bucket.bucketId,
-    subject,
-    driverName: driverNameOf(ctx, driver),
-    advice,
-    ...retryOptions,
-  };
+  const target = { ...options, bucket: request.bucketId, driverName: driverNameOf(ctx, driver) };
   try {
-    await connect(ctx, driver).client.deleteBucket({ ...bucket, context: parameters }, target);
+    await connect(ctx, driver).client.deleteBucket(request, target);
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) {
       const { object } = contractTerms(driver);
@@ -329,8 +296,3 @@ export async function deleteAtDriver(
 
 /** Store credentials that are passed to the driver with a call. */
 export type Secrets = Readonly<Record<string, string>>;
-
-/** Omits empty secrets, because not every contract has the field. */
-export function secretsField(secrets: Secrets | undefined): { secrets?: Secrets } {
-  return secrets === undefined || Object.keys(secrets).length === 0 ? {} : { secrets };
-}

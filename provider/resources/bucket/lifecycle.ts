@@ -203,7 +203,7 @@ async function deleteInBackend(
   const bucket =
     bucketId === null
       ? await recoverBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
-      : { bucketId, ...(issued === null ? {} : { issued }) };
+      : { bucketId, issued: issued ?? undefined };
   // Another resource may have adopted the id in the meantime.
   if (bucket === null) return;
   if (isUsedElsewhere(ctx, outputs, bucket.bucketId)) {

@@ -19,6 +19,7 @@ import {
 import type { RunContext } from "../../run/context";
 import type { SettingField } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
+import { withCode } from "../../util/errors";
 
 /** Whether deleting or replacing a resource deletes its data in the backend. */
 export type DeletionPolicy = "Retain" | "Delete";
@@ -200,6 +201,11 @@ export function failedBucket(
 ): FailedResourceError {
   const outputs = outputsOf(inputs, created ?? { bucketId: null, bucketInfo: null, adopted: false });
   return new FailedResourceError(message, inputs.name, { ...outputs }, { cause });
+}
+
+/** An error for an unusable OK response. The call may have taken effect, so the bucket stays in the state. */
+export function invalidResponse(inputs: CheckedInputs, message: string): FailedResourceError {
+  return failedBucket(inputs, null, withCode("InvalidCreateResponse", message));
 }
 
 /** The info of a bucket without a create response. `null` if the contract's later calls do not need it. */

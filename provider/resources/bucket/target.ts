@@ -23,6 +23,6 @@ export function targetOf(
     subject: `${contractTerms(driver).object} ${name}${claimSuffix}`,
     driverName: driverNameOf(ctx, driver),
     ...(objects === undefined ? {} : { advice: modelNamed(objects.model).advice }),
-    ...(retrying === undefined ? {} : { retrying }),
+    retrying,
   };
 }
