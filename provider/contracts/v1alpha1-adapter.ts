@@ -35,7 +35,7 @@ export interface WireNames {
 /** The nouns used in the generated code. */
 const generatedNoun = /Bucket|Deployment/;
 
-export const commonTraits = {
+const commonTraits = {
   naming: {
     format: driverNameFormat,
     problem: (name) =>
@@ -47,12 +47,12 @@ export const commonTraits = {
   namesTerms: false,
 } satisfies Partial<Contract>;
 
-export function identifyOf(names: WireNames): UnaryMethod<void, DriverIdentity> {
+function identifyOf(names: WireNames): UnaryMethod<void, DriverIdentity> {
   const getInfo = renamed(method("identify", IdentityService.driverGetInfo), names);
   return { ...getInfo, encode: () => getInfo.encode({}) };
 }
 
-export function clientOf(names: WireNames): (caller: Caller) => DriverClient {
+function clientOf(names: WireNames): (caller: Caller) => DriverClient {
   const createBucket = renamed(method("create", ProvisionerService.driverCreateBucket), names);
   const deleteBucket = renamed(method("delete", ProvisionerService.driverDeleteBucket), names);
   const grantAccess = renamed(method("grant", ProvisionerService.driverGrantBucketAccess), names);
@@ -129,21 +129,13 @@ function readBucketInfo(info: Protocol | undefined): BucketInfo | null {
   }
 }
 
+/** Returns `null` for an unspecified version, or one from a later release. */
 function readSignatureVersion(version: S3SignatureVersion): "S3V2" | "S3V4" | null {
-  switch (version) {
-    case S3SignatureVersion.S3V2:
-      return "S3V2";
-    case S3SignatureVersion.S3V4:
-      return "S3V4";
-    case S3SignatureVersion.UnknownSignature:
-      return null;
-    default:
-      // An enum value from a later release.
-      return null;
-  }
+  if (version === S3SignatureVersion.S3V2) return "S3V2";
+  return version === S3SignatureVersion.S3V4 ? "S3V4" : null;
 }
 
-const names: WireNames = {
+const cosiNames: WireNames = {
   services: "cosi.v1alpha1",
   noun: "Bucket",
   messages: { package: "cosi.v1alpha1", noun: "Bucket" },
@@ -160,8 +152,8 @@ export const cosiV1alpha1 = {
   descriptors: "cosi.v1alpha1",
   limitsNames: true,
   credentialsAreFree: false,
-  identify: identifyOf(names),
-  client: clientOf(names),
+  identify: identifyOf(cosiNames),
+  client: clientOf(cosiNames),
 } satisfies Contract;
 
 /**

@@ -3,27 +3,27 @@ import {
   AccessMode as WireAccessMode,
   DataProtocol,
   DeleteBucketRequest_BucketRetainPolicy as RetainPolicy,
-  DriverInfoRequest,
   DriverInfoResponse,
   DynamicBucketHandlerService,
   StaticBucketHandlerService,
   type CreateBucketResponse,
   type GrantBucketAccessResponse,
 } from "../../../gen/cosi-2020-02/cosi/v1/cosi";
-import type {
-  AccessMode,
-  Contract,
-  CreatedBucket,
-  DriverIdentity,
-  InterpretedError,
-  GrantedAccess,
-  Protocol,
+import {
+  entryNames,
+  protocols,
+  type AccessMode,
+  type Contract,
+  type CreatedBucket,
+  type DriverIdentity,
+  type InterpretedError,
+  type GrantedAccess,
+  type Protocol,
 } from "../contract";
-import { method, toMap, withReply } from "../generated-method";
+import { method, toMap, withReply, proposalIdentity } from "../generated-method";
 import { contractTraits } from "../traits";
 import {
   caseOf,
-  kindOf,
   nameKeyOf,
   readCreated,
   readGranted,
@@ -59,15 +59,7 @@ export const cosi202002 = {
   limitsNames: true,
   credentialsAreFree: false,
   identify: null,
-  identifyBy: (path) => ({
-    verb: "identify",
-    path,
-    requestType: "cosi.v1.DriverInfoRequest",
-    // `DriverGetInfoResponse` of cosi.v1alpha1 uses the same field number for the name.
-    replyType: "cosi.v1.DriverInfoResponse",
-    encode: () => DriverInfoRequest.encode({}).finish(),
-    decode: (bytes) => readIdentity(DriverInfoResponse.decode(bytes)),
-  }),
+  identifyBy: (path) => proposalIdentity(path, readIdentity),
   naming: anyNaming,
   plainTextToLoopback: true,
   namesProtocol: true,
@@ -133,10 +125,9 @@ const accessModes: Readonly<Record<AccessMode, WireAccessMode>> = {
   rw: WireAccessMode.RW,
 };
 
-const protocols: readonly Protocol[] = ["S3", "Azure", "GCS"];
-
 /** An empty protocol list means "not reported". Unrecognized enum values are dropped. */
-function readIdentity({ DriverName: name, SupportedProtocols: numbers }: DriverInfoResponse): DriverIdentity {
+function readIdentity(bytes: Uint8Array): DriverIdentity {
+  const { DriverName: name, SupportedProtocols: numbers } = DriverInfoResponse.decode(bytes);
   if (numbers.every((number) => number === DataProtocol.PROTOCOL_UNSPECIFIED)) return { name };
   return { name, protocols: protocols.filter((protocol) => numbers.includes(dataProtocols[protocol])) };
 }
@@ -154,7 +145,7 @@ function readBucket(
   return {
     bucketId,
     bucketInfo: null,
-    issued: { kind: kindOf[protocol], values: { [nameKey]: bucketId, ...values } },
+    issued: { kind: entryNames[protocol], values: { [nameKey]: bucketId, ...values } },
     ...(problem === undefined ? {} : { problem }),
   };
 }
@@ -169,7 +160,7 @@ function readAccess(
   const wrong = protocolMismatch(returned, protocol);
   const account = returned === undefined || wrong !== undefined ? {} : readGranted(returned);
   const problem = wrong ?? missingCredentials(account);
-  const issued = { kind: kindOf[protocol], values: { ...bucket, ...account } };
+  const issued = { kind: entryNames[protocol], values: { ...bucket, ...account } };
   return {
     accountId: accountIdOf(account) ?? bucketId,
     issued: [issued],

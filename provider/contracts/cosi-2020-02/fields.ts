@@ -7,14 +7,9 @@ import {
   type RevokeBucketAccessRequest,
 } from "../../../gen/cosi-2020-02/cosi/v1/cosi";
 import type { IssuedCredential, Protocol } from "../contract";
+import { withoutEmpty } from "../generated-method";
 
 export type Values = IssuedCredential["values"];
-
-export const kindOf: Readonly<Record<Protocol, Exclude<IssuedCredential["kind"], "generic">>> = {
-  S3: "s3",
-  Azure: "azure",
-  GCS: "gcs",
-};
 
 /** All protocol oneofs of the contract have the same members. */
 type Case = NonNullable<CreateBucketResponse["Protocol"]>["$case"];
@@ -26,24 +21,30 @@ export function readCreated(returned: NonNullable<CreateBucketResponse["Protocol
     case "S3": {
       const { BucketName, Region, Endpoint, Authentication } = returned.value;
       const bucket = { bucketName: BucketName, region: Region, endpoint: Endpoint };
-      return nonEmpty({ ...bucket, ...accountOf(Authentication && { $case: "S3", value: Authentication }) });
+      return withoutEmpty({
+        ...bucket,
+        ...accountOf(Authentication && { $case: "S3", value: Authentication }),
+      });
     }
     case "Gcs": {
       const { BucketName, ProjectId, Authentication } = returned.value;
       const bucket = { bucketName: BucketName, projectId: ProjectId };
-      return nonEmpty({ ...bucket, ...accountOf(Authentication && { $case: "Gcs", value: Authentication }) });
+      return withoutEmpty({
+        ...bucket,
+        ...accountOf(Authentication && { $case: "Gcs", value: Authentication }),
+      });
     }
     case "AzureBlob": {
       const { ContainerName, Authentication } = returned.value;
       const account = accountOf(Authentication && { $case: "AzureBlob", value: Authentication });
-      return nonEmpty({ containerName: ContainerName, ...account });
+      return withoutEmpty({ containerName: ContainerName, ...account });
     }
   }
 }
 
 /** A grant response describes only the account. */
 export function readGranted(returned: NonNullable<GrantBucketAccessResponse["Protocol"]>): Values {
-  return nonEmpty(accountOf(returned));
+  return withoutEmpty(accountOf(returned));
 }
 
 /** Converts the identifier of an existing bucket to response fields. Unknown keys are dropped. */
@@ -58,14 +59,14 @@ export function readIdentifier(protocol: Protocol, identifier: Readonly<Record<s
         userName = "",
         signatureVersion = "",
       } = identifier;
-      return nonEmpty({ bucketName, region, endpoint, accessKeyId, userName, signatureVersion });
+      return withoutEmpty({ bucketName, region, endpoint, accessKeyId, userName, signatureVersion });
     }
     case "GCS": {
       const { projectId = "", serviceAccount = "" } = identifier;
-      return nonEmpty({ bucketName, projectId, serviceAccountName: serviceAccount });
+      return withoutEmpty({ bucketName, projectId, serviceAccountName: serviceAccount });
     }
     case "Azure":
-      return nonEmpty({ containerName, storageAccountName });
+      return withoutEmpty({ containerName, storageAccountName });
   }
 }
 
@@ -152,8 +153,4 @@ function readVersion(version: S3SignatureVersion): string {
 function writeVersion(version: string): S3SignatureVersion {
   if (version === "V2") return S3SignatureVersion.V2;
   return version === "V4" ? S3SignatureVersion.V4 : S3SignatureVersion.VERSION_UNSPECIFIED;
-}
-
-function nonEmpty(fields: Readonly<Record<string, string>>): Values {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ""));
 }

@@ -2,43 +2,37 @@ import {
   AccessMode,
   CosiControllerService,
   DataProtocol,
-  DriverInfoRequest,
   DriverInfoResponse,
   type Bucket,
 } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
-import type {
-  AnonymousAccess,
-  BucketContext,
-  CallTarget,
-  Contract,
-  CreateBucketRequest,
-  CreatedBucket,
-  Protocol,
+import {
+  protocols,
+  type AnonymousAccess,
+  type BucketContext,
+  type CallTarget,
+  type Contract,
+  type CreateBucketRequest,
+  type CreatedBucket,
+  type Protocol,
+  type DriverIdentity,
 } from "../contract";
-import { method, toMap, withReply } from "../generated-method";
+import { method, toMap, withReply, proposalIdentity, type GeneratedMethod } from "../generated-method";
 import { contractTraits } from "../traits";
 import { credentialEntries, readCredential, writeCredential } from "./credentials";
-import { errorReader } from "./errors";
+import { errorReader, type NamedVerb } from "./errors";
 import { driverParameters, permissionsOf } from "./permissions";
 import { bucketInfoOf, contextOf, readContext } from "./provider-context";
 import { provisionerNaming } from "../driver-name";
 
-const createBucket = {
-  ...method("create", CosiControllerService.createBucket),
-  readError: errorReader("create"),
-};
-const deleteBucket = {
-  ...method("delete", CosiControllerService.deleteBucket),
-  readError: errorReader("delete"),
-};
-const grantAccess = {
-  ...method("grant", CosiControllerService.grantBucketAccess),
-  readError: errorReader("grant"),
-};
-const revokeAccess = {
-  ...method("revoke", CosiControllerService.revokeBucketAccess),
-  readError: errorReader("revoke"),
-};
+/** An RPC that reads the proposal's error names. */
+function rpc<Request, Reply>(verb: NamedVerb, generated: GeneratedMethod<Request, Reply>) {
+  return { ...method(verb, generated), readError: errorReader(verb) };
+}
+
+const createBucket = rpc("create", CosiControllerService.createBucket);
+const deleteBucket = rpc("delete", CosiControllerService.deleteBucket);
+const grantAccess = rpc("grant", CosiControllerService.grantBucketAccess);
+const revokeAccess = rpc("revoke", CosiControllerService.revokeBucketAccess);
 
 /**
  * The contract has no ids. A bucket is identified by the returned name and an account by the requested name.
@@ -51,19 +45,7 @@ export const cosi202007 = {
   limitsNames: true,
   credentialsAreFree: false,
   identify: null,
-  identifyBy: (path) => ({
-    verb: "identify",
-    path,
-    requestType: "cosi.v1.DriverInfoRequest",
-    // `DriverGetInfoResponse` of cosi.v1alpha1 uses the same field number for the name.
-    replyType: "cosi.v1.DriverInfoResponse",
-    encode: () => DriverInfoRequest.encode({}).finish(),
-    decode: (bytes) => {
-      const { DriverName, SupportedProtocol } = DriverInfoResponse.decode(bytes);
-      const protocol = protocolOf(SupportedProtocol);
-      return { name: DriverName, ...(protocol === undefined ? {} : { protocols: [protocol] }) };
-    },
-  }),
+  identifyBy: (path) => proposalIdentity(path, readIdentity),
   naming: provisionerNaming,
   plainTextToLoopback: true,
   namesProtocol: true,
@@ -149,10 +131,11 @@ function bucketFields(
   };
 }
 
-/** Returns `undefined` for an unspecified or unrecognized protocol. */
-function protocolOf(number: DataProtocol): Protocol | undefined {
-  const protocols: readonly Protocol[] = ["S3", "Azure", "GCS"];
-  return protocols.find((protocol) => dataProtocols[protocol] === number);
+/** An unspecified or unrecognized protocol counts as "not reported". */
+function readIdentity(bytes: Uint8Array): DriverIdentity {
+  const { DriverName: name, SupportedProtocol: number } = DriverInfoResponse.decode(bytes);
+  const protocol = protocols.find((known) => dataProtocols[known] === number);
+  return protocol === undefined ? { name } : { name, protocols: [protocol] };
 }
 
 /** Falls back to the requested name if the response has none. */

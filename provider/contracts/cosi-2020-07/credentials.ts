@@ -1,18 +1,16 @@
 import type { ProviderCredentials } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
-import type { GrantedAccess, IssuedCredential, Protocol } from "../contract";
-
-/** The credential entry of each protocol, as in cosi.v1alpha1. */
-const entryOf: Readonly<Record<Protocol, string>> = { S3: "s3", Azure: "azure", GCS: "gcs" };
+import { entryNames, type GrantedAccess, type IssuedCredential, type Protocol } from "../contract";
+import { withoutEmpty } from "../generated-method";
 
 /** Returns `undefined` if the oneof is not set. */
 export function readCredential({ credentials }: ProviderCredentials): IssuedCredential | undefined {
   switch (credentials?.$case) {
     case "s3Credentials":
-      return { kind: "s3", values: nonEmpty({ ...credentials.value }) };
+      return { kind: "s3", values: withoutEmpty({ ...credentials.value }) };
     case "gcsCredentials":
-      return { kind: "gcs", values: nonEmpty({ ...credentials.value }) };
+      return { kind: "gcs", values: withoutEmpty({ ...credentials.value }) };
     case "azureCredentials":
-      return { kind: "azure", values: nonEmpty({ ...credentials.value }) };
+      return { kind: "azure", values: withoutEmpty({ ...credentials.value }) };
     case "genericCredentials":
       return { kind: "generic", values: Object.fromEntries(credentials.value.credentials) };
     case undefined:
@@ -66,7 +64,7 @@ export function credentialEntries(
 ): GrantedAccess["credentials"] {
   const entries = new Map<string, Map<string, string>>();
   for (const [index, { kind, values }] of issued.entries()) {
-    const entry = kind === "generic" ? entryOf[protocol] : kind;
+    const entry = kind === "generic" ? entryNames[protocol] : kind;
     const keys = entries.get(entry) ?? new Map<string, string>();
     entries.set(entry, keys);
     for (const [key, value] of Object.entries(values)) {
@@ -74,8 +72,4 @@ export function credentialEntries(
     }
   }
   return entries;
-}
-
-function nonEmpty(fields: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ""));
 }

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { InterpretedError, Verb } from "../contract";
 
-type NamedVerb = Exclude<Verb, "identify" | "status">;
+export type NamedVerb = Exclude<Verb, "identify" | "status">;
 
 /**
  * The proposal's error names with their gRPC codes. The first code is the default for a name, and the first name

@@ -1,4 +1,4 @@
-import type { AuthenticationType, BucketInfo } from "../contract";
+import { entryNames, protocols, type AuthenticationType, type BucketInfo } from "../contract";
 import type { CredentialProtocol, Credentials } from "./credentials";
 import { CosiError } from "../../util/errors";
 
@@ -38,8 +38,6 @@ export class UnusableCredentialsError extends CosiError {
   }
 }
 
-const entryNames: Readonly<Record<CredentialProtocol, string>> = { S3: "s3", Azure: "azure", GCS: "gcs" };
-
 /**
  * Selects the entry of the requested protocol, or the only entry.
  *
@@ -49,10 +47,10 @@ const entryNames: Readonly<Record<CredentialProtocol, string>> = { S3: "s3", Azu
 export function pickCredentials(
   granted: ReadonlyMap<string, ReadonlyMap<string, string>>,
   wanted: CredentialProtocol | undefined,
-  supported: readonly CredentialProtocol[] = ["S3", "Azure", "GCS"],
+  supported: readonly CredentialProtocol[] = protocols,
 ): GrantedSecrets {
   const found = [...granted.keys()];
-  const known = (Object.keys(entryNames) as CredentialProtocol[]).flatMap((protocol) => {
+  const known = protocols.flatMap((protocol) => {
     const secrets = granted.get(entryNames[protocol]);
     return secrets === undefined ? [] : [{ protocol, secrets: Object.fromEntries(secrets) }];
   });

@@ -72,13 +72,13 @@ function invalidName(
   });
 }
 
-export interface WrongDriver {
+interface WrongDriver {
   readonly rpc: string;
   readonly subject: string;
   readonly recorded: string;
   readonly reported: string;
-  /** The `driverName` input that would accept the reported name. @default `reported` */
-  readonly inputForReported?: string;
+  /** The `driverName` input that would accept the reported name. */
+  readonly inputForReported: string;
   /** Set if the name matches but the protocol does not. */
   readonly protocols?: { readonly wanted: Protocol; readonly served: readonly Protocol[] };
   readonly endpoint: string;
@@ -108,7 +108,7 @@ function reasonOf({ recorded, reported, inputForReported, protocols, endpoint }:
   return (
     `the resource belongs to driver ${JSON.stringify(recorded)}, but the driver at ${endpoint} reports the name ` +
     `${JSON.stringify(reported)}. Correct the Driver's endpoint. If the driver was renamed, set ` +
-    `driverName to ${JSON.stringify(inputForReported ?? reported)}.`
+    `driverName to ${JSON.stringify(inputForReported)}.`
   );
 }
 

@@ -1,6 +1,7 @@
 import * as readline from "node:readline";
 import type { Readable } from "node:stream";
 import type { SupervisorEvent } from "./supervisor";
+import { tryParseJson } from "../../util/values";
 
 /**
  * Reads a supervisor's events. Errors go to `fail`, because an uncaught one would crash the provider host and its
@@ -16,7 +17,8 @@ export function readEvents(
   input.on("error", fail);
   lines.on("error", fail);
   lines.on("line", (line) => {
-    const event = readEvent(line);
+    // A supervisor that was killed can leave a partial line.
+    const event = (tryParseJson(line) ?? undefined) as SupervisorEvent | undefined;
     if (event === undefined) return;
     try {
       handle(event);
@@ -24,13 +26,4 @@ export function readEvents(
       fail(error);
     }
   });
-}
-
-/** Returns `undefined` for the partial line of a supervisor that was killed. */
-function readEvent(line: string): SupervisorEvent | undefined {
-  try {
-    return (JSON.parse(line) ?? undefined) as SupervisorEvent | undefined;
-  } catch {
-    return undefined;
-  }
 }
