@@ -88,10 +88,7 @@ export type Protocol = "S3" | "Azure" | "GCS";
 export const protocols: readonly Protocol[] = ["S3", "Azure", "GCS"];
 
 /** The name of each protocol's entry in the credentials, as in cosi.v1alpha1. */
-export const entryNames = { S3: "s3", Azure: "azure", GCS: "gcs" } as const satisfies Record<
-  Protocol,
-  string
->;
+export const entryNames = { S3: "s3", Azure: "azure", GCS: "gcs" } as const;
 
 /** Protocol-specific connection details of a bucket. */
 export type BucketInfo = (

@@ -27,6 +27,7 @@ export function hosted<Inputs extends object, Outputs extends object>(
 ): CompleteProvider<Inputs, Outputs> {
   return {
     configure: ctx.clusters.configure,
+    ...provider,
     check: (olds, news) =>
       call(ctx, news, async ({ storeInputs }) => {
         const before = decodeState(olds);

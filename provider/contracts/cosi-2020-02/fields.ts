@@ -21,18 +21,14 @@ export function readCreated(returned: NonNullable<CreateBucketResponse["Protocol
     case "S3": {
       const { BucketName, Region, Endpoint, Authentication } = returned.value;
       const bucket = { bucketName: BucketName, region: Region, endpoint: Endpoint };
-      return withoutEmpty({
-        ...bucket,
-        ...accountOf(Authentication && { $case: "S3", value: Authentication }),
-      });
+      const account = accountOf(Authentication && { $case: "S3", value: Authentication });
+      return withoutEmpty({ ...bucket, ...account });
     }
     case "Gcs": {
       const { BucketName, ProjectId, Authentication } = returned.value;
       const bucket = { bucketName: BucketName, projectId: ProjectId };
-      return withoutEmpty({
-        ...bucket,
-        ...accountOf(Authentication && { $case: "Gcs", value: Authentication }),
-      });
+      const account = accountOf(Authentication && { $case: "Gcs", value: Authentication });
+      return withoutEmpty({ ...bucket, ...account });
     }
     case "AzureBlob": {
       const { ContainerName, Authentication } = returned.value;

@@ -98,13 +98,8 @@ async function sendGrant(
   let result: CallResult<GrantedAccess>;
   try {
     const { bucketId, bucketInfo = null, name, authenticationType, parameters = {} } = inputs;
-    const terms = {
-      authenticationType,
-      parameters,
-      ...select(inputs, ["policyActions", "serviceAccount"]),
-      secrets,
-    };
-    const request = { bucketId, bucketInfo, name, ...terms };
+    const terms = select(inputs, ["policyActions", "serviceAccount"]);
+    const request = { bucketId, bucketInfo, name, authenticationType, parameters, secrets, ...terms };
     result = await connect(ctx, inputs.driver).client.grantAccess(request, target);
   } catch (error) {
     const unknown = outcomeIsUnknown(error);
@@ -254,8 +249,8 @@ export async function revokeAccess(
   const secrets = await driverSecrets(ctx, inputs, false);
   // Users need the ID to find the account in the backend.
   const subject = accountId === inputs.name ? target.subject : `${target.subject}, account ${accountId}`;
-  const terms = { context: parameters, ...select(inputs, ["policyActions", "serviceAccount"]), secrets };
-  const request = { bucketId, bucketInfo, accountId, ...terms };
+  const terms = select(inputs, ["policyActions", "serviceAccount"]);
+  const request = { bucketId, bucketInfo, accountId, context: parameters, secrets, ...terms };
   await revokeCredentials(
     account,
     async (issued, which) => {

@@ -199,7 +199,7 @@ async function deleteInBackend(
   lifecycle: BucketLifecycle | undefined,
 ): Promise<void> {
   if (outputs.nothingMade === true) return;
-  const { bucketId, issued = null } = outputs;
+  const { bucketId, issued } = outputs;
   const bucket =
     bucketId === null
       ? await recoverBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
