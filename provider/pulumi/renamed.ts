@@ -23,6 +23,7 @@ export function renamed<Inputs extends object, Outputs extends object>(
     throw withProperties(error, toPublic);
   };
   return {
+    ...provider,
     check: async (olds, news) => {
       const { inputs: checked, ...result } = await provider.check(inputs(olds), inputs(news));
       return { ...result, ...(checked === undefined ? {} : { inputs: toPublic(checked) }) };
