@@ -34,7 +34,6 @@ export function objectProvider<
   Outputs extends object,
 >(ctx: RunContext, resource: ObjectResource<Inputs, Outputs>): CompleteProvider<Inputs, Outputs> {
   return hosted<Inputs, Outputs>(ctx, {
-    configure: ctx.clusters.configure,
     check(olds, news) {
       const failures = new CheckFailures();
       const inputs: Inputs = {

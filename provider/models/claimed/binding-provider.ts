@@ -105,8 +105,6 @@ export function bindingProvider<Own extends object>(
   }
 
   return {
-    configure: ctx.clusters.configure,
-
     check(olds, news) {
       const failures = new CheckFailures();
       const { bucketClass, protectData } = news;
