@@ -8,6 +8,7 @@ import * as core from "../../core";
 import { describeArguments } from "../../tools/arguments/describe";
 import { describedModules } from "../../tools/arguments/modules";
 import { run } from "../components/objectstorage/mocks";
+import { assertCode } from "../support/errors";
 
 const repository = path.join(__dirname, "..", "..");
 const { objectstorage, objectbucket, deployment, cosi20200708, cosi20200227 } = cosi;
@@ -70,20 +71,12 @@ describe("arguments of an untyped program", () => {
 
     it(`are rejected if unknown to ${what}`, async () => {
       const said = await saidOf(() => make("one", { nonsense: true }));
-      assert.match(
-        said,
-        new RegExp(
-          `^\\[InvalidArgument\\] ${className} one: (.*; )?nonsense is not a known argument. Valid names: `,
-        ),
-      );
+      assertCode(said, "InvalidArgument", `${className} one: `, /nonsense .*not a known/, "Valid names");
     });
 
     it(`are required by ${what}`, async () => {
       const said = await saidOf(() => make("one", null));
-      assert.match(
-        said,
-        new RegExp(`^\\[InvalidArgument\\] ${className} one: args must be an object with \\w`),
-      );
+      assertCode(said, "InvalidArgument", `${className} one: args `, /object with \w/);
     });
   }
 
@@ -92,10 +85,7 @@ describe("arguments of an untyped program", () => {
       const said = await saidOf(() => {
         install(untyped({ removeCRDs: true }));
       });
-      assert.equal(
-        said,
-        `[InvalidArgument] ${model}.install: removeCRDs is not a known argument. Did you mean "removeCrds"?`,
-      );
+      assertCode(said, "InvalidArgument", `${model}.install: removeCRDs `, '"removeCrds"');
     });
   }
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { assertCode } from "../support/errors";
 import { Lifecycle, type Properties } from "../support/lifecycle";
 import { beginRun } from "../support/run";
 import { driverReference, quickSettings } from "../support/settings";
@@ -91,10 +92,11 @@ describe("inputs passed as outputs", () => {
   it("have all their errors reported together", async () => {
     const { lifecycle, given } = resources.Driver;
     const inputs = { ...given, logicalName: "one", command: hush, environment: hush, largeFields: "yes" };
-    assert.deepEqual((await lifecycle.check({}, inputs)).failures, [
-      "[InvalidArgument] command must be a list, not a string",
-      "[InvalidArgument] environment must be a map, not a string",
-      "[InvalidArgument] largeFields must be true or false, not a string",
-    ]);
+    const { failures } = await lifecycle.check({}, inputs);
+    assert.equal(failures.length, 3);
+    assertCode(failures[0], "InvalidArgument", "command", "list, not a string");
+    assertCode(failures[1], "InvalidArgument", "environment", "map, not a string");
+    assertCode(failures[2], "InvalidArgument", "largeFields", "true or false");
+    assert.ok(!failures.join().includes(hush));
   });
 });

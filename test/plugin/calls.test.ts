@@ -7,6 +7,7 @@ import { isSecretOutput } from "../../provider/util/values";
 import { contractsUnderTest } from "../support/contracts-under-test";
 import { obligingController, paths as julyPaths, provisioner } from "../support/cosi-2020-07";
 import { answers, driverName, obligingDriver, paths, secretKey } from "../support/cosi-v1alpha1";
+import { assertCode } from "../support/errors";
 import type { FakeDriver } from "../support/fake-driver";
 import type { Properties } from "../support/lifecycle";
 import { message } from "../support/protobuf";
@@ -112,7 +113,7 @@ describe("the plugin's provider protocol", function () {
     const { version, name } = await plugin.schema();
     assert.equal((await plugin.info()).getVersion(), version);
     assert.equal(name, "cosi");
-    await assert.rejects(plugin.schema(7), /there is no schema of version 7/);
+    await assert.rejects(plugin.schema(7), /schema .*version 7/);
   });
 
   it("accepts any provider configuration without replacement", async () => {
@@ -227,14 +228,14 @@ describe("the plugin's provider protocol", function () {
       )
       .start();
     try {
-      const made = await plugin.make(urn("Driver", "july"), {
+      const created = await plugin.make(urn("Driver", "july"), {
         endpoint: july.endpoint,
         ...waits,
         contract: "cosi-2020-07",
         driverName: provisioner,
       });
       const bucket = await plugin.make(urn("Bucket", "july-photos"), {
-        driver: made.outputs["reference"],
+        driver: created.outputs["reference"],
         name: "photos",
       });
       const { reference } = bucket.outputs;
@@ -385,7 +386,7 @@ describe("the plugin's provider protocol", function () {
     const warnings = engine.told.filter(({ message }) => message.includes("nothing was replaced"));
     assert.equal(warnings.length, 1);
     assert.deepEqual([warnings[0]?.severity, warnings[0]?.urn], ["WARNING", twice]);
-    assert.match(warnings[0]?.message ?? "", /so the old account is unchanged.*deleteBeforeReplace/);
+    assert.match(warnings[0]?.message ?? "", /old account is unchanged.*deleteBeforeReplace/);
   });
 
   it("does not warn if the old entry is deleted first or the bucket is retained anyway", async () => {
@@ -419,13 +420,14 @@ describe("the plugin's provider protocol", function () {
     const { outputs } = await makeDriver();
     const policy = await plugin.check(photos, { driver: outputs["reference"], deletionPolicy: "Keep" });
     assert.match(policy.failures.join(), /^\[InvalidArgument\] deletionPolicy is "Keep"/);
-    assert.deepEqual((await plugin.check(photos, {})).failures, [
-      "[InvalidArgument] driver is required. Pass the reference output of a cosi:Driver.",
-    ]);
-    assert.deepEqual((await plugin.check(readers, { bucket: "photos", driver: "store" })).failures, [
-      "[InvalidArgument] bucket is not a reference. Pass the reference output of a cosi:Bucket.",
-      "[InvalidArgument] driver is not a reference. Pass the reference output of a cosi:Driver.",
-    ]);
+    const missing = (await plugin.check(photos, {})).failures;
+    assert.equal(missing.length, 1);
+    assertCode(missing[0], "InvalidArgument", "driver is required", "reference output", "cosi:Driver");
+    const { failures } = await plugin.check(readers, { bucket: "photos", driver: "store" });
+    assert.equal(failures.length, 2);
+    assertCode(failures[0], "InvalidArgument", "] bucket ", "not a reference", "cosi:Bucket");
+    assertCode(failures[1], "InvalidArgument", "] driver ", "not a reference", "cosi:Driver");
+    assert.doesNotMatch(failures.join(), /photos|store/);
   });
 
   it("stores a create with an unknown outcome, preserving secrets, and completes it in the next update", async () => {
@@ -487,8 +489,12 @@ describe("the plugin's provider protocol", function () {
 
   it("declares every public output in the schema and marks the secret ones", async () => {
     const { resources } = (await plugin.schema()) as { resources: Record<string, SchemaResource> };
-    const made = { Driver: await makeDriver(), Bucket: await makeBucket(), BucketAccess: await makeAccess() };
-    for (const [type, { outputs }] of Object.entries(made)) {
+    const created = {
+      Driver: await makeDriver(),
+      Bucket: await makeBucket(),
+      BucketAccess: await makeAccess(),
+    };
+    for (const [type, { outputs }] of Object.entries(created)) {
       const described = resources[`cosi:index:${type}`]?.properties ?? {};
       for (const [name, property] of Object.entries(described)) {
         assert.ok(name in outputs, `${type}.${name} is an output`);

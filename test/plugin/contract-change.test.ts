@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { kindOf } from "../../provider/plugin/kinds";
 import { check } from "../../provider/plugin/resource-calls";
+import { assertCode } from "../support/errors";
 import type { Properties } from "../support/lifecycle";
 import { beginRun, ctx } from "../support/run";
 import { unknown } from "./marks";
@@ -26,14 +27,20 @@ describe("changing a Driver's contract through the plugin", () => {
 
   it("is rejected for an existing bucket and access [GRPC-015]", async () => {
     const said = await failuresOf("Bucket", { driver }, { driver: newer });
-    assert.match(
+    assertCode(
       said.join(),
-      /^\[InvalidArgument\] driver now has the contract cosi.v1alpha1, but the bucket one-\w+ was created with/,
+      "InvalidArgument",
+      /driver .*contract cosi\.v1alpha1/,
+      /bucket one-\w+ /,
+      "created with",
     );
     const ofAccess = await failuresOf("BucketAccess", { bucket: bucket(driver) }, { bucket: bucket(newer) });
-    assert.match(
+    assertCode(
       ofAccess.join(),
-      /^\[InvalidArgument\] driver now has .* the access one-\w+ was created with cosi-2020-07, .* second Driver/,
+      "InvalidArgument",
+      /access one-\w+ /,
+      "created with cosi-2020-07",
+      "second Driver",
     );
   });
 

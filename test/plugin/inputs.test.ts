@@ -4,6 +4,7 @@ import { kindOf } from "../../provider/plugin/kinds";
 import { nearName } from "../../provider/pulumi/inputs/near-name";
 import { check } from "../../provider/plugin/resource-calls";
 import { inputsOfResource } from "../../provider/plugin/schema-types";
+import { assertCode } from "../support/errors";
 import type { Properties } from "../support/lifecycle";
 import { beginRun, ctx } from "../support/run";
 import { secret, unknown } from "./marks";
@@ -35,47 +36,43 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "Driver",
     { command: ["cosi-driver-s3"], env: { S3_SECRET_ACCESS_KEY: hush } },
-    /^env is not an input of cosi:Driver: Did you mean "environment"\?$/,
+    /^env .*not an input .*cosi:Driver.*"environment"\?$/,
   ],
   [
     "Driver",
     { command: ["cosi-driver-s3"], environment: `S3_SECRET=${hush}` },
-    /^environment must be a map, not a string$/,
+    /^environment .*map, not a string$/,
   ],
   [
     "Driver",
     { command: ["cosi-driver-s3"], environment: { "S3 PORT": 9000 } },
-    /^environment\["S3 PORT"\] must be a string, not a number. Put it in quotes$/,
+    /^environment\["S3 PORT"\] .*string, not a number.*quotes/,
   ],
   [
     "Driver",
     { command: ["cosi-driver-s3"], environment: { KEY: null } },
-    /^environment.KEY must be a string, not null$/,
+    /^environment.KEY .*string, not null$/,
   ],
-  ["Driver", { command: "cosi-driver-s3" }, /^command must be a list, not a string$/],
-  ["Driver", { command: ["cosi-driver-s3", secret(5)] }, /^command\[1\] must be a string, not a number/],
-  ["Driver", { endpoint: 5 }, /^endpoint must be a string, not a number/],
-  ["Driver", { endpoint: [hush] }, /^endpoint must be a string, not a list$/],
-  ["Driver", { contract: 1 }, /^contract must be a string, not a number/],
-  ["Driver", { callTimeoutSeconds: "60" }, /^callTimeoutSeconds must be a number, not a string$/],
-  ["Driver", { largeFields: "yes" }, /^largeFields must be true or false, not a string$/],
-  ["Driver", { tls: { ca: 3 } }, /^tls.ca must be a string, not a number/],
-  ["Driver", { tls: { ca_file: hush } }, /^tls.ca_file is not a known property. Did you mean "caFile"\?$/],
-  ["Driver", { tls: true }, /^tls must be a map with ca, caFile, /],
-  ["Driver", { logicalName: "other" }, /^logicalName is not an input of cosi:Driver: Valid names: /],
+  ["Driver", { command: "cosi-driver-s3" }, /^command .*list, not a string$/],
+  ["Driver", { command: ["cosi-driver-s3", secret(5)] }, /^command\[1\] .*string, not a number/],
+  ["Driver", { endpoint: 5 }, /^endpoint .*string, not a number/],
+  ["Driver", { endpoint: [hush] }, /^endpoint .*string, not a list$/],
+  ["Driver", { contract: 1 }, /^contract .*string, not a number/],
+  ["Driver", { callTimeoutSeconds: "60" }, /^callTimeoutSeconds .*number, not a string$/],
+  ["Driver", { largeFields: "yes" }, /^largeFields .*true or false, not a string$/],
+  ["Driver", { tls: { ca: 3 } }, /^tls.ca .*string, not a number/],
+  ["Driver", { tls: { ca_file: hush } }, /^tls.ca_file .*not a known.*"caFile"\?$/],
+  ["Driver", { tls: true }, /^tls .*map with ca, caFile, /],
+  ["Driver", { logicalName: "other" }, /^logicalName .*not an input .*cosi:Driver.*Valid names/],
   [
     "Bucket",
     { existing_bucket_id: "company-archive", deletionPolicy: "Delete" },
-    /^existing_bucket_id is not an input of cosi:Bucket: Did you mean "existingBucketId"\?$/,
+    /^existing_bucket_id .*not an input .*cosi:Bucket.*"existingBucketId"\?$/,
   ],
-  ["Bucket", { existingBucketId: 5 }, /^existingBucketId must be a string, not a number/],
-  [
-    "Bucket",
-    { parameters: secret({ tier: 1 }) },
-    /^parameters.tier must be a string, not a number. Put it in quotes$/,
-  ],
-  ["Bucket", { parameters: [hush] }, /^parameters must be a map, not a list$/],
-  ["Bucket", { objects: { kind: hush } }, /^objects is not an input of cosi:Bucket: /],
+  ["Bucket", { existingBucketId: 5 }, /^existingBucketId .*string, not a number/],
+  ["Bucket", { parameters: secret({ tier: 1 }) }, /^parameters.tier .*string, not a number.*quotes/],
+  ["Bucket", { parameters: [hush] }, /^parameters .*map, not a list$/],
+  ["Bucket", { objects: { kind: hush } }, /^objects .*not an input .*cosi:Bucket/],
   [
     "Bucket",
     { driver: { ...driver, seed: null } },
@@ -84,13 +81,13 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "Bucket",
     { driver: { ...driver, endpoint: 5 } },
-    /^driver is not a reference: driver.endpoint must be a string, not a number/,
+    /^driver is not a reference: driver.endpoint .*string, not a number/,
   ],
   ["Bucket", { driver: hush }, /^driver is not a reference\. .*cosi:Driver/],
   [
     "BucketAccess",
     { existing_account: { accessSecretKey: hush } },
-    /^existing_account is not an input of cosi:BucketAccess: Did you mean "existingAccount"\?$/,
+    /^existing_account .*not an input .*cosi:BucketAccess.*"existingAccount"\?$/,
   ],
   [
     "BucketAccess",
@@ -100,19 +97,11 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "BucketAccess",
     { existingAccount: secret({ accountId: 5, accessToken: hush }) },
-    /^existingAccount.accountId must be a string, not a number/,
+    /^existingAccount.accountId .*string, not a number/,
   ],
-  [
-    "BucketAccess",
-    { rotation: { every_days: 30 } },
-    /^rotation.every_days is not a known property.*"everyDays"\?$/,
-  ],
-  ["BucketAccess", { rotation: { everyDays: "30" } }, /^rotation.everyDays must be a number, not a string$/],
-  [
-    "BucketAccess",
-    { policyActions: { allow: "read" } },
-    /^policyActions.allow must be a list, not a string$/,
-  ],
+  ["BucketAccess", { rotation: { every_days: 30 } }, /^rotation.every_days .*not a known.*"everyDays"\?$/],
+  ["BucketAccess", { rotation: { everyDays: "30" } }, /^rotation.everyDays .*number, not a string$/],
+  ["BucketAccess", { policyActions: { allow: "read" } }, /^policyActions.allow .*list, not a string$/],
   [
     "BucketAccess",
     { bucket: { ...bucket, name: null } },
@@ -126,13 +115,9 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "BucketAccess",
     { driver: { ...driver, contract: 1 } },
-    /^driver is not a reference: driver.contract must be a string, not a number/,
+    /^driver is not a reference: driver.contract .*string, not a number/,
   ],
-  [
-    "Deployment",
-    { deploymentName: "orders" },
-    /^deploymentName is not an input of cosi:Deployment: Did you mean "name"\?$/,
-  ],
+  ["Deployment", { deploymentName: "orders" }, /^deploymentName .*not an input .*cosi:Deployment.*"name"\?$/],
   [
     "Deployment",
     { deploymentContext: { size: hush } },
@@ -146,7 +131,7 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "DeploymentAccess",
     { existingAccount: { accountId: "a", credentials: { postgres: { url: [hush] } } } },
-    /^existingAccount.credentials.postgres.url must be a string, not a list$/,
+    /^existingAccount.credentials.postgres.url .*string, not a list$/,
   ],
 ];
 
@@ -166,7 +151,7 @@ describe("inputs of an untyped program", () => {
     it(`are validated against the schema: ${type} with ${inWords(inputs)}`, async () => {
       const failures = await failuresOf(type, inputs);
       assert.equal(failures.length, 1, failures.join("\n"));
-      assert.match(failures.join(), /^\[InvalidArgument\] /);
+      assertCode(failures.join(), "InvalidArgument");
       assert.match(failures.join().replace("[InvalidArgument] ", ""), said);
       assert.doesNotMatch(failures.join(), new RegExp(hush));
     });

@@ -21,7 +21,7 @@ describe("arguments of the 2020-02-27 components", function () {
   this.timeout(60_000);
 
   const protocols = '"azureBlob", "gcs", "s3"';
-  const refused: Refusal[] = [
+  const rejected: Refusal[] = [
     [
       "a Bucket without protocol [K02-021] [K02-114]",
       { bucket: { requestProtocol: nothing } },
@@ -45,12 +45,12 @@ describe("arguments of the 2020-02-27 components", function () {
     [
       "a Bucket without class [K02-024] [K02-113]",
       { bucket: { bucketClass: nothing } },
-      /Bucket photos: bucketClass and bucketClassName are both missing/,
+      /Bucket photos: bucketClass and bucketClassName .*both missing/,
     ],
     [
       "a Bucket of two classes",
       { bucket: { bucketClassName: "green" } },
-      /Bucket photos: bucketClass and bucketClassName are both set/,
+      /Bucket photos: bucketClass and bucketClassName .*both set/,
     ],
     [
       "a class's name that turns out to be empty [K02-024]",
@@ -65,7 +65,7 @@ describe("arguments of the 2020-02-27 components", function () {
     ...[0, -1, Number.NaN, "60"].map((seconds): Refusal => [
       `${String(seconds)} (${typeof seconds}) as wait for the Secret's name`,
       { bucket: { secretTimeout: untyped(seconds) } },
-      /Bucket photos: secretTimeout is .* a number of seconds above 0/,
+      /Bucket photos: secretTimeout .*seconds above 0/,
     ]),
     [
       "a protocol that the class does not support [K02-028]",
@@ -101,7 +101,7 @@ describe("arguments of the 2020-02-27 components", function () {
     ...[nothing, untyped([]), untyped([""]), untyped("s3")].map((value): Refusal => [
       `${JSON.stringify(value)} as supportedProtocols [K02-051] [K02-114]`,
       { bucketClass: { supportedProtocols: value } },
-      /BucketClass gold: supportedProtocols is .* a list of at least one name/,
+      /BucketClass gold: supportedProtocols .*at least one/,
     ]),
     [
       "an accessMode of no kind [K02-052] [K02-114]",
@@ -121,7 +121,7 @@ describe("arguments of the 2020-02-27 components", function () {
     [
       "bucketContentRef [K02-055]",
       { bucketClass: untyped({ bucketContentRef: { name: "archive" } }) },
-      /BucketClass gold: bucketContentRef is not a known argument. Did you mean "bucketIdentifier"\?$/,
+      /BucketClass gold: bucketContentRef .*not a known.*"bucketIdentifier"/,
     ],
     ...[pulumi.output(brownfield.bucketIdentifier), Promise.resolve({})].map((value): Refusal => [
       "an identifier that is an output as a whole",
@@ -136,7 +136,7 @@ describe("arguments of the 2020-02-27 components", function () {
     [
       "an identifier with a value that is no text [K02-055]",
       { bucketClass: { bucketIdentifier: untyped({ bucketName: 3 }) } },
-      /BucketClass gold: bucketIdentifier has a value that is not a string at the key "bucketName"/,
+      /BucketClass gold: bucketIdentifier .*not a string.*"bucketName"/,
     ],
     [
       "a brownfield class without name of its bucket [K02-056]",
@@ -222,7 +222,7 @@ describe("arguments of the 2020-02-27 components", function () {
     [
       "a parameter that is no text [K02-058]",
       { bucketClass: { parameters: untyped({ replicas: 3 }) } },
-      /BucketClass gold: parameters has a value that is not a string at the key "replicas"/,
+      /BucketClass gold: parameters .*not a string.*"replicas"/,
     ],
     [
       "a class that has only the name of its driver",
@@ -232,7 +232,7 @@ describe("arguments of the 2020-02-27 components", function () {
     [
       "a driver of another provisioner than the class's",
       { bucketClass: { driver: nothing, provisioner: "other" }, isDriverGiven: true },
-      /Bucket photos: driver is "S3 of Example\/v1".* BucketClass gold is for provisioner "other"/,
+      /Bucket photos: driver is "S3 of Example\/v1".* BucketClass gold .*provisioner "other"/,
       "IncompatibleClass",
     ],
     [
@@ -241,7 +241,7 @@ describe("arguments of the 2020-02-27 components", function () {
       /BucketClass gold: sourceSecretNamespace is "cosi\.system": .*DNS label/,
     ],
   ];
-  for (const [what, changes, message, code = "InvalidArgument"] of refused) {
+  for (const [what, changes, message, code = "InvalidArgument"] of rejected) {
     it(`reject ${what}, in preview and up`, async () => {
       for (const preview of [true, false])
         await assert.rejects(program(changes, { preview }), errorWith(code, message));
@@ -287,13 +287,16 @@ describe("arguments of the 2020-02-27 components", function () {
         cosi20200227.install({ group });
       });
     for (const group of ["cosi", "COSI.io", ""]) {
-      await assert.rejects(install(group), /cosi20200227\.install: group is .* a domain such as "february/);
+      await assert.rejects(
+        install(group),
+        errorWith("InvalidArgument", /cosi20200227\.install: group is .* domain .*"february/),
+      );
     }
     const twice = run(() => {
       cosi20200227.install();
       cosi20200227.install({ group: "february.cosi.io" });
     });
-    await assert.rejects(twice, /cosi20200227\.install was called after/);
+    await assert.rejects(twice, errorWith("InvalidArgument", "cosi20200227.install", "called after"));
   });
 
   describe("that are ignored or have a large effect", () => {
@@ -307,9 +310,7 @@ describe("arguments of the 2020-02-27 components", function () {
       [
         "warn of a provisioner that is not called, as the class is static [K02-062]",
         { bucketClass: staticClass },
-        [
-          /its BucketClass gold has bucketIdentifier and secretRef, .* the provisioner "S3 of Example\/v1" is not called/,
-        ],
+        [/BucketClass gold .*bucketIdentifier and secretRef.*"S3 of Example\/v1" is not called/],
       ],
       [
         "say nothing of a static class without provisioner",

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { matchClass } from "../../../components/cosi20200227/class-match";
+import { errorWith } from "../../support/errors";
 
 const bucketClass = {
   name: "gold",
@@ -22,7 +23,7 @@ describe("a Bucket's stored class", () => {
     );
     assert.throws(
       () => matchClass(bucketClass, { ...wanted, driverName: "other.example.com" }),
-      /is for provisioner "rgw\.example\.com"/,
+      errorWith("IncompatibleClass", 'provisioner "rgw.example.com"'),
     );
   });
 });

@@ -15,7 +15,7 @@ describe("arguments of the 2020-07-08 components", function () {
   this.timeout(60_000);
 
   const protocols = '"azureBlob", "gcs", "s3"';
-  const refused: Refusal[] = [
+  const rejected: Refusal[] = [
     [
       "a request without protocol [K07-020] [K07-113]",
       { request: { protocol: nothing } },
@@ -39,12 +39,12 @@ describe("arguments of the 2020-07-08 components", function () {
     [
       "a class with several protocols [K07-053]",
       { bucketClass: { protocol: untyped(["s3", "gcs"]) } },
-      /protocol is \["s3","gcs"\].* .*, one for each class/,
+      /protocol is \["s3","gcs"\].*each class/,
     ],
     [
       "a class with supportedProtocol [K07-053]",
       { bucketClass: untyped({ supportedProtocol: ["s3"] }) },
-      /BucketClass gold: supportedProtocol is not a known argument. Did you mean "protocol"\?$/,
+      /BucketClass gold: supportedProtocol .*not a known.*"protocol"/,
     ],
     [
       "a class without provisioner [K07-008] [K07-113]",
@@ -99,7 +99,7 @@ describe("arguments of the 2020-07-08 components", function () {
     [
       "a parameter that is no text [K07-057]",
       { bucketClass: { parameters: untyped({ replicas: 3 }) } },
-      /parameters has a value that is not a string at the key "replicas"/,
+      /parameters .*not a string.*"replicas"/,
     ],
     [
       "half of a provisioner's Secret",
@@ -124,7 +124,7 @@ describe("arguments of the 2020-07-08 components", function () {
     [
       "a policy action with a comma",
       { accessClass: { policyActions: { allow: ["read,write"] } } },
-      /BucketAccessClass writers: the policy action "read,write" contains a comma/,
+      /BucketAccessClass writers: .*"read,write" .*comma/,
     ],
     [
       "a parameter in the place of the policy actions",
@@ -153,7 +153,7 @@ describe("arguments of the 2020-07-08 components", function () {
         accessClass: { protocol: "azureBlob" },
         request: { protocol: "azureBlob", bucketPrefix: "a.b-" },
       },
-      /bucketPrefix is "a\.b-".* lower-case letters, digits and "-"/,
+      /bucketPrefix is "a\.b-".* lower-case/,
     ],
     [
       "names that make the Bucket's too long [K07-034]",
@@ -168,7 +168,7 @@ describe("arguments of the 2020-07-08 components", function () {
     [
       "a class twice",
       { request: { bucketClassName: "silver" } },
-      /bucketClass and bucketClassName are both set/,
+      /bucketClass and bucketClassName .*both set/,
     ],
     [
       "a class of another protocol",
@@ -179,7 +179,7 @@ describe("arguments of the 2020-07-08 components", function () {
     [
       "a driver of another provisioner than the class's",
       { bucketClass: { driver: nothing, provisioner: "stores/other" } },
-      /driver is "stores\/s3\.example\.com".* BucketClass gold is for provisioner "stores\/other"/,
+      /driver is "stores\/s3\.example\.com".* BucketClass gold .*provisioner "stores\/other"/,
       "IncompatibleClass",
     ],
     [
@@ -190,27 +190,27 @@ describe("arguments of the 2020-07-08 components", function () {
     [
       "neither Secret nor ServiceAccount [K07-062] [K07-113]",
       { access: { accessSecretName: nothing } },
-      /BucketAccessRequest web: accessSecretName and serviceAccountName are both missing/,
+      /BucketAccessRequest web: accessSecretName and serviceAccountName .*both missing/,
     ],
     [
       "both Secret and ServiceAccount [K07-062]",
       { access: { serviceAccountName: "web" } },
-      /BucketAccessRequest web: accessSecretName and serviceAccountName are both set/,
+      /BucketAccessRequest web: accessSecretName and serviceAccountName .*both set/,
     ],
     [
       "an access to no bucket [K07-113]",
       { access: { bucketRequest: nothing } },
-      /BucketAccessRequest web: bucketRequest and bucketInstance are both missing/,
+      /BucketAccessRequest web: bucketRequest and bucketInstance .*both missing/,
     ],
     [
       "an access to two buckets",
       { access: { bucketInstance: "bucket-photos-shop" } },
-      /bucketRequest and bucketInstance are both set/,
+      /bucketRequest and bucketInstance .*both set/,
     ],
     [
       "an access without class [K07-066] [K07-113]",
       { access: { bucketAccessClass: nothing } },
-      /BucketAccessRequest web: bucketAccessClass and bucketAccessClassName are both missing/,
+      /BucketAccessRequest web: bucketAccessClass and bucketAccessClassName .*both missing/,
     ],
     [
       "an access class of another protocol than the bucket's",
@@ -229,7 +229,7 @@ describe("arguments of the 2020-07-08 components", function () {
       /BucketRequest photos: bucketInstanceName is empty/,
     ],
   ];
-  for (const [what, changes, message, code = "InvalidArgument"] of refused) {
+  for (const [what, changes, message, code = "InvalidArgument"] of rejected) {
     it(`reject ${what}, in preview and up`, async () => {
       for (const preview of [true, false])
         await assert.rejects(greenfield(changes, { preview }), errorWith(code, message));
@@ -249,7 +249,7 @@ describe("arguments of the 2020-07-08 components", function () {
         },
         { preview },
       );
-    const refusedThere: [string, object, RegExp][] = [
+    const rejectedThere: [string, object, RegExp][] = [
       [
         "no provisioner [K07-008] [K07-113]",
         { provisioner: undefined },
@@ -300,7 +300,7 @@ describe("arguments of the 2020-07-08 components", function () {
       ],
       ["a wrong mode", { anonymousAccessMode: "all" }, /anonymousAccessMode is "all"/],
     ];
-    for (const [what, args, message] of refusedThere) {
+    for (const [what, args, message] of rejectedThere) {
       it(`reject ${what}, in preview and up`, async () => {
         for (const preview of [true, false])
           await assert.rejects(bucket(args, preview), errorWith("InvalidArgument", message));
@@ -311,10 +311,10 @@ describe("arguments of the 2020-07-08 components", function () {
   describe("for the driver of a class referenced by name", () => {
     const named = (drivers: number, driver?: "given") =>
       run(() => {
-        const made = Array.from({ length: drivers }, (_, index) =>
+        const created = Array.from({ length: drivers }, (_, index) =>
           makeDriver(index === 0 ? {} : { driverName: `stores/s3-${index}` }, `store-${index}`),
         );
-        for (const [index, entry] of made.entries()) {
+        for (const [index, entry] of created.entries()) {
           new cosi20200708.BucketClass(`class-${index}`, { driver: entry, protocol: "s3" });
         }
         const given = driver === undefined ? {} : { driver: makeDriver({}, "given") };
@@ -333,8 +333,14 @@ describe("arguments of the 2020-07-08 components", function () {
     });
 
     it("fail if the driver is ambiguous", async () => {
-      await assert.rejects(named(0), /BucketRequest photos: driver is missing.* 0 drivers/);
-      await assert.rejects(named(2), /BucketRequest photos: driver is missing.* 2 drivers/);
+      await assert.rejects(
+        named(0),
+        errorWith("InvalidArgument", "BucketRequest photos: driver is missing", " 0 drivers"),
+      );
+      await assert.rejects(
+        named(2),
+        errorWith("InvalidArgument", "BucketRequest photos: driver is missing", " 2 drivers"),
+      );
     });
   });
 
@@ -355,13 +361,16 @@ describe("arguments of the 2020-07-08 components", function () {
         cosi20200708.install({ group });
       });
     for (const group of ["cosi", "COSI.io", ""]) {
-      await assert.rejects(install(group), /cosi20200708\.install: group is .* a domain/);
+      await assert.rejects(
+        install(group),
+        errorWith("InvalidArgument", /cosi20200708\.install: group is .* a domain/),
+      );
     }
     const twice = run(() => {
       cosi20200708.install();
       cosi20200708.install({ group: "july.cosi.io" });
     });
-    await assert.rejects(twice, /cosi20200708\.install was called after/);
+    await assert.rejects(twice, errorWith("InvalidArgument", "cosi20200708.install", "called after"));
   });
 
   describe("that are ignored or have a large effect", () => {

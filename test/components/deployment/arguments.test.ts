@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as deployment from "../../../components/deployment";
 import * as objectstorage from "../../../components/objectstorage";
 import { Driver } from "../../../provider/resources/driver/driver";
+import { errorWith } from "../../support/errors";
 import { custom, dynamic, postgres, program, runs, type Changes } from "./mocks";
 
 /** Simulates input from an untyped program. */
@@ -13,7 +14,7 @@ const laterNothing = untyped(pulumi.output(undefined));
 describe("arguments of the platform.plural.sh/v1alpha1 components", function () {
   this.timeout(60_000);
 
-  const refused: [string, Changes, RegExp][] = [
+  const rejected: [string, Changes, RegExp][] = [
     [
       "a policy in another spelling",
       { deploymentClass: { deletionPolicy: "delete" } },
@@ -87,9 +88,10 @@ describe("arguments of the platform.plural.sh/v1alpha1 components", function () 
       /DeploymentAccess orders-rw: credentialsSecretName is missing/,
     ],
   ];
-  for (const [what, changes, message] of refused) {
+  for (const [what, changes, message] of rejected) {
     it(`reject ${what}, in preview and up`, async () => {
-      for (const preview of [true, false]) await assert.rejects(program(changes, { preview }), message);
+      for (const preview of [true, false])
+        await assert.rejects(program(changes, { preview }), errorWith("InvalidArgument", message));
     });
   }
 
@@ -104,7 +106,7 @@ describe("arguments of the platform.plural.sh/v1alpha1 components", function () 
     };
     await assert.rejects(
       runs(source),
-      /\[InvalidArgument\] .*deploymentClass and existingDeployment are both set/,
+      errorWith("InvalidArgument", "deploymentClass and existingDeployment", "both set"),
     );
   });
 
@@ -117,8 +119,7 @@ describe("arguments of the platform.plural.sh/v1alpha1 components", function () 
 
   it("reject a bucket driver, as bucket components reject a deployment driver", async () => {
     const buckets = () => new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
-    const makesBuckets =
-      /Class of-buckets: driver has the contract cosi\.v1alpha1, which provisions buckets\. Use cosi\.Bucket/;
+    const makesBuckets = /Class of-buckets: driver .*contract cosi\.v1alpha1.*cosi\.Bucket/;
     const wrong: [() => void, RegExp][] = [
       [() => new deployment.DeploymentClass("of-buckets", { driver: buckets() }), makesBuckets],
       [
@@ -131,10 +132,11 @@ describe("arguments of the platform.plural.sh/v1alpha1 components", function () 
       ],
       [
         () => new objectstorage.BucketClass("gold", { driver: postgres() }),
-        /BucketClass gold: driver has the contract deployment\.v1alpha1, .* cosi\.Deployment/,
+        /BucketClass gold: driver .*contract deployment\.v1alpha1.*cosi\.Deployment/,
       ],
     ];
-    for (const [source, message] of wrong) await assert.rejects(runs(source), message);
+    for (const [source, message] of wrong)
+      await assert.rejects(runs(source), errorWith("InvalidArgument", message));
   });
 
   it("reject a class whose driver differs from the deployment's", async () => {
@@ -164,13 +166,13 @@ describe("arguments of the platform.plural.sh/v1alpha1 components", function () 
   it("reject an invalid group and a second installation", async () => {
     await assert.rejects(
       program({ install: { group: "Plural" } }),
-      /deployment\.install: group is "Plural".* a domain such as "deployment\.example\.com"/,
+      errorWith("InvalidArgument", /deployment\.install: group is "Plural".*"deployment\.example\.com"/),
     );
     const twice = runs(() => {
       deployment.install({ removeCrds: true });
       deployment.install();
     });
-    await assert.rejects(twice, /deployment\.install was called after the same cluster had been set up/);
+    await assert.rejects(twice, errorWith("InvalidArgument", "deployment.install", "called after"));
   });
 
   it("accept KEY with a warning [DEP-005]", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as deployment from "../../../components/deployment";
 import { fieldManagerOf } from "../../support/components/field-manager";
 import type { Registered } from "../objectstorage/mocks";
+import { errorWith } from "../../support/errors";
 import { custom, dynamic, postgres, program, runs, specOf, uids } from "./mocks";
 
 const requestUid = uids["DeploymentRequest"];
@@ -113,9 +114,9 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       deletionPolicy: "Delete",
       parameters: { size: "s" },
     });
-    const made = dynamic(registered, "Deployment").inputs;
+    const created = dynamic(registered, "Deployment").inputs;
     assert.deepEqual(
-      [made["deploymentClassName"], made["parameters"], made["deletionPolicy"]],
+      [created["deploymentClassName"], created["parameters"], created["deletionPolicy"]],
       ["small", { size: "s" }, "Delete"],
     );
     const granted = dynamic(registered, "DeploymentAccess").inputs;
@@ -162,8 +163,8 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     const policies = (registered: Registered[]) => {
       const { deploymentFields } = dynamic(registered, "RequestBinding").inputs;
       const { deletionPolicy } = deploymentFields as { deletionPolicy: string };
-      const made = dynamic(registered, "Deployment").inputs;
-      return [deletionPolicy, made["deletionPolicy"], made["ownDeletionPolicy"]];
+      const created = dynamic(registered, "Deployment").inputs;
+      return [deletionPolicy, created["deletionPolicy"], created["ownDeletionPolicy"]];
     };
     const own = await program({ request: { deletionPolicy: "Retain", protectData: false } });
     assert.deepEqual(policies(own), ["Retain", "Retain", true]);
@@ -299,7 +300,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       assert.deepEqual(specOf(request), { existingDeploymentName: "ledger-prod" });
     });
 
-    it("and refuse to delete it [DEP-095]", async () => {
+    it("and reject deleting it [DEP-095]", async () => {
       await assert.rejects(
         ledger({ deletionPolicy: "Delete" }),
         /\[InvalidArgument\] .*Deployment ledger: deletionPolicy is "Delete".*existingDeploymentId/,
@@ -325,11 +326,11 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       const nothing = undefined as never;
       await assert.rejects(
         ledger({ existingDeploymentId: nothing }),
-        /Deployment ledger: existingDeploymentId is missing/,
+        errorWith("InvalidArgument", /Deployment ledger: existingDeploymentId is missing/),
       );
       await assert.rejects(
         ledger({ deploymentClass: nothing }),
-        /Deployment ledger: deploymentClass is required/,
+        errorWith("InvalidArgument", /Deployment ledger: deploymentClass is required/),
       );
     });
   });

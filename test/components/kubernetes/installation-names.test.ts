@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { install, type InstallArgs } from "../../../components/objectstorage";
 import { run } from "../objectstorage/mocks";
+import { errorWith } from "../../support/errors";
 
 /** Name of the shared resources of each cluster, by kubeconfig. */
 async function names(...clusters: InstallArgs[]): Promise<Record<string, string>> {
@@ -40,9 +41,15 @@ describe("names of the resources that a cluster's components share", function ()
   it("reject a duplicate, empty or computed resourceName", async () => {
     await assert.rejects(
       names(a, { ...b, resourceName: "objectstorage" }),
-      /"objectstorage" is used for two clusters/,
+      errorWith("InvalidArgument", '"objectstorage"', "two clusters"),
     );
-    await assert.rejects(names({ resourceName: "" }), /resourceName must be/);
-    await assert.rejects(names({ resourceName: pulumi.output("a") as never }), /resourceName/);
+    await assert.rejects(
+      names({ resourceName: "" }),
+      errorWith("InvalidArgument", "resourceName", "non-empty string"),
+    );
+    await assert.rejects(
+      names({ resourceName: pulumi.output("a") as never }),
+      errorWith("InvalidArgument", "resourceName", "non-empty string"),
+    );
   });
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { ObjectBucketClaimArgs } from "../../../components/objectbucket/claim-args";
 import { ObjectBucketClaim } from "../../../components/objectbucket/object-bucket-claim";
 import { StorageClass } from "../../../components/objectbucket/storage-class";
+import { errorWith } from "../../support/errors";
 import { dynamic, makeDriver, run, type Run } from "./mocks";
 
 type DriverArgs = Parameters<typeof makeDriver>[0];
@@ -50,8 +51,8 @@ describe("option validation of an ObjectBucketClaim", () => {
       ["replace", "refuse"],
       [undefined, "refuse"],
     ] as const) {
-      const made = await claimProgram(configChange === undefined ? {} : { configChange });
-      assert.equal(dynamic(made, "Bucket").inputs["parametersChange"], expected);
+      const created = await claimProgram(configChange === undefined ? {} : { configChange });
+      assert.equal(dynamic(created, "Bucket").inputs["parametersChange"], expected);
     }
   });
 
@@ -74,7 +75,7 @@ describe("reclaimPolicy of an ObjectBucketClaim", () => {
   it("cannot be Delete for an adopted claim", async () => {
     await assert.rejects(
       claimProgram({ adopt: true, reclaimPolicy: "Delete" }),
-      /an existing bucket is never deleted/,
+      errorWith("InvalidArgument", 'reclaimPolicy is "Delete"', "existing bucket"),
     );
   });
 });

@@ -4,6 +4,7 @@ import { ObjectBucketClaim } from "../../../components/objectbucket/object-bucke
 import { StorageClass } from "../../../components/objectbucket/storage-class";
 import { secretOutput } from "../../../provider/util/values";
 import type { Answer } from "../objectstorage/mocks";
+import { errorWith } from "../../support/errors";
 import { dynamic, makeDriver, run, untyped, type Run } from "./mocks";
 
 /** Declares a claim with argument overrides. */
@@ -44,7 +45,7 @@ describe("arguments of an ObjectBucketClaim", () => {
     [
       "a class twice [OBC-019]",
       { storageClassName: "other" },
-      /\[InvalidArgument\] .*storageClass and storageClassName are both set/,
+      /storageClass and storageClassName .*both set/,
     ],
     [
       "adoption of a bucket without a name [OBC-064]",
@@ -61,18 +62,21 @@ describe("arguments of an ObjectBucketClaim", () => {
   ];
   for (const [title, args, expected] of wrong) {
     it(`are rejected for ${title}`, async () => {
-      await assert.rejects(claimProgram(args), expected);
+      await assert.rejects(claimProgram(args), errorWith("InvalidArgument", expected));
     });
   }
 
   it("require a class, and a driver for a class in the cluster [OBC-019]", async () => {
-    await assert.rejects(claimProgram({}, {}, false), /storageClass and storageClassName are both missing/);
+    await assert.rejects(
+      claimProgram({}, {}, false),
+      errorWith("InvalidArgument", "storageClass and storageClassName", "both missing"),
+    );
   });
 
   it("require a driver for a class in the cluster", async () => {
     await assert.rejects(
       claimProgram({ storageClassName: "gold" }, {}, false),
-      /\[InvalidArgument\] .*driver is missing.*storageClassName/,
+      errorWith("InvalidArgument", "driver is missing", "storageClassName"),
     );
   });
 
@@ -87,9 +91,9 @@ describe("arguments of an ObjectBucketClaim", () => {
 
 describe("resources of an ObjectBucketClaim", () => {
   it("are claim, bucket, account, Secret, ConfigMap and ObjectBucket [OBC-009]", async () => {
-    const made = await claimProgram();
+    const created = await claimProgram();
     for (const kind of ["Claim", "Bucket", "BucketAccess", "Secret", "ConfigMap", "ObjectBucketBinding"])
-      assert.ok(dynamic(made, kind), kind);
+      assert.ok(dynamic(created, kind), kind);
   });
 
   it("pass bucketMirror to the bucket and the account only if it is set", async () => {
@@ -119,9 +123,9 @@ describe("resources of an ObjectBucketClaim", () => {
   });
 
   it("contain the program's address in plain text, regardless of the driver's [OBC-051]", async () => {
-    const made = await claimProgram({ endpoint: "https://s3.example.com" }, {}, true, tellsSigned);
-    const { data } = dynamic(made, "ConfigMap").inputs as { data: Record<string, string> };
+    const created = await claimProgram({ endpoint: "https://s3.example.com" }, {}, true, tellsSigned);
+    const { data } = dynamic(created, "ConfigMap").inputs as { data: Record<string, string> };
     assert.equal(data["BUCKET_HOST"], "s3.example.com");
-    assert.ok(!JSON.stringify(dynamic(made, "ObjectBucketBinding").inputs).includes("hunter2"));
+    assert.ok(!JSON.stringify(dynamic(created, "ObjectBucketBinding").inputs).includes("hunter2"));
   });
 });

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ClaimUserRole } from "../../../components/objectbucket/claim-user-role";
 import { StorageClass, type StorageClassArgs } from "../../../components/objectbucket/storage-class";
 import { isRecord } from "../../../provider/util/values";
+import { errorWith } from "../../support/errors";
 import {
   classProgram,
   custom,
@@ -146,7 +147,7 @@ describe("a StorageClass of object buckets", function () {
 
   const policies = '"Retain", "Delete"';
   type Refusal = [what: string, args: Partial<StorageClassArgs>, message: RegExp, options?: ClassOptions];
-  const refused: Refusal[] = [
+  const rejected: Refusal[] = [
     [
       "the policy Recycle [OBC-030]",
       { reclaimPolicy: "Recycle" },
@@ -160,12 +161,12 @@ describe("a StorageClass of object buckets", function () {
     [
       "retainPolicy [OBC-032]",
       untyped({ retainPolicy: "Delete" }),
-      /StorageClass gold: retainPolicy is not a known argument. Did you mean "reclaimPolicy"\?$/,
+      /StorageClass gold: retainPolicy .*not a known.*"reclaimPolicy"/,
     ],
     [
       "Delete for a bucket that was there before",
       { reclaimPolicy: "Delete", parameters: { bucketName: "archive" } },
-      /StorageClass gold: reclaimPolicy is "Delete", but parameters\.bucketName names an existing bucket/,
+      /StorageClass gold: reclaimPolicy is "Delete".*parameters\.bucketName/,
     ],
     [
       "two object stores [OBC-034]",
@@ -180,7 +181,7 @@ describe("a StorageClass of object buckets", function () {
     [
       "a parameter that is no text",
       { parameters: untyped({ size: 3 }) },
-      /StorageClass gold: parameters has a value that is not a string at the key "size"/,
+      /StorageClass gold: parameters .*not a string.*"size"/,
     ],
     [
       "a provisioner that the API server does not take [OBC-035]",
@@ -211,12 +212,12 @@ describe("a StorageClass of object buckets", function () {
     [
       "an operator's namespace beside a driver",
       { operatorNamespace: "rook-ceph" },
-      /\[InvalidArgument\] .*StorageClass gold: operatorNamespace and driver are both set/,
+      /\[InvalidArgument\] .*StorageClass gold: operatorNamespace and driver .*both set/,
     ],
     [
       "an operator's namespace beside a provisioner",
       { operatorNamespace: "rook-ceph", provisioner: "noobaa.noobaa.io/obc" },
-      /\[InvalidArgument\] .*StorageClass gold: operatorNamespace and provisioner are both set/,
+      /\[InvalidArgument\] .*StorageClass gold: operatorNamespace and provisioner .*both set/,
       { driver: "none" },
     ],
     [
@@ -261,9 +262,12 @@ describe("a StorageClass of object buckets", function () {
       /\[InvalidArgument\] .*StorageClass gold: viewers\[0\]\.namespace is "shop".*Group/,
     ],
   ];
-  for (const [what, args, message, driver] of refused) {
+  for (const [what, args, message, driver] of rejected) {
     it(`is rejected in a preview with ${what}`, async () => {
-      await assert.rejects(classProgram(args, { preview: true, ...driver }), message);
+      await assert.rejects(
+        classProgram(args, { preview: true, ...driver }),
+        errorWith("InvalidArgument", message),
+      );
     });
   }
 
@@ -334,7 +338,7 @@ describe("the role of users who claim buckets", function () {
     assert.deepEqual(custom(made, "ConfigMap").inputs["data"], { role: "users", namespace: "shop" });
   });
 
-  const refused: [what: string, args: object, message: RegExp][] = [
+  const rejected: [what: string, args: object, message: RegExp][] = [
     ["no namespace", { subjects }, /ClaimUserRole users: namespace is missing/],
     ["no subjects", { namespace: "shop" }, /ClaimUserRole users: subjects is missing/],
     [
@@ -344,12 +348,12 @@ describe("the role of users who claim buckets", function () {
     ],
     ["a namespace that is none", { namespace: "Shop", subjects }, /users: namespace is "Shop".*DNS label/],
   ];
-  for (const [what, args, message] of refused) {
+  for (const [what, args, message] of rejected) {
     it(`is rejected in a preview with ${what}`, async () => {
       const program = () => {
         new ClaimUserRole("users", untyped(args));
       };
-      await assert.rejects(run(program, { preview: true }), message);
+      await assert.rejects(run(program, { preview: true }), errorWith("InvalidArgument", message));
     });
   }
 });

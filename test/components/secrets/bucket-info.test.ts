@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { bucketInfo, type GrantedAccess } from "../../../components/secrets/bucket-info";
 import type { Credentials } from "../../../provider/contracts/credentials/credentials";
+import { errorWith } from "../../support/errors";
 import writtenByGo from "./bucket-info.fixtures.json";
 
 const nothing: Credentials = {
@@ -75,6 +76,6 @@ describe("the BucketInfo layout", () => {
   });
 
   it("rejects credentials that it cannot represent", () => {
-    assert.throws(() => bucketInfo(access({ protocol: "GCS" })), /InvalidSecretContent.*GCS/);
+    assert.throws(() => bucketInfo(access({ protocol: "GCS" })), errorWith("InvalidSecretContent", "GCS"));
   });
 });

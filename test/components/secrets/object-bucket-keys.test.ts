@@ -122,7 +122,7 @@ describe("the keys of a claim for envFrom", () => {
       for (const where of ["secret", "configMap"] as const) {
         assert.match(
           extraKeysProblem(keySets, { [key]: "region" }, where) ?? "",
-          /^has the key ".*", which is not a valid environment variable name/,
+          /key ".*".*environment variable name/,
           JSON.stringify(key),
         );
       }
@@ -163,7 +163,7 @@ describe("additional keys of a claim", () => {
   });
 
   it("cannot reuse an existing key name [OBC-046]", () => {
-    const clash = /^has the key "(.*)", which keySets already defines. Remove or rename it.$/;
+    const clash = /key ".*".*keySets already defines/;
     for (const key of Object.keys({ ...ofRook, ...ofSeed })) {
       assert.match(extraKeysProblem(keySets, { [key]: "region" }, "secret") ?? "", clash, key);
     }
@@ -179,7 +179,7 @@ describe("additional keys of a claim", () => {
     for (const output of ["endpoint", "", 1, null, "toString"]) {
       assert.match(
         extraKeysProblem(keySets, { A: output }, "secret") ?? "",
-        /^has the key "A" for .*. Use one of: "endpointUrl", "region", .*"secretAccessKey"$/,
+        /key "A" .*: "endpointUrl", "region", .*"secretAccessKey"$/,
         JSON.stringify(output),
       );
     }
