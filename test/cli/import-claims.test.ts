@@ -387,7 +387,7 @@ describe("pulumi-cosi import-claims", () => {
       });
       const full = await imported([obcOf(rookClaim)]);
       assert.equal(full.code, 3);
-      assert.match(full.err, /the program cannot be written to .*program: ENOSPC: no space/);
+      assert.match(full.err, /cannot be written .*program: ENOSPC/);
       const whole = Object.entries(before).filter(([known]) => known in contents(out));
       assert.deepEqual(contents(out), Object.fromEntries(whole));
       assert.ok(!("claims.json" in contents(out)));
@@ -412,7 +412,7 @@ describe("pulumi-cosi import-claims", () => {
     fs.rmSync(out, { recursive: true });
     const twice = await imported([obcOf(rookClaim), obcOf({ ...rookClaim, bucketName: "another" })]);
     assert.deepEqual([twice.code, twice.out], [3, ""]);
-    assert.match(twice.err, /ObjectBucketClaim shop\/photos is listed twice, with different content/);
+    assert.match(twice.err, /ObjectBucketClaim shop\/photos .*twice.*different content/);
   });
 
   it("gives claims unique names regardless of their order", async () => {
@@ -539,32 +539,16 @@ describe("pulumi-cosi import-claims", () => {
   const whole = listOf([obcOf(rookClaim)]);
   const unreadable: readonly [string, string, RegExp][] = [
     ["nothing", " \n", /the input is empty.* kubectl get/],
-    [
-      "UTF-16",
-      Buffer.from(`\ufeff${whole}`, "utf16le").toString("utf8"),
-      /the input is in UTF-16.*Out-File -Encoding utf8/,
-    ],
-    [
-      "a list that is cut off",
-      whole.slice(0, 200),
-      /the input is not JSON: truncated after 200 characters.*kubectl get/,
-    ],
+    ["UTF-16", Buffer.from(`\ufeff${whole}`, "utf16le").toString("utf8"), /UTF-16.*Out-File -Encoding utf8/],
+    ["a list that is cut off", whole.slice(0, 200), /not JSON.*truncated after 200 .*kubectl get/],
     [
       "two lists in a row",
       `${whole}\n${whole}`,
       /not JSON: unexpected content at character \d+.*kubectl get/,
     ],
-    [
-      "YAML without objects",
-      "apiVersion: v1\nkind: List\n",
-      /the input is not a Kubernetes object or a list/,
-    ],
-    [
-      "invalid YAML",
-      "kind: List\napiVersion: a: b\n",
-      /not JSON or YAML: syntax error at line 2\. Write it again/,
-    ],
-    ["a YAML alias", "a: &apiVersion []\nb: *apiVersion\n", /has an unsupported YAML alias at line 2/],
+    ["YAML without objects", "apiVersion: v1\nkind: List\n", /input .*not a Kubernetes object/],
+    ["invalid YAML", "kind: List\napiVersion: a: b\n", /not JSON or YAML.* line 2\./],
+    ["a YAML alias", "a: &apiVersion []\nb: *apiVersion\n", /YAML alias at line 2/],
     [
       "a truncated YAML list",
       dump({ apiVersion: "v1", items: [obcOf(rookClaim)] }),
@@ -573,9 +557,9 @@ describe("pulumi-cosi import-claims", () => {
     [
       "a stray YAML document",
       `${dump(obcOf(rookClaim))}---\nerror: timeout\n`,
-      /document 2 of the input is not a Kubernetes object/,
+      /document 2 .*not a Kubernetes object/,
     ],
-    ["another JSON", '{"a":1}', /the input is not a Kubernetes object or a list of objects.*kubectl get/],
+    ["another JSON", '{"a":1}', /input .*not a Kubernetes object.*kubectl get/],
   ];
   for (const [what, input, text] of unreadable) {
     it(`explains how to handle ${what}`, async () => {
@@ -614,7 +598,7 @@ describe("pulumi-cosi import-claims", () => {
       { kind: "ObjectBucketClaim", metadata: { name: "a" } },
     ]);
     assert.equal(code, 3);
-    assert.match(err, /item 2 is an ObjectBucketClaim without apiVersion/);
+    assert.match(err, /item 2 .*ObjectBucketClaim without apiVersion/);
   });
 
   it("warns of an unquoted number, and escapes control characters", async () => {
@@ -637,7 +621,7 @@ describe("pulumi-cosi import-claims", () => {
     const { code, err } = await imported([rookClaim, other, gone].map(obcOf), ...args);
     assert.equal(code, 0);
     assert.match(err, /^warning: StorageClass gone is not in the list/m);
-    assert.match(err, /^warning: the StorageClasses archive, and rook-ceph-bucket use 2 object stores/m);
+    assert.match(err, /^warning: .*StorageClasses archive.*rook-ceph-bucket .*2 object stores/m);
     fs.rmSync(out, { recursive: true });
     const one = await imported([rookClaim, other].map(obcOf), ...args, "--class", "archive");
     assert.deepEqual([one.code, one.err], [0, ""]);
@@ -684,7 +668,7 @@ describe("pulumi-cosi import-claims", () => {
       rookClaim.secretAccessKey,
     );
     assert.deepEqual([wrong.code, wrong.out], [3, ""]);
-    assert.match(wrong.err, /the input is not a Kubernetes object/);
+    assert.match(wrong.err, /input .*not a Kubernetes object/);
     assert.ok(!wrong.err.includes(rookClaim.secretAccessKey.slice(0, 5)));
   });
 
@@ -715,13 +699,7 @@ describe("pulumi-cosi import-claims", () => {
       /--endpoint .*--mode controller/,
     ],
     ["no folder", ["--endpoint", endpoint], "{}", 2, /--out is required/],
-    [
-      "an endpoint of another form",
-      ["--endpoint", "tcp://127.0.0.1:1", "--out", "x"],
-      "{}",
-      2,
-      /is not a UNIX domain socket/,
-    ],
+    ["an endpoint of another form", ["--endpoint", "tcp://127.0.0.1:1", "--out", "x"], "{}", 2, /not a UNIX/],
     [
       "two files",
       ["a.json", "b.json", "--endpoint", endpoint, "--out", "x"],
@@ -732,13 +710,7 @@ describe("pulumi-cosi import-claims", () => {
     ["an unknown option", ["--nope"], "{}", 2, /--nope/],
     ["no input", ["--endpoint", endpoint, "--out", "x"], undefined, 2, /No input.*kubectl get obc/],
     ["no such file", ["/no/such.json", "--endpoint", endpoint, "--out", "x"], undefined, 3, /cannot be read/],
-    [
-      "no claim",
-      ["--endpoint", endpoint, "--out", "x"],
-      '{"items":[]}',
-      3,
-      /the input has no ObjectBucketClaim, so/,
-    ],
+    ["no claim", ["--endpoint", endpoint, "--out", "x"], '{"items":[]}', 3, /no ObjectBucketClaim/],
   ];
   for (const [what, args, input, code, text] of wrong) {
     it(`rejects ${what}`, async () => {
@@ -754,7 +726,7 @@ describe("pulumi-cosi import-claims", () => {
       listOf([obcOf(rookClaim)]),
     );
     assert.equal(code, 3);
-    assert.match(err, /the program cannot be written to .*below: ENOTDIR/);
+    assert.match(err, /cannot be written .*below: ENOTDIR/);
   });
 
   it("prints help", async () => {

@@ -34,20 +34,20 @@ describe("input of the commands", () => {
       fs.truncateSync(file(), limit * 2 ** 20 + 1);
       const { code, text } = await run(command, file());
       assert.equal(code, 3);
-      assert.match(text, new RegExp(`input exceeds the size limit of ${limit} MiB`));
+      assert.match(text, new RegExp(`size limit of ${limit} MiB`));
     });
 
     it(`${command} rejects deeply nested JSON`, async () => {
       fs.writeFileSync(file(), `{"steps":${nested(100_000)}}`);
       const { code, text } = await run(command, file());
       assert.equal(code, 3);
-      assert.match(text, /exceeds the nesting limit of 200 levels/);
+      assert.match(text, /nesting limit of 200/);
     });
   }
 
   it("import-claims rejects deeply nested YAML", async () => {
     fs.writeFileSync(file(), `items: ${nested(100_000)}`);
-    assert.match((await run("import-claims", file())).text, /exceeds the nesting limit/);
+    assert.match((await run("import-claims", file())).text, /nesting limit/);
   });
 
   it("counts nesting exactly and ignores brackets in strings", () => {

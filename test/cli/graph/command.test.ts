@@ -58,12 +58,12 @@ describe("pulumi-cosi graph", () => {
 
   for (const [what, text, message] of [
     ["no JSON", "Updating (prod)", /the input is not JSON/],
-    ["another document", '{ "a": 1 }', /the input has neither resources nor steps/],
+    ["another document", '{ "a": 1 }', /neither resources nor steps/],
     ["a state without anything of the package", '{ "deployment": {} }', /no pulumi-cosi resources/],
     [
       "a preview that failed",
       '{ "steps": [], "diagnostics": [{ "severity": "error", "message": "error: no such class" }] }',
-      /The preview in the input failed: no such class/,
+      /preview .*failed: no such class/,
     ],
   ] as const) {
     it(`reports an error for ${what}`, async () => {

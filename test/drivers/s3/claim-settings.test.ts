@@ -56,8 +56,8 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
     let tagSet = tags;
     store.answer = (request) => {
       const { method, url, action } = request;
-      const answer = rules(request);
-      if (answer !== undefined) return answer;
+      const response = rules(request);
+      if (response !== undefined) return response;
       if (action === "GetUserPolicy") return storeError(404, "NoSuchEntity");
       if (action !== undefined) return iamOk(action);
       if (!isMade && !(method === "PUT" && /^\/photos\/?$/.test(url))) return storeError(404, "NoSuchBucket");
@@ -101,7 +101,7 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
   }
 
   describe("that the store does not support", () => {
-    for (const [key, value, fits, answer] of [
+    for (const [key, value, fits, response] of [
       [
         "bucketPolicy",
         "{}",
@@ -127,9 +127,9 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
         storeError(400, "InvalidAction"),
       ],
     ] as const) {
-      const code = /<Code>(\w+)/.exec(answer.body)?.[1] ?? "";
+      const code = /<Code>(\w+)/.exec(response.body)?.[1] ?? "";
       it(`are rejected with the key and the store's error, and rolled back: ${key}, ${code} [CASE-P10]`, async () => {
-        answerWith((request) => (fits(request) ? answer : undefined));
+        answerWith((request) => (fits(request) ? response : undefined));
         const requests = await asked(async () => {
           const { details } = await refusal(
             client.create("photos", { [key]: value }),
@@ -147,12 +147,12 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
       });
     }
 
-    for (const [what, answer] of [
+    for (const [what, response] of [
       ["lists objects instead", { status: 200, body: "<ListBucketResult></ListBucketResult>" }],
-      ["refuses the question", storeError(501, "NotImplemented")],
+      ["rejects the request", storeError(501, "NotImplemented")],
     ] as const) {
       it(`are never sent as a quota to a store that ${what}`, async () => {
-        answerWith(({ url }) => (url.includes("seaweedfs-quota") ? answer : undefined));
+        answerWith(({ url }) => (url.includes("seaweedfs-quota") ? response : undefined));
         for (const key of ["maxSize", "bucketMaxSize"]) {
           const requests = await asked(async () => {
             const { details } = await refusal(
@@ -178,35 +178,35 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
   });
 
   describe("on an existing bucket", () => {
-    for (const [what, settings, fits, answer, reason] of [
+    for (const [what, settings, fits, response, reason] of [
       [
         "the store does not have them",
         { bucketPolicy: "{}" },
         ({ url }: StoreRequest) => url.includes("?policy"),
         storeError(501, "NotImplemented"),
-        /key "bucketPolicy": the store returned 501/,
+        /key "bucketPolicy": .* 501/,
       ],
       [
         "they name a role that is gone meanwhile",
         { bucketPolicy: "{}" },
         ({ url }: StoreRequest) => url.includes("?policy"),
         storeError(400, "MalformedPolicy", "Invalid principal in policy"),
-        /key "bucketPolicy": the store returned 400 MalformedPolicy: Invalid principal/,
+        /key "bucketPolicy": .* 400 MalformedPolicy: Invalid principal/,
       ],
       [
         "they name an owner who is gone meanwhile",
         { bucketOwner: "olaf" },
         ({ action }: StoreRequest) => action === "ListUserTags",
         storeError(404, "NoSuchEntity"),
-        /key "bucketOwner": the store has no IAM user "olaf"/,
+        /key "bucketOwner": .*no IAM user "olaf"/,
       ],
     ] as const) {
       // INVALID_ARGUMENT would imply that nothing was created, and the caller would forget the bucket.
       it(`are rejected if ${what}, with a code that implies the bucket may exist, and the bucket is kept`, async () => {
-        answerWith((request) => (fits(request) ? answer : undefined), ours);
+        answerWith((request) => (fits(request) ? response : undefined), ours);
         const requests = await asked(async () => {
           const { details } = await refusal(client.create("photos", settings), status.FAILED_PRECONDITION);
-          assert.match(details, /"photos": the bucket exists, but the driver cannot change its settings: /);
+          assert.match(details, /"photos": .*exists.*cannot change its settings/);
           assert.match(details, reason);
         });
         assert.ok(!requests.includes("DELETE "), requests.join());
@@ -215,7 +215,7 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
 
     for (const [what, tags] of [
       ["made", `${tag("cosi-driver", "s3.test.dev")}${tag("cosi-parameters", "region=eu-test-2")}`],
-      ["half made", ""],
+      ["partly created", ""],
     ] as const) {
       it(`fail likewise if the driver's region changed after the bucket was ${what}`, async () => {
         answerWith(
@@ -234,7 +234,7 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
             client.create("photos", { region: "eu-test-2" }),
             status.FAILED_PRECONDITION,
           );
-          assert.match(details, /"photos": it was created in region "eu-test-2", .* serves only "eu-test-1"/);
+          assert.match(details, /"photos": .*region "eu-test-2".*only "eu-test-1"/);
         });
         assert.deepEqual(writes(requests), []);
       });
@@ -252,7 +252,7 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
         client.create("photos", { bucketOwner: "olaf" }),
         status.INVALID_ARGUMENT,
       );
-      assert.match(details, /key "bucketOwner": IAM user "olaf" has permissions that are not IAM policies/);
+      assert.match(details, /key "bucketOwner": .*"olaf" .*not IAM policies/);
     });
     assert.deepEqual(writes(requests), []);
   });

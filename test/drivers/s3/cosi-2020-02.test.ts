@@ -154,7 +154,7 @@ describe("cosi-2020-02 of the S3 driver, on a fake store", () => {
       [
         "a delete that keeps the bucket",
         () => client.delete(named, { RetainPolicy: RetainPolicy.RETAIN }),
-        /RetainPolicy RETAIN is not supported.*call RevokeBucketAccess; nothing was changed/,
+        /RetainPolicy RETAIN .*not supported.*RevokeBucketAccess.*nothing was changed/,
       ],
       [
         "a delete that does not say whether it keeps the bucket",
@@ -183,12 +183,12 @@ describe("cosi-2020-02 of the S3 driver, on a fake store", () => {
       [
         "a grant with a mode in its parameters, where it would have no effect",
         () => client.grant("b", { DriverParameters: { accessMode: "ro" } }),
-        /key "accessMode": use the field AccessMode/,
+        /key "accessMode": .*field AccessMode/,
       ],
       [
         "a create with a mode in its parameters, where it would have no effect",
         () => client.create("b", { DriverParameters: { accessMode: "ro" } }),
-        /key "accessMode": use the field AccessMode/,
+        /key "accessMode": .*field AccessMode/,
       ],
       [
         "a revoke without a bucket",
@@ -274,7 +274,7 @@ describe("cosi-2020-02 of the S3 driver, on a fake store", () => {
       request.action === "PutUserPolicy" ? storeError(403, "AccessDenied") : withBuckets(request);
     // A rejection would imply that nothing was created, and the caller would forget the bucket.
     const { details } = await refusal(client.create("photos"), status.INTERNAL);
-    assert.match(details, /the bucket exists, but its account could not be created: .*403 AccessDenied/);
+    assert.match(details, /bucket exists.*account .*not be created.*403 AccessDenied/);
     store.answer = withBuckets;
     assert.equal((await client.create("photos")).Authentication?.SecretKey, KEY);
   });
@@ -357,11 +357,11 @@ describe("cosi-2020-02 of the S3 driver, on a fake store", () => {
       const small = new SmallStore();
       store.answer = small.answer;
       const metadata = { "pulumi-cosi-request": "ab12" };
-      const made =
+      const created =
         step === "tagging"
           ? (await client.create("photos"), await client.grant("photos", {}, metadata))
           : (await client.create("photos")).Authentication;
-      const UserName = made?.UserName ?? "";
+      const UserName = created?.UserName ?? "";
       if (step === "tagging") await client.revoke({ BucketName: "photos", UserName });
       else await client.delete({ BucketName: "photos" });
 

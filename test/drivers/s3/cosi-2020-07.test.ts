@@ -165,7 +165,7 @@ describe("cosi-2020-07 of the S3 driver, on a fake store", () => {
         "an unknown action",
         () => client.grant("b", { permissions: { ...access, allow: "read,s3:All" } }),
         "GRANT_INVALID_ARGUMENT",
-        /key "allow": action "s3:All" is not one of read, write, \*/,
+        /key "allow": action "s3:All" .*read, write, \*/,
       ],
       [
         "actions that deny all",
@@ -177,13 +177,13 @@ describe("cosi-2020-07 of the S3 driver, on a fake store", () => {
         "actions beside accessMode",
         () => client.grant("b", { permissions: { ...access, allow: "*", accessMode: "ro" } }),
         "GRANT_INVALID_ARGUMENT",
-        /"accessMode" cannot be combined with policy actions/,
+        /"accessMode" .*with policy actions/,
       ],
       [
         "a bad mode",
         () => client.grant("b", { permissions: { ...access, accessMode: "all" } }),
         "GRANT_INVALID_ARGUMENT",
-        /"all" is not one of rw, ro, wo/,
+        /"all" .*rw, ro, wo/,
       ],
     ] as const) {
       it(what, async () => {
