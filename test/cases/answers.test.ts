@@ -5,6 +5,7 @@ import { status } from "@grpc/grpc-js";
 import { DriverCreateBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { FailedResourceError } from "../../provider/pulumi/failed";
 import { answers, obligingDriver, paths } from "../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../support/errors";
 import type { FakeDriver } from "../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
@@ -41,11 +42,11 @@ describe("responses seen from real drivers", () => {
   it("a create that returns an empty ID fails, and nothing is recorded as created [CASE-C02]", async () => {
     driver.on(paths.create, () => answers.created(""));
     const failed = await failedResource(bucket.create(ofBucket()));
-    assert.match(failed.message, /returned no bucket_id/);
+    assertCode(failed.message, "InvalidCreateResponse", "no bucket_id");
     const kept = wire(failed.properties);
     assert.equal(kept["bucketId"], null);
     const { failures } = await access.check({}, ofAccess({ bucketName: kept["name"], bucketId: null }));
-    assert.match(failures.join(), /bucketId is missing/, "no access is granted to it");
+    assertCode(failures.join(), "InvalidArgument", "bucketId is missing");
   });
 
   it("INVALID_ARGUMENT fails with the driver's message and is retried only by the next run [CASE-C10]", async () => {
@@ -56,7 +57,7 @@ describe("responses seen from real drivers", () => {
     );
     await assert.rejects(bucket.create(ofBucket()), (error: unknown) => {
       assert.ok(error instanceof Error && !(error instanceof FailedResourceError));
-      assert.match(error.message, /INVALID_ARGUMENT: the region is busy, try later/);
+      assertCode(error.message, "DriverCallFailed", /INVALID_ARGUMENT: the region is busy, try later/);
       return true;
     });
     assert.equal(calls("DriverCreateBucket"), 1);
@@ -85,7 +86,10 @@ describe("responses seen from real drivers", () => {
         : answers.created("b1"),
     );
     for (const form of forms) {
-      await assert.rejects(bucket.create(ofBucket(form)), /INVALID_ARGUMENT: parameters must not be empty/);
+      await assert.rejects(
+        bucket.create(ofBucket(form)),
+        errorWith("DriverCallFailed", /INVALID_ARGUMENT: parameters must not be empty/),
+      );
     }
   });
 
@@ -98,9 +102,9 @@ describe("responses seen from real drivers", () => {
       for (const spelled of [name.toUpperCase(), name.toLowerCase()]) {
         beginRun();
         const reference = driverReference(driver.endpoint, { driverName: spelled });
-        const made = await bucket.create(ofBucket({ driver: reference, deletionPolicy: "Delete" }));
+        const created = await bucket.create(ofBucket({ driver: reference, deletionPolicy: "Delete" }));
         beginRun();
-        await bucket.delete(made.outputs);
+        await bucket.delete(created.outputs);
         assert.deepEqual(driver.paths().slice(-3), [
           "DriverCreateBucket",
           "DriverGetInfo",
@@ -111,10 +115,7 @@ describe("responses seen from real drivers", () => {
     }
     const tooLong = "n".repeat(64);
     driver.on(paths.getInfo, () => answers.info(tooLong));
-    await assert.rejects(
-      store.create(settings),
-      /reports the name "n{64}", which is not a valid driver name/,
-    );
+    await assert.rejects(store.create(settings), errorWith("InvalidDriverName", /name "n{64}"/));
   });
 
   it("a call without a response fails at its deadline, and a later run completes it [CASE-C38]", async () => {
@@ -130,23 +131,29 @@ describe("responses seen from real drivers", () => {
     for (const { message } of [failedBucket, failedAccess]) assert.match(message, /DEADLINE_EXCEEDED/);
 
     driver.on(paths.create, () => answers.created("b1")).on(paths.grant, () => answers.granted("u1"));
-    let made: Properties = {};
+    let created: Properties = {};
     let granted: Properties = {};
     beginRun();
     await printed(async () => {
-      made = await bucket.update(wire(failedBucket.properties), deleting);
+      created = await bucket.update(wire(failedBucket.properties), deleting);
       granted = await access.update(wire(failedAccess.properties), ofAccess(reference));
     });
-    assert.deepEqual([made["bucketId"], granted["accountId"]], ["b1", "u1"]);
+    assert.deepEqual([created["bucketId"], granted["accountId"]], ["b1", "u1"]);
     assert.equal(new Set(driver.bodies("DriverCreateBucket")).size, 1);
     assert.equal(new Set(driver.bodies("DriverGrantBucketAccess")).size, 1);
 
     beginRun();
-    await assert.rejects(access.delete(granted), /DriverRevokeBucketAccess: DEADLINE_EXCEEDED/);
-    await assert.rejects(bucket.delete(made), /DriverDeleteBucket: DEADLINE_EXCEEDED/);
+    await assert.rejects(
+      access.delete(granted),
+      errorWith("DriverCallFailed", /DriverRevokeBucketAccess: DEADLINE_EXCEEDED/),
+    );
+    await assert.rejects(
+      bucket.delete(created),
+      errorWith("DriverCallFailed", /DriverDeleteBucket: DEADLINE_EXCEEDED/),
+    );
     driver.on(paths.revoke, () => answers.revoked()).on(paths.delete, () => answers.deleted());
     await access.delete(granted);
-    await bucket.delete(made);
+    await bucket.delete(created);
     assert.equal(new Set(driver.bodies("DriverRevokeBucketAccess")).size, 1);
     assert.equal(new Set(driver.bodies("DriverDeleteBucket")).size, 1);
   });
@@ -171,7 +178,7 @@ describe("responses seen from real drivers", () => {
     driver.on(paths.grant, () => Buffer.from("0a0175", "hex"));
     await assert.rejects(access.create(ofAccess()), (error: unknown) => {
       assert.ok(error instanceof Error && !(error instanceof FailedResourceError));
-      assert.match(error.message, /Its account was revoked/);
+      assertCode(error.message, "UnusableCredentials", "account was revoked");
       return true;
     });
     assert.equal(calls("DriverRevokeBucketAccess"), 1);
@@ -184,8 +191,8 @@ describe("responses seen from real drivers", () => {
       const plain = { code: status.UNKNOWN, message: "context canceled" };
       strict.answer("create", plain, plain);
       strict.answer("grant", plain, plain);
-      const made = await bucket.create(ofBucket({ driver: reference, deletionPolicy: "Delete" }));
-      const ofMade = { bucketName: made.id, bucketId: made.outputs["bucketId"], driver: reference };
+      const created = await bucket.create(ofBucket({ driver: reference, deletionPolicy: "Delete" }));
+      const ofMade = { bucketName: created.id, bucketId: created.outputs["bucketId"], driver: reference };
       let granted: Properties = {};
       const lines = await printed(async () => {
         granted = (await access.create(ofAccess(ofMade))).outputs;
@@ -194,11 +201,11 @@ describe("responses seen from real drivers", () => {
       assert.deepEqual([strict.buckets.size, strict.accounts.size], [1, 1]);
       assert.equal(granted["accessKeyId"], "AK-3");
       assert.equal(lines.length, 1, "one warning of the keys of the two attempts");
-      assert.match(lines[0] ?? "", /an earlier attempt got no response: credentials may exist/);
+      assert.match(lines[0] ?? "", /no response: credentials may exist/);
 
       beginRun();
       await access.delete(granted);
-      await bucket.delete(made.outputs);
+      await bucket.delete(created.outputs);
       assert.deepEqual([strict.buckets.size, strict.accounts.size], [0, 0]);
     } finally {
       await closeConnections();

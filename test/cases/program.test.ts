@@ -17,7 +17,7 @@ describe("resource registration", function () {
 
   it("the import option is rejected before it reaches Pulumi, and the error names the alternative [CASE-U03]", async () => {
     const wayOn =
-      /^\[UnsupportedOption\] (Driver store|Bucket archive|BucketAccess reader): cannot import "old-2019", .*existingBucketId of cosi\.Bucket or objectstorage\.Bucket/s;
+      /^\[UnsupportedOption\] (Driver store|Bucket archive|BucketAccess reader): .*"old-2019".*existingBucketId.*cosi\.Bucket.*objectstorage\.Bucket/s;
     const importing = { import: "old-2019" };
     const registered = await run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
@@ -37,7 +37,7 @@ describe("resource registration", function () {
     assert.deepEqual(
       resources.map(({ name }) => name),
       ["store", "archive"],
-      "what was refused is not registered",
+      "a rejected resource is not registered",
     );
 
     // The alternative that the error and the documentation recommend.

@@ -6,6 +6,7 @@ import { DriverDeleteBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1
 import { FailedResourceError } from "../../provider/pulumi/failed";
 import { idsWith, TestedDriver } from "../conformance/support/tested-driver";
 import { answers, driverName, obligingDriver, paths, s3Secrets } from "../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../support/errors";
 import type { FakeDriver } from "../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
@@ -41,11 +42,17 @@ describe("failures when deleting buckets and accesses", () => {
     const revokes = (): number => driver.bodies("DriverRevokeBucketAccess").length;
     beginRun();
     driver.on(paths.revoke, () => ({ code: status.NOT_FOUND, message: "no such user" }));
-    await assert.rejects(access.delete(outputs), /NOT_FOUND: no such user.*set revokeNotFound to "ignore"/s);
+    await assert.rejects(
+      access.delete(outputs),
+      errorWith("RevokeNotFound", "NOT_FOUND: no such user", 'revokeNotFound to "ignore"'),
+    );
     assert.equal(revokes(), 1);
 
     driver.on(paths.revoke, (_, earlier) => ({ code: status.INTERNAL, message: `user lookup ${earlier}` }));
-    await assert.rejects(access.delete(outputs), /INTERNAL: user lookup 3 \(3 attempts in /);
+    await assert.rejects(
+      access.delete(outputs),
+      errorWith("DriverCallFailed", /INTERNAL: user lookup 3 \(3 attempts in /),
+    );
     assert.equal(revokes(), 4);
 
     driver.on(paths.revoke, () => ({ code: status.NOT_FOUND, message: "no such user" }));
@@ -111,7 +118,7 @@ describe("failures when deleting buckets and accesses", () => {
     ]) {
       await assert.rejects(creating, (error: unknown) => {
         assert.ok(error instanceof Error && !(error instanceof FailedResourceError));
-        assert.match(error.message, /no socket appeared/);
+        assertCode(error.message, "DriverUnreachable", "no socket");
         return true;
       });
     }
@@ -128,15 +135,16 @@ describe("failures when deleting buckets and accesses", () => {
         logicalName: `shard-${n}`,
         deletionPolicy: "Delete",
       });
-      const made: Properties[] = [];
-      for (const [n, shard] of shards.entries()) made.push((await bucket.create(inputsAt(shard, n))).outputs);
+      const created: Properties[] = [];
+      for (const [n, shard] of shards.entries())
+        created.push((await bucket.create(inputsAt(shard, n))).outputs);
       // This bucket is created, but every response is lost.
       const lostReply = { code: status.UNKNOWN, message: "reply lost" };
       away.answer("create", lostReply, lostReply, lostReply);
       const neverReady = await failedResource(
         bucket.create({ ...inputsAt(away, 1), logicalName: "never-ready" }),
       );
-      made.push(wire(neverReady.properties));
+      created.push(wire(neverReady.properties));
       assert.deepEqual(
         shards.map(({ buckets }) => buckets.size),
         [1, 2, 1],
@@ -144,7 +152,7 @@ describe("failures when deleting buckets and accesses", () => {
 
       beginRun();
       away.fake.kill();
-      const outcomes = await Promise.allSettled(made.map((outputs) => bucket.delete(outputs)));
+      const outcomes = await Promise.allSettled(created.map((outputs) => bucket.delete(outputs)));
       assert.deepEqual(
         outcomes.map((outcome) => outcome.status),
         ["fulfilled", "rejected", "fulfilled", "rejected"],
@@ -157,7 +165,7 @@ describe("failures when deleting buckets and accesses", () => {
       await away.start();
       await closeConnections();
       beginRun();
-      for (const outputs of [made[1], made[3]]) await bucket.delete(outputs ?? {});
+      for (const outputs of [created[1], created[3]]) await bucket.delete(outputs ?? {});
       assert.equal(away.buckets.size, 0);
     } finally {
       await closeConnections();
