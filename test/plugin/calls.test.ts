@@ -536,7 +536,7 @@ describe("the plugin's provider protocol", function () {
       // The fake driver records them under their cosi.v1alpha1 names.
       assert.deepEqual(postgres.paths().slice(-2), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);
       const wrong = await plugin.check(photos, { driver: outputs["reference"] });
-      assert.match(wrong.failures.join(), /Use cosi.Deployment/);
+      assertCode(wrong.failures.join(), "InvalidArgument", "cosi.Deployment");
     } finally {
       await destroy.kill();
       postgres.stop();
@@ -567,8 +567,13 @@ describe("the plugin's provider protocol", function () {
       { bucketName: "logs", bucketId: "logs-id", accessMode: "ro" },
     ]);
     assert.deepEqual((await check(unknown)).failures, []);
-    assert.match((await check("logs")).failures.join(), /InvalidArgument.*reference/);
-    assert.match((await check({ ...logs, driver: { seed: "other" } })).failures.join(), /another Driver/);
+    assertCode((await check("logs")).failures.join(), "InvalidArgument", "reference");
+    assertCode(
+      (await check({ ...logs, driver: { seed: "other" } })).failures.join(),
+      "InvalidArgument",
+      "additionalBuckets",
+      "another Driver",
+    );
   });
 
   it("generates secretData in place", async () => {

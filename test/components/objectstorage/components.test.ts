@@ -4,6 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import * as objectstorage from "../../../components/objectstorage";
 import { Bucket as DriverBucket } from "../../../provider/resources/bucket/bucket";
 import { Driver } from "../../../provider/resources/driver/driver";
+import type { ErrorCode } from "../../../provider/util/errors";
+import { errorWith } from "../../support/errors";
 import { only, run, type Registered } from "./mocks";
 
 const claimUid = "c1a10000-0000-4000-8000-000000000001";
@@ -185,14 +187,14 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     const inherited = (provider: k8s.Provider) => ({ parent: new App({ providers: [provider] }) });
 
     it("reject an explicit or inherited provider unless kubeconfig or context identifies its cluster", async () => {
-      const refused = /\[InvalidArgument\] BucketClass gold: .*kubeconfig and context are missing/;
+      const rejected = errorWith("InvalidArgument", "BucketClass gold", "kubeconfig and context", "missing");
       for (const options of [
         (provider: k8s.Provider) => ({ provider }),
         (provider: k8s.Provider) => ({ providers: [provider] }),
         (provider: k8s.Provider) => ({ providers: { kubernetes: provider } }),
         inherited,
       ]) {
-        await assert.rejects(classWith(options), refused);
+        await assert.rejects(classWith(options), rejected);
       }
     });
 
@@ -289,10 +291,10 @@ describe("a BucketMirror", function () {
   });
 
   it("supplies the name of a new bucket or the ID of an existing one", async () => {
-    const made = await mirror(({ greenfield }) => new DriverBucket("photos", greenfield), {
+    const created = await mirror(({ greenfield }) => new DriverBucket("photos", greenfield), {
       secret: "admin",
     });
-    const { name, parameters, objects } = dynamic(made, "Bucket").inputs;
+    const { name, parameters, objects } = dynamic(created, "Bucket").inputs;
     assert.deepEqual([name, parameters], ["photos-prod", { secret: "admin" }]);
     assert.deepEqual((objects as { bucket: unknown }).bucket, { name: "photos-prod", uid: bucketUid });
     const taken = await mirror(({ brownfield }) => new DriverBucket("photos", brownfield));
@@ -312,7 +314,7 @@ describe("the arguments of the components", function () {
   const untyped = (value: unknown) => value as never;
   const nothing = untyped(undefined);
   const laterNothing = untyped(pulumi.output(undefined));
-  const refused: [string, Program, RegExp][] = [
+  const rejected: [string, Program, RegExp, ErrorCode?][] = [
     [
       "a policy in another spelling [OS1-008]",
       { bucketClass: { deletionPolicy: "delete" } },
@@ -405,6 +407,7 @@ describe("the arguments of the components", function () {
       "further keys that the credentials lack",
       { claim: { protocols: ["Azure"] }, access: { protocol: "Azure", extraKeys: ["aws-environment"] } },
       /BucketAccess photos-rw: extraKeys requires S3 credentials/,
+      "InvalidSecretContent",
     ],
     [
       "an unknown name of the bucket in the Secret",
@@ -424,9 +427,10 @@ describe("the arguments of the components", function () {
       /BucketAccess photos-rw: credentialsSecretName is missing/,
     ],
   ];
-  for (const [what, changes, message] of refused) {
+  for (const [what, changes, message, code = "InvalidArgument"] of rejected) {
     it(`reject ${what}, in preview and up`, async () => {
-      for (const preview of [true, false]) await assert.rejects(program(changes, { preview }), message);
+      for (const preview of [true, false])
+        await assert.rejects(program(changes, { preview }), errorWith(code, message));
     });
   }
 
@@ -443,11 +447,11 @@ describe("the arguments of the components", function () {
         const args = { namespace: "shop", bucketClass, existingBucket, protocols: ["S3"] };
         new objectstorage.BucketClaim("photos", args);
       }),
-      /\[InvalidArgument\] .*bucketClass and existingBucket are both set/,
+      errorWith("InvalidArgument", "bucketClass and existingBucket", "both set"),
     );
   });
 
-  it("refuse to delete a pre-existing bucket [OS1-068] [CASE-C23]", async () => {
+  it("reject deleting a pre-existing bucket [OS1-068] [CASE-C23]", async () => {
     await assert.rejects(
       run(() => {
         const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
