@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { secretOutput } from "../../provider/util/values";
 import { controllerReference } from "../support/cosi-2020-07";
+import { assertCode } from "../support/errors";
 import { Lifecycle, type Properties } from "../support/lifecycle";
 import { beginRun, ctx } from "../support/run";
 import { driverReference } from "../support/settings";
@@ -147,13 +148,18 @@ describe("an input specific to the 2020-07-08 contract", () => {
   });
 
   it("has its value validated", async () => {
-    assert.match(
+    assertCode(
       (await failuresOf(bucket, { anonymousAccess: "all" })).join(),
-      /^\[InvalidArgument\] anonymousAccess is "all"\. Use one of: private, ro, wo, rw$/,
+      "InvalidArgument",
+      'anonymousAccess is "all"',
+      "private, ro, wo, rw",
     );
-    assert.match(
+    assertCode(
       (await failuresOf(access, { policyActions: { allow: ["a,b"] } })).join(),
-      /^\[InvalidArgument\] policyActions cannot be sent: the policy action "a,b" contains a comma/,
+      "InvalidArgument",
+      "policyActions",
+      '"a,b"',
+      "comma",
     );
   });
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { forEachContract } from "../support/contracts-under-test";
+import { assertCode, errorWith } from "../support/errors";
 import { failedResource, printed, wire, type Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
 import { lost, type StrictDriver } from "../support/strict-driver";
@@ -8,7 +9,7 @@ import { lost, type StrictDriver } from "../support/strict-driver";
 const taken = { code: status.ALREADY_EXISTS, message: "taken" };
 
 /** A driver that applies a call, loses the response and reports the retry as already done. */
-forEachContract("an answer that speaks of an earlier attempt", (contract) => {
+forEachContract("a response that refers to an earlier attempt", (contract) => {
   const { bucket, access, strictDriver, driverReference, say, ids } = contract;
   const alreadyExists = say(/^\[\w+AlreadyExists\] DriverCreateBucket: ALREADY_EXISTS: /);
   let driver: StrictDriver;
@@ -61,8 +62,13 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     const news = ofBucket({ name: "mine" });
     const failed = await failedResource(bucket.create(news));
     assert.match(failed.message, alreadyExists);
-    assert.match(failed.message, /may come from an attempt/);
-    assert.match(failed.message, /set nameAsId to true and deletionPolicy to "Retain"/);
+    assertCode(
+      failed.message,
+      "BucketAlreadyExists",
+      "may come from",
+      "nameAsId to true",
+      'deletionPolicy to "Retain"',
+    );
     assert.equal(failed.properties["bucketId"], null);
 
     const takenOver = await bucket.update(wire(failed.properties), { ...news, nameAsId: true });
@@ -83,7 +89,10 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
   it(`never deletes an unconfirmed bucket with an explicit name, and explains how to remove the entry ${ids("[GRPC-054] [GRPC-039]", "[DEP-049] [DEP-038]")}`, async () => {
     const olds = await lostCreate({ name: "mine" });
     beginRun();
-    await assert.rejects(bucket.delete(olds), /mine may exist.*ALREADY_EXISTS.*pulumi state delete/s);
+    await assert.rejects(
+      bucket.delete(olds),
+      errorWith("UnconfirmedCreate", "mine may exist", "ALREADY_EXISTS", "pulumi state delete"),
+    );
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
     assert.equal(driver.buckets.size, 1, "it may be somebody else's");
   });
@@ -92,16 +101,20 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     driver.answer("grant", lost);
     const news = ofAccess({ name: "reader" });
     const failed = await failedResource(access.create(news));
-    assert.match(failed.message, say(/^\[DriverCallFailed\] DriverGrantBucketAccess: ALREADY_EXISTS: /));
-    assert.match(failed.message, /may have created account reader/);
-    assert.match(failed.message, /Delete the account in the store/);
+    assertCode(
+      failed.message,
+      "DriverCallFailed",
+      say("DriverGrantBucketAccess: ALREADY_EXISTS"),
+      "created account reader",
+      "Delete the account",
+    );
 
     driver.accounts.delete("reader");
     assert.equal((await access.update(wire(failed.properties), news))["accountId"], "reader");
   });
 
   it(`completes a delete and a revoke ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
-    const made = await bucket.create(ofBucket({ deletionPolicy: "Delete" }));
+    const created = await bucket.create(ofBucket({ deletionPolicy: "Delete" }));
     const granted = await access.create(ofAccess({ logicalName: "done" }));
     beginRun();
     for (const [first, repeat] of [
@@ -113,7 +126,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
       driver.answer("delete", first, repeat);
       const before = driver.rpcs().length;
       await access.delete(granted.outputs);
-      await bucket.delete(made.outputs);
+      await bucket.delete(created.outputs);
       assert.deepEqual(driver.rpcs().slice(before), ["Revoke", "Revoke", "Delete", "Delete"]);
     }
     assert.equal(driver.accounts.size, 0);
@@ -178,12 +191,20 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     driver.answer("grant", taken);
     await assert.rejects(bucket.create(ofBucket({ name: "mine" })), (error: unknown) => {
       assert.ok(error instanceof Error && !("properties" in error));
-      assert.match(error.message, say(/adopt the bucket with existingBucketId/));
-      assert.match(error.message, /set nameAsId to true and deletionPolicy to "Retain"/);
+      assertCode(
+        error.message,
+        "BucketAlreadyExists",
+        say("existingBucketId"),
+        "nameAsId to true",
+        'deletionPolicy to "Retain"',
+      );
       assert.doesNotMatch(error.message, /may come from/);
       return true;
     });
-    await assert.rejects(bucket.create(ofBucket()), /ALREADY_EXISTS.*interrupted update.*nameAsId/);
+    await assert.rejects(
+      bucket.create(ofBucket()),
+      errorWith("BucketAlreadyExists", "ALREADY_EXISTS", "interrupted update", "nameAsId"),
+    );
     await assert.rejects(access.create(ofAccess()), (error: unknown) => !("properties" in Object(error)));
     assert.deepEqual(driver.rpcs(), ["Create", "Create", "Grant"]);
   });

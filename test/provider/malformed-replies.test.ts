@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { FailedResourceError } from "../../provider/pulumi/failed";
 import { answers, driverName, obligingDriver, paths, s3Secrets } from "../support/cosi-v1alpha1";
+import { assertCode } from "../support/errors";
 import type { Answer, FakeDriver } from "../support/fake-driver";
 import { Lifecycle, printed, wire, type Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
@@ -57,11 +58,11 @@ describe("a malformed response", () => {
   };
 
   /** The result of a step that gets this response. */
-  const outcome = async (rpc: Rpc, answer: Answer) => {
+  const outcome = async (rpc: Rpc, response: Answer) => {
     beginRun();
     if (rpc === "getInfo") await closeConnections();
     const fine = fineAnswers()[rpc];
-    fake.on(paths[rpc], () => answer);
+    fake.on(paths[rpc], () => response);
     let error: unknown;
     let outputs: Properties | undefined;
     const lines = await printed(async () => {
@@ -76,8 +77,8 @@ describe("a malformed response", () => {
     return { error, outputs, lines };
   };
   /** Returns the error, which must be one of the package's own. */
-  const failure = async (rpc: Rpc, answer: Answer): Promise<Error> => {
-    const { error } = await outcome(rpc, answer);
+  const failure = async (rpc: Rpc, response: Answer): Promise<Error> => {
+    const { error } = await outcome(rpc, response);
     assert.ok(isOurs(error), `${rpc}: ${String(error)}`);
     return error;
   };
@@ -102,14 +103,11 @@ describe("a malformed response", () => {
 
   it("that is empty fails clearly only if an ID or name is required [OS1-062] [OS1-090]", async () => {
     const nothing = Buffer.alloc(0);
-    assert.match(
-      (await failure("getInfo", nothing)).message,
-      /reports the name "", which is not a valid driver name/,
-    );
+    assertCode((await failure("getInfo", nothing)).message, "InvalidDriverName", 'name ""');
     const created = await failure("create", nothing);
-    assert.match(created.message, /returned no bucket_id .*bucket may exist/);
+    assertCode(created.message, "InvalidCreateResponse", "no bucket_id", "may exist");
     const access = await failure("grant", nothing);
-    assert.match(access.message, /returned OK without account_id .*Credentials may exist/);
+    assertCode(access.message, "UnusableCredentials", "without account_id", "Credentials may exist");
     for (const error of [created, access]) assert.ok(error instanceof FailedResourceError);
     for (const rpc of ["delete", "revoke"] as const) {
       assert.equal((await outcome(rpc, nothing)).error, undefined, rpc);
@@ -118,8 +116,8 @@ describe("a malformed response", () => {
 
   it("has its unknown fields ignored [OS1-090]", async () => {
     for (const [rpc, fine] of Object.entries(fineAnswers())) {
-      const answer = Buffer.concat([bytes(fine), extraField]);
-      const { error, outputs = {} } = await outcome(rpc as Rpc, answer);
+      const response = Buffer.concat([bytes(fine), extraField]);
+      const { error, outputs = {} } = await outcome(rpc as Rpc, response);
       assert.equal(error, undefined, rpc);
       if (rpc === "create") assert.equal(outputs["bucketId"], "b1");
       if (rpc === "grant") assert.equal(outputs["accessSecretKey"], marker);
@@ -132,22 +130,30 @@ describe("a malformed response", () => {
     assert.deepEqual(outputs?.["bucketInfo"], { protocol: "S3", region: "r", signatureVersion: null });
   });
 
-  for (const [what, answer] of Object.entries(garbage)) {
+  for (const [what, response] of Object.entries(garbage)) {
     it(`fails clearly on every RPC: ${what} [OS1-090]`, async () => {
       for (const rpc of Object.keys(paths) as Rpc[]) {
-        const { message } = await failure(rpc, answer);
-        assert.match(
+        const { message } = await failure(rpc, response);
+        assertCode(
           message,
-          /INTERNAL: .*the driver returned OK, but its response of \d+ bytes cannot be decoded/,
+          "DriverCallFailed",
+          "INTERNAL",
+          "returned OK",
+          /\d+ bytes cannot be decoded/,
+          "violates the contract",
         );
-        assert.match(message, /violates the contract/);
       }
     });
   }
 
   it("with invalid UTF-8 in an ID or name fails clearly instead of altering the ID [OS1-090]", async () => {
     for (const rpc of ["getInfo", "create", "grant"] as const) {
-      assert.match((await failure(rpc, hex("0a02c328"))).message, /response of 4 bytes cannot be decoded/);
+      assertCode(
+        (await failure(rpc, hex("0a02c328"))).message,
+        "DriverCallFailed",
+        "4 bytes",
+        "cannot be decoded",
+      );
     }
   });
 
@@ -166,8 +172,8 @@ describe("a malformed response", () => {
     const reply = fc.array(part, { maxLength: 3 }).map((parts) => Buffer.concat(parts));
     const rpc = fc.constantFrom(...(Object.keys(paths) as Rpc[]));
     await fc.assert(
-      fc.asyncProperty(rpc, reply, async (of, answer) => {
-        const { error, lines } = await outcome(of, answer);
+      fc.asyncProperty(rpc, reply, async (of, response) => {
+        const { error, lines } = await outcome(of, response);
         assert.ok(error === undefined || isOurs(error), `${of}: ${String(error)}`);
         const shown = [String(error), ...lines].join("\n");
         assert.ok(!shown.includes(marker), shown);
@@ -189,8 +195,8 @@ function fineAnswers(): Readonly<Record<Rpc, Answer>> {
   };
 }
 
-function bytes(answer: Answer): Uint8Array {
-  return answer instanceof Uint8Array ? answer : assert.fail("a status");
+function bytes(response: Answer): Uint8Array {
+  return response instanceof Uint8Array ? response : assert.fail("a status");
 }
 
 /** True for a user-facing error, as opposed to a bug. */

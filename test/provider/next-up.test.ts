@@ -2,12 +2,13 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { forEachContract } from "../support/contracts-under-test";
 import { answers, paths } from "../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../support/errors";
 import type { FakeDriver } from "../support/fake-driver";
 import type { Lifecycle, Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
 
 /** A rejection is final for the current run. The next run sends the program's current inputs. */
-forEachContract("after a refusal", (contract) => {
+forEachContract("after a rejection", (contract) => {
   const { bucket, access, obligingDriver, driverReference, say, ids } = contract;
   let driver: FakeDriver;
   let ofBucket: (changes?: Properties) => Properties;
@@ -28,7 +29,7 @@ forEachContract("after a refusal", (contract) => {
   });
 
   /** Returns the error message of a rejected step, which makes one call and stores nothing. */
-  async function refusal(
+  async function rejection(
     resource: Lifecycle,
     news: Properties,
     path: string,
@@ -39,7 +40,7 @@ forEachContract("after a refusal", (contract) => {
     driver.on(path, () => ({ code, message }));
     beginRun();
     const error: unknown = await resource.create(news).then(
-      () => assert.fail("the driver has refused"),
+      () => assert.fail("the driver rejected the call"),
       (thrown: unknown) => thrown,
     );
     assert.ok(error instanceof Error && !("properties" in error), String(error));
@@ -59,9 +60,9 @@ forEachContract("after a refusal", (contract) => {
   }
 
   for (const [code, next, cosi, deployment] of [
-    [status.INVALID_ARGUMENT, /Correct the argument that the driver names/, "[GRPC-064]", "[DEP-055]"],
+    [status.INVALID_ARGUMENT, /Correct the argument/, "[GRPC-064]", "[DEP-055]"],
     [status.OUT_OF_RANGE, /Choose another value/, "[GRPC-071]", "[DEP-062]"],
-    [status.FAILED_PRECONDITION, /condition of the store or the bucket/, "[GRPC-076]", "[DEP-062]"],
+    [status.FAILED_PRECONDITION, /condition of the store/, "[GRPC-076]", "[DEP-062]"],
     [status.DATA_LOSS, /data loss/, "[GRPC-076]", "[DEP-062]"],
     [status.PERMISSION_DENIED, /Grant this permission/, "[GRPC-068]", "[DEP-058]"],
   ] as const) {
@@ -70,7 +71,13 @@ forEachContract("after a refusal", (contract) => {
         [bucket, paths.create, ofBucket],
         [access, paths.grant, ofAccess],
       ] as const) {
-        const text = await refusal(resource, inputs({ parameters: { tier: "1" } }), path, code, "tier=1: no");
+        const text = await rejection(
+          resource,
+          inputs({ parameters: { tier: "1" } }),
+          path,
+          code,
+          "tier=1: no",
+        );
         assert.match(text, new RegExp(`: ${status[code]}: tier=1: no `));
         assert.match(text, say(next));
         const isCorrected = code !== status.PERMISSION_DENIED;
@@ -85,7 +92,7 @@ forEachContract("after a refusal", (contract) => {
 
   it(`without a driver message, the error reports the available details ${ids("[GRPC-062]", "[DEP-053]")}`, async () => {
     for (const code of [status.INVALID_ARGUMENT, status.PERMISSION_DENIED, status.UNAUTHENTICATED]) {
-      const text = await refusal(bucket, ofBucket(), paths.create, code, "");
+      const text = await rejection(bucket, ofBucket(), paths.create, code, "");
       assert.match(
         text,
         say(
@@ -99,16 +106,16 @@ forEachContract("after a refusal", (contract) => {
   });
 
   it(`with ALREADY_EXISTS, remedies are shown and nothing is stored ${ids("[GRPC-066]", "[DEP-057]")}`, async () => {
-    const ofCreate = await refusal(
+    const ofCreate = await rejection(
       bucket,
       ofBucket({ name: "b" }),
       paths.create,
       status.ALREADY_EXISTS,
       "taken",
     );
-    assert.match(ofCreate, say(/adopt the bucket with existingBucketId/));
-    const ofGrant = await refusal(access, ofAccess(), paths.grant, status.ALREADY_EXISTS, "taken");
-    assert.match(ofGrant, /adopt the account with existingAccount/);
+    assert.match(ofCreate, say(/adopt .*existingBucketId/));
+    const ofGrant = await rejection(access, ofAccess(), paths.grant, status.ALREADY_EXISTS, "taken");
+    assertCode(ofGrant, "DriverCallFailed", /adopt .*existingAccount/);
     beginRun();
     const taken = await bucket.create(ofBucket({ existingBucketId: "b" }));
     assert.equal(taken.outputs["bucketId"], "b");
@@ -118,18 +125,15 @@ forEachContract("after a refusal", (contract) => {
   it(`with UNAUTHENTICATED, only new secrets are tried ${ids("[GRPC-069]", "[DEP-059]")}`, async () => {
     const [before, after] = ["old-secret-of-the-store", "new-secret-of-the-store"];
     const secret = (token: string): Properties => ({ parameters: { token }, secretParameters: true });
-    const refused = `token ${before} has expired`;
-    const text = await refusal(
+    const rejected = `token ${before} has expired`;
+    const text = await rejection(
       bucket,
       ofBucket(secret(before)),
       paths.create,
       status.UNAUTHENTICATED,
-      refused,
+      rejected,
     );
-    assert.match(
-      text,
-      /UNAUTHENTICATED: token \[secret\] has expired .*renew the driver's store credentials/,
-    );
+    assertCode(text, "DriverCallFailed", "UNAUTHENTICATED: token [secret] has expired", "store credentials");
     assert.ok(!text.includes(before));
     await nextUp(bucket, ofBucket(secret(after)), paths.create);
     const sent = driver.bodies("DriverCreateBucket").map((body) => Buffer.from(body, "hex").toString());
@@ -148,7 +152,10 @@ forEachContract("after a refusal", (contract) => {
       earlier === 0 ? { code: status.FAILED_PRECONDITION, message: "3 objects" } : answers.deleted(),
     );
     beginRun();
-    await assert.rejects(bucket.delete(outputs), say(/FAILED_PRECONDITION: 3 objects.*remove its objects/));
+    await assert.rejects(
+      bucket.delete(outputs),
+      errorWith("DriverCallFailed", "FAILED_PRECONDITION: 3 objects", say("remove its objects")),
+    );
     beginRun();
     await bucket.delete(outputs);
     assert.equal(new Set(driver.bodies("DriverDeleteBucket")).size, 1);

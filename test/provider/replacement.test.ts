@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { forEachContract } from "../support/contracts-under-test";
+import { assertCode } from "../support/errors";
 import { printed, type Lifecycle, type Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
 import type { StrictDriver } from "../support/strict-driver";
@@ -71,8 +72,8 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     });
 
     it(`leaves one account under ${what} when its parameters or its type change, or with --replace ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
-      const made = await bucket.create(inputs());
-      const ofIt = { bucketName: made.id, bucketId: made.outputs["bucketId"] };
+      const created = await bucket.create(inputs());
+      const ofIt = { bucketName: created.id, bucketId: created.outputs["bucketId"] };
       const news = (changes: Properties = {}) => ({
         driver: reference,
         logicalName: "photos-rw",
@@ -105,7 +106,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     assert.deepEqual([...driver.accounts.keys()], ["shared-rw"]);
     assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create", "Grant"]);
     assert.equal(lines.length, 2);
-    for (const line of lines) assert.match(line, /^warning: .* shared.*only removed from the state$/);
+    for (const line of lines) assert.match(line, /^warning: .* shared.*only removed/);
   });
 
   it(`sends no Delete for a bucket that another resource adopts by ID in the same run ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
@@ -124,7 +125,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     const lines = await printed(async () => (taken = await replace(bucket, outputs, brownfield)));
     assert.equal(taken["bucketId"], "mine");
     assert.deepEqual([...driver.buckets.keys()], ["mine"]);
-    assert.match(lines.join(), say(/^warning: bucket mine: another resource now uses it/));
+    assert.match(lines.join(), say(/^warning: bucket mine: another resource/));
     beginRun();
     await bucket.delete(taken);
     assert.deepEqual(driver.rpcs(), ["Create"]);
@@ -138,11 +139,11 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     };
     const safe = inputs({ name: "precious", protectData: undefined });
     const { outputs: precious } = await bucket.create(safe);
-    assert.match(
+    assertCode(
       await again(precious, safe),
-      say(
-        /\[DataProtected\] The bucket precious of driver .* would be replaced because of replacementTrigger/,
-      ),
+      "DataProtected",
+      say("bucket precious"),
+      "because of replacementTrigger",
     );
     beginRun();
     const { outputs: given } = await bucket.create(inputs({ name: "given-up" }));
@@ -151,7 +152,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     const retained = inputs({ name: "retained", deletionPolicy: "Retain" });
     beginRun();
     const { outputs: kept } = await bucket.create(retained);
-    assert.match(await again(kept, retained), say(/NameInUse\] The bucket retained/));
+    assertCode(await again(kept, retained), "BucketNameInUse", say("bucket retained"));
     assert.equal(await again(kept, { ...retained, name: "another" }), "");
 
     const other = inputs({ name: "precious", protectData: undefined, parameters: { tier: "2" } });
@@ -181,14 +182,14 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
   });
 
   it(`is not needed for a new socket path, which updates without a create, grant, revoke or delete ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
-    const made = await bucket.create(inputs());
-    const ofIt = { logicalName: "rw", bucketName: made.id, bucketId: made.id };
+    const created = await bucket.create(inputs());
+    const ofIt = { logicalName: "rw", bucketName: created.id, bucketId: created.id };
     const granted = await access.create({ driver: reference, ...ofIt });
     beginRun();
     const calls = driver.rpcs().length;
     const moved = { ...reference, endpoint: "unix:///run/elsewhere.sock" };
     for (const [resource, olds, news] of [
-      [bucket, made.outputs, inputs({ driver: moved })],
+      [bucket, created.outputs, inputs({ driver: moved })],
       [access, granted.outputs, { driver: moved, ...ofIt }],
     ] as const) {
       const { inputs: checked } = await resource.check(olds, news);

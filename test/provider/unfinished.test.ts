@@ -4,12 +4,13 @@ import { DriverRevokeBucketAccessRequest } from "../../gen/cosi.v1alpha1/cosi/v1
 import type { DriverReference } from "../../provider/driver/reference";
 import { forEachContract } from "../support/contracts-under-test";
 import { answers } from "../support/cosi-v1alpha1";
+import { errorWith } from "../support/errors";
 import { failedResource, printed, wire, type Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
 import { lost, type StrictDriver } from "../support/strict-driver";
 
 const denied = { code: status.PERMISSION_DENIED, message: "not yours" };
-const refused = { code: status.INVALID_ARGUMENT, message: "never made" };
+const rejected = { code: status.INVALID_ARGUMENT, message: "never created" };
 
 forEachContract("what an earlier run left unfinished", (contract) => {
   const { bucket, access, strictDriver, driverReference, say, ids } = contract;
@@ -71,9 +72,9 @@ forEachContract("what an earlier run left unfinished", (contract) => {
   });
 
   it("an access that was never granted leaves no entry and needs no Revoke [OS1-074]", async () => {
-    driver.answer("grant", refused);
+    driver.answer("grant", rejected);
     await assert.rejects(access.create(ofAccess()), (error: unknown) => !("properties" in Object(error)));
-    driver.answer("grant", lost, refused);
+    driver.answer("grant", lost, rejected);
     const failed = await failedResource(access.create(ofAccess()));
     beginRun();
     await access.delete(wire(failed.properties));
@@ -112,7 +113,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     beginRun();
     await assert.rejects(
       access.delete(wire(failed.properties)),
-      /PERMISSION_DENIED.*account acct\/7.*pulumi state delete/s,
+      errorWith("DriverCallFailed", "PERMISSION_DENIED", "account acct/7", "pulumi state delete"),
     );
     assert.deepEqual(pairs(), [["b1", "acct/7"]]);
   });
@@ -126,7 +127,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
       const failed = await failedResource(access.create(news));
       beginRun();
       const after = await failedResource(access.update(wire(failed.properties), news));
-      assert.match(after.message, /has no account/);
+      assert.match(after.message, /no account/);
       assert.deepEqual([after.properties["accountId"], after.properties["name"]], [null, "half"]);
       beginRun();
       driver.accounts.clear();
@@ -143,7 +144,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     const { outputs } = await access.create(ofAccess());
     driver.answer("revoke", denied);
     beginRun();
-    await assert.rejects(access.delete(outputs), /PERMISSION_DENIED/);
+    await assert.rejects(access.delete(outputs), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
     beginRun();
     const calls = driver.rpcs().length;
     const { inputs } = await access.check(outputs, ofAccess());

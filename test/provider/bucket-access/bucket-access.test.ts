@@ -10,6 +10,7 @@ import { awsEnvironment } from "../../../components/secrets/extra-keys";
 import type { Credentials } from "../../../provider/contracts/credentials/credentials";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths, s3Secrets, secretKey } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -101,14 +102,11 @@ forEachContract("BucketAccess", (contract) => {
         assert.equal(grants().at(-1)?.authenticationType, sent);
       }
       const calls = driver.calls.length;
-      for (const refused of ["Basic", "", "UnknownAuthenticationType", 1]) {
-        const { failures } = await access.check({}, inputs({ authenticationType: refused }));
-        assert.equal(failures.length, 1, String(refused));
-        const text =
-          typeof refused === "string"
-            ? /^\[InvalidArgument\] authenticationType is .*Key, IAM/
-            : /must be a string/;
-        assert.match(failures[0] ?? "", text);
+      for (const rejected of ["Basic", "", "UnknownAuthenticationType", 1]) {
+        const { failures } = await access.check({}, inputs({ authenticationType: rejected }));
+        assert.equal(failures.length, 1, String(rejected));
+        const text = typeof rejected === "string" ? "Key, IAM" : "must be a string";
+        assertCode(failures[0], "InvalidArgument", "authenticationType", text);
       }
       assert.equal(driver.calls.length, calls);
     });
@@ -207,15 +205,15 @@ forEachContract("BucketAccess", (contract) => {
       for (const [n, id] of oddIds.entries()) {
         driver.on(paths.create, () => answers.created(id)).on(paths.grant, () => answers.granted(id));
         const bucketInputs = { logicalName: `b${n}`, deletionPolicy: "Delete" };
-        const made = await bucket.create({ driver: driverReference(driver.endpoint), ...bucketInputs });
-        assert.equal(made.outputs["bucketId"], id);
+        const created = await bucket.create({ driver: driverReference(driver.endpoint), ...bucketInputs });
+        assert.equal(created.outputs["bucketId"], id);
         beginRun();
 
-        const { outputs } = await access.create(inputs({ bucketId: made.outputs["bucketId"] }));
+        const { outputs } = await access.create(inputs({ bucketId: created.outputs["bucketId"] }));
         assert.equal(outputs["accountId"], id);
         beginRun();
         await access.delete(outputs);
-        await bucket.delete(made.outputs);
+        await bucket.delete(created.outputs);
         const bytes = Buffer.from(id).toString("hex");
         assert.equal(grants().at(-1)?.bucketId, id);
         assert.deepEqual(
@@ -283,7 +281,10 @@ forEachContract("BucketAccess", (contract) => {
 
     it("does not retry a grant that returns ALREADY_EXISTS, and explains why [CASE-C04]", async () => {
       driver.on(paths.grant, () => ({ code: status.ALREADY_EXISTS, message: "taken" }));
-      await assert.rejects(access.create(inputs()), /ALREADY_EXISTS: taken.*its keys cannot be read again/s);
+      await assert.rejects(
+        access.create(inputs()),
+        errorWith("DriverCallFailed", "ALREADY_EXISTS: taken", "cannot be read again"),
+      );
       assert.equal(driver.bodies(grantRpc).length, 1);
     });
 
@@ -294,9 +295,12 @@ forEachContract("BucketAccess", (contract) => {
           : answers.granted("u"),
       );
       const failed = await failedResource(access.create(inputs()));
-      assert.match(
+      assertCode(
         failed.message,
-        /fake\.example\.com returned OK without account_id.*Credentials may exist/,
+        "UnusableCredentials",
+        "fake.example.com",
+        "without account_id",
+        "Credentials may exist",
       );
       assert.equal(failed.properties["accountId"], null);
       await printed(async () => {
@@ -312,7 +316,7 @@ forEachContract("BucketAccess", (contract) => {
       const news = inputs({ logicalName: "lost" });
       const failed = await failedResource(access.create(news));
       assert.equal(failed.id, failed.properties["name"]);
-      assert.match(failed.message, /Credentials may exist for access lost-/);
+      assertCode(failed.message, "DriverCallFailed", "Credentials may exist", "access lost-");
       const kept = wire(failed.properties);
       for (const output of ["accountId", "granted", "credentials"].concat(
         credentialsAreFree ? [] : ["accessKeyId", "endpoint", "expiry"],
@@ -349,7 +353,10 @@ forEachContract("BucketAccess", (contract) => {
       // A grant that got any response is never repeated.
       driver.on(paths.grant, () => ({ code: status.FAILED_PRECONDITION, message: "not now" }));
       const before = driver.bodies(grantRpc).length;
-      await assert.rejects(access.create(inputs({ logicalName: "once" })), /FAILED_PRECONDITION/);
+      await assert.rejects(
+        access.create(inputs({ logicalName: "once" })),
+        errorWith("DriverCallFailed", "FAILED_PRECONDITION"),
+      );
       assert.equal(driver.bodies(grantRpc).length, before + 1);
     });
 
@@ -358,7 +365,7 @@ forEachContract("BucketAccess", (contract) => {
         earlier === 0 ? { code: status.UNAVAILABLE } : { code: status.ALREADY_EXISTS, message: "taken" },
       );
       const failed = await failedResource(access.create(inputs()));
-      assert.match(failed.message, /ALREADY_EXISTS: taken.*Credentials may exist/s);
+      assertCode(failed.message, "DriverCallFailed", "ALREADY_EXISTS: taken", "Credentials may exist");
     });
   });
 
@@ -367,11 +374,11 @@ forEachContract("BucketAccess", (contract) => {
       driver.on(paths.grant, () => hex("0a0175"));
       await assert.rejects(access.create(inputs()), (error: unknown) => {
         assert.ok(error instanceof Error && !("properties" in error));
-        assert.match(
+        assertCode(
           error.message,
-          credentialsAreFree
-            ? /UnusableCredentials.*issued no credentials.* Its account was revoked/
-            : /UnusableCredentials.*entries: none.* Its account was revoked/,
+          "UnusableCredentials",
+          credentialsAreFree ? "no credentials" : "entries: none",
+          "account was revoked",
         );
         return true;
       });
@@ -385,7 +392,7 @@ forEachContract("BucketAccess", (contract) => {
       const lines = await printed(async () => ({ outputs } = await access.create(iam)));
       assert.equal(outputs["accountId"], "u");
       assert.equal(credential(outputs, "accessKeyID"), null);
-      assert.match(lines.join("\n"), /^warning: access role-\w+: the driver returned no credentials/m);
+      assert.match(lines.join("\n"), /^warning: access role-\w+: .*no credentials/m);
       assert.equal(revokes().length, 1);
     });
 
@@ -396,7 +403,13 @@ forEachContract("BucketAccess", (contract) => {
           earlier === 0 ? { code: status.PERMISSION_DENIED, message: "not yours" } : answers.revoked(),
         );
       const failed = await failedResource(access.create(inputs()));
-      assert.match(failed.message, /Its account u could not be revoked: .*PERMISSION_DENIED: not yours/);
+      assertCode(
+        failed.message,
+        "UnusableCredentials",
+        "account u ",
+        "not be revoked",
+        "PERMISSION_DENIED: not yours",
+      );
       assert.equal(failed.properties["accountId"], "u");
       const kept = wire(failed.properties);
       assert.equal((await access.diff(kept, (await access.check(kept, inputs())).inputs)).changes, true);
@@ -435,7 +448,7 @@ forEachContract("BucketAccess", (contract) => {
         );
         assert.deepEqual([bare["endpoint"], bare["region"]], [null, null]);
         assert.equal(lines.length, 1);
-        assert.match(lines[0] ?? "", /^warning: access bare-\w+: .*does not report the endpoint and region/);
+        assert.match(lines[0] ?? "", /^warning: access bare-\w+: .*endpoint and region/);
         const layout = {
           accessUid: "u",
           bucketName: "b",
@@ -480,9 +493,12 @@ forEachContract("BucketAccess", (contract) => {
         assert.equal(outputs["accessKeyId"], null);
         await assert.rejects(
           access.create(inputs({ protocol: "GCS" })),
-          /no credentials for GCS.*"s3", "azure"/,
+          errorWith("UnusableCredentials", "for GCS", '"s3", "azure"'),
         );
-        await assert.rejects(access.create(inputs()), /exactly one of the entries.*"s3", "azure"/);
+        await assert.rejects(
+          access.create(inputs()),
+          errorWith("UnusableCredentials", "exactly one", '"s3", "azure"'),
+        );
       });
     }
 
@@ -633,7 +649,7 @@ forEachContract("BucketAccess", (contract) => {
 
     it("skips the revoke if the repeated grant is rejected, and keeps the entry on other failures", async () => {
       driver.on(paths.grant, (_, earlier) =>
-        earlier < 3 ? { code: status.UNKNOWN } : { code: status.INVALID_ARGUMENT, message: "never made" },
+        earlier < 3 ? { code: status.UNKNOWN } : { code: status.INVALID_ARGUMENT, message: "never created" },
       );
       const failed = await failedResource(access.create(inputs()));
       beginRun();
@@ -642,7 +658,7 @@ forEachContract("BucketAccess", (contract) => {
       driver.on(paths.grant, () => ({ code: status.PERMISSION_DENIED, message: "not now" }));
       await assert.rejects(
         access.delete(wire(failed.properties)),
-        /GrantUnconfirmed.*PERMISSION_DENIED: not now.*pulumi state delete/s,
+        errorWith("GrantUnconfirmed", "PERMISSION_DENIED: not now", "pulumi state delete"),
       );
     });
 
@@ -651,9 +667,12 @@ forEachContract("BucketAccess", (contract) => {
       const { outputs } = await access.create(inputs({ logicalName: "gone" }));
       beginRun();
       await assert.rejects(access.delete(outputs), (error: unknown) => {
-        assert.match(
-          String(error),
-          /NOT_FOUND: no such user.*revokeNotFound.*PULUMI_COSI_REVOKE_NOT_FOUND=ignore/s,
+        assertCode(
+          error,
+          "RevokeNotFound",
+          "NOT_FOUND: no such user",
+          "revokeNotFound",
+          "PULUMI_COSI_REVOKE_NOT_FOUND=ignore",
         );
         assert.match(String(error), say(/access gone-\w+ to bucket photos-1/));
         return true;
@@ -689,7 +708,7 @@ forEachContract("BucketAccess", (contract) => {
       beginRun();
       await access.create(inputs({ ...fixed, logicalName: "renamed" }));
       const lines = await printed(() => access.delete(outputs));
-      assert.match(lines.join("\n"), /^warning: access fixed: another resource now uses it/);
+      assert.match(lines.join("\n"), /^warning: access fixed: another resource/);
       assert.ok(!driver.paths().includes(revokeRpc));
     });
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { DriverGrantBucketAccessResponse } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { obligingDriver, paths, s3Secrets, secretKey } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -36,7 +37,7 @@ describe("the credentials of a grant", () => {
     );
   }
 
-  async function refusal(changes: Properties): Promise<string> {
+  async function rejection(changes: Properties): Promise<string> {
     try {
       await access.create(inputs(changes));
     } catch (error) {
@@ -44,7 +45,7 @@ describe("the credentials of a grant", () => {
       for (const value of [secretKey, token, "AKEXAMPLE"]) assert.ok(!text.includes(value), text);
       return text;
     }
-    throw new Error("nothing was refused");
+    throw new Error("nothing was rejected");
   }
 
   it("are selected by the requested protocol [GRPC-126]", async () => {
@@ -58,14 +59,14 @@ describe("the credentials of a grant", () => {
 
   it("are rejected and revoked if no entry matches, with an error that lists entries but no values [GRPC-126]", async () => {
     for (const [entries, changes, text] of [
-      [{ s3: s3Secrets(), azure }, { protocol: "GCS" }, /no credentials for GCS.*entries: "s3", "azure"/],
+      [{ s3: s3Secrets(), azure }, { protocol: "GCS" }, /for GCS.*entries: "s3", "azure"/],
       [{ foo: { "a b": secretKey } }, {}, /entries: "foo"/],
-      [{ azure }, { protocol: "S3" }, /no credentials for S3.*entries: "azure"/],
-      [{ s3: s3Secrets(), azure }, {}, /exactly one of the entries .* entries: "s3", "azure"/],
+      [{ azure }, { protocol: "S3" }, /for S3.*entries: "azure"/],
+      [{ s3: s3Secrets(), azure }, {}, /exactly one .* entries: "s3", "azure"/],
     ] as const) {
       grants(entries);
       const before = driver.bodies("DriverRevokeBucketAccess").length;
-      assert.match(await refusal(changes), text);
+      assertCode(await rejection(changes), "UnusableCredentials", text);
       assert.equal(driver.bodies("DriverRevokeBucketAccess").length, before + 1);
     }
   });

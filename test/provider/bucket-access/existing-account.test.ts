@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { answers, obligingDriver, paths, s3Secrets } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -232,10 +233,10 @@ describe("an access with an existing account", () => {
   it("rejects a missing ID, missing or mixed keys and a wrong protocol in the preview, without exposing keys", async () => {
     const { accountId, accessKeyId, accessSecretKey } = existingAccount;
     const wrong: [Properties, RegExp][] = [
-      [{ existingAccount: { ...existingAccount, accountId: "" } }, /has an empty accountId/],
+      [{ existingAccount: { ...existingAccount, accountId: "" } }, /empty accountId/],
       [
         { existingAccount: { accountId, accessKeyId } },
-        /needs either accessKeyId and accessSecretKey, or accessToken/,
+        /needs either .*accessKeyId.*accessSecretKey.*accessToken/,
       ],
       [{ existingAccount: { ...existingAccount, accessToken: "sv=1" } }, /needs either/],
       [{ existingAccount: { accountId } }, /needs either/],
@@ -244,7 +245,7 @@ describe("an access with an existing account", () => {
     ];
     for (const [changes, reason] of wrong) {
       const failures = (await access.check({}, inputs(changes))).failures.join();
-      assert.match(failures, reason);
+      assertCode(failures, "InvalidArgument", reason);
       assert.ok(!failures.includes(accessSecretKey));
     }
   });

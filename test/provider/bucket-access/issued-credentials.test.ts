@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
+import { assertCode, errorWith } from "../../support/errors";
 import { bucketAccessProvider as accessProvider } from "../../support/providers";
 import type { MetadataChange } from "../../../provider/kubernetes/metadata";
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
@@ -174,13 +175,13 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       const rotated = inputs({ rotation: { trigger: 2 } });
       const { inputs: checked } = await access.check(old, rotated);
       assert.deepEqual((await access.diff(old, checked)).replaces, ["rotation"]);
-      const made = (await access.create(rotated)).outputs;
+      const created = (await access.create(rotated)).outputs;
       await access.delete(old);
       assert.deepEqual(revokes(), [revokeOf(grantee)]);
-      assert.notEqual(made["checksum"], old["checksum"]);
+      assert.notEqual(created["checksum"], old["checksum"]);
       nextRun();
-      await access.delete(made);
-      assert.deepEqual(revokes(), [revokeOf(other, String(made["name"]))]);
+      await access.delete(created);
+      assert.deepEqual(revokes(), [revokeOf(other, String(created["name"]))]);
     });
   });
 
@@ -192,7 +193,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
         earlier === 0 ? replies.empty() : { code: status.INVALID_ARGUMENT },
       );
       const failed = await failedResource(access.create(inputs()));
-      assert.match(failed.message, /Revoked 1 of 2/);
+      assertCode(failed.message, "UnusableCredentials", /Revoked 1 of 2/);
       driver.on(paths.revoke, () => replies.empty());
       nextRun();
       return wire(failed.properties);
@@ -225,7 +226,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
         earlier < 2 ? replies.empty() : { code: status.INVALID_ARGUMENT },
       );
       const second = await failedResource(access.update(first, inputs()));
-      assert.match(second.message, /Revoked 2 of 3.*pulumi up/);
+      assertCode(second.message, "DriverCallFailed", /Revoked 2 of 3.*pulumi up/);
       nextRun();
       driver.on(paths.revoke, () => replies.empty());
       issues(grantee);
@@ -238,7 +239,10 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       const { outputs } = await access.create(inputs());
       nextRun();
       refuses(status.INVALID_ARGUMENT, other);
-      await assert.rejects(access.delete(outputs), /credential 2 of 2.*Revoked 1 of 2/);
+      await assert.rejects(
+        access.delete(outputs),
+        errorWith("DriverCallFailed", "credential 2 of 2", "Revoked 1 of 2"),
+      );
       refuses(status.INVALID_ARGUMENT, grantee);
       nextRun();
       await assert.rejects(access.delete(outputs), (error: Error) => !error.message.includes("are revoked"));
@@ -250,7 +254,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       const { outputs } = await access.create(inputs());
       nextRun();
       refuses(status.NOT_FOUND, grantee);
-      await assert.rejects(access.delete(outputs), /set revokeNotFound to "ignore"/);
+      await assert.rejects(access.delete(outputs), errorWith("RevokeNotFound", "revokeNotFound", '"ignore"'));
       assert.deepEqual(revokes(), [revokeOf(grantee), revokeOf(other)]);
       nextRun();
       await printed(() => access.delete({ ...outputs, revokeNotFound: "ignore" }));
@@ -276,7 +280,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       const { outputs } = await access.create(inputs({ objects }));
       nextRun();
       refuses(status.INVALID_ARGUMENT, other);
-      await assert.rejects(access.delete(outputs), /Revoked 1 of 2/);
+      await assert.rejects(access.delete(outputs), errorWith("DriverCallFailed", "Revoked 1 of 2"));
       assert.equal(object.annotations["revoked"], "[0]");
       assert.ok(revokeSentAnnotation in object.annotations, "the revoke had an effect");
       nextRun();
@@ -416,11 +420,17 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
 
     it("are reported as missing if requested keys are not returned, and the access is revoked immediately", async () => {
       issues();
-      await assert.rejects(access.create(inputs()), /issued no credentials.*Its account was revoked/);
+      await assert.rejects(
+        access.create(inputs()),
+        errorWith("UnusableCredentials", "no credentials", "account was revoked"),
+      );
       assert.deepEqual(revokes(), [revokeOf()]);
       nextRun();
       issues(nothing, message([4, message([1, { empty: "" }])]));
-      await assert.rejects(access.create(inputs()), /issued no credentials, or only empty/);
+      await assert.rejects(
+        access.create(inputs()),
+        errorWith("UnusableCredentials", "no credentials", "only empty"),
+      );
       assert.equal(revokes().length, 2);
     });
   });

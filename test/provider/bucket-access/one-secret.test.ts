@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
+import { assertCode } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -33,9 +34,9 @@ describe("two accesses with one Secret", () => {
 
   it("fail in the preview, before anything is granted, and the error names both [CASE-C26]", async () => {
     assert.deepEqual(await failuresOf("reader"), []);
-    assert.deepEqual(await failuresOf("writer"), [
-      "[DuplicateName] objects Secret shop/creds is also written by the access reader. Use a separate Secret for each access.",
-    ]);
+    const [failure, ...others] = await failuresOf("writer");
+    assertCode(failure, "DuplicateName", "Secret shop/creds", "access reader", "separate Secret");
+    assert.deepEqual(others, []);
     // Pulumi checks a resource twice when it plans a replacement.
     assert.deepEqual(await failuresOf("reader"), []);
     beginRun();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { controllerReference } from "../../support/cosi-2020-07";
+import { assertCode } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -23,10 +24,7 @@ describe("the permissions of an access at a driver of cosi-2020-07", () => {
     it(`reject a parameter named ${key} in the preview`, async () => {
       const failures = await failuresOf({ parameters: { tier: "gold", [key]: "x" } });
       assert.equal(failures.length, 1, failures.join());
-      assert.match(
-        failures[0] ?? "",
-        new RegExp(`InvalidArgument. parameters cannot be sent: the parameter "${key}" is reserved`),
-      );
+      assertCode(failures[0] ?? "", "InvalidArgument", "parameters", `"${key}" is reserved`);
     });
   }
 

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { planRotation, rotatedName } from "../../../provider/resources/bucket-access/rotation";
 import { answers } from "../../support/cosi-v1alpha1";
 import { sameValue } from "../../../provider/util/values";
+import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -52,16 +53,16 @@ describe("the rotation of an access", () => {
     const diff = await nextRun(old, inputs({ trigger: "2" }));
     assert.deepEqual(diff, { changes: true, replaces: ["rotation"], deleteBeforeReplace: false });
 
-    const made = (await access.create(inputs({ trigger: "2" }))).outputs;
-    assert.notEqual(made["name"], old["name"]);
-    assert.notEqual(made["accountId"], old["accountId"]);
-    assert.notEqual(made["checksum"], old["checksum"]);
+    const created = (await access.create(inputs({ trigger: "2" }))).outputs;
+    assert.notEqual(created["name"], old["name"]);
+    assert.notEqual(created["accountId"], old["accountId"]);
+    assert.notEqual(created["checksum"], old["checksum"]);
     assert.equal(driver.liveKeys().length, 2, "both work until the end of the run");
-    assert.ok(Date.parse(String(made["grantedAt"])) >= Date.parse(String(old["grantedAt"])));
+    assert.ok(Date.parse(String(created["grantedAt"])) >= Date.parse(String(old["grantedAt"])));
 
     await access.delete(old);
-    assert.deepEqual([...driver.accounts.keys()], [made["accountId"]]);
-    const again = await nextRun(made, inputs({ trigger: "2" }));
+    assert.deepEqual([...driver.accounts.keys()], [created["accountId"]]);
+    const again = await nextRun(created, inputs({ trigger: "2" }));
     assert.deepEqual(again, { changes: false, replaces: [] });
   });
 
@@ -70,10 +71,10 @@ describe("the rotation of an access", () => {
     await nextRun(old, inputs({ trigger: 2 }));
     await access.create(inputs({ trigger: 2 }));
     await nextRun(old, inputs({ trigger: 3 }));
-    const made = (await access.create(inputs({ trigger: 3 }))).outputs;
+    const created = (await access.create(inputs({ trigger: 3 }))).outputs;
     assert.equal(driver.accounts.size, 2);
     await access.delete(old);
-    assert.deepEqual([...driver.accounts.keys()], [made["accountId"]]);
+    assert.deepEqual([...driver.accounts.keys()], [created["accountId"]]);
   });
 
   it("adopts a killed run's account on the next trigger, after its own trigger was reverted", async () => {
@@ -82,22 +83,22 @@ describe("the rotation of an access", () => {
     const { outputs: unknownToState } = await access.create(inputs({ trigger: 2 }));
     assert.deepEqual(await nextRun(old, inputs({ trigger: 1 })), { changes: false, replaces: [] });
     await nextRun(old, inputs({ trigger: 3 }));
-    const made = (await access.create(inputs({ trigger: 3 }))).outputs;
+    const created = (await access.create(inputs({ trigger: 3 }))).outputs;
     await access.delete(old);
-    assert.equal(made["name"], unknownToState["name"]);
-    assert.match(String(made["name"]), new RegExp(`^${String(old["name"])}-r1-[0-9a-f]{6}$`));
-    assert.deepEqual([...driver.accounts.keys()], [made["accountId"]]);
+    assert.equal(created["name"], unknownToState["name"]);
+    assert.match(String(created["name"]), new RegExp(`^${String(old["name"])}-r1-[0-9a-f]{6}$`));
+    assert.deepEqual([...driver.accounts.keys()], [created["accountId"]]);
   });
 
   it("happens when a trigger is first set, but not when it is removed", async () => {
     const old = (await access.create(inputs())).outputs;
     const diff = await nextRun(old, inputs({ trigger: true }));
     assert.deepEqual(diff.replaces, ["rotation"]);
-    const made = (await access.create(inputs({ trigger: true }))).outputs;
+    const created = (await access.create(inputs({ trigger: true }))).outputs;
 
-    const without = await nextRun(made, inputs());
+    const without = await nextRun(created, inputs());
     assert.deepEqual(without, { changes: false, replaces: [] }, "the account stays");
-    const back = await nextRun(made, inputs({ trigger: true }));
+    const back = await nextRun(created, inputs({ trigger: true }));
     assert.deepEqual(back.replaces, []);
   });
 
@@ -131,9 +132,9 @@ describe("the rotation of an access", () => {
     assert.equal(failed.properties["accountId"], null);
     back();
     beginRun();
-    const made = await access.update(wire(failed.properties), inputs({ trigger: 2 }));
+    const created = await access.update(wire(failed.properties), inputs({ trigger: 2 }));
     await access.delete(old);
-    assert.deepEqual([...driver.accounts.keys()], [made["accountId"]]);
+    assert.deepEqual([...driver.accounts.keys()], [created["accountId"]]);
   });
 
   it("reports a driver that returns the same account for every access, and revokes nothing", async () => {
@@ -154,7 +155,10 @@ describe("the rotation of an access", () => {
     await nextRun(old, inputs({ trigger: 2 }));
     const half = answers.granted("the-only-one", { accessKeyID: "AK" });
     const off = driver.on("done", ({ rpc }) => Promise.resolve(rpc === "grant" ? half : undefined));
-    await assert.rejects(access.create(inputs({ trigger: 2 })), /also belongs to another access/);
+    await assert.rejects(
+      access.create(inputs({ trigger: 2 })),
+      errorWith("UnusableCredentials", "another access"),
+    );
     off();
     assert.ok(driver.accounts.has("the-only-one"));
   });
@@ -175,8 +179,8 @@ describe("the rotation of an access", () => {
   it("treats a null trigger as unset", async () => {
     const old = (await access.create(inputs({ trigger: null }))).outputs;
     assert.deepEqual(await nextRun(old, inputs({})), { changes: false, replaces: [] });
-    const made = (await access.create(inputs({ trigger: 1 }, { logicalName: "other" }))).outputs;
-    const back = await nextRun(made, inputs({ trigger: null }, { logicalName: "other" }));
+    const created = (await access.create(inputs({ trigger: 1 }, { logicalName: "other" }))).outputs;
+    const back = await nextRun(created, inputs({ trigger: null }, { logicalName: "other" }));
     assert.deepEqual(back.replaces, []);
   });
 
@@ -192,10 +196,20 @@ describe("the rotation of an access", () => {
   it("rejects an invalid trigger or age in the preview", async () => {
     const failuresOf = async (rotation: unknown) =>
       (await access.check({}, inputs(rotation))).failures.join();
-    assert.match(await failuresOf({ trigger: {} }), /rotation has a trigger that is an object/);
-    assert.match(await failuresOf({ everyDays: "30" }), /rotation.everyDays must be a number, not a string/);
+    assertCode(await failuresOf({ trigger: {} }), "InvalidArgument", /rotation .*trigger/, "an object");
+    assertCode(
+      await failuresOf({ everyDays: "30" }),
+      "InvalidArgument",
+      "rotation.everyDays",
+      "number, not a string",
+    );
     for (const everyDays of [0, -1, Number.NaN]) {
-      assert.match(await failuresOf({ everyDays }), /rotation has everyDays .*greater than 0/);
+      assertCode(
+        await failuresOf({ everyDays }),
+        "InvalidArgument",
+        /rotation .*everyDays/,
+        "greater than 0",
+      );
     }
   });
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { answers, s3Secrets } from "../../support/cosi-v1alpha1";
+import { errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -59,9 +60,9 @@ describe("the old account in a rotation", () => {
       assert.deepEqual(live(), [old["accountId"]]);
 
       await nextRun(failed, inputs(2));
-      const made = await access.update(failed, inputs(2));
+      const created = await access.update(failed, inputs(2));
       await access.delete(old);
-      assert.deepEqual(live(), [made["accountId"]]);
+      assert.deepEqual(live(), [created["accountId"]]);
     });
 
     it("is not revoked by a later up that fails before or during the grant", async () => {
@@ -111,17 +112,17 @@ describe("the old account in a rotation", () => {
 
     it("is kept with an actionable warning, since revoking could invalidate active keys", async () => {
       await nextRun(old, shared(2));
-      const made = (await access.create(shared(2))).outputs;
+      const created = (await access.create(shared(2))).outputs;
       const lines = await printed(() => access.delete(old));
       assert.deepEqual(driver.rpcs(), ["grant"]);
       assert.match(
         lines.join("\n"),
-        /^warning: access shared-\w+: .* the same credentials, so nothing was rotated.*Delete it in the store/m,
+        /^warning: access shared-\w+: .*same credentials.*nothing was rotated.*Delete it/m,
       );
       assert.ok(!lines.join("\n").includes("AKSHARED"));
 
       // Nor by the next run, if this one was killed before saving the state.
-      await nextRun(made, shared(2));
+      await nextRun(created, shared(2));
       await printed(() => access.delete(old));
       assert.deepEqual(driver.rpcs(), ["grant"]);
     });
@@ -141,23 +142,26 @@ describe("the old account in a rotation", () => {
     };
 
     it("counts as revoked only once the program sets revokeNotFound: ignore, although the state does not", async () => {
-      const made = await rotated();
+      const created = await rotated();
       driver.refuse("revoke", gone);
       await assert.rejects(
         access.delete(old),
-        /set revokeNotFound to "ignore", or PULUMI_COSI_REVOKE_NOT_FOUND=ignore for one command\.$/,
+        errorWith("RevokeNotFound", 'revokeNotFound to "ignore"', "PULUMI_COSI_REVOKE_NOT_FOUND=ignore"),
       );
-      await nextRun(made, inputs(2, { revokeNotFound: "ignore" }));
+      await nextRun(created, inputs(2, { revokeNotFound: "ignore" }));
       driver.refuse("revoke", gone);
       const lines = await printed(() => access.delete(old));
       assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
     });
 
     it("fails again once the program removes the option, although the state has it", async () => {
-      const made = await rotated();
-      await nextRun(made, inputs(2));
+      const created = await rotated();
+      await nextRun(created, inputs(2));
       driver.refuse("revoke", gone);
-      await assert.rejects(access.delete({ ...old, revokeNotFound: "ignore" }), /no such user/);
+      await assert.rejects(
+        access.delete({ ...old, revokeNotFound: "ignore" }),
+        errorWith("RevokeNotFound", "no such user"),
+      );
     });
 
     it("gets an error that suggests only the environment variable if its access was removed from the program", async () => {
@@ -166,7 +170,7 @@ describe("the old account in a rotation", () => {
       driver.refuse("revoke", gone);
       await assert.rejects(
         access.delete(old),
-        /is gone, set PULUMI_COSI_REVOKE_NOT_FOUND=ignore for one command\.$/,
+        errorWith("RevokeNotFound", "is gone, set PULUMI_COSI_REVOKE_NOT_FOUND=ignore"),
       );
     });
   });

@@ -5,6 +5,7 @@ import { computedName } from "../../../provider/contracts/fields/naming";
 import { controllerReference } from "../../support/cosi-2020-07";
 import { handlerReference } from "../../support/cosi-2020-02";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
+import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
@@ -49,7 +50,7 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
   });
 
   for (const [what, changes] of [
-    ["it was made with", {}],
+    ["it was created with", {}],
     ["was granted for a bucket that is there", { existingBucketId: "legacy" }],
   ] as const) {
     it(`marks the account that ${what} as secret in the state [K02-076]`, async () => {
@@ -70,7 +71,7 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
     const { outputs } = await bucket.create(inputs());
     beginRun();
     driver.refuse("revoke", gone);
-    await assert.rejects(bucket.delete(outputs), /set revokeNotFound to "ignore"/);
+    await assert.rejects(bucket.delete(outputs), errorWith("RevokeNotFound", "revokeNotFound", '"ignore"'));
     beginRun();
     // The engine makes this call before a replacement, then deletes using the stored state.
     await bucket.check(outputs, inputs({ accessMode: "ro", revokeNotFound: "ignore" }));
@@ -151,7 +152,7 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
     const { inputs: checked } = await bucket.check(outputs, inputs({ name: "legacy", accessMode: "ro" }));
     await assert.rejects(
       bucket.diff(outputs, checked),
-      /bucket legacy .*because of accessMode\. It is retained.*another name/,
+      errorWith("BucketNameInUse", "bucket legacy ", "because of accessMode", "another name"),
     );
   });
 
@@ -179,11 +180,17 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
 
     it("is never deleted by an explicit name, which may belong to someone else", async () => {
       const { olds, text } = await failed({ name: "shared" });
-      assert.match(text, /\[BucketAlreadyExists\].*Bucket shared .*Check who owns it.*pulumi state delete/);
+      assertCode(text, "BucketAlreadyExists", "Bucket shared ", "who owns it", "pulumi state delete");
       assert.doesNotMatch(text, /Remove the resource from the program/);
       await assert.rejects(
         bucket.delete(olds),
-        /\[UnconfirmedCreate\].*bucket shared .*ALREADY_EXISTS.*was not deleted.*pulumi state delete\.$/,
+        errorWith(
+          "UnconfirmedCreate",
+          "bucket shared ",
+          "ALREADY_EXISTS",
+          "not deleted",
+          "pulumi state delete",
+        ),
       );
       assert.deepEqual(driver.rpcs(), ["create"]);
       assert.deepEqual([...driver.buckets.keys()], ["shared"]);
@@ -191,10 +198,7 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
 
     it("is deleted by a computed name [K02-097] [K02-111]", async () => {
       const { olds, text } = await failed({});
-      assert.match(
-        text,
-        /Remove the resource from the program, which deletes the bucket by name \(policy Delete\)/,
-      );
+      assertCode(text, "BucketAlreadyExists", "Remove the resource", "by name", "policy Delete");
       await bucket.delete(olds);
       assert.deepEqual(driver.rpcs(), ["create", "delete"]);
       assert.equal(driver.buckets.size, 0);
@@ -202,41 +206,34 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
   });
 
   for (const [what, changes, text] of [
-    [
-      "an access mode that is none",
-      { accessMode: "all" },
-      /^\[InvalidArgument\] accessMode is "all"\. Use one of: ro, wo, rw$/,
-    ],
+    ["an access mode that is none", { accessMode: "all" }, /accessMode is "all".*: ro, wo, rw$/],
     [
       "what callers without credentials may do",
       { anonymousAccess: "ro" },
-      /^\[InvalidArgument\] anonymousAccess is not supported/,
+      /anonymousAccess is not supported/,
     ],
     [
-      "an identifier of a bucket that is made",
+      "an identifier of a bucket that is created",
       { bucketIdentifier: { region: "x" } },
-      /^\[InvalidArgument\] bucketIdentifier requires existingBucketId/,
+      /bucketIdentifier requires existingBucketId/,
     ],
     [
       "another word on NOT_FOUND",
       { revokeNotFound: "maybe" },
-      /^\[InvalidArgument\] revokeNotFound is "maybe".*"fail" or "ignore"/,
+      /revokeNotFound is "maybe".*"fail" or "ignore"/,
     ],
   ] as const) {
     it(`is rejected with ${what}`, async () => {
       const { failures } = await bucket.check({}, inputs(changes));
       assert.equal(failures.length, 1, failures.join());
-      assert.match(failures[0] ?? "", text);
+      assertCode(failures[0] ?? "", "InvalidArgument", text);
     });
   }
 
   it("has inputs that other contracts reject", async () => {
     const july = controllerReference(driver.fake.endpoint);
     const { failures } = await bucket.check({}, { driver: july, logicalName: "photos", accessMode: "ro" });
-    assert.match(
-      failures.join(),
-      /^\[InvalidArgument\] accessMode is not supported by the contract cosi-2020-07/,
-    );
+    assertCode(failures.join(), "InvalidArgument", "accessMode is not supported", "cosi-2020-07");
   });
 
   it("rejects a mismatch between API model and contract", async () => {
@@ -247,18 +244,17 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
       bucket: { name: "b", uid: "" },
     });
     const mixed = await bucket.check({}, inputs({ objects: objects("objectstorage.k8s.io/v1alpha1") }));
-    assert.match(
-      mixed.failures.join(),
-      /^\[InvalidArgument\] driver has the contract cosi-2020-02.*cosi20200227/,
-    );
+    assertCode(mixed.failures.join(), "InvalidArgument", /driver .*contract cosi-2020-02/, "cosi20200227");
     const july = controllerReference(driver.fake.endpoint);
     const other = await bucket.check(
       {},
       { driver: july, logicalName: "x", objects: objects("cosi-2020-02:cosi.io") },
     );
-    assert.match(
+    assertCode(
       other.failures.join(),
-      /^\[InvalidArgument\] driver has the contract cosi-2020-07.*need cosi-2020-02/,
+      "InvalidArgument",
+      /driver .*contract cosi-2020-07/,
+      "need cosi-2020-02",
     );
   });
 
@@ -270,6 +266,12 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
       bucketId: "photos",
     };
     const { failures } = await new Lifecycle(accessProvider).check({}, access);
-    assert.match(failures.join(), /has the contract cosi-2020-02.*credentials output of cosi\.Bucket/);
+    assertCode(
+      failures.join(),
+      "InvalidArgument",
+      "contract cosi-2020-02",
+      "credentials output",
+      "cosi.Bucket",
+    );
   });
 });

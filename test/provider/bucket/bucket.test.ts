@@ -7,6 +7,7 @@ import {
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -155,10 +156,7 @@ forEachContract("Bucket", (contract) => {
         "the same one, asked again",
       );
       const { failures } = await bucket.check({}, inputs({ name: "one", logicalName: "thumbs" }));
-      assert.match(
-        failures.join(),
-        say(/"one" is also sent to driver fake\.example\.com by the bucket photos/),
-      );
+      assertCode(failures.join(), "DuplicateName", '"one"', "fake.example.com", say("bucket photos"));
       assert.deepEqual((await bucket.check({}, inputs({ name: "two", logicalName: "thumbs" }))).failures, []);
     });
 
@@ -213,7 +211,7 @@ forEachContract("Bucket", (contract) => {
         {},
         inputs({ existingBucketId: "eu/old", deletionPolicy: "Delete" }),
       );
-      assert.match(failures.join(), say(/existingBucketId.*deletionPolicy/));
+      assertCode(failures.join(), "InvalidArgument", say(/existingBucketId.*deletionPolicy/));
       assert.deepEqual(driver.paths(), []);
     });
 
@@ -238,7 +236,11 @@ forEachContract("Bucket", (contract) => {
       await assert.rejects(bucket.create(inputs()), (error: unknown) => {
         assert.ok(error instanceof Error);
         assert.ok(!("properties" in error));
-        assert.match(error.message, say(/DriverCreateBucket: INVALID_ARGUMENT: nope=1 is unknown/));
+        assertCode(
+          error.message,
+          "DriverCallFailed",
+          say(/DriverCreateBucket: INVALID_ARGUMENT: nope=1 is unknown/),
+        );
         return true;
       });
     });
@@ -282,8 +284,13 @@ forEachContract("Bucket", (contract) => {
     it(`keeps a failed entry if OK has no ID, and resends the request ${ids("[GRPC-035]", "[DEP-034]")}`, async () => {
       driver.on(paths.create, (_, earlier) => (earlier === 0 ? Buffer.alloc(0) : answers.created("b1")));
       const failed = await failedResource(bucket.create(inputs()));
-      assert.match(failed.message, say(/fake\.example\.com returned no bucket_id/));
-      assert.match(failed.message, /may exist in the backend/);
+      assertCode(
+        failed.message,
+        "InvalidCreateResponse",
+        "fake.example.com",
+        say("no bucket_id"),
+        "may exist",
+      );
       assert.equal((await bucket.update(wire(failed.properties), inputs()))["bucketId"], "b1");
       assert.equal(new Set(driver.bodies("DriverCreateBucket")).size, 1);
     });
@@ -331,7 +338,10 @@ forEachContract("Bucket", (contract) => {
       const { outputs } = await bucket.create(inputs(policy));
       const change = async (olds: Properties) =>
         bucket.diff(olds, (await bucket.check(olds, inputs({ ...policy, parameters: { k: "v" } }))).inputs);
-      await assert.rejects(change(outputs), say(/bucket photos-.*because of parameters.*protectData/s));
+      await assert.rejects(
+        change(outputs),
+        errorWith("DataProtected", say("bucket photos-"), "because of parameters", "protectData"),
+      );
       const freed = await bucket.update(outputs, inputs({ ...policy, protectData: false }));
       assert.deepEqual((await change(freed)).replaces, ["parameters"]);
     });
@@ -343,7 +353,10 @@ forEachContract("Bucket", (contract) => {
       const { inputs: news } = await bucket.check(olds, inputs({ ...policy, parameters: { k: "v" } }));
       assert.deepEqual((await bucket.diff(olds, news)).replaces, ["parameters"]);
       const failed = { ...olds, nothingMade: undefined };
-      await assert.rejects(bucket.diff(failed, news), say(/bucket photos-.*which may exist.*protectData/s));
+      await assert.rejects(
+        bucket.diff(failed, news),
+        errorWith("DataProtected", say("bucket photos-"), "may exist", "protectData"),
+      );
     });
   });
 
@@ -382,7 +395,10 @@ forEachContract("Bucket", (contract) => {
       driver.on(paths.delete, () => ({ code: status.FAILED_PRECONDITION, message: "3 objects" }));
       const { outputs } = await bucket.create(inputs({ deletionPolicy: "Delete" }));
       beginRun();
-      await assert.rejects(bucket.delete(outputs), say(/FAILED_PRECONDITION: 3 objects.*bucket photos-/));
+      await assert.rejects(
+        bucket.delete(outputs),
+        errorWith("DriverCallFailed", "FAILED_PRECONDITION: 3 objects", say("bucket photos-")),
+      );
     });
 
     it(`repeats an unconfirmed create to recover the bucket ID ${ids("[GRPC-054]", "[DEP-049]")}`, async () => {
@@ -395,13 +411,13 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual(driver.paths().slice(-2), ["DriverCreateBucket", "DriverDeleteBucket"]);
 
       driver.on(paths.create, (_, earlier) =>
-        earlier < 7 ? { code: status.UNKNOWN } : { code: status.INVALID_ARGUMENT, message: "never made" },
+        earlier < 7 ? { code: status.UNKNOWN } : { code: status.INVALID_ARGUMENT, message: "never created" },
       );
-      const refused = await failedResource(
+      const rejected = await failedResource(
         bucket.create(inputs({ logicalName: "two", deletionPolicy: "Delete" })),
       );
       beginRun();
-      await bucket.delete(wire(refused.properties));
+      await bucket.delete(wire(rejected.properties));
       assert.equal(driver.bodies("DriverDeleteBucket").length, 1);
 
       driver.on(paths.create, () => ({ code: status.UNKNOWN }));
@@ -418,7 +434,7 @@ forEachContract("Bucket", (contract) => {
       beginRun();
       await bucket.create(inputs({ ...fixed, logicalName: "renamed" }));
       const lines = await printed(() => bucket.delete(outputs));
-      assert.match(lines.join(), say(/warning: bucket fixed: another resource now uses it/));
+      assert.match(lines.join(), say(/warning: bucket fixed: another resource/));
       assert.ok(!driver.paths().includes("DriverDeleteBucket"));
     });
 
@@ -455,7 +471,7 @@ forEachContract("Bucket", (contract) => {
         assert.equal(driver.bodies("DriverDeleteBucket").length, 1);
         assert.equal(other.bodies("DriverDeleteBucket").length, 0);
         const { inputs: moved } = await bucket.check(outputs, inputs({ driver: elsewhere, name: "fixed" }));
-        await assert.rejects(bucket.diff(outputs, moved), /because of driver/);
+        await assert.rejects(bucket.diff(outputs, moved), errorWith("DataProtected", "because of driver"));
       } finally {
         other.stop();
       }

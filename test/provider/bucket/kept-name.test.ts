@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { forEachContract } from "../../support/contracts-under-test";
+import { errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { lost, type StrictDriver } from "../../support/strict-driver";
@@ -43,8 +44,13 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     const { outputs } = await bucket.create(inputs());
     await assert.rejects(
       plan(outputs, inputs(changed)),
-      say(
-        /NameInUse\] The bucket photos of driver fake\.example\.com .*because of parameters.*another name.*existingBucketId "/,
+      errorWith(
+        "BucketNameInUse",
+        say("bucket photos "),
+        "fake.example.com",
+        "because of parameters",
+        "another name",
+        say('existingBucketId "'),
       ),
     );
     assert.deepEqual(driver.rpcs(), ["Create"]);
@@ -83,14 +89,17 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     beginRun();
     const computed = await bucket.create(inputs({ name: undefined }));
     const written = { name: computed.outputs["name"], ...changed };
-    await assert.rejects(plan(computed.outputs, inputs(written)), say(/bucket p-\w+ .*another name/));
+    await assert.rejects(
+      plan(computed.outputs, inputs(written)),
+      errorWith("BucketNameInUse", say(/bucket p-\w+ /), "another name"),
+    );
   });
 
   it("is rejected under a pre-existing bucket's name, but not under a computed name", async () => {
     const { outputs } = await bucket.create(inputs({ name: undefined, existingBucketId: "photos" }));
     await assert.rejects(
       plan(outputs, inputs()),
-      say(/bucket photos .*because of existingBucketId\. .*another name/),
+      errorWith("BucketNameInUse", say("bucket photos "), say("because of existingBucketId"), "another name"),
     );
     assert.deepEqual(await plan(outputs, inputs({ name: undefined })), ["existingBucketId"]);
     assert.deepEqual(driver.rpcs(), []);
@@ -100,7 +109,10 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     driver.answer("create", { code: status.ALREADY_EXISTS, message: "taken" });
     let outputs: Properties = {};
     await printed(async () => ({ outputs } = await bucket.create(inputs({ nameAsId: true }))));
-    await assert.rejects(plan(outputs, inputs({ nameAsId: true, ...changed })), /another name/);
+    await assert.rejects(
+      plan(outputs, inputs({ nameAsId: true, ...changed })),
+      errorWith("BucketNameInUse", "another name"),
+    );
   });
 
   it("is rejected if the bucket may exist, but not if it was never created", async () => {
@@ -108,8 +120,13 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     const olds = wire((await failedResource(bucket.create(inputs()))).properties);
     await assert.rejects(
       plan(olds, inputs(changed)),
-      say(
-        /bucket photos .*, which may exist .*because of parameters.*existingBucketId if it exists.*pulumi state delete/,
+      errorWith(
+        "BucketNameInUse",
+        say("bucket photos "),
+        "may exist",
+        "because of parameters",
+        say("existingBucketId"),
+        "pulumi state delete",
       ),
     );
     assert.deepEqual(await plan({ ...olds, nothingMade: true }, inputs(changed)), ["parameters"]);
@@ -120,11 +137,11 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     const { outputs } = await bucket.create(inputs(policy));
     await assert.rejects(
       plan(outputs, inputs({ ...policy, ...changed })),
-      say(/run pulumi up before this change, which then needs another name for the new bucket \(/),
+      errorWith("DataProtected", "before this change", "another name"),
     );
     await assert.rejects(
       plan(outputs, inputs({ ...policy, name: "pictures" })),
-      say(/run pulumi up before this change \(the old bucket/),
+      errorWith("DataProtected", "before this change ("),
     );
   });
 });

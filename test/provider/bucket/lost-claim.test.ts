@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
+import { errorWith } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -33,8 +34,8 @@ describe("a bucket with policy Delete whose claim was deleted externally", () =>
   /** The bucket's stored state. `lost` means that a refresh found the claim missing. */
   async function recorded(lost: boolean): Promise<Properties> {
     const { inputs: checked } = await bucket.check({}, inputs);
-    const made = { bucketId: "b-1", bucketInfo: null, adopted: false, drift: null, schemaVersion: 1 };
-    return { ...checked, ...made, lostClaim: lost ? lostClaim : null };
+    const created = { bucketId: "b-1", bucketInfo: null, adopted: false, drift: null, schemaVersion: 1 };
+    return { ...checked, ...created, lostClaim: lost ? lostClaim : null };
   }
 
   /** Simulates the engine's diff of the Bucket object's dependents: stored inputs, with the object's unknown. */
@@ -68,7 +69,7 @@ describe("a bucket with policy Delete whose claim was deleted externally", () =>
       await say(false, calledNow);
       assert.deepEqual((await asked(olds)).replaces, ["name"]);
       await say(undefined, calledNow);
-      await assert.rejects(asked(olds), /\[DataProtected\].*no longer exists/);
+      await assert.rejects(asked(olds), errorWith("DataProtected", "no longer exists"));
     });
   }
 
@@ -76,7 +77,7 @@ describe("a bucket with policy Delete whose claim was deleted externally", () =>
     const olds = await recorded(true);
     await say(undefined, otherNames["a rename of the component by an alias"]);
     await say(false, parent, "uid-7");
-    await assert.rejects(asked(olds), /\[DataProtected\].*no longer exists/);
+    await assert.rejects(asked(olds), errorWith("DataProtected", "no longer exists"));
   });
 
   it("is protected until the program sets protectData: false, and the error names the claim", async () => {
@@ -84,21 +85,30 @@ describe("a bucket with policy Delete whose claim was deleted externally", () =>
     await say(undefined);
     await assert.rejects(
       asked(olds),
-      /because of name: BucketClaim shop\/photos \(UID uid-1\) no longer exists, .*To delete it, set protectData to false and run pulumi up\.$/,
+      errorWith(
+        "DataProtected",
+        "because of name:",
+        "BucketClaim shop/photos (UID uid-1)",
+        "no longer exists",
+        "protectData to false",
+      ),
     );
     await say(false);
     assert.deepEqual((await asked(olds)).replaces, ["name"]);
     assert.deepEqual((await bucket.diff(olds, { ...olds, name: "bucket-uid-9" })).replaces, ["name"]);
     await say(true);
-    await assert.rejects(asked(olds), /\[DataProtected\].*no longer exists/);
+    await assert.rejects(asked(olds), errorWith("DataProtected", "no longer exists"));
   });
 
   it("stays protected against replacement by other changes", async () => {
     await say(false);
-    await assert.rejects(asked(await recorded(true), { parameters: { tier: "cold" } }), /name, parameters/);
+    await assert.rejects(
+      asked(await recorded(true), { parameters: { tier: "cold" } }),
+      errorWith("DataProtected", "name, parameters"),
+    );
     await assert.rejects(
       asked(await recorded(true), { bucketClassName: "silver" }),
-      /because of bucketClassName, name/,
+      errorWith("DataProtected", "bucketClassName, name"),
     );
   });
 
@@ -120,7 +130,7 @@ describe("a bucket with policy Delete whose claim was deleted externally", () =>
     await say(false, parent, "uid-1", "uid-1");
     await assert.rejects(
       asked(await recorded(false)),
-      /set the claim's deletionPolicy to "Retain" .*set protectData to false and run pulumi up before this change\.$/,
+      errorWith("DataProtected", 'deletionPolicy to "Retain"', "protectData to false", "before this change"),
     );
   });
 });

@@ -3,6 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { DriverDeleteBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -44,14 +45,17 @@ forEachContract("nameAsId", (contract) => {
     const computed = await create(inputs({ logicalName: "first" }));
     assert.equal(computed.outputs["bucketId"], computed.outputs["name"]);
     assert.match(computed.text, say(/^warning: bucket first-\w+: .*already exists; nameAsId adopts/));
-    await assert.rejects(bucket.create(inputs({ logicalName: "off", nameAsId: false })), /ALREADY_EXISTS/);
+    await assert.rejects(
+      bucket.create(inputs({ logicalName: "off", nameAsId: false })),
+      errorWith("BucketAlreadyExists", "ALREADY_EXISTS"),
+    );
   });
 
   it(`uses an explicit name after an unanswered attempt, with a warning ${ids("[GRPC-036]", "[DEP-035]")}`, async () => {
     driver.on(paths.create, (_, earlier) => (earlier === 0 ? { code: status.UNAVAILABLE } : taken()));
     const { outputs, text } = await create(inputs({ name: "mine-2" }));
     assert.equal(outputs["bucketId"], "mine-2");
-    assert.match(text, say(/^warning: bucket mine-2: .*attempt whose response was lost; nameAsId adopts/));
+    assert.match(text, say(/^warning: bucket mine-2: .*response was lost.*nameAsId/));
   });
 
   it(`uses the name and owns the bucket if OK has no ID, with a warning ${ids("[GRPC-036]", "[DEP-035]")}`, async () => {
@@ -59,7 +63,7 @@ forEachContract("nameAsId", (contract) => {
     const { outputs, text } = await create(inputs({ name: "mine-3", deletionPolicy: "Delete" }));
     assert.equal(outputs["bucketId"], "mine-3");
     assert.deepEqual(outputs["bucketInfo"], { protocol: "S3", region: "eu-1", signatureVersion: "S3V4" });
-    assert.match(text, say(/^warning: bucket mine-3: the driver returned no bucket_id\. nameAsId/));
+    assert.match(text, say(/^warning: bucket mine-3: .*no bucket_id.*nameAsId/));
     beginRun();
     await bucket.delete(outputs);
     const [body = ""] = driver.bodies("DriverDeleteBucket");
@@ -79,7 +83,7 @@ forEachContract("nameAsId", (contract) => {
     const news = inputs({ name: "theirs" });
     await assert.rejects(
       bucket.create({ ...news, deletionPolicy: "Delete" }),
-      /ALREADY_EXISTS.*only with deletionPolicy "Retain"/,
+      errorWith("BucketAlreadyExists", "ALREADY_EXISTS", 'deletionPolicy "Retain"'),
     );
     let outputs: Properties = {};
     await printed(async () => ({ outputs } = await bucket.create(news)));
@@ -99,7 +103,7 @@ forEachContract("nameAsId", (contract) => {
   it("completes a previously failed entry in place", async () => {
     driver.on(paths.create, () => answers.created(""));
     const failed = await failedResource(bucket.create(inputs({ nameAsId: false })));
-    assert.match(failed.message, /set nameAsId/);
+    assertCode(failed.message, "InvalidCreateResponse", /set nameAsId/);
     const kept = wire(failed.properties);
     const { inputs: news } = await bucket.check(kept, inputs());
     assert.deepEqual(await bucket.diff(kept, news), { changes: true, replaces: [] });

@@ -6,6 +6,7 @@ import { createSentAnnotation } from "../../../provider/lifecycle/pending-operat
 import { secretOutput } from "../../../provider/util/values";
 import { modelName } from "../../../provider/models/objectbucket/kinds";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { kubeconfigOf } from "../../support/kubeconfig";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
@@ -70,8 +71,8 @@ describe("resent parameters, when writing the objects fails first", () => {
       ...changes,
     });
     const { inputs: checked } = await bucket.check({}, inputs("1"));
-    const made = { bucketId: "bucket-uid-1", bucketInfo: null, adopted: false };
-    recorded = { ...checked, ...made, drift: null, lostClaim: null, schemaVersion: 1 };
+    const created = { bucketId: "bucket-uid-1", bucketInfo: null, adopted: false };
+    recorded = { ...checked, ...created, drift: null, lostClaim: null, schemaVersion: 1 };
   });
 
   afterEach(async () => {
@@ -86,9 +87,12 @@ describe("resent parameters, when writing the objects fails first", () => {
     server.refuses = true;
     const failure = await failedResource(bucket.update(olds, news));
     server.refuses = false;
-    assert.match(
+    assertCode(
       failure.message,
-      /bucket bucket-uid-1 is in the state, but its objects could not be written/,
+      "KubernetesRejected",
+      "bucket bucket-uid-1 ",
+      "in the state",
+      "not be written",
     );
     assert.deepEqual(sent(), []);
     return wire(failure.properties);

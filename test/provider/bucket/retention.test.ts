@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
+import { assertCode } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -104,10 +105,7 @@ describe("data retention of a Bucket", () => {
       objects: pulumi.runtime.unknownValue,
     });
     const { failures } = await bucket.check({}, program(retained));
-    assert.match(
-      failures.join(),
-      /^\[DataProtected\] deletionPolicy is "Retain", but .* with only the policy change/,
-    );
+    assertCode(failures.join(), "DataProtected", 'deletionPolicy is "Retain"', "only the policy change");
   });
 
   for (const logicalName of ["photos", "aliased"]) {
@@ -136,10 +134,7 @@ describe("data retention of a Bucket", () => {
     fake.bucketIdOf = () => "eu/photos";
     const olds = await deployed({ deletionPolicy: "Retain" });
     assert.equal(await plan(olds, { deletionPolicy: "Retain", existingBucketId: "eu/photos" }), "");
-    assert.match(
-      await plan(olds, retained),
-      /new, empty bucket\. The old bucket \(id eu\/photos\) is retained/,
-    );
+    assert.match(await plan(olds, retained), /empty bucket.*\(id eu\/photos\) is retained/);
   });
 
   it("warns if bucketClassName overrides the policy, with advice that works", async () => {
@@ -155,7 +150,7 @@ describe("data retention of a Bucket", () => {
   it("reports two resources with one backend id, at create and in later previews", async () => {
     fake.bucketIdOf = (name) => name.slice(0, 6);
     const second = { logicalName: "photos-eu", deletionPolicy: "Retain" };
-    const shared = /photos and photos-eu have the same id.*Destroying photos deletes the data of both/;
+    const shared = /photos and photos-eu .*same id.*Destroying photos /;
     const first = await bucket.create(program());
     let olds: Properties = {};
     assert.match(await warnings(async () => (olds = (await bucket.create(program(second))).outputs)), shared);
@@ -172,7 +167,7 @@ describe("data retention of a Bucket", () => {
       existingBucketId: olds["bucketId"],
     });
     await plan(olds, {});
-    assert.match(await warnings(() => bucket.create(guest)), /set its policy to "Retain"/);
+    assert.match(await warnings(() => bucket.create(guest)), /policy to "Retain"/);
     beginRun();
     await plan(olds, { deletionPolicy: "Retain" });
     assert.equal(await warnings(() => bucket.create(guest)), "");

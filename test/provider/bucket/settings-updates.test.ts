@@ -65,7 +65,7 @@ describe("updates of bucket settings, with a fake driver", () => {
       failures = { emptyOnDelete: status.PERMISSION_DENIED };
       const { outputs } = await bucket.read(await failedUpdate(created, off));
       beginRun();
-      await assert.rejects(bucket.delete(outputs), /PERMISSION_DENIED/);
+      await assert.rejects(bucket.delete(outputs), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
       assert.equal(driver.buckets.size, 1);
       failures = {};
       await bucket.delete(outputs);

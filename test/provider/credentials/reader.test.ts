@@ -5,6 +5,7 @@ import {
   UnusableCredentialsError,
 } from "../../../provider/contracts/credentials/reader";
 import type { CredentialProtocol } from "../../../provider/contracts/credentials/credentials";
+import { assertCode } from "../../support/errors";
 
 const value = "never-in-a-text";
 
@@ -20,7 +21,7 @@ function textOf(action: () => unknown): string {
     assert.ok(!error.message.includes(value));
     return error.message;
   }
-  throw new Error("nothing was refused");
+  throw new Error("nothing was rejected");
 }
 
 describe("pickCredentials", () => {
@@ -42,7 +43,12 @@ describe("pickCredentials", () => {
     const text = (entries: Record<string, Record<string, string>>) =>
       textOf(() => pickCredentials(granted(entries), undefined, ["S3", "Azure"]));
     assert.match(text({ gcs: { k: value } }), /UnusableCredentials.*not GCS.*entries: "gcs"$/);
-    assert.match(text({ gcs: { k: value }, s3 }), /exactly one of the entries.*entries: "gcs", "s3"$/);
+    assertCode(
+      text({ gcs: { k: value }, s3 }),
+      "UnusableCredentials",
+      "exactly one",
+      /entries: "gcs", "s3"$/,
+    );
   });
 
   it("preserves keys that no layout uses, with any value", () => {
@@ -53,18 +59,19 @@ describe("pickCredentials", () => {
   it("lists the entries without their values if none matches", () => {
     const cases: readonly [Record<string, Record<string, string>>, CredentialProtocol | undefined, RegExp][] =
       [
-        [{ s3, azure }, "GCS", /no credentials for GCS.*entries: "s3", "azure"$/],
-        [{ foo: { "a b": value } }, "S3", /no credentials for S3.*entries: "foo"$/],
-        [{ foo: s3 }, undefined, /exactly one of the entries s3, azure, gcs.*entries: "foo"$/],
-        [{ s3, azure }, undefined, /exactly one of the entries s3, azure, gcs.*entries: "s3", "azure"$/],
+        [{ s3, azure }, "GCS", /for GCS.*entries: "s3", "azure"$/],
+        [{ foo: { "a b": value } }, "S3", /for S3.*entries: "foo"$/],
+        [{ foo: s3 }, undefined, /exactly one .*s3, azure, gcs.*entries: "foo"$/],
+        [{ s3, azure }, undefined, /exactly one .*s3, azure, gcs.*entries: "s3", "azure"$/],
         [{ azure }, "S3", /entries: "azure"$/],
         [{ S3: s3 }, "S3", /entries: "S3"$/],
         [{}, "S3", /entries: none$/],
         [{}, undefined, /entries: none$/],
       ];
     for (const [entries, wanted, text] of cases) {
-      assert.match(
+      assertCode(
         textOf(() => pickCredentials(granted(entries), wanted)),
+        "UnusableCredentials",
         text,
       );
     }
@@ -96,7 +103,12 @@ describe("readCredentials", () => {
 
   it("lists all missing and present keys", () => {
     const text = (secrets: Record<string, string>) => textOf(() => readCredentials(s3(secrets), "Key", {}));
-    assert.match(text({ "a b": value }), /omitted accessKeyID and accessSecretKey.*keys: a b$/);
+    assertCode(
+      text({ "a b": value }),
+      "UnusableCredentials",
+      "omitted accessKeyID and accessSecretKey",
+      /keys: a b$/,
+    );
     assert.match(text({ accessSecretKey: value }), /omitted accessKeyID.*keys: accessSecretKey$/);
     assert.match(text({}), /keys: none$/);
     const azure = { protocol: "Azure", secrets: { expiryTs: value } } as const;

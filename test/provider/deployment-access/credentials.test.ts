@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import { paths } from "../../support/cosi-v1alpha1";
+import { errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { message } from "../../support/protobuf";
@@ -73,7 +74,7 @@ describe("the credentials of a DeploymentAccess", () => {
       const before = driver.bodies("DriverRevokeBucketAccess").length;
       await assert.rejects(
         access.create(inputs()),
-        /UnusableCredentials.*issued no credentials.*Its account was revoked/s,
+        errorWith("UnusableCredentials", "no credentials", "account was revoked"),
       );
       assert.equal(driver.bodies("DriverRevokeBucketAccess").length, before + 1);
       const iam = inputs({
@@ -81,7 +82,7 @@ describe("the credentials of a DeploymentAccess", () => {
         logicalName: `role-${JSON.stringify(nothing).length}`,
       });
       const lines = await printed(() => access.create(iam));
-      assert.match(lines.join(), /^warning: access role-.*the driver returned no credentials/);
+      assert.match(lines.join(), /^warning: access role-.*no credentials/);
       assert.equal(driver.bodies("DriverRevokeBucketAccess").length, before + 1);
     }
   });

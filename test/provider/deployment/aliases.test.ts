@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { Deployment, type DeploymentArgs } from "../../../provider/resources/deployment/deployment";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { contractsUnderTest } from "../../support/contracts-under-test";
+import { errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -63,11 +64,11 @@ describe("the specification's aliases for deployment arguments", () => {
   it("cannot be combined with name and parameters, and the error names both inputs [DEP-003]", () => {
     assert.throws(
       () => make("both", { name: "a", deploymentName: "a" }),
-      /^Error: \[InvalidArgument\] Deployment both: name and deploymentName/,
+      errorWith("InvalidArgument", "Deployment both", "name and deploymentName"),
     );
     assert.throws(
       () => make("both", { parameters: {}, deploymentContext: {} }),
-      /^Error: \[InvalidArgument\] Deployment both: parameters and deploymentContext/,
+      errorWith("InvalidArgument", "Deployment both", "parameters and deploymentContext"),
     );
   });
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import { FakeDriver, type Answer } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -46,17 +47,19 @@ describe("a published driver of the Deployment Interface", () => {
       message: "unknown method DriverGrantDeploymentAccess",
     });
     await use(obligingDriver().on(paths.grant, unknown).on(paths.revoke, unknown));
-    const made = await deployment.create(ofDeployment());
+    const created = await deployment.create(ofDeployment());
     await assert.rejects(access.create(ofAccess()), (error: unknown) => {
       assert.ok(error instanceof Error && !("properties" in error));
-      assert.match(
+      assertCode(
         error.message,
-        /^\[DriverCallFailed\] DriverGrantDeploymentAccess: UNIMPLEMENTED: .*does not implement the RPC/s,
+        "DriverCallFailed",
+        "DriverGrantDeploymentAccess: UNIMPLEMENTED",
+        "does not implement",
       );
       return true;
     });
     beginRun();
-    await deployment.delete(made.outputs);
+    await deployment.delete(created.outputs);
     assert.deepEqual(driver.paths(), [
       "DriverGetInfo",
       "DriverCreateBucket",
@@ -73,8 +76,7 @@ describe("a published driver of the Deployment Interface", () => {
     ];
     const fake = own.reduce((known, path) => known.on(path, () => answers.info()), new FakeDriver());
     await use(fake.on("/deployment.v1alpha1.Provisioner/DriverCreateDeployment", () => answers.created("d")));
-    const expected =
-      /does not serve deployment\.v1alpha1: it has no DriverGetInfo; .*deployment\.v1alpha1\.Identity/;
+    const expected = errorWith("WrongDriver", "no DriverGetInfo", "deployment.v1alpha1.Identity");
     await assert.rejects(store.create({ ...settings(driver.endpoint), logicalName: "store" }), expected);
     await assert.rejects(deployment.create(ofDeployment()), expected);
     await assert.rejects(access.create(ofAccess()), expected);
@@ -87,7 +89,7 @@ describe("a published driver of the Deployment Interface", () => {
     );
     await assert.rejects(
       deployment.create(ofDeployment()),
-      /does not serve deployment\.v1alpha1: .*it serves cosi\.v1alpha1.*contract to "cosi\.v1alpha1"/s,
+      errorWith("WrongDriver", "deployment.v1alpha1", "serves cosi.v1alpha1", 'contract to "cosi.v1alpha1"'),
     );
     assert.deepEqual(new Set(driver.paths()), new Set(["DriverGetInfo"]));
   });
@@ -97,22 +99,26 @@ describe("a published driver of the Deployment Interface", () => {
     strict.refusesKnownNames = true;
     await use(strict.fake);
     strict.answer("create", { code: status.UNAVAILABLE, message: "reply lost" });
-    let made: Properties = {};
-    const lines = await printed(async () => ({ outputs: made } = await deployment.create(ofDeployment())));
-    assert.equal(made["deploymentId"], made["name"]);
+    let created: Properties = {};
+    const lines = await printed(async () => ({ outputs: created } = await deployment.create(ofDeployment())));
+    assert.equal(created["deploymentId"], created["name"]);
     assert.match(lines.join(), /^warning: deployment orders-\w+: it already exists/);
-    const { inputs } = await deployment.check(made, ofDeployment());
-    assert.deepEqual(await deployment.diff(made, inputs), { changes: false, replaces: [] });
+    const { inputs } = await deployment.check(created, ofDeployment());
+    assert.deepEqual(await deployment.diff(created, inputs), { changes: false, replaces: [] });
     strict.buckets.clear();
     beginRun();
-    assert.match((await printed(() => deployment.delete(made))).join(), /.*NOT_FOUND instead of OK/);
+    assert.match((await printed(() => deployment.delete(created))).join(), /.*NOT_FOUND instead of OK/);
     assert.deepEqual(strict.rpcs(), ["Create", "Create", "Delete"]);
   });
 
   it("that returns plain errors gets three attempts, since they arrive as UNKNOWN [DEP-087]", async () => {
     await use(obligingDriver().on(paths.create, () => ({ code: status.UNKNOWN, message: "Error: oops" })));
     const failed = await failedResource(deployment.create(ofDeployment()));
-    assert.match(failed.message, /DriverCreateDeployment: UNKNOWN: Error: oops \(3 attempts/);
+    assertCode(
+      failed.message,
+      "DriverCallFailed",
+      /DriverCreateDeployment: UNKNOWN: Error: oops \(3 attempts/,
+    );
     assert.equal(driver.bodies("DriverCreateBucket").length, 3);
     driver.on(paths.create, () => answers.created("d"));
     beginRun();

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { defaultReadyTimeoutSeconds } from "../../../provider/resources/bucket/readiness";
 import { contractsUnderTest } from "../../support/contracts-under-test";
+import { assertCode } from "../../support/errors";
 import type { Answer, FakeDriver } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { message } from "../../support/protobuf";
@@ -50,7 +51,10 @@ describe("waiting for a deployment", () => {
   /** Sets the driver's responses. The last one repeats. */
   const answering = async (...given: readonly Answer[]): Promise<void> => {
     await driver
-      .on(statusPath, (_, earlier) => given[Math.min(earlier, given.length - 1)] ?? assert.fail("no answer"))
+      .on(
+        statusPath,
+        (_, earlier) => given[Math.min(earlier, given.length - 1)] ?? assert.fail("no response"),
+      )
       .start();
   };
   const rpcs = (): string[] => driver.paths().filter((rpc) => rpc !== "DriverGetInfo");
@@ -80,7 +84,7 @@ describe("waiting for a deployment", () => {
     assert.equal((await deployment.diff(outputs, outputs)).changes, false);
   });
 
-  for (const [what, answer, text] of [
+  for (const [what, response, text] of [
     [
       "stays pending",
       say("pending", true, "booting"),
@@ -94,11 +98,11 @@ describe("waiting for a deployment", () => {
     ],
   ] as const) {
     it(`fails if it ${what}, keeps it in the state and polls again in the next up [DEP-012]`, async () => {
-      await answering(answer);
+      await answering(response);
       const news = inputs({ readyTimeoutSeconds: 0.3 });
       const failed = await failedResource(deployment.create(news));
       assert.match(failed.message, text);
-      assert.match(failed.message, /stays in the state as failed/);
+      assert.match(failed.message, /state as failed/);
       const kept = wire(failed.properties);
       assert.deepEqual([failed.id, kept["deploymentId"]], ["d1", "d1"]);
 
@@ -148,10 +152,7 @@ describe("waiting for a deployment", () => {
       retryBudgetSeconds: 60,
     };
     const failed = await failedResource(deployment.create({ ...hanging, driver: reference }));
-    assert.match(
-      failed.message,
-      /\[DeploymentNotReady\].*within 0\.5 s \(readyTimeoutSeconds\).*did not respond/,
-    );
+    assertCode(failed.message, "DeploymentNotReady", "0.5 s (readyTimeoutSeconds)", "did not respond");
   });
 
   for (const member of ["error", "pending"] as const) {

@@ -6,6 +6,7 @@ import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
 import { controllerReference, provisioner } from "../../support/cosi-2020-07";
 import { StoringController } from "../../support/cosi-2020-07/storing-controller";
 import { obligingDriver, paths } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -82,9 +83,12 @@ describe("a Driver whose contract is changed", () => {
             ),
           );
           const said = (await failuresOf(accesses, ofAccess, reference, news)).join();
-          assert.match(
+          assertCode(
             said,
-            new RegExp(`the access photos-rw was created with ${before},.*grant the access again`),
+            "InvalidArgument",
+            "access photos-rw",
+            `created with ${before},`,
+            "grant the access again",
           );
         }
       });
@@ -95,7 +99,7 @@ describe("a Driver whose contract is changed", () => {
     const reference = driverReference("unix:///run/db.sock", { contract: "deployment.v1alpha1" });
     const changed = { ...reference, contract: "cosi.v1alpha1" };
     const [said = ""] = await failuresOf(deployments, ofBucket, reference, changed);
-    assert.match(said, /the deployment photos was created with .*existingDeploymentId/);
+    assertCode(said, "InvalidArgument", "deployment photos", "existingDeploymentId");
   });
 
   it("is updated in place between packages with identical IDs [DEP-089]", async () => {

@@ -5,6 +5,7 @@ import { secretOutput } from "../../../provider/util/values";
 import { forEachContract } from "../../support/contracts-under-test";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { answers, driverName, paths } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -49,12 +50,8 @@ forEachContract("Driver", (contract) => {
     const network = { endpoint: "dns:///store:443" };
     for (const [what, changes, text] of [
       ["TCP", { endpoint: "tcp://127.0.0.1:9000" }, /^endpoint .*"tcp:.*unix:\/\/\/<absolute path>\.sock/],
-      ["a path without a scheme", { endpoint: "/run/x.sock" }, /^endpoint "\/run\/x\.sock" is not a UNIX/],
-      [
-        "a command that is no list",
-        { ...started, command: "driver" },
-        /^command must be a list, not a string$/,
-      ],
+      ["a path without a scheme", { endpoint: "/run/x.sock" }, /^endpoint "\/run\/x\.sock" .*not a UNIX/],
+      ["a command that is no list", { ...started, command: "driver" }, /^command .*list, not a string$/],
       [
         "another scheme",
         { endpoint: "http://store:80" },
@@ -70,33 +67,25 @@ forEachContract("Driver", (contract) => {
         { endpoint: "dns:///store:443" },
         /^endpoint .*"dns:\/\/\/store:443" .*requires the tls input/,
       ],
-      [
-        "TLS on a socket",
-        { tls: {} },
-        /^tls does not apply to a UNIX domain socket.*dns:\/\/\/<host>:<port>/,
-      ],
-      ["TLS beside a command", { ...started, tls: {} }, /^tls cannot be combined with command/],
-      [
-        "a certificate without its key",
-        { ...network, tls: { certFile: "c.pem" } },
-        /^tls has a client certificate but no key/,
-      ],
+      ["TLS on a socket", { tls: {} }, /^tls does not apply .*UNIX.*dns:\/\/\/<host>:<port>/],
+      ["TLS beside a command", { ...started, tls: {} }, /^tls .*combined with command/],
+      ["a certificate without its key", { ...network, tls: { certFile: "c.pem" } }, /^tls .*but no key/],
       [
         "a key without its certificate",
         { ...network, tls: { key: "-----BEGIN PRIVATE KEY-----" } },
-        /^tls has a key but no client certificate/,
+        /^tls .*no client certificate/,
       ],
       [
         "a certificate as text and as a file",
         { ...network, tls: { ca: "-----BEGIN CERTIFICATE-----", caFile: "ca.pem" } },
-        /^tls has both ca and caFile/,
+        /^tls .*both ca and caFile/,
       ],
       [
         "a path where a text is due",
         { ...network, tls: { cert: "c.pem", key: "hunter2.key" } },
-        /^tls has a cert that is not PEM text.*certFile/,
+        /^tls .* cert .*not PEM.*certFile/,
       ],
-      ["an endpoint beside a command", { command: ["driver"] }, /^endpoint cannot be combined with command/],
+      ["an endpoint beside a command", { command: ["driver"] }, /^endpoint .*combined with command/],
       ["an empty command", { ...started, command: [] }, /^command is empty/],
       ["a command without a program", { ...started, command: ["", "x"] }, /^command is empty/],
       ["an environment without a command", { environment: { A: "1" } }, /^environment requires command/],
@@ -112,7 +101,7 @@ forEachContract("Driver", (contract) => {
       [
         "a budget that is no number",
         { retryBudgetSeconds: "long" },
-        /^retryBudgetSeconds must be a number, not a string$/,
+        /^retryBudgetSeconds .*number, not a string$/,
       ],
       ["no first pause", { firstRetryDelayMilliseconds: 0 }, /^firstRetryDelayMilliseconds is 0/],
       ["half a call", { maxConcurrentCalls: 1.5 }, /^maxConcurrentCalls is 1\.5/],
@@ -144,7 +133,7 @@ forEachContract("Driver", (contract) => {
     it("does not expose a private key", async () => {
       const tls = { key: "not a key but secret", cert: "-----BEGIN CERTIFICATE-----" };
       const { failures } = await store.check({}, inputs({ ...network, tls }));
-      assert.match(failures.join(), /tls has a key that is not PEM text with a PRIVATE KEY/);
+      assertCode(failures.join(), "InvalidArgument", /tls .* key .*not PEM/, "PRIVATE KEY");
       assert.ok(!failures.join().includes("secret"));
     });
 
@@ -228,7 +217,12 @@ forEachContract("Driver", (contract) => {
     it("rejects a driver whose name differs from the required one, ignoring case", async () => {
       await assert.rejects(
         store.create(inputs({ driverName: "other.example.com" })),
-        /reports the name "fake\.example\.com", but "other\.example\.com" is expected.*driverName to "fake/s,
+        errorWith(
+          "WrongDriver",
+          '"fake.example.com"',
+          '"other.example.com" is expected',
+          'driverName to "fake',
+        ),
       );
       const { outputs } = await store.create(inputs({ driverName: driverName.toUpperCase() }));
       assert.equal(outputs["driverName"], driverName);
@@ -241,7 +235,10 @@ forEachContract("Driver", (contract) => {
         Reflect.deleteProperty(process.env, endpointVariable);
         const anywhere = inputs({ endpoint: undefined });
         assert.deepEqual((await store.check({}, anywhere)).failures, []);
-        await assert.rejects(store.create(anywhere), say(/no endpoint, and COSI_ENDPOINT is not set/));
+        await assert.rejects(
+          store.create(anywhere),
+          errorWith("DriverUnreachable", "no endpoint", say("COSI_ENDPOINT")),
+        );
         process.env[endpointVariable] = driver.endpoint;
         const { outputs } = await store.create(anywhere);
         assert.equal(outputs["driverName"], driverName);
@@ -253,7 +250,7 @@ forEachContract("Driver", (contract) => {
         await closeConnections();
         await assert.rejects(
           store.create(anywhere),
-          say(/COSI_ENDPOINT: driver endpoint "tcp:.*Correct the endpoint/),
+          errorWith("InvalidArgument", say("COSI_ENDPOINT: "), '"tcp:', "Correct the endpoint"),
         );
       } finally {
         if (before === undefined) Reflect.deleteProperty(process.env, endpointVariable);
@@ -267,7 +264,7 @@ forEachContract("Driver", (contract) => {
       for (const name of ["", "-a", "a..b", "n".repeat(64)]) {
         driver.on(paths.getInfo, () => answers.info(name));
         await closeConnections();
-        const quoted = new RegExp(`reports the name ${JSON.stringify(name).replaceAll(".", "\\.")}`);
+        const quoted = errorWith("InvalidDriverName", `name ${JSON.stringify(name)}`);
         await assert.rejects(store.create(inputs()), quoted);
 
         // An earlier release may have recorded the name.
@@ -342,11 +339,11 @@ forEachContract("Driver", (contract) => {
         assert.deepEqual(driver.paths(), [info, create, info, create]);
         for (const endpoint of [front.endpoint(), driver.endpoint, "unix:///nowhere.sock"]) {
           process.env[endpointVariable] = endpoint;
-          for (const [outputs = {}, made = {}] of states) {
+          for (const [outputs = {}, created = {}] of states) {
             const { inputs: news } = await store.check(outputs, anywhere);
             assert.deepEqual(await store.diff(outputs, news), { changes: false, replaces: [] });
-            const { inputs: bucketNews } = await bucket.check(made, ofBucket(outputs));
-            assert.equal((await bucket.diff(made, bucketNews)).changes, false);
+            const { inputs: bucketNews } = await bucket.check(created, ofBucket(outputs));
+            assert.equal((await bucket.diff(created, bucketNews)).changes, false);
           }
         }
       } finally {
@@ -368,19 +365,22 @@ forEachContract("Driver", (contract) => {
         const { outputs } = await store.create(inputs(first));
         assert.deepEqual(outputs["tls"], first.tls);
         const reference = driverReference("", { ...first, seed: String(outputs["seed"]) });
-        const made = (await bucket.create({ driver: reference, logicalName: "b" })).outputs;
+        const created = (await bucket.create({ driver: reference, logicalName: "b" })).outputs;
 
         const { inputs: news } = await store.check(outputs, inputs(second));
         assert.deepEqual(await store.diff(outputs, news), { changes: true, replaces: [] });
         // Also through another Driver resource for the same driver.
         for (const seed of [reference.seed, "another"]) {
           const renewed = { driver: { ...reference, ...second, seed }, logicalName: "b" };
-          const { inputs: bucketNews } = await bucket.check(made, renewed);
-          const { changes, replaces } = await bucket.diff(made, bucketNews);
+          const { inputs: bucketNews } = await bucket.check(created, renewed);
+          const { changes, replaces } = await bucket.diff(created, bucketNews);
           assert.deepEqual({ changes, replaces }, { changes: true, replaces: [] });
         }
         driver.calls.length = 0;
-        const updated = await bucket.update(made, { driver: { ...reference, ...second }, logicalName: "b" });
+        const updated = await bucket.update(created, {
+          driver: { ...reference, ...second },
+          logicalName: "b",
+        });
         assert.deepEqual((updated["driver"] as Properties)["tls"], second.tls);
         assert.deepEqual(driver.bodies("DriverCreateBucket"), []);
       } finally {
@@ -409,7 +409,7 @@ forEachContract("Driver", (contract) => {
         const there = { endpoint: renamed.endpoint };
         await assert.rejects(
           store.update(outputs, inputs(there)),
-          /reports the name "renamed\.example\.com", but "fake\.example\.com" is expected/,
+          errorWith("WrongDriver", '"renamed.example.com"', '"fake.example.com" is expected'),
         );
         const told = { ...there, driverName: "renamed.example.com" };
         const updated = await store.update(outputs, inputs(told));

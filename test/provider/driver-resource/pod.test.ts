@@ -7,6 +7,7 @@ import { driverKind } from "../../../provider/plugin/kinds/driver";
 import { isOtherDriver } from "../../../provider/resources/driver/driver-reference";
 import { createProvider } from "../../../provider/resources/driver/provider";
 import { holdsSecret } from "../../../provider/util/values";
+import { assertCode } from "../../support/errors";
 import { Lifecycle } from "../../support/lifecycle";
 import { inCurrentRun } from "../../support/run";
 
@@ -46,7 +47,12 @@ describe("the pod input of a Driver", () => {
   it("cannot be combined with another way to reach a driver", async () => {
     const others = { endpoint: "unix:///a.sock", tls: {}, command: ["a"], s3: { region: "eu-west-1" } };
     for (const [key, value] of Object.entries(others)) {
-      assert.match(await failures({ [key]: value }), new RegExp(`${key} cannot be combined with pod`));
+      assertCode(
+        await failures({ [key]: value }),
+        "InvalidArgument",
+        `${key} cannot be combined`,
+        "with pod",
+      );
     }
   });
 
@@ -78,7 +84,7 @@ describe("the pod input of a Driver", () => {
     for (const [line, problem] of [
       ["--selector app=a", /both --namespace and --selector/],
       ["--namespace a --selector app=a --endpoint unix:///a.sock", /cannot be combined/],
-      ["--namespace a --selector app=a --socket a.sock", /--socket must be an absolute path/],
+      ["--namespace a --selector app=a --socket a.sock", /--socket .*absolute path/],
     ] as const) {
       assert.throws(() => readConformanceArguments(line.split(" "), {}), problem);
     }

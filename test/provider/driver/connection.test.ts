@@ -7,6 +7,7 @@ import { WrongDriverError } from "../../../provider/driver/call/guard";
 import { sleep } from "../../../provider/driver/call/retry";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, driverName, paths, secretKey } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { ctx } from "../../support/run";
 
@@ -50,7 +51,7 @@ forEachContract("the connection to a driver", (contract) => {
       () => client.revokeAccess({ bucketId: "", accountId: "a1", context: {} }, target),
       () => client.revokeAccess({ bucketId: "b1", accountId: "", context: {} }, target),
     ]) {
-      await assert.rejects(call, /request for bucket b1 has an empty .* and was not sent/);
+      await assert.rejects(call, errorWith("EmptyDriverId", "bucket b1", "not sent"));
     }
     assert.deepEqual(driver.paths(), []);
   });
@@ -88,9 +89,12 @@ forEachContract("the connection to a driver", (contract) => {
     });
     await assert.rejects(create(), (error: unknown) => {
       assert.ok(error instanceof DriverError);
-      assert.match(
+      assertCode(
         error.message,
-        say(/DriverCreateBucket: UNAVAILABLE: no socket appeared at .*cosi\.sock within 0\.3 s/),
+        "DriverUnreachable",
+        say("DriverCreateBucket: UNAVAILABLE"),
+        "no socket",
+        "cosi.sock within 0.3 s",
       );
       assert.equal(error.outcomeUnknown, false);
       return true;
@@ -101,7 +105,7 @@ forEachContract("the connection to a driver", (contract) => {
     await use(obligingDriver("other.example.com"));
     await assert.rejects(create(), (error: unknown) => {
       assert.ok(error instanceof WrongDriverError);
-      assert.match(error.message, /"fake\.example\.com".*"other\.example\.com".*driverName/s);
+      assertCode(error.message, "WrongDriver", /"fake\.example\.com".*"other\.example\.com".*driverName/s);
       return true;
     });
     assert.deepEqual(driver.paths(), ["DriverGetInfo"]);
@@ -148,7 +152,7 @@ forEachContract("the connection to a driver", (contract) => {
       else {
         assert.ok(outcome instanceof DriverError);
         assert.equal(outcome.code, code);
-        assert.match(outcome.message, say(/DriverCreateBucket: .*no luck/));
+        assertCode(outcome.message, "DriverCallFailed", say(/DriverCreateBucket: .*no luck/));
       }
     });
   }
@@ -195,7 +199,7 @@ forEachContract("the connection to a driver", (contract) => {
     });
     await assert.rejects(create(), (error: unknown) => {
       assert.ok(error instanceof DriverError);
-      assert.match(error.message, /DEADLINE_EXCEEDED.*attempts? in/);
+      assertCode(error.message, "DriverCallFailed", /DEADLINE_EXCEEDED.*attempts? in/);
       assert.equal(error.outcomeUnknown, true);
       return true;
     });
@@ -244,9 +248,9 @@ forEachContract("the connection to a driver", (contract) => {
       }),
     );
     connection = new Connection(ctx.connections, { ...settings(driver.endpoint), maxConcurrentCalls: 1 });
-    const made = await Promise.all(Array.from({ length: 5 }, (_, n) => create(`b${n}`)));
+    const created = await Promise.all(Array.from({ length: 5 }, (_, n) => create(`b${n}`)));
     assert.deepEqual(
-      made.map(({ reply }) => reply.bucketId),
+      created.map(({ reply }) => reply.bucketId),
       ["b", "b", "b", "b", "b"],
     );
   });
@@ -270,7 +274,7 @@ forEachContract("the connection to a driver", (contract) => {
         { bucketId: "b1", name: "a", authenticationType: "Key", parameters: {} },
         target,
       ),
-      /cannot be decoded/,
+      errorWith("DriverCallFailed", /cannot be decoded/),
     );
     assert.equal(driver.bodies("DriverGrantBucketAccess").length, 1);
   });

@@ -3,6 +3,7 @@ import * as zlib from "node:zlib";
 import { status } from "@grpc/grpc-js";
 import type { ConnectionSettings } from "../../../provider/driver/settings";
 import { driverName, paths } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import { DriverWorld, secretParameter } from "../../support/faults/driver-world";
 import { RpcProxy, type RpcName, type RpcStage } from "../../support/faults/rpc-proxy";
 import { assertEnded, type RunResult, type SmallStack } from "../../support/faults/small-stack";
@@ -54,12 +55,12 @@ const advice: Readonly<Record<number, Partial<Record<RpcName, RegExp>>>> = {
   3: { create: /Correct the argument/, grant: /Correct the argument/ },
   5: { revoke: /set revokeNotFound to "ignore", or PULUMI_COSI_REVOKE_NOT_FOUND=ignore/ },
   6: {
-    create: /adopt the bucket with existingBucketId/,
-    grant: /adopt the account with existingAccount/,
+    create: /adopt .*existingBucketId/,
+    grant: /adopt .*existingAccount/,
   },
   7: Object.fromEntries(rpcs.map((rpc) => [rpc, /Grant this permission/])),
   11: { create: /Choose another value/, grant: /Choose another value/ },
-  16: Object.fromEntries(rpcs.map((rpc) => [rpc, /renew the driver's store credentials/])),
+  16: Object.fromEntries(rpcs.map((rpc) => [rpc, /store credentials/])),
 };
 
 /** Settings of the matrix, in milliseconds and seconds. */
@@ -260,30 +261,30 @@ describe("a proxy that responds instead of the driver", function () {
         ? (["bucket", "DriverCreateBucket"] as const)
         : (["access", "DriverGrantBucketAccess"] as const);
 
-    for (const [what, refusal, text] of [
+    for (const [what, rejection, text] of [
       ["with HTTP 404", unknownRoute, /UNAVAILABLE: received HTTP 404/],
-      ["with a bare UNIMPLEMENTED", inGrpc, /UNIMPLEMENTED: the driver gave no reason/],
+      ["with a bare UNIMPLEMENTED", inGrpc, /UNIMPLEMENTED: .*no reason/],
     ] as const) {
       it(`${what} to a ${rpc} that timed out earlier causes no loss of state [GRPC-053] [GRPC-054]`, async () => {
         const small = stack();
         let lost = 0;
         front.at = (path, stage) => {
           if (path !== paths[rpc]) return undefined;
-          if (lost > 0 && stage === "before") return refusal;
+          if (lost > 0 && stage === "before") return rejection;
           if (stage === "before") return undefined;
           lost += 1;
           return timedOut;
         };
         const failed = await small.up();
         assert.equal(failed.stoppedAt, resource);
-        assert.match(failed.message, text);
+        assertCode(failed.message, "DriverCallFailed", text);
         assert.equal(small.state().get(resource)?.failed, true);
         assert.deepEqual(world.holds(), { buckets: 1, keys: rpc === "create" ? 0 : 1 });
 
         const kept = await small.destroy();
         assert.equal(kept.stoppedAt, resource);
-        assert.match(kept.message, text);
-        assert.match(kept.message, /pulumi state delete/);
+        const code = rpc === "create" ? "UnconfirmedCreate" : "GrantUnconfirmed";
+        assertCode(kept.message, code, text, "pulumi state delete");
         assert.ok(small.state().has(resource), "the entry stays");
 
         front.at = () => undefined;
@@ -321,7 +322,13 @@ describe("a proxy that responds instead of the driver", function () {
       front.at = (path, stage) => (path === paths.grant && stage === "after" ? large : undefined);
       const failed = await small.up();
       assert.equal(failed.stoppedAt, "access");
-      assert.match(failed.message, /returned OK, but its response cannot be read: .*violates the contract/s);
+      assertCode(
+        failed.message,
+        "DriverCallFailed",
+        "returned OK",
+        "cannot be read",
+        "violates the contract",
+      );
       assert.equal(failed.warnings.length, 1);
       assert.match(failed.warnings[0] ?? "", /^warning: access .* credentials may exist/);
       assert.equal(small.state().get("access")?.failed, true);

@@ -7,7 +7,9 @@ import * as path from "node:path";
 import { sleep } from "../../../provider/driver/call/retry";
 import { Connection } from "../../../provider/driver/connection";
 import type { ConnectionSettings } from "../../../provider/driver/settings";
+import type { ErrorCode } from "../../../provider/util/errors";
 import { driverName } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import { DriverWorld } from "../../support/faults/driver-world";
 import { RpcProxy, type RpcName, type RpcStage } from "../../support/faults/rpc-proxy";
 import { assertEnded, type RunResult, type SmallStack } from "../../support/faults/small-stack";
@@ -168,14 +170,13 @@ describe("an endpoint without a working driver", function () {
   async function assertWaitsThenRecovers(
     stack: SmallStack,
     text: RegExp,
-    next = /Check that the driver is running/,
+    next = /driver is running/,
+    code: ErrorCode = "DriverUnreachable",
   ): Promise<void> {
     const { stoppedAt, message, began, ended } = await stack.up();
     assert.equal(stoppedAt, "driver");
-    assert.match(message, text);
-    assert.ok(message.includes(world.driver.fake.socket), message);
-    assert.match(message, next);
-    assert.ok(ended - began >= 400, "the wait was made use of");
+    assertCode(message, code, text, world.driver.fake.socket, next);
+    assert.ok(ended - began >= 400, "the wait was used");
     assert.ok(ended - began < 20_000);
     assert.equal(stack.state().size, 0);
     stop();
@@ -193,14 +194,14 @@ describe("an endpoint without a working driver", function () {
   }
 
   const brief = { connectTimeoutSeconds: 0.5 };
-  const mendPath = /Remove it and start the driver/;
-  const permit = /access to the socket and its folders/;
+  const mendPath = /Remove it/;
+  const permit = /socket and its folders/;
 
   it("accepts but never responds: the connection times out and the error names the endpoint [GRPC-087]", async () => {
     await listen(net.createServer((socket) => sockets.add(socket.on("error", () => undefined))));
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
-      /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: could not connect to unix:\S+ within 0\.5 s: .*does not respond to gRPC/,
+      /DriverGetInfo: UNAVAILABLE: .* unix:\S+ within 0\.5 s: .*not respond to gRPC/,
     );
   });
 
@@ -208,7 +209,7 @@ describe("an endpoint without a working driver", function () {
     await listen(net.createServer((socket) => socket.destroy()));
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
-      /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: could not connect to unix:\S+ within 0\.5 s/,
+      /DriverGetInfo: UNAVAILABLE: could not connect .*unix:\S+ within 0\.5 s/,
     );
   });
 
@@ -231,7 +232,9 @@ describe("an endpoint without a working driver", function () {
     await listen(server);
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
-      /^\[DriverCallFailed\] DriverGetInfo: DEADLINE_EXCEEDED: /,
+      /DriverGetInfo: DEADLINE_EXCEEDED: /,
+      /driver is running/,
+      "DriverCallFailed",
     );
   });
 
@@ -253,7 +256,7 @@ describe("an endpoint without a working driver", function () {
     };
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
-      /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: could not connect to unix:\S+ within 0\.5 s: connect ECONNREFUSED /,
+      /DriverGetInfo: UNAVAILABLE: .* unix:\S+ within 0\.5 s: connect ECONNREFUSED /,
     );
   });
 
@@ -279,7 +282,7 @@ describe("an endpoint without a working driver", function () {
       fs.rmSync(socket, { force: true });
     };
     const { message } = await world.stack(settings({ ...brief, endpoint: `unix://${socket}/x.sock` })).up();
-    assert.match(message, /no socket appeared at \S+ within 0\.5 s: ENOTDIR: /);
+    assertCode(message, "DriverUnreachable", "no socket", "within 0.5 s: ENOTDIR");
   });
 
   it("is a closed local port: the error reports a refused connection [K07-005]", async () => {
@@ -294,7 +297,7 @@ describe("an endpoint without a working driver", function () {
     });
     await assert.rejects(
       connection.identity(),
-      /could not connect to localhost:\d+ within 0\.5 s: (connect )?ECONNREFUSED/,
+      errorWith("DriverUnreachable", /localhost:\d+ within 0\.5 s/, "ECONNREFUSED"),
     );
   });
 
@@ -309,14 +312,9 @@ describe("an endpoint without a working driver", function () {
   }
 
   for (const [what, socketMode, folderMode, text] of [
-    ["socket", 0o600, 0o755, /could not connect to unix:\S+ within 0\.5 s: connect EACCES /],
+    ["socket", 0o600, 0o755, /unix:\S+ within 0\.5 s: connect EACCES /],
     // The existence check uses the real user ID, which is still root.
-    [
-      "folder",
-      0o666,
-      0o700,
-      /(no socket appeared at|could not connect to) \S+ within 0\.5 s: EACCES: permission/,
-    ],
+    ["folder", 0o666, 0o700, /within 0\.5 s: EACCES: permission/],
   ] as const) {
     it(`is a driver whose ${what} belongs to another user: the error says what to do [GRPC-062] [GRPC-087]`, async function () {
       if (process.getuid?.() !== 0) this.skip();
@@ -330,8 +328,7 @@ describe("an endpoint without a working driver", function () {
       fs.chmodSync(path.dirname(socket), folderMode);
       const { message, stoppedAt } = await asNobody(() => world.stack(settings(brief)).up());
       assert.equal(stoppedAt, "driver");
-      assert.match(message, text);
-      assert.match(message, permit);
+      assertCode(message, "DriverUnreachable", text, permit);
     });
   }
 

@@ -8,6 +8,7 @@ import {
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths, s3Secrets } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -80,10 +81,7 @@ forEachContract("size limits", (contract) => {
 
       it(`of a ${resource} report the key of a non-string value, but never the value [CASE-C13]`, async () => {
         const { failures } = await lifecycle.check({}, inputs({ parameters: { quota: 1234567, a: "b" } }));
-        assert.match(
-          failures.join(),
-          /^\[InvalidArgument\] parameters.quota must be a string, not a number. Put it in quotes/,
-        );
+        assertCode(failures.join(), "InvalidArgument", "parameters.quota", "string, not a number", "quotes");
         assert.ok(!failures.join().includes("1234567"));
       });
     }
@@ -96,26 +94,26 @@ forEachContract("size limits", (contract) => {
     it(`only warn, once in the run that records it; the ids are sent back unchanged ${ids("[GRPC-042]", "[DEP-040]")}`, async () => {
       driver.on(paths.create, () => answers.created(id));
       driver.on(paths.grant, () => answers.granted(account, { ...s3Secrets(), policy: "p".repeat(5000) }));
-      const made: { bucket: Properties; access: Properties } = { bucket: {}, access: {} };
+      const created: { bucket: Properties; access: Properties } = { bucket: {}, access: {} };
       const news = ofBucket({ logicalName: "long", deletionPolicy: "Delete" });
       const first = await printed(async () => {
-        made.bucket = (await bucket.create(news)).outputs;
-        made.access = (await access.create(ofAccess({ logicalName: "long-rw", bucketId: id }))).outputs;
+        created.bucket = (await bucket.create(news)).outputs;
+        created.access = (await access.create(ofAccess({ logicalName: "long-rw", bucketId: id }))).outputs;
       });
       assert.equal(first.length, 3);
       assert.match(first[0] ?? "", say(/^warning: bucket long-\w+: bucket_id has 600 bytes, .* allows 128/));
       assert.match(first[1] ?? "", /^warning: access long-rw-\w+: account_id has 600 bytes, .* allows 128/);
       assert.match(first[2] ?? "", /^warning: access long-rw-\w+: the credentials "s3" have \d+ bytes.*4096/);
-      assert.equal(made.bucket["bucketId"], id);
-      assert.equal(credential(made.access, "policy"), "p".repeat(5000));
+      assert.equal(created.bucket["bucketId"], id);
+      assert.equal(credential(created.access, "policy"), "p".repeat(5000));
 
       beginRun();
       const later = await printed(async () => {
-        const { inputs } = await bucket.check(made.bucket, news);
-        assert.deepEqual(await bucket.diff(made.bucket, inputs), { changes: false, replaces: [] });
+        const { inputs } = await bucket.check(created.bucket, news);
+        assert.deepEqual(await bucket.diff(created.bucket, inputs), { changes: false, replaces: [] });
         beginRun();
-        await access.delete(made.access);
-        await bucket.delete(made.bucket);
+        await access.delete(created.access);
+        await bucket.delete(created.bucket);
       });
       assert.deepEqual(later, []);
       const revoke = DriverRevokeBucketAccessRequest.decode(bytes("DriverRevokeBucketAccess"));

@@ -11,6 +11,7 @@ import { secretKind } from "../../../provider/kubernetes/object";
 import { openTransport, type ApiRequest } from "../../../provider/kubernetes/transport";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { EchoServer, listen } from "../../support/echo-server";
+import { assertCode, errorWith } from "../../support/errors";
 import { printed } from "../../support/lifecycle";
 import { ctx } from "../../support/run";
 
@@ -121,17 +122,20 @@ describe("the credentials of a kubeconfig's user", () => {
 
     it("are rejected if a group is impersonated without a user name", async () => {
       for (const user of [{ "as-groups": ["a"] }, { "as-uid": "1" }, { "as-user-extra": { a: ["b"] } }]) {
-        await assert.rejects((await server.open({}, user)).send(get), /as-user-extra, but no as/);
+        await assert.rejects(
+          (await server.open({}, user)).send(get),
+          errorWith("KubernetesAuthFailed", "as-user-extra, but no as"),
+        );
       }
       const wrong = await server.open({}, { as: "jane", "as-groups": "dev" });
-      await assert.rejects(wrong.send(get), /as-groups of the kubeconfig's user must be a list/);
+      await assert.rejects(wrong.send(get), errorWith("KubernetesAuthFailed", "as-groups", "must be a list"));
       assert.equal(requests.length, 0);
     });
 
     it("are rejected if a value is a number, which would be dropped", async () => {
       await assert.rejects(
         (await server.open({}, { token: 12345678 })).send(get),
-        /AuthenticationFailed: .*: its token must be a string \(the given kubeconfig/,
+        errorWith("KubernetesAuthFailed", "token", "must be a string", "the given kubeconfig"),
       );
     });
   });
@@ -172,7 +176,10 @@ describe("the credentials of a kubeconfig's user", () => {
     await transport.send(get);
     assert.deepEqual(authorizations(), ["Bearer first", "Bearer second"]);
     await file("token", "\n");
-    await assert.rejects(transport.send(get), /the tokenFile \S+token of the kubeconfig is empty/);
+    await assert.rejects(
+      transport.send(get),
+      errorWith("KubernetesAuthFailed", /tokenFile \S+token /, "is empty"),
+    );
   });
 
   it("prefer inline data to a file", async () => {
@@ -256,17 +263,17 @@ describe("the credentials of a kubeconfig's user", () => {
       [
         "is missing",
         { exec: { command: "acme-auth-missing" } },
-        /the exec plugin acme-auth-missing cannot be started \(ENOENT\): .*PATH \(the given/,
+        /exec plugin acme-auth-missing .*\(ENOENT\): .*PATH \(the given/,
       ],
       [
         "fails",
         plugin('console.log("very-secret"); console.error("very-secret"); process.exit(3)'),
-        /the exec plugin \S+ failed with exit code 3 /,
+        /exec plugin \S+ .*exit code 3 /,
       ],
       [
         "is missing and has an install hint",
         { exec: { command: "acme-auth-missing", installHint: "Run:\n  brew install acme\n" } },
-        /cannot be started \(ENOENT\): Run: brew install acme /,
+        /\(ENOENT\): Run: brew install acme /,
       ],
       [
         "reports an expired login",
@@ -289,30 +296,32 @@ describe("the credentials of a kubeconfig's user", () => {
         /stderr: \[secret\] Bearer \[secret\] \{"id_token":\[secret\]\} \[secret\] denied\)/,
       ],
       ["kills itself", plugin('process.kill(process.pid, "SIGTERM")'), /killed by SIGTERM/],
-      ["writes no JSON", plugin('console.log("very-secret")'), /wrote no ExecCredential with a status/],
-      ["writes no end", { exec: { command: "yes", args: ["very-secret"] } }, /wrote too much output/],
+      ["writes no JSON", plugin('console.log("very-secret")'), /no ExecCredential/],
+      ["writes no end", { exec: { command: "yes", args: ["very-secret"] } }, /too much output/],
       [
         "gives nothing",
         plugin('console.log(JSON.stringify({ status: { clientSecret: "very-secret" } }))'),
-        /neither a token nor a client certificate/,
+        /neither a token/,
       ],
       [
         "gives a key alone",
         plugin('console.log(JSON.stringify({ status: { clientKeyData: "very-secret" } }))'),
-        /only one of client certificate and key/,
+        /only one of .*certificate and key/,
       ],
       ["wants a terminal", plugin("", { interactiveMode: "Always" }), /terminal \(interactiveMode Always\)/],
-      ["has no command", { exec: {} }, /exec section has no command/],
+      ["has no command", { exec: {} }, /no command/],
     ];
     for (const [what, user, text] of failures) {
       it(`fail without exposing the plugin's output if it ${what}`, async () => {
         await assert.rejects((await server.open({}, user)).send(get), (error) => {
           assert.ok(error instanceof Error);
-          assert.match(
+          assertCode(
             error.message,
-            /^\[KubernetesAuthFailed\] get Secret shop\/creds: AuthenticationFailed: the kubeconfig's user cannot/,
+            "KubernetesAuthFailed",
+            "get Secret shop/creds: AuthenticationFailed",
+            "kubeconfig's user",
+            text,
           );
-          assert.match(error.message, text);
           assert.doesNotMatch(`${error.message} ${String(error.stack)}`, /very-secret/);
           return true;
         });
@@ -341,7 +350,10 @@ describe("the credentials of a kubeconfig's user", () => {
 
     it("fail immediately if the plugin prompts for a login, since it has no standard input", async () => {
       const user = { exec: { command: "sh", args: ["-c", "read code || exit 7"] } };
-      await assert.rejects((await server.open({}, user)).send(get), /exec plugin sh failed with exit code 7/);
+      await assert.rejects(
+        (await server.open({}, user)).send(get),
+        errorWith("KubernetesAuthFailed", "exec plugin sh", "exit code 7"),
+      );
     });
 
     it("time out, which stops the plugin and its children", async () => {
@@ -349,7 +361,10 @@ describe("the credentials of a kubeconfig's user", () => {
       const script = `sleep 1000 & echo $$ $! > '${pids}'; wait`;
       const user = { exec: { command: "sh", args: ["-c", script] } };
       const transport = await server.open({}, user, { credentialsMs: 500 });
-      await assert.rejects(transport.send(get), /\[KubernetesAuthFailed\] .*exec plugin sh .* 0.5 s/);
+      await assert.rejects(
+        transport.send(get),
+        errorWith("KubernetesAuthFailed", "exec plugin sh", " 0.5 s"),
+      );
       await pause(200);
       for (const pid of (await readFile(pids, "utf8")).trim().split(" ")) {
         const state = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "0 (gone) Z");
@@ -424,7 +439,12 @@ describe("the credentials of a kubeconfig's user", () => {
         requests = [];
         await assert.rejects(
           (await server.open({}, user)).send(get),
-          /: 401 Unauthorized: who are you\? \(the given kubeconfig, context "test"\)\. Renew/,
+          errorWith(
+            "KubernetesAuthFailed",
+            "401 Unauthorized: who are you?",
+            'the given kubeconfig, context "test"',
+            "Renew",
+          ),
         );
         assert.equal(requests.length, 1);
       }
@@ -444,7 +464,7 @@ describe("the credentials of a kubeconfig's user", () => {
       };
       const circle = /--run-program/;
       const ofStack = await said(text, undefined, { configuredBy: "stack" });
-      assert.match(ofStack, /\(kubernetes:kubeconfig of the stack's config, context "test"\)/);
+      assert.match(ofStack, /\(kubernetes:kubeconfig .*, context "test"\)/);
       assert.match(ofStack, circle);
       assert.match(await said(text, undefined), circle);
       assert.doesNotMatch(await said(path, undefined), circle);

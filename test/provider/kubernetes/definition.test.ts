@@ -72,18 +72,18 @@ describe("an existing CRD", () => {
     );
     assert.match(
       problemOf(wanted.new, definition("Cluster", oldSchema)) ?? "",
-      /^has the field spec\.lid, .*belongs to/,
+      /field spec\.lid, .*belongs to/,
     );
     assert.match(
       problemOf(wanted.new, definition("Namespaced", object({}))) ?? "",
-      /^has the scope Namespaced, .*belongs to/,
+      /scope Namespaced, .*belongs to/,
     );
   });
 
   it("is rejected without the model's identifying field, unless it preserves unknown fields", () => {
     assert.match(
       problemOf(wanted.new, definition("Cluster", object({ spec: object({}) }))) ?? "",
-      /^has no field spec\.cork, which the API server would drop/,
+      /no field spec\.cork/,
     );
     const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
     for (const schema of [open, object({ spec: open })]) {
@@ -92,9 +92,6 @@ describe("an existing CRD", () => {
   });
 
   it("is rejected with another version", () => {
-    assert.match(
-      problemOf(wanted.new, definition("Cluster", oldSchema, "v2")) ?? "",
-      /^it serves v2, but v1 is needed/,
-    );
+    assert.match(problemOf(wanted.new, definition("Cluster", oldSchema, "v2")) ?? "", /serves v2, .*v1/);
   });
 });

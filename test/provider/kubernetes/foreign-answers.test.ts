@@ -4,6 +4,7 @@ import { KubernetesClient } from "../../../provider/kubernetes/client";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
 import { listen } from "../../support/echo-server";
+import { assertCode, errorWith } from "../../support/errors";
 import { kubeconfigOf } from "../../support/kubeconfig";
 import { openTransport } from "../../../provider/kubernetes/transport";
 import { ctx } from "../../support/run";
@@ -105,7 +106,12 @@ describe("a response that is not from an API server", () => {
         );
         assert.ok(error instanceof KubernetesError, call);
         assert.match(error.message, new RegExp(`: ${answer.status} HTTP: .*(Kubernetes Status|JSON object)`));
-        assert.match(error.message, /\(the given kubeconfig, context "test"\)\. .*server address/);
+        assertCode(
+          error.message,
+          "KubernetesUnavailable",
+          'the given kubeconfig, context "test"',
+          "server address",
+        );
         assert.ok(!error.notFound && !error.forbidden, call);
       }
     });
@@ -125,7 +131,7 @@ describe("a response that is not from an API server", () => {
       assert.equal(await client.delete(claimKind, reference), true);
     }
     // The core group always exists.
-    await assert.rejects(client.get(secretKind, reference), /404 HTTP/);
+    await assert.rejects(client.get(secretKind, reference), errorWith("KubernetesUnavailable", "404 HTTP"));
     then = statusOf(404, "NotFound");
     assert.equal(await client.get(secretKind, reference), undefined);
   });

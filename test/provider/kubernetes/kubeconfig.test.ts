@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { isKubeconfigText, readKubeconfig } from "../../../provider/kubernetes/kubeconfig";
 import { withEnvironment } from "../../support/environment";
+import { assertCode, errorWith } from "../../support/errors";
 
 const kubeconfig = `apiVersion: v1
 kind: Config
@@ -67,22 +68,22 @@ describe("a kubeconfig", () => {
     assert.deepEqual((await readKubeconfig(kubeconfig, "anonymous")).user, {});
   });
 
-  const refused: readonly (readonly [context: string, why: RegExp])[] = [
-    ["third", /no context "third"; it has the contexts: first, second, no-cluster,/],
-    ["no-cluster", /its context "no-cluster" names the cluster "absent", which it does not have/],
-    ["no-server", /its context "no-server" names the cluster "empty", which has no server/],
-    ["no-user", /its context "no-user" names the user "somebody", which it does not have/],
+  const rejected: readonly (readonly [context: string, why: RegExp])[] = [
+    ["third", /no context "third".*: first, second, no-cluster,/],
+    ["no-cluster", /context "no-cluster" .*cluster "absent".*not have/],
+    ["no-server", /context "no-server" .*cluster "empty".*no server/],
+    ["no-user", /context "no-user" .*user "somebody".*not have/],
   ];
-  for (const [context, why] of refused) {
+  for (const [context, why] of rejected) {
     it(`is rejected with the context ${context}, and says why`, async () => {
-      await assert.rejects(readKubeconfig(kubeconfig, context), why);
+      await assert.rejects(readKubeconfig(kubeconfig, context), errorWith("InvalidKubeconfig", why));
     });
   }
 
   it("without a current context is rejected with a list of its contexts", async () => {
     await assert.rejects(
       readKubeconfig(small("a", "https://a.example.com"), undefined),
-      /the given kubeconfig cannot be used: it sets no current-context, .*it has the contexts: a$/,
+      errorWith("InvalidKubeconfig", "the given kubeconfig", "no current-context", /contexts: a$/),
     );
   });
 
@@ -90,17 +91,17 @@ describe("a kubeconfig", () => {
     const given = small("a", "a.example.com:6443", { "current-context": "a" });
     await assert.rejects(
       readKubeconfig(given, undefined),
-      /its cluster "a" has a server without https:\/\/$/,
+      errorWith("InvalidKubeconfig", 'cluster "a"', "without https://"),
     );
   });
 
   it("that is unreadable is reported without quoting its content", async () => {
     const broken: readonly (readonly [text: string, why: RegExp])[] = [
       ['users:\n  - { token: "very-secret-token\n', /is neither YAML nor JSON, see line \d/],
-      ["very-secret-token", /it has no clusters, users and contexts/],
-      ["users: very-secret-token", /\[InvalidKubeconfig\] .*users must be a list/],
+      ["very-secret-token", /no clusters/],
+      ["users: very-secret-token", /users must be a list/],
       ["users:\n  - { user: { token: very-secret-token } }", /users\[0\] has no name/],
-      ["clusters:\n  - { name: 5, cluster: { token: very-secret-token } }", /its name must be a string/],
+      ["clusters:\n  - { name: 5, cluster: { token: very-secret-token } }", /name must be a string/],
     ];
     for (const [text, why] of broken) {
       const path = await file("broken", text);
@@ -110,12 +111,15 @@ describe("a kubeconfig", () => {
           error.message.startsWith(`[InvalidKubeconfig] the kubeconfig ${path} cannot be used: `),
           error.message,
         );
-        assert.match(error.message, why);
+        assertCode(error.message, "InvalidKubeconfig", why);
         assert.doesNotMatch(`${error.message} ${String(error.stack)}`, /very-secret/);
         return true;
       });
     }
-    await assert.rejects(readKubeconfig(join(folder, "absent"), undefined), /absent cannot be used: ENOENT/);
+    await assert.rejects(
+      readKubeconfig(join(folder, "absent"), undefined),
+      errorWith("InvalidKubeconfig", /absent .*ENOENT/),
+    );
   });
 
   it("reports its source", async () => {
@@ -182,23 +186,23 @@ describe("a kubeconfig", () => {
       const files = [await file("config", kubeconfig), await file("broken", "users: 1")];
       await assert.rejects(
         read(files),
-        new RegExp(`cannot be used: ${folder}/broken: it is not valid: users`),
+        errorWith("InvalidKubeconfig", `${folder}/broken: `, "not valid: users"),
       );
     });
 
     it("is reported as missing, without falling back from KUBECONFIG to ~/.kube/config", async () => {
       await assert.rejects(
         read([]),
-        /\[InvalidKubeconfig\] .*Tried the kubeconfig \S+\/\.kube\/config and the Pod's .*KUBECONFIG/,
+        errorWith("InvalidKubeconfig", /\.kube\/config /, "Pod's", "KUBECONFIG"),
       );
       await mkdir(join(folder, ".kube"));
       await file(".kube/config", kubeconfig);
       assert.equal((await read([])).source, `the kubeconfig ${folder}/.kube/config`);
       await assert.rejects(
         read([join(folder, "absent"), join(folder, "gone")]),
-        /\[InvalidKubeconfig\] .*Tried the kubeconfig \S+absent:\S+gone \(from KUBECONFIG\)/,
+        errorWith("InvalidKubeconfig", /absent:\S+gone \(from KUBECONFIG\)/),
       );
-      await assert.rejects(read([await file("empty", "")]), /No cluster is configured/);
+      await assert.rejects(read([await file("empty", "")]), errorWith("InvalidKubeconfig", "No cluster"));
     });
 
     it("resolves paths relative to the file that contains them", async () => {

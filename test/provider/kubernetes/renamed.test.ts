@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { isRecord } from "../../../provider/util/values";
 import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
+import { assertCode } from "../../support/errors";
 import { beginRun } from "../../support/run";
 import { nameGuardProvider as nameGuard, claimProvider as claim } from "../../support/providers";
 
@@ -85,7 +86,7 @@ describe("an object of a component that an alias renames", () => {
     beginRun();
     await checked(nameGuard.check, olds, guardInputs("pictures"));
     const { failures = [] } = await nameGuard.check({} as typeof olds, guardInputs("photos"));
-    assert.match(failures.map(({ reason }) => reason).join(), /photos is declared by both ".*::pictures"/);
+    assertCode(failures.map(({ reason }) => reason).join(), "DuplicateName", /photos .*both ".*::pictures"/);
   });
 
   it("keeps derived names and honors explicit ones", async () => {

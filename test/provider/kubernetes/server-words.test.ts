@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind } from "../../../provider/kubernetes/object";
+import { assertCode } from "../../support/errors";
 
 const messageOf = (code: number, reason: string, detail: string): string =>
   new KubernetesError({
@@ -20,7 +21,7 @@ describe("the hint for an API server error", () => {
       "Unauthorized",
       'admission webhook "guard.example.com" denied the request: not you',
     );
-    assert.match(text, /not you\. Satisfy the admission policy/);
+    assertCode(text, "KubernetesRejected", "not you", "admission policy");
   });
 
   it("is about credentials if the user is not authenticated", () => {
@@ -33,7 +34,7 @@ describe("the hint for an API server error", () => {
       "Forbidden",
       'secrets "creds" is forbidden: unable to create new content in namespace shop because it is being terminated',
     );
-    assert.match(text, /\[KubernetesRejected\] .*Recreate the namespace/);
+    assertCode(text, "KubernetesRejected", "Recreate the namespace");
   });
 
   it("is about the permission that the server names", () => {

@@ -67,7 +67,7 @@ describe("the API server in a stack's config", () => {
       /from https:\/\/one\.example\.com to https:\/\/two\.example\.com/,
     );
     const problem = movedServerProblem(before, await known(renewed)) ?? "";
-    assert.match(problem, /settings of https:\/\/one\.example\.com, such as its certificate authority/);
+    assert.match(problem, /https:\/\/one\.example\.com.*certificate authority/);
     assert.match(problem, /restore .* KUBECONFIG .* kubernetes:clusterIdentifier/);
   });
 

@@ -7,6 +7,7 @@ import {
   stackIdAnnotation,
 } from "../../../provider/kubernetes/ownership";
 import { isDeletableBy, requireOwnedForDelete } from "../../../provider/kubernetes/foreign-object";
+import { errorWith } from "../../support/errors";
 import { beginRun, ctx } from "../../support/run";
 
 const kind: KubernetesKind = { apiVersion: "example.com/v1", kind: "Claim", plural: "claims" };
@@ -107,21 +108,21 @@ describe("the ownership check before a deletion", () => {
 
   it("excludes another UID created by another component, but always accepts the recorded UID", () => {
     const ours = { ...before, resource: "cosi:objectstorage:BucketClaim::photos" };
-    const made = (uid: string, resource: string): KubernetesObject => {
+    const created = (uid: string, resource: string): KubernetesObject => {
       const { metadata } = objectOf(before.owner, kubernetes.stackId, uid);
       return {
         metadata: { ...metadata, annotations: { ...metadata.annotations, [resourceAnnotation]: resource } },
       };
     };
     const renamed = "cosi:objectstorage:BucketClaim::pictures";
-    assert.equal(isDeletableBy(ctx.identity, made("uid-2", ours.resource), "uid-1", ours), true);
-    assert.equal(isDeletableBy(ctx.identity, made("uid-2", renamed), "uid-1", ours), false);
-    assert.equal(isDeletableBy(ctx.identity, made("uid-1", renamed), "uid-1", ours), true);
+    assert.equal(isDeletableBy(ctx.identity, created("uid-2", ours.resource), "uid-1", ours), true);
+    assert.equal(isDeletableBy(ctx.identity, created("uid-2", renamed), "uid-1", ours), false);
+    assert.equal(isDeletableBy(ctx.identity, created("uid-1", renamed), "uid-1", ours), true);
     assert.equal(
-      isDeletableBy(ctx.identity, made("uid-2", renamed), "uid-1", { ...ours, resource: "" }),
+      isDeletableBy(ctx.identity, created("uid-2", renamed), "uid-1", { ...ours, resource: "" }),
       true,
     );
-    const found = made("uid-2", renamed);
+    const found = created("uid-2", renamed);
     assert.throws(
       () => requireOwnedForDelete(ctx.identity, kind, found.metadata, found, "uid-1", ours),
       /uid-1 is recorded, .*"cosi:objectstorage:BucketClaim::pictures"/,
@@ -129,23 +130,32 @@ describe("the ownership check before a deletion", () => {
   });
 
   it("rejects another stack's object and suggests a non-destructive remedy", () => {
-    const refuse = (found: KubernetesObject): void => {
+    const reject = (found: KubernetesObject): void => {
       requireOwnedForDelete(ctx.identity, kind, found.metadata, found, "uid-1", before);
     };
     assert.throws(
       () => {
-        refuse(objectOf(now.owner, kubernetes.stackId));
+        reject(objectOf(now.owner, kubernetes.stackId));
       },
-      {
-        message:
-          /^\[ForeignObject\] Claim shop\/photos .*organization\/shop\/now.*pulumi state delete.*pulumi stack rm --force/,
-      },
+      errorWith(
+        "ForeignObject",
+        "Claim shop/photos",
+        "organization/shop/now",
+        "pulumi state delete",
+        "pulumi stack rm --force",
+      ),
     );
-    assert.throws(() => {
-      refuse(objectOf(undefined, "another"));
-    }, /\[ForeignObject\] Claim shop\/photos belongs to another stack: its pulumi-cosi\/stack-id is another, /);
-    assert.throws(() => {
-      refuse(objectOf(undefined, undefined, "uid-2"));
-    }, /was replaced by another object/);
+    assert.throws(
+      () => {
+        reject(objectOf(undefined, "another"));
+      },
+      errorWith("ForeignObject", "Claim shop/photos", "another stack", "pulumi-cosi/stack-id is another"),
+    );
+    assert.throws(
+      () => {
+        reject(objectOf(undefined, undefined, "uid-2"));
+      },
+      errorWith("ForeignObject", "was replaced"),
+    );
   });
 });

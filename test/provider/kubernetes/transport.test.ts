@@ -10,6 +10,7 @@ import {
   type Transport,
   type TransportOptions,
 } from "../../../provider/kubernetes/transport";
+import { errorWith } from "../../support/errors";
 import { kubeconfigOf } from "../../support/kubeconfig";
 import { ctx } from "../../support/run";
 
@@ -99,7 +100,10 @@ describe("a request to an API server", () => {
   it("is retried with backoff until its timeout while the server is unavailable", async () => {
     server.answers = [{ status: 503, body: "" }];
     const patient = await server.open({ requestMs: 7_000 });
-    await assert.rejects(patient.send(request), /503 HTTP: .* .*reachable/);
+    await assert.rejects(
+      patient.send(request),
+      errorWith("KubernetesUnavailable", /503 HTTP: .* .*reachable/),
+    );
     const pauses = server.times.slice(1).map((time, index) => time - (server.times[index] ?? 0));
     assert.deepEqual(
       pauses.map((milliseconds) => Math.floor(milliseconds / 200)),
@@ -131,13 +135,16 @@ describe("a request to an API server", () => {
     }
     const before = server.requests.length;
     server.answers = [{ status: 503, body: "", headers: { "Retry-After": "120" } }];
-    await assert.rejects(transport.send(request), /: 503 HTTP/);
+    await assert.rejects(transport.send(request), errorWith("KubernetesUnavailable", /: 503 HTTP/));
     assert.equal(server.requests.length, before + 1);
   });
 
   it("is retried a limited number of times after a server error", async () => {
     server.answers = [{ status: 500, body: status("InternalError", "broken") }];
-    await assert.rejects(transport.send(request), /create Secret shop\/creds: 500 InternalError: broken/);
+    await assert.rejects(
+      transport.send(request),
+      errorWith("KubernetesUnavailable", /create Secret shop\/creds: 500 InternalError: broken/),
+    );
     assert.equal(server.requests.length, 5);
   });
 
@@ -174,7 +181,12 @@ describe("a request to an API server", () => {
     server.stop();
     await assert.rejects(
       impatient.send(request),
-      /create Secret shop\/creds: ECONNREFUSED: the API server http:\/\/127\.0\.0\.1:\d+ cannot be reached \(the given kubeconfig, context "test"\)\. [A-Z]/,
+      errorWith(
+        "KubernetesUnavailable",
+        "create Secret shop/creds: ECONNREFUSED",
+        /http:\/\/127\.0\.0\.1:\d+/,
+        /\(the given kubeconfig, context "test"\)\. [A-Z]/,
+      ),
     );
   });
 });

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { status } from "@grpc/grpc-js";
 import { sleep } from "../../../provider/driver/call/retry";
 import { answers, driverName, obligingDriver, paths, secretKey } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { wire, type Properties } from "../../support/lifecycle";
 import { failedResourceOf, FakeEngine, ProviderHost } from "../../support/provider-host";
@@ -164,7 +165,7 @@ describe("Pulumi's host of dynamic providers", function () {
     await host.configure({});
     const { inputs } = await host.check({}, bucketInputs());
     const error: unknown = await host.create(inputs).catch((thrown: unknown) => thrown);
-    assert.match(String(error), /DriverCreateBucket: INVALID_ARGUMENT: nope/);
+    assertCode(error, "DriverCallFailed", /DriverCreateBucket: INVALID_ARGUMENT: nope/);
     assert.equal(failedResourceOf(error), undefined);
   });
 

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { answers, paths } from "../../support/cosi-v1alpha1";
+import { assertCode } from "../../support/errors";
 import { failedResource, Lifecycle } from "../../support/lifecycle";
 import { oddAnswer } from "../../support/replies/odd-answers";
 import { okAnswer, type RawAnswer } from "../../support/replies/raw-answer";
@@ -8,8 +9,8 @@ import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { bucketProvider } from "../../support/providers";
 
-const message = (answer: ReturnType<typeof answers.created>): Uint8Array =>
-  answer instanceof Uint8Array ? answer : assert.fail("a status");
+const message = (response: ReturnType<typeof answers.created>): Uint8Array =>
+  response instanceof Uint8Array ? response : assert.fail("a status");
 
 describe("a create response broken at the transport level", () => {
   const bucket = new Lifecycle(bucketProvider);
@@ -44,10 +45,7 @@ describe("a create response broken at the transport level", () => {
       creates = Array.from({ length: 3 }, () => oddAnswer(name)(message(answers.created("b1")), ""));
       const failed = await failedResource(create());
       assert.equal(failed.properties["bucketId"], null);
-      assert.match(
-        failed.message,
-        /INTERNAL: the driver returned OK, but its response cannot be read: .*violates the contract/,
-      );
+      assertCode(failed.message, "DriverCallFailed", "INTERNAL", "returned OK", "cannot be read");
     });
   }
 

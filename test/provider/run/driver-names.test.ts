@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
+import { assertCode } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverProvider as provider } from "../../support/providers";
@@ -24,7 +25,13 @@ describe("the names of a program's drivers", () => {
     );
     const [failure, ...others] = await failuresOf("two", { endpoint: "localhost:9000" });
     assert.deepEqual(others, []);
-    assert.match(failure ?? "", /driverName is "rgw\.example\.com", .*Driver one at .*localhost:9001/);
+    assertCode(
+      failure ?? "",
+      "DuplicateName",
+      'driverName is "rgw.example.com"',
+      "Driver one ",
+      "localhost:9001",
+    );
   });
 
   it("may repeat for one endpoint and differ for different endpoints", async () => {

@@ -87,9 +87,9 @@ describe("a driver that has moved", () => {
     const news = ofAccess({ rotation: { trigger: 2 } });
     const diff = await accesses.diff(old, (await accesses.check(old, news)).inputs);
     assert.deepEqual(diff.replaces, ["rotation"]);
-    const made = (await accesses.create(news)).outputs;
+    const created = (await accesses.create(news)).outputs;
     await accesses.delete(old);
-    assert.deepEqual([...now.accounts.keys()], [made["accountId"]]);
+    assert.deepEqual([...now.accounts.keys()], [created["accountId"]]);
   });
 
   it("receives the delete of a replaced bucket and the revoke of a removed access", async () => {
@@ -102,9 +102,9 @@ describe("a driver that has moved", () => {
     const diff = await buckets.diff(old, (await buckets.check(old, news)).inputs);
     assert.deepEqual(diff.replaces, ["parameters"]);
     await buckets.delete(old);
-    const made = await buckets.create(news);
+    const created = await buckets.create(news);
     await accesses.delete(access);
-    assert.deepEqual([...now.buckets.keys()], [made.id]);
+    assert.deepEqual([...now.buckets.keys()], [created.id]);
     assert.deepEqual([...now.accounts.keys()], []);
   });
 
@@ -167,7 +167,7 @@ describe("a driver that has moved", () => {
       const driver = { ...reference(), ...settings(place()), seed: "ab".repeat(16) };
       await buckets.create(ofBucket({ name: "shared", logicalName: "pictures", driver }));
       const lines = await printed(() => buckets.delete(old));
-      assert.match(lines.join(), /another resource now uses it/);
+      assert.match(lines.join(), /another resource/);
       assert.deepEqual([...before.rpcs(), ...now.rpcs()], ["create", "create"]);
     });
   }

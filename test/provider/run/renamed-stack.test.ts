@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
+import { assertCode } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -77,10 +78,7 @@ for (const [where, after] of Object.entries(calledSince)) {
       const { outputs } = await bucket.create(ofBucket(before));
       beginRun();
       const { inputs } = await bucket.check(outputs, ofBucket(after));
-      assert.match(
-        (await bucket.check({}, ofBucket(after))).failures.join(),
-        /\[DataProtected\] The bucket photos/,
-      );
+      assertCode((await bucket.check({}, ofBucket(after))).failures.join(), "DataProtected", "bucket photos");
       const unprotected = { ...outputs, protectData: false };
       await bucket.diff(unprotected, { ...inputs, parameters: { tier: "2" } });
       assert.deepEqual((await bucket.check({}, ofBucket(after))).failures, []);

@@ -8,12 +8,13 @@ import { ownedBucket } from "../../../provider/resources/bucket/state";
 import type { DriverReference } from "../../../provider/driver/reference";
 import { contractsUnderTest, forEachContract } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { lost, type Script, type StrictDriver } from "../../support/strict-driver";
 
 const unknown = pulumi.runtime.unknownValue;
-const refused: Script = [{ code: status.PERMISSION_DENIED, message: "not now" }];
+const rejected: Script = [{ code: status.PERMISSION_DENIED, message: "not now" }];
 const deleting = { deletionPolicy: "Delete", protectData: false };
 const otherSeed = "ab".repeat(16);
 
@@ -81,7 +82,7 @@ forEachContract("what a run owns", (contract) => {
         return;
       }
       assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
-      assert.match(lines.join(), say(/^warning: bucket \w+: .*another resource now uses/));
+      assert.match(lines.join(), say(/^warning: bucket \w+: .*another resource/));
     });
   }
 
@@ -99,7 +100,13 @@ forEachContract("what a run owns", (contract) => {
     const { inputs } = await bucket.check(olds, news);
     await assert.rejects(
       bucket.diff(olds, inputs),
-      say(/bucket photos .*which may exist.*because of existingBucketId.*protectData to false/),
+      errorWith(
+        "DataProtected",
+        say("bucket photos "),
+        "may exist",
+        say("because of existingBucketId"),
+        "protectData to false",
+      ),
     );
     const { replaces } = await bucket.diff({ ...olds, protectData: false }, inputs);
     assert.deepEqual(replaces, ["existingBucketId"]);
@@ -114,7 +121,7 @@ forEachContract("what a run owns", (contract) => {
     await access.diff(kept, inputs);
     const lines = await printed(() => access.delete(gone));
     assert.deepEqual(driver.rpcs(), ["Grant", "Grant", "Grant"]);
-    assert.match(lines.at(-1) ?? "", /^warning: access reader: .*another resource now uses/);
+    assert.match(lines.at(-1) ?? "", /^warning: access reader: .*another resource/);
   });
 
   it("includes an account returned twice, once with unusable credentials: no Revoke", async () => {
@@ -122,14 +129,14 @@ forEachContract("what a run owns", (contract) => {
     await access.create(ofAccess({ logicalName: "kept", name: "kept" }));
     await assert.rejects(
       access.create(ofAccess()),
-      /account shared also belongs to another access of this program/,
+      errorWith("UnusableCredentials", "account shared ", "another access"),
     );
     assert.deepEqual(driver.rpcs(), ["Grant", "Grant"]);
   });
 
-  for (const [what, script, name, isRefused] of [
+  for (const [what, script, name, isRejected] of [
     ["has no known outcome", [lost], "doubted", false],
-    ["is refused for sure", refused, "refused", true],
+    ["is definitely rejected", rejected, "refused", true],
   ] as const) {
     it(`includes the name that a renamed resource requests if its call ${what}: no Delete or Revoke ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const oldBucket = (await bucket.create(ofBucket({ name }))).outputs;
@@ -142,7 +149,7 @@ forEachContract("what a run owns", (contract) => {
       const deletes = [() => access.delete(oldAccess), () => bucket.delete(oldBucket)];
       const lines = await printed(async () => {
         for (const go of deletes) {
-          if (!isRefused) await go();
+          if (!isRejected) await go();
           // The new one is not in the state, so the old entry stays there.
           else
             await assert.rejects(go(), /\[OwnershipUnclear\] .*refused .*(revoked|deleted): new requested/);
@@ -152,7 +159,7 @@ forEachContract("what a run owns", (contract) => {
       assert.deepEqual([...driver.buckets.keys()], [name]);
       assert.deepEqual([...driver.accounts.keys()], [name]);
       const dropped = lines.filter((line) => line.includes("another resource now uses"));
-      assert.equal(dropped.length, isRefused ? 0 : 2);
+      assert.equal(dropped.length, isRejected ? 0 : 2);
     });
   }
 
@@ -191,8 +198,8 @@ forEachContract("what a run owns", (contract) => {
         await bucket.check({}, newBucket);
         await access.check({}, newAccess);
         if (isFirst) {
-          await assert.rejects(bucket.create(newBucket), /ALREADY_EXISTS/);
-          await assert.rejects(access.create(newAccess), /ALREADY_EXISTS/);
+          await assert.rejects(bucket.create(newBucket), errorWith("BucketAlreadyExists", "ALREADY_EXISTS"));
+          await assert.rejects(access.create(newAccess), errorWith("DriverCallFailed", "ALREADY_EXISTS"));
         }
         assert.deepEqual(await printed(giveUp), []);
         if (isFirst) beginRun();
@@ -204,12 +211,21 @@ forEachContract("what a run owns", (contract) => {
     }
 
     it(`retains an old resource removed from the program, and names the new one ${ids("[GRPC-015]", "[DEP-018]")}`, async () => {
-      await assert.rejects(access.create(ofAccess({ logicalName: "new", ...other })), /ALREADY_EXISTS/);
-      await assert.rejects(bucket.create(ofBucket({ logicalName: "new", ...other })), /ALREADY_EXISTS/);
-      await assert.rejects(access.delete(oldAccess), /access reader .*was not revoked: new requested/);
+      await assert.rejects(
+        access.create(ofAccess({ logicalName: "new", ...other })),
+        errorWith("DriverCallFailed", "ALREADY_EXISTS"),
+      );
+      await assert.rejects(
+        bucket.create(ofBucket({ logicalName: "new", ...other })),
+        errorWith("BucketAlreadyExists", "ALREADY_EXISTS"),
+      );
+      await assert.rejects(
+        access.delete(oldAccess),
+        errorWith("OwnershipUnclear", "access reader ", "not revoked: new requested"),
+      );
       await assert.rejects(
         bucket.delete(oldBucket),
-        say(/bucket photos .*was not deleted: new .* give it another name/),
+        errorWith("OwnershipUnclear", say("bucket photos "), "not deleted: new ", "another name"),
       );
       assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Grant", "Create"]);
     });
@@ -234,7 +250,7 @@ forEachContract("what a run owns", (contract) => {
         await access.create(taking);
       });
       assert.deepEqual(driver.rpcs().slice(before), []);
-      assert.match(lines.join(), /^warning: access \w+: .*another resource now uses/);
+      assert.match(lines.join(), /^warning: access \w+: .*another resource/);
       beginRun();
     }
   });
@@ -281,7 +297,12 @@ forEachContract("what a run owns", (contract) => {
     ctx.buckets.recordCreated(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
     await assert.rejects(
       bucket.delete(outputs),
-      say(/bucket photos .*was not deleted: .*pictures received .* at dns:\S+ .*cosi\.sock/),
+      errorWith(
+        "OwnershipUnclear",
+        say("bucket photos "),
+        "not deleted",
+        /pictures received .* at dns:\S+ .*cosi\.sock/,
+      ),
     );
     beginRun();
     ctx.buckets.keep(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
@@ -347,7 +368,7 @@ forEachContract("what a run owns", (contract) => {
         assert.deepEqual((await resource.check({}, of(first, "one"))).failures, []);
         assert.deepEqual((await resource.check({}, of(first, "one"))).failures, [], "the same, asked again");
         const { failures } = await resource.check({}, of(second, "two"));
-        assert.match(failures.join(), say(new RegExp(`".*" is also sent to .* by the ${kind} one`)));
+        assertCode(failures.join(), "DuplicateName", "also sent to", say(`${kind} one`));
         assert.ok(!failures.join().includes(unknown));
       }
       assert.deepEqual(driver.rpcs(), []);

@@ -15,6 +15,7 @@ import {
   replies,
 } from "../../../support/cosi-2020-02";
 import { controllerSettings, obligingController, paths as julyPaths } from "../../../support/cosi-2020-07";
+import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire } from "../../../support/lifecycle";
 import { message } from "../../../support/protobuf";
@@ -112,9 +113,13 @@ describe("a driver of cosi-2020-02", () => {
         const error = await errorOf(call());
         assert.equal(error.code, status.UNIMPLEMENTED);
         assert.equal(error.details.attempts, 1);
-        assert.match(
+        assertCode(
           error.message,
-          /UNIMPLEMENTED.*contract cosi-2020-02 \(cosi\.v1\.DynamicBucketHandler and cosi\.v1\.StaticBucketHandler/,
+          "DriverCallFailed",
+          "UNIMPLEMENTED",
+          "cosi-2020-02",
+          "cosi.v1.DynamicBucketHandler",
+          "cosi.v1.StaticBucketHandler",
         );
         assert.deepEqual([july.calls, retries], [[], []]);
       } finally {
@@ -185,7 +190,7 @@ describe("a driver of cosi-2020-02", () => {
       it(`to ${rpc}, which is sent ${attempts === 1 ? "once" : "three times"}, ${why} [K02-109] [GRPC-079]`, async () => {
         driver.on(paths[rpc], () => unreadable);
         const { message: text, outcomeUnknown } = await errorOf(callsOf(connection)[rpc]());
-        assert.match(text, /INTERNAL: the driver returned OK, but its response .*violates the contract/);
+        assertCode(text, "DriverCallFailed", "INTERNAL", "returned OK", "violates the contract");
         assert.equal(outcomeUnknown, true);
         assert.equal(driver.calls.length, attempts);
       });
@@ -303,7 +308,7 @@ describe("a driver of cosi-2020-02", () => {
       assert.equal(outputs["driverName"], "My driver @1");
       await assert.rejects(
         store.create({ ...inputs, driverName: "other" }),
-        /reports the name "My driver @1"/,
+        errorWith("InvalidDriverName", 'name "My driver @1"'),
       );
       await closeConnections();
     });
@@ -312,14 +317,10 @@ describe("a driver of cosi-2020-02", () => {
       [
         "another name",
         info("other.example.com", 3),
-        /belongs to driver "rgw\.example\.com", but the driver at .* reports the name "other\.example\.com"/,
+        /driver "rgw\.example\.com".*name "other\.example\.com"/,
       ],
-      [
-        "other protocols",
-        info(provisioner, 2, 1),
-        /has protocol S3, but the driver at .* supports Azure, GCS\./,
-      ],
-      ["protocols of a later release", info(provisioner, 9), /supports no known protocol\./],
+      ["other protocols", info(provisioner, 2, 1), /protocol S3.*supports Azure, GCS\./],
+      ["protocols of a later release", info(provisioner, 9), /no known protocol/],
     ] as const) {
       it(`gets no call when it reports ${what} [K02-018]`, async () => {
         driver.stop();
@@ -327,7 +328,8 @@ describe("a driver of cosi-2020-02", () => {
           .on(identityMethod, () => reply)
           .start();
         await connect(identityMethod);
-        for (const rpc of rpcs) await assert.rejects(callsOf(connection)[rpc](), text);
+        for (const rpc of rpcs)
+          await assert.rejects(callsOf(connection)[rpc](), errorWith("WrongDriver", text));
         assert.deepEqual(driver.paths(), ["DriverInfo"]);
       });
     }

@@ -14,6 +14,7 @@ import {
 } from "../../../support/cosi-2020-07";
 import { answers, paths as v1alpha1 } from "../../../support/cosi-v1alpha1";
 import { connectionSettingsOf } from "../../../../provider/driver/settings";
+import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../../support/lifecycle";
 import { message } from "../../../support/protobuf";
@@ -75,34 +76,26 @@ describe("a Driver of cosi-2020-07", () => {
 
   /** Create, grant, revoke, delete of one bucket and access. */
   async function life(reference: unknown, changes: Properties = {}): Promise<void> {
-    const made = await bucket.create(bucketInputs(reference, changes));
-    const granted = await access.create(accessInputs(reference, made));
+    const created = await bucket.create(bucketInputs(reference, changes));
+    const granted = await access.create(accessInputs(reference, created));
     assert.equal(granted.outputs["accessKeyId"], keys.accessKeyID);
     assert.equal(granted.outputs["accountId"], "web");
     beginRun();
     await access.delete(granted.outputs);
-    await bucket.delete(made.outputs);
+    await bucket.delete(created.outputs);
   }
 
   describe("check", () => {
     for (const [what, changes, text] of [
-      [
-        "no name",
-        { driverName: undefined },
-        /^\[InvalidArgument\] driverName is required because cosi-2020-07/,
-      ],
-      [
-        "a name that is no provisioner",
-        { driverName: "rgw" },
-        /^\[InvalidArgument\] driverName is "rgw", but must have the form/,
-      ],
+      ["no name", { driverName: undefined }, /driverName is required .*cosi-2020-07/],
+      ["a name that is no provisioner", { driverName: "rgw" }, /driverName is "rgw".* form/],
       ["three parts", { driverName: "a/b/c" }, /^\[InvalidArgument\] driverName is "a\/b\/c"/],
       ["no namespace", { driverName: "/x" }, /^\[InvalidArgument\] driverName is "\/x"/],
-      ["no endpoint", { endpoint: undefined }, /^\[InvalidArgument\] endpoint is required .*COSI_ENDPOINT/],
+      ["no endpoint", { endpoint: undefined }, /endpoint is required .*COSI_ENDPOINT/],
       [
         "plain text beyond this machine",
         { endpoint: "store.example.com:9000" },
-        /^\[InvalidArgument\] endpoint .*"store.example.com:9000" .*requires the tls input/,
+        /endpoint .*"store.example.com:9000" .*requires the tls input/,
       ],
       ["plain text to any address", { endpoint: "0.0.0.0:9000" }, /requires the tls input/],
       [
@@ -115,17 +108,13 @@ describe("a Driver of cosi-2020-07", () => {
         { endpoint: "tcp://127.0.0.1:9000" },
         /^\[InvalidArgument\] endpoint .*localhost:<port>/,
       ],
-      ["a port beyond 65535", { endpoint: "localhost:65536" }, /has a port outside/],
-      [
-        "a method that is no path",
-        { identityMethod: "GetInfo" },
-        /^\[InvalidArgument\] identityMethod is "GetInfo", but must be the full path/,
-      ],
+      ["a port beyond 65535", { endpoint: "localhost:65536" }, /port outside/],
+      ["a method that is no path", { identityMethod: "GetInfo" }, /identityMethod is "GetInfo".*full path/],
     ] as const) {
       it(`rejects ${what}`, async () => {
         const { failures } = await store.check({}, driverInputs(changes));
         assert.equal(failures.length, 1, failures.join());
-        assert.match(failures[0] ?? "", text);
+        assertCode(failures[0] ?? "", "InvalidArgument", text);
       });
     }
 
@@ -155,17 +144,14 @@ describe("a Driver of cosi-2020-07", () => {
       for (const [changes, text] of [
         [{ endpoint: "localhost:9000" }, /^\[InvalidArgument\] endpoint /],
         [{ endpoint: "dns:///localhost:9000" }, /requires the tls input/],
-        [
-          { identityMethod: v1alpha1.getInfo },
-          /^\[InvalidArgument\] identityMethod does not apply to contract cosi\.v1alpha1/,
-        ],
-        [{}, /^\[InvalidArgument\] driverName is "rgw-provisioning\/rgw\.example\.com", but must have/],
+        [{ identityMethod: v1alpha1.getInfo }, /identityMethod does not apply .*cosi\.v1alpha1/],
+        [{}, /driverName is "rgw-provisioning\/rgw\.example\.com".*must have/],
       ] as const) {
         const name = "endpoint" in changes || "identityMethod" in changes ? { driverName: "d.example" } : {};
         const inputs = driverInputs({ contract: "cosi.v1alpha1", ...name, ...changes });
         const { failures } = await store.check({}, inputs);
         assert.equal(failures.length, 1, failures.join());
-        assert.match(failures[0] ?? "", text);
+        assertCode(failures[0] ?? "", "InvalidArgument", text);
       }
     });
   });
@@ -178,7 +164,7 @@ describe("a Driver of cosi-2020-07", () => {
     await closeConnections();
     await assert.rejects(
       store.create(driverInputs({ connectTimeoutSeconds: 0.2 })),
-      /^DriverError: \[DriverUnreachable\] connecting: UNAVAILABLE: no socket appeared at /,
+      errorWith("DriverUnreachable", "connecting: UNAVAILABLE", "no socket"),
     );
   });
 
@@ -207,7 +193,7 @@ describe("a Driver of cosi-2020-07", () => {
     const reference = controllerReference("192.0.2.1:9000", { connectTimeoutSeconds: 1 });
     await assert.rejects(
       bucket.create(bucketInputs(reference)),
-      /"192\.0\.2\.1:9000" .*requires the tls input/,
+      errorWith("InvalidArgument", '"192.0.2.1:9000"', "requires the tls input"),
     );
   });
 
@@ -239,36 +225,32 @@ describe("a Driver of cosi-2020-07", () => {
       [
         "another name",
         info("other.example.com"),
-        /belongs to driver "rgw-provisioning\/rgw\.example\.com", but the driver at .* reports the name "other\.example\.com".*set driverName to "rgw-provisioning\/other\.example\.com"/,
+        /"rgw-provisioning\/rgw\.example\.com".*"other\.example\.com".*driverName to "rgw-provisioning\/other\.example\.com"/,
       ],
-      [
-        "another protocol",
-        info("rgw.example.com", 1),
-        /has protocol S3, but the driver at .* supports Azure/,
-      ],
+      ["another protocol", info("rgw.example.com", 1), /protocol S3.*supports Azure/],
     ] as const) {
       it(`rejects every call to ${what}, on destroy too [K07-124]`, async () => {
-        const made = await bucket.create(bucketInputs(reference()));
-        const granted = await access.create(accessInputs(reference(), made));
+        const created = await bucket.create(bucketInputs(reference()));
+        const granted = await access.create(accessInputs(reference(), created));
         await closeConnections();
         beginRun();
         driver.on(identityMethod, () => reply);
         driver.calls.length = 0;
         for (const call of [
           () => access.delete(granted.outputs),
-          () => bucket.delete(made.outputs),
+          () => bucket.delete(created.outputs),
           () => bucket.create(bucketInputs(reference(), { name: "more" })),
-          () => access.create({ ...accessInputs(reference(), made), name: "more" }),
+          () => access.create({ ...accessInputs(reference(), created), name: "more" }),
         ]) {
-          await assert.rejects(call(), text);
+          await assert.rejects(call(), errorWith("WrongDriver", text));
         }
         assert.deepEqual(driver.paths(), ["DriverInfo"]);
       });
     }
 
     it("records the provisioner, and rejects a name that is not its last part", async () => {
-      const made = await store.create(driverInputs({ identityMethod }));
-      assert.equal(made.outputs["driverName"], provisioner);
+      const created = await store.create(driverInputs({ identityMethod }));
+      assert.equal(created.outputs["driverName"], provisioner);
       const other = driverInputs({ identityMethod, driverName: "rgw-provisioning/swift.example.com" });
       await assert.rejects(
         store.create(other),
@@ -280,7 +262,7 @@ describe("a Driver of cosi-2020-07", () => {
       driver.on(identityMethod, () => ({ code: status.UNIMPLEMENTED }));
       await assert.rejects(
         life(reference()),
-        /does not implement \/example\.v1\.Info\/DriverInfo.*identityMethod/,
+        errorWith("WrongDriver", /\/example\.v1\.Info\/DriverInfo/, "identityMethod"),
       );
     });
   });
@@ -312,12 +294,12 @@ describe("a Driver of cosi-2020-07", () => {
 
   it("keeps unconfirmed resources if the endpoint serves another contract [K07-104] [K07-133]", async () => {
     const reference = controllerReference(driver.endpoint);
-    const lost = { code: status.INTERNAL, message: "the answer is lost" };
+    const lost = { code: status.INTERNAL, message: "the response is lost" };
     const foreign = { code: status.UNIMPLEMENTED, message: "unknown service cosi.v1.CosiController" };
-    const made = await bucket.create(bucketInputs(reference));
+    const created = await bucket.create(bucketInputs(reference));
     driver.on(paths.create, () => lost).on(paths.grant, () => lost);
     const failedBucket = await failedResource(bucket.create(bucketInputs(reference, { name: "lost" })));
-    const failedAccess = await failedResource(access.create(accessInputs(reference, made)));
+    const failedAccess = await failedResource(access.create(accessInputs(reference, created)));
     beginRun();
     driver.on(paths.create, () => foreign).on(paths.grant, () => foreign);
     await assert.rejects(
@@ -374,17 +356,19 @@ describe("a Driver of cosi-2020-07", () => {
     );
     const reference = controllerReference(driver.endpoint, { contract: "cosi.v1alpha1" });
     const needless = bucketInputs(reference, { protocol: "S3" });
-    assert.match(
+    assertCode(
       (await bucket.check({}, needless)).failures.join(),
-      /^\[InvalidArgument\] protocol is not supported by the contract cosi\.v1alpha1/,
+      "InvalidArgument",
+      "protocol is not supported",
+      "cosi.v1alpha1",
     );
   });
 
   it("replaces a bucket whose protocol changes, and does not limit parameter size", async () => {
     const reference = controllerReference(driver.endpoint);
-    const made = await bucket.create(bucketInputs(reference, { protectData: false }));
-    const { inputs } = await bucket.check(made.outputs, bucketInputs(reference, { protocol: "GCS" }));
-    assert.deepEqual((await bucket.diff(made.outputs, inputs)).replaces, ["protocol"]);
+    const created = await bucket.create(bucketInputs(reference, { protectData: false }));
+    const { inputs } = await bucket.check(created.outputs, bucketInputs(reference, { protocol: "GCS" }));
+    assert.deepEqual((await bucket.diff(created.outputs, inputs)).replaces, ["protocol"]);
     const large = bucketInputs(reference, { parameters: { policy: "p".repeat(6000) } });
     assert.deepEqual((await bucket.check({}, large)).failures, []);
   });

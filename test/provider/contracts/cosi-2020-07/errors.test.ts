@@ -111,7 +111,7 @@ describe("the errors of cosi-2020-07", () => {
       for (const [name, codes, times, meaning] of failures[rpc]) {
         for (const code of codes) {
           it(
-            `${name} is said by ${status[code] ?? ""} and answered with ${times} attempts [K07-134] ${idOf[rpc]}`.trim(),
+            `${name} is reported as ${status[code] ?? ""} and results in ${times} attempts [K07-134] ${idOf[rpc]}`.trim(),
             async () => {
               driver.on(paths[rpc], () => ({ code, message: "no luck" }));
               const error = await errorOf(calls[rpc]());
@@ -216,14 +216,14 @@ describe("the errors of cosi-2020-07", () => {
   }
 
   describe("that leave nothing to do", () => {
-    for (const [rpc, answer, text] of [
-      ["delete", { code: NOT_FOUND }, /does not exist; it counts as deleted/],
-      ["delete", { code: status.UNKNOWN, message: "DELETE_BUCKET_DOESNOT_EXIST" }, /it counts as deleted/],
+    for (const [rpc, response, text] of [
+      ["delete", { code: NOT_FOUND }, /not exist.*counts as deleted/],
+      ["delete", { code: status.UNKNOWN, message: "DELETE_BUCKET_DOESNOT_EXIST" }, /counts as deleted/],
       ["revoke", { code: NOT_FOUND, message: "REVOKE_BUCKET_DOESNOT_EXIST: b1" }, /counts as revoked/],
       ["revoke", { code: status.UNKNOWN, message: "REVOKE_BUCKET_DOESNOT_EXIST" }, /counts as revoked/],
     ] as const) {
-      it(`count as success, with a warning that names bucket and endpoint: ${rpc} ${JSON.stringify(answer)}`, async () => {
-        driver.on(paths[rpc], () => answer);
+      it(`count as success, with a warning that names bucket and endpoint: ${rpc} ${JSON.stringify(response)}`, async () => {
+        driver.on(paths[rpc], () => response);
         const lines = await printed(calls[rpc]);
         const [line = "", ...others] = lines;
         assert.deepEqual(others, []);
@@ -242,12 +242,15 @@ describe("the errors of cosi-2020-07", () => {
   });
 
   describe("for a delete in progress", () => {
-    for (const answer of [{ code: ABORTED }, { code: status.UNKNOWN, message: "DELETE_DELETE_INPROGRESS" }]) {
-      it(`are retried beyond the budget: ${JSON.stringify(answer)} [K07-137]`, async () => {
+    for (const response of [
+      { code: ABORTED },
+      { code: status.UNKNOWN, message: "DELETE_DELETE_INPROGRESS" },
+    ]) {
+      it(`are retried beyond the budget: ${JSON.stringify(response)} [K07-137]`, async () => {
         await connection.close();
         const settings = { ...controllerSettings(driver.endpoint), retryBudgetSeconds: 0.001 };
         connection = new Connection(ctx.connections, settings);
-        driver.on(paths.delete, (_, earlier) => (earlier < 3 ? answer : replies.empty()));
+        driver.on(paths.delete, (_, earlier) => (earlier < 3 ? response : replies.empty()));
         await calls.delete();
         assert.equal(attempts(), 4);
       });

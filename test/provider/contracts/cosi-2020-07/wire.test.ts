@@ -14,6 +14,7 @@ import {
   provisioner,
   replies,
 } from "../../../support/cosi-2020-07";
+import { errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { message } from "../../../support/protobuf";
 import { ctx } from "../../../support/run";
@@ -55,11 +56,11 @@ describe("the cosi-2020-07 wire format", () => {
     driver.on(paths.create, () => message([1, bucket])).on(paths.grant, () => message([1, credential]));
     const secrets = { AccessKeyId: "july-admin", SecretKey: "july-admin-secret" };
     const { client } = connection;
-    const made = await client.createBucket(
+    const created = await client.createBucket(
       { name: "b1", parameters, protocol, anonymousAccess: "rw", secrets },
       target,
     );
-    const { bucketId, bucketInfo } = made.reply;
+    const { bucketId, bucketInfo } = created.reply;
     const policyActions = { allow: ["read", "list"], deny: ["*"] };
     const terms = { bucketInfo, secrets, policyActions };
     const granted = await client.grantAccess(
@@ -270,7 +271,7 @@ describe("the cosi-2020-07 wire format", () => {
       ["a parameter called deny", { parameters: { deny: "x" } }, /parameter "deny"/],
     ] as const) {
       it(`reject ${what} before any call [K07-130]`, async () => {
-        await assert.rejects(grant(changes), text);
+        await assert.rejects(grant(changes), errorWith("InvalidArgument", text));
         assert.deepEqual(driver.calls, []);
       });
     }

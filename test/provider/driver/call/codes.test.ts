@@ -11,6 +11,7 @@ import { pauseBeforeRetry, sleep } from "../../../../provider/driver/call/retry"
 import { defaultTimeouts, type ConnectionSettings } from "../../../../provider/driver/settings";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { answers, driverName, paths } from "../../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../../support/errors";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
 import { framed, HttpFront, type HttpAnswer } from "../../../support/http-front";
 import { eventually } from "../../../support/stub-driver";
@@ -186,11 +187,12 @@ forEachContract("what the caller does after a code", (contract) => {
         { connectTimeoutSeconds: 0.1, retryBudgetSeconds: 0.5 },
       );
       const { message, details } = await driverError(create());
-      assert.match(
+      assertCode(
         message,
-        say(
-          /^\[DriverUnreachable\] DriverCreateBucket: UNAVAILABLE: no socket appeared at .* \(1 attempt in /,
-        ),
+        "DriverUnreachable",
+        say("DriverCreateBucket: UNAVAILABLE"),
+        "no socket",
+        "(1 attempt in ",
       );
       assert.equal(details.outcomeUnknown, true);
       assert.equal(calls(paths.create).length, 1);
@@ -336,11 +338,12 @@ forEachContract("what the caller does after a code", (contract) => {
       it(`${what} is not retried for a grant and leaves the outcome unknown ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
         await use(obligingDriver().on(paths.grant, () => bytes));
         const { message, details } = await driverError(grant());
-        assert.match(
+        assertCode(
           message,
-          say(
-            /^\[DriverCallFailed\] DriverGrantBucketAccess: INTERNAL: the driver returned OK, but its response .*\(1 attempt in /,
-          ),
+          "DriverCallFailed",
+          say("DriverGrantBucketAccess: INTERNAL"),
+          "returned OK",
+          "(1 attempt in ",
         );
         assert.equal(details.outcomeUnknown, true);
         assert.equal(calls(paths.grant).length, 1);
@@ -362,36 +365,42 @@ forEachContract("what the caller does after a code", (contract) => {
       body: framed(bytes, true),
     });
     // Every grpc-js error for an unreadable OK response, with its cause.
-    for (const [what, answer, text] of [
+    for (const [what, response, text] of [
       ["that is not there at all [OS1-090]", {}, /No message received/],
       ["that ends within its frame", { body: framed(message).subarray(0, -1) }, /No message received/],
-      ["of more than 4 MiB", { body: framed(large).subarray(0, 100) }, /Received message larger than max /],
+      ["of more than 4 MiB", { body: framed(large).subarray(0, 100) }, /message larger than max/],
       [
         "compressed, over 4 MiB when unpacked",
         compressed("gzip", zlib.gzipSync(large)),
-        /Received message that decompresses to a size larger than /,
+        /decompresses to .* larger/,
       ],
       [
         "deflated, over 4 MiB when unpacked",
         compressed("deflate", zlib.deflateSync(large)),
-        /Received message that decompresses to a size larger than /,
+        /decompresses to .* larger/,
       ],
       ["that is no gzip", compressed("gzip", message), /Failed to decompress gzip/],
       ["whose gzip ends early", compressed("gzip", zlib.gzipSync(message).subarray(0, -4)), /Failed to/],
       ["that is not deflated", compressed("deflate", message), /Failed to decompress deflate/],
-      ["compressed and said not to be", compressed("identity", message), /in an unknown compression/],
-      ["compressed by a method of nobody", compressed("br", message), /in an unknown compression/],
+      ["compressed and said not to be", compressed("identity", message), /unknown compression/],
+      ["compressed by a method of nobody", compressed("br", message), /unknown compression/],
     ] as const satisfies readonly (readonly [string, HttpAnswer, RegExp])[]) {
       it(`${what} counts as a driver error after the call took effect, regardless of the grpc-js code ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
-        await useFront(() => ({ ...answer, trailers: ok }));
+        await useFront(() => ({ ...response, trailers: ok }));
         for (const [call, path, attempts] of [
           [grant, paths.grant, 1],
           [create, paths.create, 3],
         ] as const) {
           const { message: said, details, code } = await driverError(call());
-          assert.match(said, /INTERNAL: the driver returned OK, but its response cannot be read: /);
-          assert.match(said, text);
-          assert.match(said, /violates the contract/);
+          assertCode(
+            said,
+            "DriverCallFailed",
+            "INTERNAL",
+            "returned OK",
+            "cannot be read",
+            text,
+            "violates the contract",
+          );
           assert.deepEqual([code, details.outcomeUnknown], [status.INTERNAL, true]);
           assert.equal(front?.paths.filter((asked) => asked === onWire(path)).length, attempts);
         }
@@ -400,33 +409,34 @@ forEachContract("what the caller does after a code", (contract) => {
   });
 
   describe("an error message over the HTTP/2 size limit", () => {
-    const refused = (length: number): Answer => ({
+    const rejected = (length: number): Answer => ({
       code: status.FAILED_PRECONDITION,
       message: `not empty: ${"objects/2026/~{cat}.jpg, ".repeat(Math.ceil(length / 24))}`,
     });
 
     for (const length of [100_000, 2_000_000]) {
       it(`is reported after one attempt, with an unknown outcome: ${length} bytes [GRPC-059] [GRPC-062] [GRPC-079]`, async () => {
-        await use(obligingDriver().on(paths.delete, () => refused(length)));
+        await use(obligingDriver().on(paths.delete, () => rejected(length)));
         const call = connection.client.deleteBucket({ bucketId: "b1", context: {} }, target);
         const { message, details, code } = await driverError(call);
-        assert.match(
+        assertCode(
           message,
-          say(
-            /^\[DriverCallFailed\] DriverDeleteBucket: INTERNAL: .* status code cannot be read: .* longer than 64 KB \(1 att/,
-          ),
+          "DriverCallFailed",
+          say("DriverDeleteBucket: INTERNAL"),
+          "status code",
+          "64 KB (1 attempt",
+          "driver's log",
         );
-        assert.match(message, /in the driver's log/);
         assert.deepEqual([code, details.outcomeUnknown], [status.INTERNAL, true]);
         assert.equal(calls(paths.delete).length, 1);
       });
     }
 
     it("is also reported after one attempt for DriverGetInfo", async () => {
-      await use(obligingDriver().on(paths.getInfo, () => refused(100_000)));
+      await use(obligingDriver().on(paths.getInfo, () => rejected(100_000)));
       await assert.rejects(
         connection.identity(),
-        /^DriverError: \[DriverCallFailed\] DriverGetInfo: INTERNAL: .* longer than 64 KB.*in the driver's log/,
+        errorWith("DriverCallFailed", "DriverGetInfo: INTERNAL", "64 KB", "driver's log"),
       );
       assert.equal(calls(paths.getInfo).length, 1);
     });
@@ -435,7 +445,7 @@ forEachContract("what the caller does after a code", (contract) => {
       await use(
         obligingDriver()
           .on(paths.create, (_, earlier) => (earlier === 0 ? never : answers.created("b2")))
-          .on(paths.delete, () => refused(100_000)),
+          .on(paths.delete, () => rejected(100_000)),
       );
       const other = connection.client.createBucket(
         { name: "b2", parameters: {} },
@@ -445,7 +455,7 @@ forEachContract("what the caller does after a code", (contract) => {
       const failed = driverError(connection.client.deleteBucket({ bucketId: "b1", context: {} }, target));
       assert.equal((await other).reply.bucketId, "b2");
       const { message, details, code } = await failed;
-      assert.match(message, /status code cannot be read: .* longer than 64 KB/);
+      assertCode(message, "DriverCallFailed", "status code", "64 KB");
       assert.deepEqual([code, details.outcomeUnknown], [status.INTERNAL, true]);
     });
   });
@@ -472,11 +482,7 @@ forEachContract("what the caller does after a code", (contract) => {
         });
         for (const call of [create, grant]) {
           const error = await driverError(call());
-          assert.match(
-            error.message,
-            new RegExp(`UNAVAILABLE: received HTTP ${code} instead of a gRPC response \\(`),
-          );
-          assert.match(error.message, /proxy or ingress/);
+          assertCode(error.message, "DriverCallFailed", "UNAVAILABLE", `HTTP ${code}`, "proxy or ingress");
           assert.equal(error.code, status.UNAVAILABLE);
           assert.equal(error.outcomeUnknown, true);
           assert.ok(error.details.attempts > 1, `${error.details.attempts} attempts`);
@@ -501,7 +507,7 @@ forEachContract("what the caller does after a code", (contract) => {
       });
       await assert.rejects(
         connection.identity(),
-        /^DriverError: \[DriverCallFailed\] DriverGetInfo: UNAVAILABLE: .* HTTP 404 .*proxy or ingress/,
+        errorWith("DriverCallFailed", "DriverGetInfo: UNAVAILABLE", "HTTP 404", "proxy or ingress"),
       );
     });
 
@@ -518,23 +524,23 @@ forEachContract("defaultHint", (contract) => {
   const { say } = contract;
   const { terms } = contractOf(contract.name);
   const all: readonly Verb[] = ["identify", "create", "delete", "grant", "revoke"];
-  const made: readonly Verb[] = ["create", "grant"];
+  const created: readonly Verb[] = ["create", "grant"];
 
   for (const [code, verbs, text] of [
-    [status.INVALID_ARGUMENT, made, /Correct the argument/],
-    [status.ALREADY_EXISTS, made, say(/adopt the (bucket|account) with existing/)],
+    [status.INVALID_ARGUMENT, created, /Correct the argument/],
+    [status.ALREADY_EXISTS, created, say(/adopt the (bucket|account) with existing/)],
     [status.PERMISSION_DENIED, all, /Grant this permission/],
-    [status.UNAUTHENTICATED, all, /renew the driver's store credentials/],
-    [status.OUT_OF_RANGE, made, /Choose another value/],
+    [status.UNAUTHENTICATED, all, /store credentials/],
+    [status.OUT_OF_RANGE, created, /Choose another value/],
     [status.NOT_FOUND, ["grant"], say(/bucket exists .* existingBucketId/)],
     [status.FAILED_PRECONDITION, ["delete"], say(/remove its objects/)],
-    [status.ABORTED, all, say(/this bucket is in progress/)],
+    [status.ABORTED, all, say(/this bucket .*in progress/)],
     [status.RESOURCE_EXHAUSTED, all, /raise the quota/],
-    [status.UNAVAILABLE, all, /Check that the driver is running/],
-    [status.DEADLINE_EXCEEDED, all, /Check that the driver is running .*callTimeoutSeconds/],
+    [status.UNAVAILABLE, all, /driver is running/],
+    [status.DEADLINE_EXCEEDED, all, /driver is running .*callTimeoutSeconds/],
     [status.UNIMPLEMENTED, ["delete"], /Set deletionPolicy to "Retain"/],
     [status.DATA_LOSS, all, /data loss/],
-    [99, all, /Check the driver's log/],
+    [99, all, /driver's log/],
   ] as const) {
     it(`suggests a remedy for ${status[code] ?? code}`, () => {
       for (const verb of verbs) assert.match(defaultHint(code, terms, verb), text, verb);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { forEachContract } from "../../../support/contracts-under-test";
+import { errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import type { Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
@@ -27,26 +28,29 @@ forEachContract("a socket that is another driver's by now", (contract) => {
   });
 
   /** Asserts that the call is rejected before it is sent. */
-  async function isRefused(call: Promise<unknown>): Promise<void> {
-    await assert.rejects(call, /"fake\.example\.com".*"other\.example\.com".*driverName/s);
+  async function isRejected(call: Promise<unknown>): Promise<void> {
+    await assert.rejects(
+      call,
+      errorWith("WrongDriver", /"fake\.example\.com".*"other\.example\.com".*driverName/s),
+    );
     assert.deepEqual(other.paths(), ["DriverGetInfo"]);
   }
 
   it(`gets no create ${ids("[GRPC-009]", "[DEP-009]")}`, () =>
-    isRefused(bucket.create({ ...ofBucket, driver: elsewhere })));
+    isRejected(bucket.create({ ...ofBucket, driver: elsewhere })));
 
   it(`gets no grant, so no key is created ${ids("[GRPC-009]", "[DEP-009]")}`, () =>
-    isRefused(access.create({ ...ofAccess, driver: elsewhere })));
+    isRejected(access.create({ ...ofAccess, driver: elsewhere })));
 
   it(`gets no delete ${ids("[GRPC-009]", "[DEP-009]")}`, async () => {
     const { outputs } = await bucket.create({ ...ofBucket, driver: driverReference(own.endpoint) });
     beginRun();
-    await isRefused(bucket.delete({ ...outputs, driver: elsewhere }));
+    await isRejected(bucket.delete({ ...outputs, driver: elsewhere }));
   });
 
   it(`gets no revoke, and the access is retained ${ids("[GRPC-009]", "[DEP-009]")}`, async () => {
     const { outputs } = await access.create({ ...ofAccess, driver: driverReference(own.endpoint) });
     beginRun();
-    await isRefused(access.delete({ ...outputs, driver: elsewhere }));
+    await isRejected(access.delete({ ...outputs, driver: elsewhere }));
   });
 });

@@ -4,6 +4,7 @@ import {
   parseEndpoint,
   requireTls,
 } from "../../../../provider/driver/connect/endpoint";
+import { errorWith } from "../../../support/errors";
 
 /** An address whose socket path has the given length in bytes. */
 function addressOf(bytes: number, filler = "n"): string {
@@ -37,9 +38,12 @@ describe("parseEndpoint", () => {
     const host = parseEndpoint("dns:///host:443");
     requireTls(host, {});
     requireTls(parseEndpoint("unix:///x.sock"), undefined);
-    assert.throws(() => {
-      requireTls(host, undefined);
-    }, /"dns:\/\/\/host:443" .*requires the tls input\. Use .* dns:\/\/\/<host>:<port> with tls$/);
+    assert.throws(
+      () => {
+        requireTls(host, undefined);
+      },
+      errorWith("InvalidArgument", '"dns:///host:443"', "requires the tls input", "dns:///<host>:<port>"),
+    );
   });
 
   for (const [address, rule] of [

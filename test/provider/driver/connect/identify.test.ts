@@ -3,6 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../../provider/driver/connection";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { assertCode } from "../../../support/errors";
 import { FakeDriver, type Responder } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
 import { eventually } from "../../../support/stub-driver";
@@ -19,7 +20,7 @@ describe("the driver identity call", () => {
   });
 
   /** Returns the error of a call that must fail before any provisioner RPC. */
-  const refusal = async (fake: FakeDriver, connectTimeoutSeconds = 5): Promise<DriverError> => {
+  const rejection = async (fake: FakeDriver, connectTimeoutSeconds = 5): Promise<DriverError> => {
     driver = await fake.start();
     const connection = new Connection(ctx.connections, {
       ...quickSettings(driver.endpoint),
@@ -51,7 +52,7 @@ describe("the driver identity call", () => {
       [
         "names v1alpha2 where that is served",
         () => without(noService).on(v1alpha2, is),
-        /it serves sigs\.k8s\.io\.cosi\.v1alpha2, which is not supported.* cosi\.v1alpha1/,
+        /sigs\.k8s\.io\.cosi\.v1alpha2.*not supported.* cosi\.v1alpha1/,
       ],
       [
         "names a pre-alpha driver where the identity has another call",
@@ -61,19 +62,18 @@ describe("the driver identity call", () => {
       [
         "names another service where there is no identity",
         () => without(noService).on("/other.v1.Service/Method", is),
-        /it is not a COSI driver but another gRPC service.*Use a driver that serves/,
+        /not a COSI driver.*Use a driver/,
       ],
       [
         "names both where the words do not tell",
         () => new FakeDriver().on("/other.v1.Service/Method", is),
-        /it is another gRPC service, or a pre-alpha driver/,
+        /another gRPC service, or .*pre-alpha/,
       ],
     ] as const) {
       it(`${what}, and calls no provisioner [GRPC-124]`, async () => {
-        const error = await refusal(fake());
+        const error = await rejection(fake());
         assert.equal(error.code, status.UNIMPLEMENTED);
-        assert.match(error.message, /does not serve cosi\.v1alpha1: it has no DriverGetInfo; /);
-        assert.match(error.message, text);
+        assertCode(error.message, "WrongDriver", "cosi.v1alpha1", "no DriverGetInfo", text);
         assert.ok(!driver.paths().includes("ProvisionerGetInfo"));
       });
     }
@@ -82,7 +82,7 @@ describe("the driver identity call", () => {
   it("has a deadline within the connect timeout [GRPC-050]", async () => {
     const fake = obligingDriver().on(paths.getInfo, () => new Promise<never>(() => undefined));
     const began = Date.now();
-    const error = await refusal(fake, 0.6);
+    const error = await rejection(fake, 0.6);
     assert.ok(Date.now() - began < 5_000, "not the deadline of a call");
     await eventually("the call is cancelled", () => driver.calls[0]?.cancelled === true);
     assert.equal(error.code, status.DEADLINE_EXCEEDED);

@@ -7,6 +7,7 @@ import { Connection } from "../../../../provider/driver/connection";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { loadInterceptors } from "../../../../provider/driver/connect/interceptors";
 import { driverName, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
 import { ctx } from "../../../support/run";
@@ -90,20 +91,16 @@ describe("the user's interceptors", () => {
   });
 
   for (const [what, entry, text] of [
-    ["does not exist", () => path.join(folder, "absent.js"), /absent\.js" cannot be loaded: .*Cannot find/],
-    ["fails", () => module("bad.cjs", "throw new Error('on load')"), /bad\.cjs" cannot be loaded: on load/],
-    [
-      "exports something else",
-      () => module("none.cjs", "exports.a = 1"),
-      /none\.cjs" must have a grpc-js interceptor/,
-    ],
-    ["is named by a relative path", () => "tracing.js", /"tracing\.js" is not an absolute path/],
+    ["does not exist", () => path.join(folder, "absent.js"), /absent\.js" .*Cannot find/],
+    ["fails", () => module("bad.cjs", "throw new Error('on load')"), /bad\.cjs" .*: on load/],
+    ["exports something else", () => module("none.cjs", "exports.a = 1"), /none\.cjs" .*grpc-js interceptor/],
+    ["is named by a relative path", () => "tracing.js", /"tracing\.js" .*absolute path/],
   ] as const) {
     it(`from a module that ${what} fail before any call, naming the variable`, async () => {
       process.env[variable] = entry();
       await assert.rejects(callAll(), (error: unknown) => {
         assert.ok(error instanceof DriverError);
-        assert.match(error.message, text);
+        assertCode(error.message, "InvalidArgument", text);
         assert.match(error.message, /unset PULUMI_COSI_INTERCEPTORS/);
         return true;
       });

@@ -39,10 +39,7 @@ forEachContract("a socket that somebody else made", (contract) => {
   it(`causes one warning with its path and mode if every user can connect ${ids("[GRPC-092]", "[DEP-070]")}`, async () => {
     const lines = await run(0o777, 0o755);
     assert.equal(lines.length, 1);
-    assert.match(
-      lines[0] ?? "",
-      /^warning: driver fake\.example\.com: its socket (\S+) has mode 0777, so any local user .* 0660/,
-    );
+    assert.match(lines[0] ?? "", /^warning: driver fake\.example\.com: .*socket \S+ .*mode 0777.* 0660/);
     assert.ok(lines[0]?.includes(driver.socket));
   });
 

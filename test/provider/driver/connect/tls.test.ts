@@ -14,6 +14,7 @@ import { sleep } from "../../../../provider/driver/call/retry";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import { CertificateAuthority } from "../../../support/certificate-authority";
 import { driverName, obligingDriver } from "../../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
 import { TlsFront } from "../../../support/tls-front";
@@ -48,7 +49,7 @@ describe("a driver on the network", () => {
     connection.client.createBucket({ name: "b1", parameters: {} }, target);
 
   /** Returns the error of a connection that must fail well before its timeout, without an RPC. */
-  const refusal = async (tls: ConnectionSettings["tls"], changes: Partial<ConnectionSettings> = {}) => {
+  const rejection = async (tls: ConnectionSettings["tls"], changes: Partial<ConnectionSettings> = {}) => {
     const began = Date.now();
     const error: unknown = await create(connect(tls, { connectTimeoutSeconds: 25, ...changes })).then(
       () => undefined,
@@ -103,11 +104,13 @@ describe("a driver on the network", () => {
       { ca: new CertificateAuthority().cert },
       { ca: new CertificateAuthority("another").cert },
     ]) {
-      const error = await refusal(tls);
+      const error = await rejection(tls);
       assert.equal(error.code, status.UNAUTHENTICATED);
-      assert.match(
+      assertCode(
         error.message,
-        /certificate of the driver at dns:\/\/\/localhost:\d+ was rejected: .*(certificate|issuer).*tls\.caFile/,
+        "DriverTlsFailed",
+        /dns:\/\/\/localhost:\d+ was rejected: .*(certificate|issuer)/,
+        "tls.caFile",
       );
     }
   });
@@ -116,7 +119,7 @@ describe("a driver on the network", () => {
     await serve();
     process.env["NODE_TLS_REJECT_UNAUTHORIZED"] = "0";
     try {
-      assert.match((await refusal({})).message, /\[DriverTlsFailed\] .*was rejected/);
+      assert.match((await rejection({})).message, /\[DriverTlsFailed\] .*was rejected/);
     } finally {
       delete process.env["NODE_TLS_REJECT_UNAUTHORIZED"];
     }
@@ -124,35 +127,29 @@ describe("a driver on the network", () => {
 
   it("is rejected on a certificate name mismatch unless serverName matches", async () => {
     await serve(authority.issue(["cosi.example.com"]));
-    const { message } = await refusal({ ca: authority.cert });
-    assert.match(
-      message,
-      /Host: localhost\. is not in the cert's altnames: DNS:cosi\.example\.com.*tls\.serverName/s,
-    );
+    const { message } = await rejection({ ca: authority.cert });
+    assertCode(message, "DriverTlsFailed", "Host: localhost", "DNS:cosi.example.com", "tls.serverName");
     await create(connect({ ca: authority.cert, serverName: "cosi.example.com" }));
     assert.equal(driver.calls.at(-1)?.authority, "localhost");
   });
 
   it("is rejected when its certificate has expired", async () => {
     await serve(authority.issue(["localhost"], -1000));
-    const { message } = await refusal({ ca: authority.cert });
-    assert.match(message, /\[DriverTlsFailed\] .*certificate has expired.*Renew/);
+    const { message } = await rejection({ ca: authority.cert });
+    assertCode(message, "DriverTlsFailed", "expired", "Renew");
   });
 
   it("that asks for a client certificate gets it, and rejects a client without one [GRPC-085]", async () => {
     await serve(mutual);
     await create(connect({ ca: authority.cert, ...client }));
     driver.calls.length = 0;
-    const { code, message } = await refusal({ ca: authority.cert });
+    const { code, message } = await rejection({ ca: authority.cert });
     assert.equal(code, status.UNAUTHENTICATED);
-    assert.match(
-      message,
-      /refused the connection: tlsv13 alert certificate required .*tls\.cert and tls\.key/,
-    );
+    assertCode(message, "DriverTlsFailed", "alert certificate required", "tls.cert and tls.key");
     // A Node server closes the connection silently if it does not trust a certificate.
     const stranger = new CertificateAuthority("another").issue(["client"]);
-    const mistrusted = await refusal({ ca: authority.cert, ...stranger }, { connectTimeoutSeconds: 0.7 });
-    assert.match(mistrusted.message, /closed after the TLS handshake; the driver may not trust the client/);
+    const mistrusted = await rejection({ ca: authority.cert, ...stranger }, { connectTimeoutSeconds: 0.7 });
+    assertCode(mistrusted.message, "DriverUnreachable", "after the TLS handshake", "may not trust");
   });
 
   it("is probed with HTTP/2 if it waits for the client to send first", async () => {
@@ -192,16 +189,22 @@ describe("a driver on the network", () => {
       const certFile = file("client.pem", stranger.cert);
       const keyFile = file("client.key", stranger.key);
       const files = { caFile, certFile, keyFile };
-      await refusal(files, { connectTimeoutSeconds: 0.5 });
+      await rejection(files, { connectTimeoutSeconds: 0.5 });
       file("client.pem", client.cert);
       file("client.key", client.key);
       await create(connect(files));
 
       driver.calls.length = 0;
       file("client.key", stranger.key);
-      assert.match((await refusal(files)).message, /tls: certificates and key cannot be used: .*mismatch/);
+      assertCode((await rejection(files)).message, "DriverTlsFailed", "certificates and key", "mismatch");
       fs.rmSync(caFile);
-      assert.match((await refusal(files)).message, /caFile ".*ca\.pem" cannot be read: ENOENT.*tls input/);
+      assertCode(
+        (await rejection(files)).message,
+        "DriverTlsFailed",
+        /caFile ".*ca\.pem"/,
+        "ENOENT",
+        "tls input",
+      );
     } finally {
       fs.rmSync(folder, { recursive: true });
     }
@@ -240,7 +243,7 @@ describe("a driver on the network", () => {
             { ...others, [kind]: text },
           ]) {
             const named = kind in settings ? kind : `${kind}File "${file}"`;
-            const error = await refusal(settings);
+            const error = await rejection(settings);
             assert.equal(error.code, status.FAILED_PRECONDITION);
             assert.ok(error.message.includes(`the Driver's tls: ${named} ${problem}`), error.message);
             assert.match(error.message, /\[DriverTlsFailed\]/);
@@ -264,7 +267,7 @@ describe("a driver on the network", () => {
       const settings: TlsSettings = { ca: authority.cert, ...client, key };
       const problem = "has a PRIVATE KEY protected by a passphrase";
       assert.ok(tlsProblem(settings)?.startsWith(`has a key that ${problem}`), type);
-      const error = await refusal(settings);
+      const error = await rejection(settings);
       assert.ok(error.message.includes(`the Driver's tls: key ${problem}`), error.message);
       assert.match(error.message, /`openssl pkey -in KEY -out FILE`/);
     }
@@ -307,7 +310,7 @@ describe("a driver on the network", () => {
     const nowhere = { endpoint: `dns:///localhost:${port}`, connectTimeoutSeconds: 0.5 };
     await assert.rejects(
       create(connect({ ca: authority.cert }, nowhere)),
-      /UNAVAILABLE: could not connect to dns:\/\/\/localhost:\d+ within 0\.5 s: .*ECONNREFUSED/,
+      errorWith("DriverUnreachable", "UNAVAILABLE", /dns:\/\/\/localhost:\d+ within 0\.5 s/, "ECONNREFUSED"),
     );
   });
 
@@ -335,8 +338,8 @@ describe("a driver on the network", () => {
     await new Promise<void>((resolve) => plain.listen(0, "127.0.0.1", resolve));
     try {
       const { port } = plain.address() as net.AddressInfo;
-      const { message } = await refusal({}, { endpoint: `dns:///localhost:${port}` });
-      assert.match(message, /TLS with dns:\/\/\/localhost:\d+ failed: .*gRPC over TLS/s);
+      const { message } = await rejection({}, { endpoint: `dns:///localhost:${port}` });
+      assertCode(message, "DriverTlsFailed", `dns:///localhost:${port}`, "gRPC over TLS");
       // A TLS handshake record, and nothing else.
       assert.deepEqual(new Set(heard.map((bytes) => bytes[0])), new Set([0x16]));
     } finally {

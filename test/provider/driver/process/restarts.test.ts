@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { assertCode } from "../../../support/errors";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { driverReference } from "../../../support/settings";
 import { eventually, isAlive, StubDriver } from "../../../support/stub-driver";
@@ -60,11 +61,11 @@ describe("a started driver that dies in mid-run", function () {
   });
 
   it("serves all calls that were in flight after one restart [GRPC-110]", async () => {
-    const made = await Promise.all(
+    const created = await Promise.all(
       Array.from({ length: 8 }, (_, n) => bucket.create(inputs({ STUB_DIES: "1" }, `photos-${n}`))),
     );
     assert.equal(stub.starts().length, 2);
-    for (const { outputs } of made) assert.equal(outputs["bucketId"], String(stub.starts()[1]?.pid));
+    for (const { outputs } of created) assert.equal(outputs["bucketId"], String(stub.starts()[1]?.pid));
   });
 
   it("repeatedly is abandoned after five restarts, with its last output in the error [GRPC-110]", async () => {
@@ -72,10 +73,7 @@ describe("a started driver that dies in mid-run", function () {
     process.env["STUB_SAY"] = "panic: out of range";
     for (let create = 1; create <= 2; create += 1) {
       await assert.rejects(bucket.create(inputs({ STUB_DIES: "1000" })), (error: unknown) => {
-        assert.match(
-          String(error),
-          /\[DriverStartFailed\] .*exited 6 times .*exited with exit status 70\npanic: out of range/,
-        );
+        assertCode(error, "DriverStartFailed", "6 times", /exit status 70\npanic: out of range/);
         return true;
       });
       assert.equal(stub.starts().length, 6);

@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../../provider/driver/connection";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
+import { assertCode } from "../../../support/errors";
 import { printed } from "../../../support/lifecycle";
 import { quickSettings } from "../../../support/settings";
 import { eventually } from "../../../support/stub-driver";
@@ -82,7 +83,7 @@ describe("the error for a started driver that exits", function () {
   });
 
   it("explains a start failure caused by an invalid argument", async () => {
-    assert.match(await errorOf("exit 1", { command: ["a\0b"] }), /could not be started: .*null bytes/);
+    assertCode(await errorOf("exit 1", { command: ["a\0b"] }), "DriverStartFailed", "null bytes");
   });
 });
 
@@ -157,17 +158,17 @@ describe("the error for a started driver that keeps running", function () {
       assert.match(text, /output above\.$/);
     }
     const wordless = await errorOf(create(talker({ says: "the reason", code: status.INTERNAL })));
-    assert.match(
-      wordless,
-      /INTERNAL: the driver gave no reason; last output:\n(the reason\n){2}the reason \(3 /,
-    );
+    assertCode(wordless, "DriverCallFailed", /INTERNAL: .*no reason.*\n(the reason\n){2}the reason \(3 /);
   });
 
   it("keeps the rest of a hint that refers to its log [GRPC-062]", async () => {
     const { client } = talker({ says: "the reason", code: status.INVALID_ARGUMENT, words: "no" });
-    assert.match(
+    assertCode(
       await errorOf(client.deleteBucket({ bucketId: "b1", context: {} }, target)),
-      /INVALID_ARGUMENT: no; last output:\nthe reason \[bucket b1, .*stored inputs of the create\. Check the driver's output above/s,
+      "DriverCallFailed",
+      /INVALID_ARGUMENT: no;.*\nthe reason \[bucket b1, /,
+      "stored inputs",
+      "output above",
     );
   });
 
@@ -177,33 +178,40 @@ describe("the error for a started driver that keeps running", function () {
   });
 
   it("reports empty output and how to enable it if the hint refers to its log [GRPC-062]", async () => {
-    assert.match(
+    assertCode(
       await errorOf(create(talker({ code: status.INTERNAL, words: "see the log" }))),
-      /INTERNAL: see the log \(3 .*log level; it printed nothing/,
+      "DriverCallFailed",
+      "INTERNAL: see the log (3 ",
+      "log level",
+      "printed nothing",
     );
   });
 
   it("includes its last output, masked, if it creates no socket in time [GRPC-062] [GRPC-087] [GRPC-115]", async () => {
     const script = 'echo "cannot reach the store with $PASSWORD, again" >&2; echo more; exec sleep 60';
-    assert.match(
+    assertCode(
       await errorOf(started(["sh", "-c", script], { connectTimeoutSeconds: 1 }).identity()),
-      /no socket appeared at \S+ within 1 s; the driver is running; last output:\ncannot reach the store with \[secret\], again \[.*command or environment/s,
+      "DriverUnreachable",
+      "no socket",
+      "within 1 s",
+      /is running.*\ncannot reach the store with \[secret\], again \[/,
+      "command or environment",
     );
     const mute = await errorOf(started(["sleep", "60"], { connectTimeoutSeconds: 1 }).identity());
-    assert.match(mute, /no socket appeared at \S+ within 1 s; the driver is running and printed nothing \[/);
+    assertCode(mute, "DriverUnreachable", "no socket", "within 1 s", "is running", "printed nothing");
   });
 
   it("includes its last output if identification fails [GRPC-062] [GRPC-115]", async () => {
     for (const [identity, text] of [
       [status.INTERNAL, /DriverGetInfo failed: it failed; last output:\nno store/],
-      [status.UNAVAILABLE, /DriverGetInfo failed: it failed; the driver is running; last output:\nno store/],
+      [status.UNAVAILABLE, /DriverGetInfo failed: it failed; .*is running.*\nno store/],
     ] as const) {
       const connection = talker(
         { says: "no store", words: "it failed", identity },
         // Allows time for Node to start.
         { connectTimeoutSeconds: 6 },
       );
-      assert.match(await errorOf(connection.identity()), text);
+      assertCode(await errorOf(connection.identity()), "DriverCallFailed", text);
     }
   });
 
@@ -212,10 +220,10 @@ describe("the error for a started driver that keeps running", function () {
     try {
       const words = "login with $PASSWORD failed, tls $TLS, x$PASSWORD";
       const said = "login with [secret] failed, tls true, xhunter2";
-      const refused = talker({ code: status.PERMISSION_DENIED, words });
+      const rejected = talker({ code: status.PERMISSION_DENIED, words });
       const unknown = talker({ identity: status.UNAUTHENTICATED, words });
       const trace = await printed(async () => {
-        assert.ok((await errorOf(create(refused))).includes(`PERMISSION_DENIED: ${said} [bucket b1`));
+        assert.ok((await errorOf(create(rejected))).includes(`PERMISSION_DENIED: ${said} [bucket b1`));
         assert.ok((await errorOf(create(unknown))).includes(`DriverGetInfo failed: ${said} [bucket b1`));
       });
       assert.equal(trace.filter((line) => line.endsWith(`→ "${said}"`)).length, 2, trace.join("\n"));

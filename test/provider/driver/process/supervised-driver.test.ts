@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { connectionSettingsOf, type ConnectionSettings } from "../../../../provider/driver/settings";
 import { maximumSocketPathBytes } from "../../../../provider/driver/connect/endpoint";
 import { forEachContract } from "../../../support/contracts-under-test";
+import { assertCode, errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { eventually, isAlive, StubDriver } from "../../../support/stub-driver";
 import { closeConnections, ctx } from "../../../support/run";
@@ -55,10 +56,10 @@ forEachContract("a driver that is started for the run", (contract) => {
     for (const news of twenty) await bucket.check({}, news);
     assert.equal(stub.starts().length, 0);
 
-    const made = await Promise.all(twenty.map((news) => bucket.create(news)));
+    const created = await Promise.all(twenty.map((news) => bucket.create(news)));
     const { pid } = stub.start;
-    for (const { outputs } of made) assert.equal(outputs["bucketId"], String(pid));
-    await bucket.diff(made[0]?.outputs ?? {}, (await bucket.check({}, inputs())).inputs);
+    for (const { outputs } of created) assert.equal(outputs["bucketId"], String(pid));
+    await bucket.diff(created[0]?.outputs ?? {}, (await bucket.check({}, inputs())).inputs);
     assert.equal(stub.starts().length, 1);
     assert.ok(isAlive(pid), "it stays between calls");
 
@@ -200,10 +201,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     const started = Date.now();
     const create = () => bucket.create(inputs(0, { environment }));
     await assert.rejects(withEnvironment(said, create), (error: unknown) => {
-      assert.match(
-        String(error),
-        /stopped: it exited with exit status 78\nCOSI_STORE is missing, password \[secret\]/,
-      );
+      assertCode(error, "DriverStartFailed", /exit status 78\nCOSI_STORE is missing, password \[secret\]/);
       assert.ok(!String(error).includes("hunter2222"));
       return true;
     });
@@ -215,7 +213,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     const command = [path.join(root, "no-such-driver")];
     await assert.rejects(
       bucket.create(inputs(0, { command })),
-      /no-such-driver" could not be started: .*ENOENT/,
+      errorWith("DriverStartFailed", 'no-such-driver"', "ENOENT"),
     );
   });
 

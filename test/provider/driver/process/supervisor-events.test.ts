@@ -5,6 +5,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { mock } from "node:test";
 import type { SupervisorEvent } from "../../../../provider/driver/process/supervisor";
 import { readEvents } from "../../../../provider/driver/process/supervisor-events";
+import { assertCode } from "../../../support/errors";
 import { eventually } from "../../../support/stub-driver";
 import { ctx } from "../../../support/run";
 
@@ -55,7 +56,7 @@ describe("supervisor events", () => {
     [
       "an endpoint that is none",
       'console.log(JSON.stringify({ event: "started", endpoint: "unix://tmp/d.sock", pid: 99999999, folder: "tmp" }))',
-      /driver endpoint "unix:\/\/tmp\/d\.sock" has no absolute path/,
+      /"unix:\/\/tmp\/d\.sock" .*no absolute path/,
     ],
     [
       "an end without its last lines",
@@ -76,10 +77,7 @@ describe("supervisor events", () => {
       await assert.rejects(
         ctx.connections.processes.start(["driver-with-such-a-supervisor", what]),
         (error: Error) => {
-          assert.match(
-            error.message,
-            /^\[DriverStartFailed\] the driver "driver-with-such-a-supervisor" could not be started: /,
-          );
+          assertCode(error.message, "DriverStartFailed", '"driver-with-such-a-supervisor"', "not be started");
           assert.match(error.message, reason);
           return true;
         },

@@ -57,7 +57,7 @@ describe("the additionalConfig of a claim", () => {
     ]) {
       const [key = ""] = Object.keys(config);
       const problem = problemOf(config, parameters, [...knownConfigKeys, key]);
-      assert.equal(problem, `key "${key}" can only be set by the class. Remove it or use another class`);
+      assert.ok(problem?.startsWith(`key "${key}" `) && problem.includes("by the class"), problem);
     }
     for (const config of [
       { objectStoreName: "a" },

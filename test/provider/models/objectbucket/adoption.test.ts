@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { claimIdOf } from "../../../../provider/models/objectbucket/claim-state";
+import { errorWith } from "../../../support/errors";
 import {
   adoptedClaimProvider as adoptedProvider,
   claimProvider,
@@ -45,12 +46,12 @@ describe("an adopted claim", () => {
   ] as const) {
     it(`is not replaced because of ${title}, since its objects would not be recreated [OBC-075]`, async () => {
       const olds = adoptedInputs();
-      const refused = lifecycle.diff(olds, adoptedInputs(changes), id);
+      const rejected = lifecycle.diff(olds, adoptedInputs(changes), id);
       const expected =
         input === "additionalConfig"
           ? /\[ClaimImmutable\].*additionalConfig.*Revert/
           : new RegExp(`\\[ClaimImmutable\\].*shop/photos .*\\(${input}\\)`);
-      await assert.rejects(refused, expected);
+      await assert.rejects(rejected, expected);
     });
   }
 
@@ -67,14 +68,14 @@ describe("an adopted claim", () => {
     const olds = { ...adoptedInputs(), lost: true };
     await assert.rejects(
       lifecycle.diff(olds, adoptedInputs(), id),
-      /\[AdoptionFailed\].*no longer exists.*pulumi state delete/,
+      errorWith("AdoptionFailed", "no longer exists", "pulumi state delete"),
     );
   });
 
   it("must stay adopted, and the error lists remedies", async () => {
     await assert.rejects(
       lifecycle.diff(adoptedInputs(), adoptedInputs({ adopt: false }), id),
-      /\[ClaimImmutable\].*adopt must remain true.*state delete/,
+      errorWith("ClaimImmutable", "adopt must remain true", "state delete"),
     );
   });
 

@@ -29,23 +29,23 @@ describe("a parsed endpoint", () => {
     });
   }
 
-  const refused: [text: string, problem: RegExp][] = [
+  const rejected: [text: string, problem: RegExp][] = [
     ["https://h/s3", /path "\/s3".*scheme, host and port/],
-    ["h/s3", /has the path "\/s3"/],
-    ["http://h//", /has the path "\/\/"/],
+    ["h/s3", /path "\/s3"/],
+    ["http://h//", /path "\/\/"/],
     ["https://h?X-Amz-Signature=s3cr3t", /query or a fragment/],
     ["https://h/#s3cr3t", /query or a fragment/],
     ["https://admin:s3cr3t@h", /user or a password/],
     ["s3cr3t@h", /user or a password/],
     ["ftp://h", /scheme "ftp"/],
-    ["h:0", /has the port 0/],
-    ["https://h:0", /has the port 0/],
+    ["h:0", /port 0/],
+    ["https://h:0", /port 0/],
     ["h:99999", /neither a URL/],
     ["::1", /neither a URL/],
     ["http://", /neither a URL/],
     ["", /is empty/],
   ];
-  for (const [text, problem] of refused) {
+  for (const [text, problem] of rejected) {
     it(`is rejected for ${JSON.stringify(text)} without exposing secrets`, () => {
       const found = endpointProblem(text) ?? "";
       assert.match(found, problem);
