@@ -118,7 +118,7 @@ describe("responses seen from real drivers", () => {
     await assert.rejects(store.create(settings), errorWith("InvalidDriverName", /name "n{64}"/));
   });
 
-  it("a call without a response fails at its deadline, and a later run completes it [CASE-C38]", async () => {
+  it("a call without a response fails at its deadline, and a later run completes it [CASE-C38] [DATA-008]", async () => {
     const waits = { callTimeoutSeconds: 0.3, retryBudgetSeconds: 0.3 };
     const reference = { driver: driverReference(driver.endpoint, waits) };
     for (const rpc of ["create", "grant", "delete", "revoke"] as const) driver.on(paths[rpc], () => never);

@@ -19,7 +19,7 @@ describe("driver and provider restarts", () => {
   });
   afterEach(() => closeConnections());
 
-  it("a create killed before its state was saved is repeated with the same name and yields one bucket [GRPC-028] [CASE-C03] [CASE-P32]", async () => {
+  it("a create killed before its state was saved is repeated with the same name and yields one bucket [GRPC-028] [CASE-C03] [CASE-P32] [DATA-001]", async () => {
     const driver = await new StrictDriver().start();
     try {
       const news = { driver: driverReference(driver.fake.endpoint), logicalName: "photos" };

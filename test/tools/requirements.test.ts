@@ -5,12 +5,21 @@ import * as path from "node:path";
 const root = path.join(__dirname, "..", "..");
 
 describe("requirement IDs in test titles", () => {
+  let report: string;
+
+  before(() => {
+    report = execFileSync(process.execPath, ["tools/requirements.mjs"], { cwd: root, encoding: "utf8" });
+  });
+
   it("match the requirement lists, and coverage is reported per tier", () => {
-    const said = execFileSync(process.execPath, ["tools/requirements.mjs"], { cwd: root, encoding: "utf8" });
-    assert.match(said, /^deployment-interface\.md: 97 of 97 covered/m);
+    assert.match(report, /^deployment-interface\.md: 97 of 97 covered/m);
     assert.match(
-      said,
+      report,
       /^ {2}test:unit adds \d+: .*DEP-085.*\n {2}test adds \d+: .*DEP-093.*\n {2}test:full adds /m,
     );
+  });
+
+  it("cover every data-protection rule without test:full", () => {
+    assert.match(report, /^data-protection\.md: 10 of 10 covered.*\n.*\n.*\n {2}test:full adds 0:/m);
   });
 });

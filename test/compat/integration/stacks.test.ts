@@ -16,9 +16,12 @@ for (const fixtures of Fixtures.all()) {
       });
       after(() => sandbox.stop());
 
-      it(name === "complete" ? "has an empty preview" : "plans only the unfinished steps", async () => {
-        assert.deepEqual(await sandbox.preview(), expected.preview);
-      });
+      it(
+        name === "complete" ? "has an empty preview [DATA-010]" : "plans only the unfinished steps",
+        async () => {
+          assert.deepEqual(await sandbox.preview(), expected.preview);
+        },
+      );
 
       it("refreshes without losing a stored value, exposing a secret or finding drift", async () => {
         const objects = await sandbox.cluster.capture();

@@ -215,7 +215,7 @@ describe("the quickstart, on a real store and a real API server", function () {
       assert.deepEqual(await stack.outputs(), { bucket: info.spec.bucketID, secret: "photos-creds" });
     });
 
-    it("has an empty preview, with and without refresh, whatever others add to finalizers and status [OS1-078] [CASE-U10]", async () => {
+    it("has an empty preview, with and without refresh, whatever others add to finalizers and status [OS1-078] [CASE-U10] [DATA-010]", async () => {
       await run("the second preview", ["preview", "--diff", "--expect-no-changes"]);
       const reference = { namespace, name: "photos" };
       const mine = claim.metadata.finalizers ?? [];
@@ -228,13 +228,13 @@ describe("the quickstart, on a real store and a real API server", function () {
       await cluster.client.patch(bucketClaimKind, reference, finalizersOfClaim(mine));
     });
 
-    it("makes no call to the driver in any preview or refresh", () => {
+    it("makes no call to the driver in any preview or refresh [DATA-009]", () => {
       for (const [command, text] of Object.entries(printed)) {
         if (/preview|refresh/.test(command)) assert.deepEqual(tracedRpcs(text), [], command);
       }
     });
 
-    it("keeps every secret out of the state, the output of all commands and all objects but the Secret [OS1-049] [CASE-P28] [CASE-U05] [CASE-U07]", async () => {
+    it("keeps every secret out of the state, the output of all commands and all objects but the Secret [OS1-049] [CASE-P28] [CASE-U05] [CASE-U07] [DATA-006]", async () => {
       const scanner = new SecretScanner({
         accessKeyId: info.spec.secretS3.accessKeyID,
         accessSecretKey: info.spec.secretS3.accessSecretKey,

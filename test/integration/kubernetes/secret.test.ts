@@ -83,7 +83,7 @@ describe("the Secret of an access", function () {
     assert.match(text, /"data":"\[secret\]"/);
   });
 
-  it("leaves a foreign Secret unchanged on create, update and delete", async () => {
+  it("leaves a foreign Secret unchanged on create, update and delete [DATA-007]", async () => {
     const { outs } = await provider.create(inputs);
     const olds = unwrapped(outs);
     await provider.delete("id", olds);

@@ -161,7 +161,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
     for (const name of ["stripped", "lost"]) assert.deepEqual(await bench.left(name), []);
   });
 
-  it("cleans up from the state if the class was removed first [OBC-088] [CASE-P02]", async () => {
+  it("cleans up from the state if the class was removed first [OBC-088] [CASE-P02] [DATA-004]", async () => {
     const { client } = bench.workflow.cluster;
     const name = `going-${bench.namespace}`;
     await client.create(storageClassKind, {

@@ -55,7 +55,7 @@ for (const { model, start } of modelWorlds) {
       assertEnded(await stack.up());
     }
 
-    it("keeps the data if the live object says Retain, even after a refresh and an unrelated update", async () => {
+    it("keeps the data if the live object says Retain, even after a refresh and an unrelated update [DATA-003]", async () => {
       assertEnded(await stack.up());
       await setLivePolicy("Retain");
       assert.match((await stack.refresh()).warnings.join(), /"Retain" wins/);

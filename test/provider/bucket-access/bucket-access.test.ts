@@ -502,7 +502,7 @@ forEachContract("BucketAccess", (contract) => {
       });
     }
 
-    it("stay out of errors, warnings and the trace of calls", async () => {
+    it("stay out of errors, warnings and the trace of calls [DATA-006]", async () => {
       driver.on(paths.revoke, () => ({ code: status.NOT_FOUND, message: `no key ${secretKey}` }));
       const before = process.env["PULUMI_COSI_TRACE"];
       process.env["PULUMI_COSI_TRACE"] = "1";

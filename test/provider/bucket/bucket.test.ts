@@ -32,7 +32,7 @@ forEachContract("Bucket", (contract) => {
   });
 
   describe("check", () => {
-    it("needs no driver or cluster and accepts unknown values", async () => {
+    it("needs no driver or cluster and accepts unknown values [DATA-009]", async () => {
       driver.stop();
       const everything = {
         parameters: unknown,
@@ -45,7 +45,7 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual(driver.calls, []);
     });
 
-    it(`computes the same name from the same state, and another one for another identity ${ids("[GRPC-029]", "[DEP-029]")}`, async () => {
+    it(`computes the same name from the same state, and another one for another identity ${ids("[GRPC-029]", "[DEP-029]")} [DATA-001]`, async () => {
       const nameOf = async (changes: Properties) => (await bucket.check({}, inputs(changes))).inputs["name"];
       const name = await nameOf({});
       assert.match(String(name), /^photos-[0-9a-f]{16}$/);
@@ -160,7 +160,7 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual((await bucket.check({}, inputs({ name: "two", logicalName: "thumbs" }))).failures, []);
     });
 
-    it("keeps copied class values while the class name is unchanged", async () => {
+    it("keeps copied class values while the class name is unchanged [DATA-004]", async () => {
       const classed = { bucketClassName: "gold", parameters: { tier: "1" }, deletionPolicy: "Delete" };
       const { outputs } = await bucket.create(inputs(classed));
       const edited = { bucketClassName: "gold", parameters: { tier: "2" }, deletionPolicy: "Retain" };
@@ -173,7 +173,7 @@ forEachContract("Bucket", (contract) => {
   });
 
   describe("create", () => {
-    it(`sends name and parameters as they are, and records the driver's id byte for byte ${ids("[GRPC-032]", "[DEP-031]")}`, async () => {
+    it(`sends name and parameters as they are, and records the driver's id byte for byte ${ids("[GRPC-032]", "[DEP-031]")} [DATA-002]`, async () => {
       const parameters = { a: " x ", b: '{"a":1}', c: "01", d: "true", e: "" };
       const odd = "eu/lab:force=%2F+@ é";
       driver.on(paths.create, () => answers.created(odd));
@@ -201,7 +201,7 @@ forEachContract("Bucket", (contract) => {
       }
     });
 
-    it(`adopts a bucket by ID and never creates or deletes it ${ids("[GRPC-012] [CASE-C23] [CASE-C34]", "[DEP-015]")}`, async () => {
+    it(`adopts a bucket by ID and never creates or deletes it ${ids("[GRPC-012] [CASE-C23] [CASE-C34]", "[DEP-015]")} [DATA-003]`, async () => {
       const { id, outputs } = await bucket.create(inputs({ existingBucketId: "eu/old" }));
       assert.equal(id, "eu/old");
       assert.equal(outputs["bucketId"], "eu/old");
@@ -307,7 +307,7 @@ forEachContract("Bucket", (contract) => {
       assert.equal(driver.calls.length, calls);
     });
 
-    it("lists the properties that force a replacement, and deletes first", async () => {
+    it("lists the properties that force a replacement, and deletes first [DATA-005]", async () => {
       const { outputs } = await bucket.create(inputs());
       const { inputs: news } = await bucket.check(outputs, inputs({ parameters: { k: "v" } }));
       assert.deepEqual(await bucket.diff(outputs, news), {
@@ -333,7 +333,7 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual((await bucket.diff(outputs, orphaned)).replaces, ["name"]);
     });
 
-    it("rejects a replacement that would delete data until protectData is false in the state", async () => {
+    it("rejects a replacement that would delete data until protectData is false in the state [DATA-005]", async () => {
       const policy = { deletionPolicy: "Delete" };
       const { outputs } = await bucket.create(inputs(policy));
       const change = async (olds: Properties) =>
@@ -361,7 +361,7 @@ forEachContract("Bucket", (contract) => {
   });
 
   describe("delete", () => {
-    it("retains the bucket unless the policy is Delete [CASE-U19]", async () => {
+    it("retains the bucket unless the policy is Delete [CASE-U19] [DATA-003]", async () => {
       const { outputs } = await bucket.create(inputs());
       beginRun();
       await bucket.delete(outputs);
@@ -448,7 +448,7 @@ forEachContract("Bucket", (contract) => {
       assert.equal(driver.bodies("DriverDeleteBucket").length, 1);
     });
 
-    it("retains a bucket whose ID another resource uses", async () => {
+    it("retains a bucket whose ID another resource uses [DATA-003]", async () => {
       const { outputs } = await bucket.create(inputs({ deletionPolicy: "Delete", name: "twice" }));
       beginRun();
       await bucket.diff(
@@ -489,7 +489,7 @@ forEachContract("Bucket", (contract) => {
       assert.ok(!driver.paths().includes("DriverDeleteBucket"));
     });
 
-    it(`sends nothing to a driver with a different name ${ids("[GRPC-009]", "[DEP-009]")}`, async () => {
+    it(`sends nothing to a driver with a different name ${ids("[GRPC-009]", "[DEP-009]")} [DATA-003]`, async () => {
       const { outputs } = await bucket.create(inputs({ deletionPolicy: "Delete" }));
       beginRun();
       const other = await obligingDriver("other.example.com").start();

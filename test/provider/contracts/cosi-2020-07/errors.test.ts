@@ -178,7 +178,7 @@ describe("the errors of cosi-2020-07", () => {
         assert.equal(new Set(driver.calls.map(({ body }) => body.toString("hex"))).size, 1);
       });
 
-      it("makes three attempts for UNKNOWN and one for a final code [K07-140]", async () => {
+      it("makes three attempts for UNKNOWN and one for a final code [K07-140] [DATA-008]", async () => {
         for (const [code, times] of [
           [status.UNKNOWN, 3],
           [17, 3],
