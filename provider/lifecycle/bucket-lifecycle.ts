@@ -93,7 +93,7 @@ export class BucketLifecycle {
   async deleted(plan?: DeletePlan): Promise<void> {
     await this.#progress;
     if (plan?.skipsRelease === true) return;
-    await this.hooks.writeStatus({ type: "deleted", backend: plan?.backend === true });
+    await this.hooks.writeStatus({ type: "deleted", plan });
     await this.hooks.pendingCreate.release(plan?.annotations);
   }
 

@@ -116,8 +116,8 @@ export interface BucketPlan extends Plan {
 export type BucketEvent =
   | ({ type: "created" } & BucketResult)
   | ({ type: "createFailed" } & FailedCall)
-  /** `backend` is false if the bucket was retained. */
-  | { type: "deleted"; backend: boolean }
+  /** The bucket was deleted or retained, as `planDelete` decided. */
+  | { type: "deleted"; plan: DeletePlan | undefined }
   | ({ type: "deleteFailed" } & FailedDelete)
   | { type: "retrying" | "updateFailed"; reason: string };
 

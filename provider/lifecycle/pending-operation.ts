@@ -108,7 +108,7 @@ export class PendingCreate {
       .slice(0, 16);
   }
 
-  /** Writes the annotation and the finalizer. This must be the last step before the RPC. */
+  /** Writes the annotation and the finalizer before the RPC. */
   async record({ validate, known, ...options }: RecordOptions): Promise<Preparation> {
     const { kind, reference } = this.object;
     const { finalizer, isExisting = false } = this.rules;

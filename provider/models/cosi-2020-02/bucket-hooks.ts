@@ -67,7 +67,7 @@ export class ContentHooks implements BucketHooks {
       await this.#writeResult(event);
       await this.#content.annotate({ [deleteSentAnnotation]: null });
     } else if (event.type === "deleted") {
-      await this.#released(event.backend);
+      await this.#released(event.plan?.backend === true);
     } else if (event.type !== "updateFailed") {
       await this.#setStatus({
         phase: event.type === "retrying" ? "Retrying" : "Failed",

@@ -60,7 +60,7 @@ export class ClaimAccessHooks implements AccessHooks {
   }
 
   async rollBack(): Promise<boolean> {
-    await this.#claim.annotate({ [accountAnnotation]: null });
+    await this.#claim.annotate({ [accountAnnotation]: null, [revokeSentAnnotation]: null });
     return true;
   }
 
