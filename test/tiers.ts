@@ -25,6 +25,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "integration/independent/driver-s3",
     // Exhaustive fault matrices and conformance runs.
     ...within("integration", "cosi-2020-02/api-faults cosi-2020-07/api-faults deployment/api-faults"),
+    "integration/objectbucket/api-faults",
     ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),
     // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
     "integration/stores/interruptions",
@@ -35,7 +36,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
       "integration",
       "pulumi-environment resource-options review root-project soak story two-proposals",
     ),
-    "integration/controller/program",
+    ...within("integration", "controller/program retention/programs"),
     ...within("integration/cosi-2020-02", "examples"),
     ...within("integration/cosi-2020-07", "examples failures many resource-name"),
     ...within("integration/deployment", "bare by-hand examples static"),

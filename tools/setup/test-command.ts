@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join, relative } from "node:path";
 
-import { testFiles, tierOf, tiers, type Tier } from "../../test/tiers";
+import { testFiles, tierOf, type Tier } from "../../test/tiers";
 import { contractFolders } from "./build-package";
 import { runMocha } from "./mocha-run";
 import { sumOf, type Outcome } from "./outcome";
@@ -70,9 +70,12 @@ async function runTier(root: string, tier: Tier): Promise<Outcome> {
   return sumOf(await Promise.all(Array.from({ length: JOBS }, () => collect(queue))));
 }
 
-/** Groups neighbouring files of one tier, slowest tier first. */
+/** The batches of `npm test` come first, so that their failures show early. Its short ones fill the gaps. */
+const ORDER: readonly Tier[] = ["test", "test:unit", "test:full"];
+
+/** Groups neighbouring files of one tier. */
 export function batchesOf(all: readonly string[]): { title: string; files: string[] }[] {
-  return tiers.toReversed().flatMap((tier) => {
+  return ORDER.flatMap((tier) => {
     const files = all.filter((file) => tierOf(file) === tier);
     const size = BATCH_SIZE[tier];
     const count = Math.ceil(files.length / size);
