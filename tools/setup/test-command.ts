@@ -16,8 +16,10 @@ interface Check {
   readonly commands: readonly (readonly [tool: string, ...args: string[]])[];
 }
 
-/** Tests wait for servers much of the time, so two more processes than cores keep the cores busy. */
-const JOBS = Math.min(availableParallelism() + 2, 8);
+/** Tests wait much of the time, unit tests most of all, so more processes than cores keep the cores busy. */
+function jobsOf(tier: Tier): number {
+  return Math.min(availableParallelism() + (tier === "test:unit" ? 6 : 2), 8);
+}
 
 /** Files per mocha process. They share its servers; smaller batches spread the slow files more evenly. */
 const BATCH_SIZE: Readonly<Record<Tier, number>> = { "test:unit": 40, test: 14, "test:full": 5 };
@@ -67,13 +69,16 @@ async function runTier(root: string, tier: Tier): Promise<Outcome> {
   ];
   // The workers share one iterator, so each step runs once.
   const queue = steps.values();
-  return sumOf(await Promise.all(Array.from({ length: JOBS }, () => collect(queue))));
+  return sumOf(await Promise.all(Array.from({ length: jobsOf(tier) }, () => collect(queue))));
 }
 
 /** The batches of `npm test` come first, so that their failures show early. Its short ones fill the gaps. */
 const ORDER: readonly Tier[] = ["test", "test:unit", "test:full"];
 
-/** Groups neighbouring files of one tier. */
+/**
+ * Groups the files of each tier. Neighbouring integration tests stay together, because they share servers. Unit tests
+ * are distributed in turn, because the slow ones are neighbours.
+ */
 export function batchesOf(all: readonly string[]): { title: string; files: string[] }[] {
   return ORDER.flatMap((tier) => {
     const files = all.filter((file) => tierOf(file) === tier);
@@ -81,7 +86,7 @@ export function batchesOf(all: readonly string[]): { title: string; files: strin
     const count = Math.ceil(files.length / size);
     return Array.from({ length: count }, (_, index) => ({
       title: `${tier}, batch ${index + 1} of ${count}`,
-      files: files.slice(index * size, (index + 1) * size),
+      files: files.filter((_, at) => (tier === "test:unit" ? at % count : Math.floor(at / size)) === index),
     }));
   });
 }
