@@ -16,7 +16,8 @@ import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
 import { select } from "../../util/select";
-import { isUnknown, sameValue } from "../../util/values";
+import { describeResource } from "../../util/type-token";
+import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { recordedUnsupported, requireCapabilities } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
 import { parametersChanged } from "../shared-plan";
@@ -36,7 +37,11 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
 
     async check(olds, news) {
       const result = await provider.check(olds, news);
-      return { ...result, failures: [...(result.failures ?? []), ...checkSettings(ctx, olds, news)] };
+      const failures = [...(result.failures ?? []), ...checkSettings(ctx, olds, news)];
+      return {
+        ...result,
+        failures: failures.length > 0 ? failures : checkSoleWriter(ctx, result.inputs ?? news),
+      };
     },
 
     async diff(id, olds, news) {
@@ -88,6 +93,27 @@ function checkSettings(ctx: RunContext, olds: Partial<BucketInputs>, news: Bucke
   const added = requiredCapabilities(settings).filter((name) => !inUse.includes(name));
   failures.validate("settings:", added, () => recordedUnsupported(ctx, driver, added), "UnsupportedFeature");
   return failures.result(news).failures ?? [];
+}
+
+/** Rejects a setting that another resource declares for the same bucket. Unknown values are checked in the update. */
+function checkSoleWriter(ctx: RunContext, inputs: BucketInputs) {
+  const { driver, name, existingBucketId, settings, logicalName, parent } = inputs;
+  const id = existingBucketId ?? name;
+  if (id === undefined || containsUnknown([id, settings, parent])) return [];
+  const failures = new CheckFailures();
+  for (const field of declaredFields(settings)) {
+    if (!appliesTo({ ...inputs, adopted: false }, field)) continue;
+    const other = ctx.buckets.reserveName(
+      { driver, ids: [[id, field]] },
+      describeResource(logicalName, parent),
+    );
+    if (other === undefined) continue;
+    failures.add(
+      "settings:",
+      `${field} of this bucket is also set by the resource ${other}, and each would overwrite the other. Set it in only one of them.`,
+    );
+  }
+  return failures.result(inputs).failures ?? [];
 }
 
 /** Runs a create or update, then writes the declared settings and removes those that are no longer declared. */
@@ -233,7 +259,10 @@ function removesObjectLock(olds: BucketOutputs, { settings }: BucketInputs): boo
 }
 
 /** On an adopted bucket, `emptyOnDelete` would change what its owner's delete does. */
-function appliesTo({ adopted, existingBucketId }: BucketOutputs, field: SettingField): boolean {
+function appliesTo(
+  { adopted, existingBucketId }: Pick<BucketOutputs, "adopted" | "existingBucketId">,
+  field: SettingField,
+): boolean {
   return field !== "emptyOnDelete" || (!adopted && existingBucketId === undefined);
 }
 

@@ -137,7 +137,7 @@ for (const storeName of STORE_NAMES) {
         });
         continue;
       }
-      it(`adds, removes and restores ${feature} in place`, async () => {
+      it(`adds, removes and restores ${feature} in place, without a diff from the store's defaults [CASE-P20]`, async () => {
         const applied = await update(await create(), settings);
         await assertNoDrift(applied);
         assert.equal(await hasChanges(applied, settings), false);
@@ -164,6 +164,25 @@ for (const storeName of STORE_NAMES) {
       await destroy(await update(month, { emptyOnDelete: true }));
       assert.equal(await exists(), false);
     });
+
+    if (storeName === "garage" || storeName === "ceph") {
+      it("enforces a quota that is set, raised, lowered below the usage and removed [CASE-P14]", async () => {
+        const limit = (maxObjects: number) => ({ quota: { maxObjects } });
+        let state = await create(limit(1));
+        const s3 = s3Client(await server.grant(name, name));
+        const put = (Key: string) => s3.putObject({ Bucket: name, Key, Body: Key });
+        await put("a");
+        await assert.rejects(put("b"), /quota/i);
+        state = await update(state, limit(5));
+        await put("b");
+        state = await update(state, limit(1));
+        await assert.rejects(put("c"), /quota/i);
+        assert.equal((await s3.listObjectsV2({ Bucket: name })).KeyCount, 2);
+        state = await update(state, { emptyOnDelete: true });
+        await put("c");
+        await destroy(state);
+      });
+    }
 
     if (storeName !== "minio") {
       it("answers a browser's preflight request only for the allowed origin", async () => {

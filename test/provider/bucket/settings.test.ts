@@ -79,6 +79,38 @@ describe("the settings of a Bucket", () => {
     }
   });
 
+  describe("that two resources share", () => {
+    const lifecycle = { lifecycleRules: [rule] };
+    const check = async (logicalName: string, settings: unknown, inputs: object) =>
+      (await bucket.check({}, { ...program(settings), logicalName, ...inputs })).failures.join("\n");
+
+    for (const first of [{ name: "logs" }, { existingBucketId: "logs" }]) {
+      it(`fails the preview if both set one setting: ${JSON.stringify(first)} [CASE-P30]`, async () => {
+        assert.equal(await check("first", lifecycle, first), "");
+        const failures = await check("second", lifecycle, { existingBucketId: "logs" });
+        assertCode(failures, "InvalidArgument", "lifecycleRules", "first");
+      });
+    }
+
+    it("allows different settings, other buckets, other drivers and a repeated check", async () => {
+      const settings = { ...lifecycle, emptyOnDelete: true };
+      const adopted = { existingBucketId: "logs" };
+      const elsewhere = driverReference("127.0.0.1:1", { seed: "other" });
+      assert.deepEqual(
+        [
+          await check("owner", settings, { name: "logs" }),
+          await check("owner", settings, { name: "logs" }),
+          await check("cors", { corsRules: [cors], emptyOnDelete: true }, adopted),
+          await check("other-bucket", settings, { existingBucketId: "other" }),
+          await check("other-driver", settings, { ...adopted, driver: elsewhere }),
+          await check("unknown-1", settings, { existingBucketId: unknown }),
+          await check("unknown-2", settings, { existingBucketId: unknown }),
+        ].filter(Boolean),
+        [],
+      );
+    });
+  });
+
   it("creates no bucket with a driver that lacks the extension", async () => {
     await assert.rejects(
       bucket.create(program({ versioning: true })),
@@ -117,7 +149,7 @@ describe("the settings of a Bucket", () => {
     );
   });
 
-  it("compares policies by meaning", () => {
+  it("compares policies by meaning [CASE-P19]", () => {
     const statement = {
       Effect: "Allow",
       Principal: "*",
