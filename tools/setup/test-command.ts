@@ -72,12 +72,12 @@ async function runTier(root: string, tier: Tier): Promise<Outcome> {
   return sumOf(await Promise.all(Array.from({ length: jobsOf(tier) }, () => collect(queue))));
 }
 
-/** The batches of `npm test` come first, so that their failures show early. Its short ones fill the gaps. */
+/** The batches of `npm test` run first, so that their failures show early. Its integration tests take longest. */
 const ORDER: readonly Tier[] = ["test", "test:unit", "test:full"];
 
 /**
  * Groups the files of each tier. Neighbouring integration tests stay together, because they share servers. Unit tests
- * are distributed in turn, because the slow ones are neighbours.
+ * are assigned round-robin, because the slow ones are neighbours.
  */
 export function batchesOf(all: readonly string[]): { title: string; files: string[] }[] {
   return ORDER.flatMap((tier) => {

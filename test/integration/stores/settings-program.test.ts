@@ -27,6 +27,14 @@ const { reference } = new Plugin("cosi:index:Driver", "store", { endpoint, refer
 new Plugin("cosi:index:Bucket", "plugin", { driver: reference, name: "plugin", settings });
 `;
 
+const sharedBucket = (endpoint: string, settings: object) => `
+import * as cosi from "pulumi-cosi";
+
+const driver = new cosi.Driver("store", { endpoint: ${JSON.stringify(endpoint)} });
+const owner = new cosi.Bucket("owner", { driver, settings: { lifecycleRules: [{ id: "old", expirationDays: 30 }] } });
+new cosi.Bucket("guest", { driver, existingBucketId: owner.bucketId, settings: ${JSON.stringify(settings)} });
+`;
+
 describe("bucket settings with the Pulumi CLI", function () {
   this.timeout(300_000);
   const servers: { stop(): Promise<void> }[] = [];
@@ -80,5 +88,28 @@ describe("bucket settings with the Pulumi CLI", function () {
     const failed = await stack.fail([...up, "--continue-on-error"]);
     assertCode(failed, "BucketMissing", "core");
     assert.deepEqual(await Promise.all((await names()).map(expiryOf)), [30, 30, 30]);
+  });
+
+  it("rejects a second resource's lifecycle rules before they reach the store [CASE-P30]", async function () {
+    const store = await startStoreOrSkip(this, "seaweedfs");
+    servers.unshift(store);
+    const driver = await startStoreDriver(store);
+    servers.unshift(driver);
+    const flow = await Workflow.start();
+    servers.unshift(flow);
+    const stack = await flow.stack(
+      sharedBucket(driver.endpoint, { lifecycleRules: [{ id: "old", expirationDays: 1 }] }),
+    );
+
+    // The first preview cannot know the bucket's id.
+    for (const command of [["up", "--yes"], ["preview"]])
+      assertCode(await stack.fail(command), "InvalidArgument", "lifecycleRules", "resource owner");
+
+    stack.write(sharedBucket(driver.endpoint, { versioning: true }));
+    await stack.succeed(["up", "--yes", "--skip-preview"]);
+    const s3 = s3Client(store);
+    const Bucket = (await s3.listBuckets()).Buckets?.[0]?.Name;
+    assert.equal((await s3.getBucketLifecycleConfiguration({ Bucket })).Rules?.[0]?.Expiration?.Days, 30);
+    assert.equal((await s3.getBucketVersioning({ Bucket })).Status, "Enabled");
   });
 });

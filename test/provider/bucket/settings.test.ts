@@ -169,6 +169,12 @@ describe("the settings of a Bucket", () => {
         Condition: { Bool: { tls: ["true"] } },
       }),
     );
+    const reordered = JSON.stringify(
+      { Statement: Object.fromEntries(Object.entries(statement).reverse()) },
+      null,
+      2,
+    );
+    assert.ok(sameSetting("policy", policy(statement), toWire({ policy: reordered }, "logs")));
     for (const changes of [
       { Effect: "Deny" },
       { Action: "a" },
