@@ -1,0 +1,74 @@
+// The only place that decides whether data is deleted. docs/recovery.md prints it as a table, which is also its test.
+
+/** Whether deleting or replacing a resource deletes its data in the backend. */
+export type DeletionPolicy = "Retain" | "Delete";
+
+/** A policy as far as the caller can read it. */
+export type ObservedPolicy = DeletionPolicy | "unknown";
+
+/** What is known about a bucket or deployment whose resource is deleted or replaced. */
+export interface DeletionFacts {
+  /** The policy in the state. */
+  readonly state: ObservedPolicy;
+  /** The policy in the program. Absent if the program does not run or no longer declares the resource. */
+  readonly program?: ObservedPolicy | undefined;
+  /** The policies of the Kubernetes objects. Absent or empty if there are none, or if they have not been read yet. */
+  readonly live?: readonly ObservedPolicy[] | undefined;
+  /** The bucket existed before its resource did. */
+  readonly adopted?: boolean | undefined;
+  /** Another resource uses the bucket. */
+  readonly inUse?: boolean | "unknown" | undefined;
+  /** The deletion is part of a replacement, and `protectData` applies. */
+  readonly protectedReplacement?: boolean | undefined;
+  /** A controller applies the live policy once the claim is deleted, so the state and the program cannot retain. */
+  readonly byController?: boolean | undefined;
+}
+
+export type DeletionDecision =
+  | {
+      readonly action: "retain";
+      readonly reason: "adopted" | "inUse" | "state" | "program" | "live" | "unknown";
+    }
+  | { readonly action: "reject"; readonly reason: "protectData" | "liveDeletes" | "mayBeInUse" }
+  | { readonly action: "delete"; readonly reason: "policy" | "unknown" };
+
+/** Decides what happens to the data. The first rule that applies wins. */
+export function decideDeletion(facts: DeletionFacts): DeletionDecision {
+  const { state, program, live = [] } = facts;
+  if (facts.adopted === true) return { action: "retain", reason: "adopted" };
+  if (facts.inUse === true) return { action: "retain", reason: "inUse" };
+  if (facts.byController === true) {
+    const applied = live.length === 0 ? state : controllerPolicy(live);
+    if (applied === "Retain") return { action: "retain", reason: "live" };
+    if (state === "Retain") return { action: "reject", reason: "liveDeletes" };
+    if (facts.protectedReplacement === true) return { action: "reject", reason: "protectData" };
+    // A team without rights on cluster-scoped objects can never read the policy, and must still be able to destroy.
+    return { action: "delete", reason: applied === "Delete" ? "policy" : "unknown" };
+  }
+  if (state === "Retain") return { action: "retain", reason: "state" };
+  if (facts.protectedReplacement === true) return { action: "reject", reason: "protectData" };
+  if (program === "Retain") return { action: "retain", reason: "program" };
+  if (live.includes("Retain")) return { action: "retain", reason: "live" };
+  if (facts.inUse === "unknown") return { action: "reject", reason: "mayBeInUse" };
+  if ([state, program, ...live].includes("unknown")) return { action: "retain", reason: "unknown" };
+  return { action: "delete", reason: "policy" };
+}
+
+/** The policy that a controller applies. Rook resets an ObjectBucket from its class, so all objects must retain. */
+export function controllerPolicy(live: readonly ObservedPolicy[]): ObservedPolicy {
+  if (live.includes("Delete")) return "Delete";
+  return live.length === 0 || live.includes("unknown") ? "unknown" : "Retain";
+}
+
+/** Reads a policy field. Any other value, such as a secret or an unknown value in a preview, is `unknown`. */
+export function observedPolicy(value: unknown): ObservedPolicy {
+  return value === "Retain" || value === "Delete" ? value : "unknown";
+}
+
+/**
+ * The worst case, for callers that predict a deletion instead of performing it. The provider may know the facts that a
+ * preview hides.
+ */
+export function mayLoseData(decision: DeletionDecision): boolean {
+  return decision.action !== "retain" || decision.reason === "unknown";
+}
