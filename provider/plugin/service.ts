@@ -97,6 +97,8 @@ export function providerService(
     checkConfig: unary((request: messages.CheckRequest) =>
       new messages.CheckResponse().setInputs(request.getNews()),
     ),
+    // The engine falls back to `checkConfig`.
+    checkConfig2: unimplemented("CheckConfig2"),
     diffConfig: unary(() =>
       new messages.DiffResponse().setChanges(messages.DiffResponse.DiffChanges.DIFF_NONE),
     ),
