@@ -1,6 +1,5 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { fromProgram } from "../../provider/pulumi/sdk-workarounds";
 import { isRecord } from "../../provider/util/values";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { DeletionGuard } from "../../provider/resources/kubernetes/deletion-guard";
@@ -194,12 +193,7 @@ export function customResource(
     customTimeouts: { delete: deleteTimeout },
     ...(provider === undefined ? {} : { provider }),
   };
-  const undo = fromProgram();
-  try {
-    return new k8s.apiextensions.CustomResource(logicalName, { apiVersion, kind, metadata, ...fields }, opts);
-  } finally {
-    undo();
-  }
+  return new k8s.apiextensions.CustomResource(logicalName, { apiVersion, kind, metadata, ...fields }, opts);
 }
 
 /**

@@ -2,7 +2,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { programInputs } from "./program-inputs";
-import { fromProgram } from "./sdk-workarounds";
 import { dynamicPrefix } from "../util/type-token";
 import { withCode } from "../util/errors";
 
@@ -38,20 +37,15 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         ),
       );
     }
-    const undo = fromProgram();
-    try {
-      super(
-        `${dynamicPrefix}${module}:${type}`,
-        name,
-        {
-          ...programInputs(props, ignoredInternally(opts ?? {})),
-          __provider: `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`,
-        },
-        opts,
-      );
-    } finally {
-      undo();
-    }
+    super(
+      `${dynamicPrefix}${module}:${type}`,
+      name,
+      {
+        ...programInputs(props, ignoredInternally(opts ?? {})),
+        __provider: `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`,
+      },
+      opts,
+    );
     for (const property of Object.keys(props).filter(isStoredSeparately)) {
       Object.defineProperty(this, property, {
         get: (): unknown => Reflect.get(this, hiddenName(property)),

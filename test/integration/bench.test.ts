@@ -42,7 +42,7 @@ describe("the cost of a claim with its access", function () {
 
   const claims = (n: number) => ({ ...quickProgram, BENCH_CLAIMS: String(n) });
 
-  it("is at most ten resources and 36 KB of state, with a one-line provider and source positions in the program", async () => {
+  it("is at most ten resources and 36 KB of state, with a one-line provider", async () => {
     await measure(stack, ["up", "--yes", "--skip-preview"], claims(1));
     const one = await stateSize(stack);
     await measure(stack, ["up", "--yes", "--skip-preview"], claims(2));
@@ -51,16 +51,6 @@ describe("the cost of a claim with its access", function () {
     assert.ok(sizeOf(shape) <= most.resources, JSON.stringify(shape));
     assert.ok(two.bytes - one.bytes <= most.stateBytes, `${two.bytes - one.bytes} bytes`);
     assert.ok(two.providerBytes <= most.providerBytes, `${two.providerBytes} bytes`);
-    // Stack frames from this package, the SDK and the module loader would add a kilobyte per resource.
-    const positions = two.resources
-      .filter(({ urn }) => urn.includes("::cosi:objectstorage:"))
-      .map((resource) => Reflect.get(resource, "stackTrace") as { sourcePosition?: string }[]);
-    assert.ok(positions.length > 10);
-    for (const frames of positions) {
-      const [only, ...others] = frames.map(({ sourcePosition = "" }) => sourcePosition);
-      assert.match(only ?? "", /^project:\/\/\/index\.ts#\d+,\d+$/);
-      assert.deepEqual(others, []);
-    }
     await measure(stack, ["destroy", "--yes", "--skip-preview"]);
   });
 
