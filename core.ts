@@ -15,6 +15,7 @@ export {
   type ExistingDeploymentAccount,
 } from "./provider/resources/deployment-access/deployment-access";
 export type { RevokeNotFound } from "./provider/run/deletion";
+export type { Suggested } from "./provider/util/suggested";
 export type { DeletionPolicy } from "./provider/resources/bucket/state";
 export type {
   AccessMode,

@@ -5,6 +5,8 @@ import type { ReleasePolicy } from "../../provider/models/cosi-proposals/protoco
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Suggested } from "../../provider/util/suggested";
 import { resolveProvisioner } from "../cosi-proposals/driver-name";
 import { policyWarnings, retainOnly, validReleasePolicy } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -40,14 +42,14 @@ export interface BucketClassArgs extends ProvisionerArgs, MetadataArgs, ClusterA
    *
    * @default "rw"
    */
-  accessMode?: pulumi.Input<string>;
+  accessMode?: pulumi.Input<Suggested<AccessMode>>;
   /**
    * Whether deleting a Bucket retains the bucket and its data (`Retain`) or deletes them (`Delete`). Existing
    * buckets are always retained.
    *
    * @default "Retain"
    */
-  releasePolicy?: pulumi.Input<string>;
+  releasePolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Identifies an existing bucket by `bucketName` (`containerName` for `azureBlob`). Optional fields are `region`,
    * `endpoint`, `accessKeyId`, `userName` and `signatureVersion` for s3, `projectId` and `serviceAccount` for gcs,

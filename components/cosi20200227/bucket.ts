@@ -16,6 +16,8 @@ import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { select } from "../../provider/util/select";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Suggested } from "../../provider/util/suggested";
 import { nameOfDriver } from "../cosi-proposals/driver-name";
 import { backendName, isSet, validPrefix, validProtocol, type ObjectOutputs } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -108,7 +110,7 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs, SecretContentArgs
    *
    * @default the policy that the class had when the bucket was created
    */
-  releasePolicy?: pulumi.Input<string>;
+  releasePolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Rejects a replacement that would delete the bucket. To allow one, set it to `false` in a separate update first.
    *

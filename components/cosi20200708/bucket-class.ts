@@ -10,6 +10,8 @@ import {
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Suggested } from "../../provider/util/suggested";
 import { policyWarnings, validProtocol, validReleasePolicy } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
 import {
@@ -56,7 +58,7 @@ export interface BucketClassArgs extends ProvisionerArgs, ParametersArgs, Metada
    *
    * @default "Retain"
    */
-  releasePolicy?: pulumi.Input<string>;
+  releasePolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
 }
 
 /**

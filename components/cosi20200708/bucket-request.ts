@@ -11,6 +11,7 @@ import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
+import type { Suggested } from "../../provider/util/suggested";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
 import { backendName, isSet, validProtocol, type ObjectOutputs } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -96,7 +97,7 @@ export interface BucketRequestArgs extends MetadataArgs, ClusterArgs {
    *
    * @default the policy that the class had when the bucket was created
    */
-  releasePolicy?: pulumi.Input<string>;
+  releasePolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Rejects a replacement that would delete the bucket. To allow one, set it to `false` in a separate update first.
    *

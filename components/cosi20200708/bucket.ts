@@ -1,6 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { AdminBucket } from "../../provider/models/cosi-2020-07/admin-bucket";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Suggested } from "../../provider/util/suggested";
 import { retainOnly } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { modelInputs, type MetadataArgs } from "../kubernetes/custom-resource";
@@ -31,7 +33,7 @@ export interface BucketArgs extends ProvisionerArgs, ParametersArgs, MetadataArg
    *
    * @default "Retain"
    */
-  releasePolicy?: pulumi.Input<string>;
+  releasePolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
 }
 
 /**

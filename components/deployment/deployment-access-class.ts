@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AuthenticationType } from "../../provider/contracts/contract";
+import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeAccessClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -10,7 +11,7 @@ import { createScope } from "./installation";
 /** Arguments of an access class. */
 export interface DeploymentAccessClassArgs extends ClassDriverArgs, MetadataArgs, ClusterArgs {
   /** How workloads authenticate: `Key`, or `IAM` for service accounts. */
-  authenticationType: pulumi.Input<string>;
+  authenticationType: pulumi.Input<Suggested<AuthenticationType>>;
   /**
    * Parameters for the driver, sent unchanged when access is granted.
    *

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
+import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeBucketClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -15,7 +16,7 @@ export interface DeploymentClassArgs extends ClassDriverArgs, MetadataArgs, Clus
    *
    * @default "Retain"
    */
-  deletionPolicy?: pulumi.Input<string>;
+  deletionPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Parameters for the driver, sent unchanged when a deployment is created.
    *

@@ -4,6 +4,8 @@ import { RequestBinding } from "../../provider/models/deployment/request-binding
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Suggested } from "../../provider/util/suggested";
 import {
   bindingIgnorePaths,
   claimBucket,
@@ -61,7 +63,7 @@ export interface DeploymentRequestArgs extends MetadataArgs, ClusterArgs {
    *
    * @default the policy that the class had when the deployment was created
    */
-  deletionPolicy?: pulumi.Input<string>;
+  deletionPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Rejects a replacement that would delete the deployment. To allow one, first apply `false` in a separate update.
    *

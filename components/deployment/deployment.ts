@@ -1,6 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { select } from "../../provider/util/select";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Suggested } from "../../provider/util/suggested";
 import type { StaticSource } from "../claimed/source";
 import { requireRetain, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -40,7 +42,7 @@ export interface DeploymentArgs extends MetadataArgs, ClusterArgs {
    *
    * @default "Retain"
    */
-  deletionPolicy?: pulumi.Input<string>;
+  deletionPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
 }
 
 /**

@@ -5,6 +5,8 @@ import type { Dialect } from "../../provider/models/objectbucket/status";
 import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { RevokeNotFound } from "../../provider/run/deletion";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Suggested } from "../../provider/util/suggested";
 import type { AdditionalBucketClaim } from "../claimed/additional-claims";
 import type { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
@@ -211,7 +213,7 @@ export interface ObjectBucketClaimArgs
    *
    * @default the policy that the class had when the bucket was created
    */
-  reclaimPolicy?: pulumi.Input<string>;
+  reclaimPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Rejects a replacement that would delete the bucket. To allow one, first apply `false` in a separate update.
    *

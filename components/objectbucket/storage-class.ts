@@ -12,6 +12,8 @@ import { storageClassKind } from "../../provider/models/objectbucket/kinds";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Suggested } from "../../provider/util/suggested";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { rejectInMode, type ModeArgs } from "../kubernetes/controller-mode";
 import {
@@ -71,7 +73,7 @@ export interface StorageClassArgs extends MetadataArgs, ClusterArgs, ModeArgs {
    *
    * @default "Retain"
    */
-  reclaimPolicy?: pulumi.Input<string>;
+  reclaimPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Keys that claims of this class may have in `additionalConfig`. They are not written to any object in the cluster.
    *

@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { AuthenticationType } from "../../provider/contracts/contract";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeAccessClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -18,7 +19,7 @@ export interface BucketAccessClassArgs
 export interface BucketAccessClassOptions
   extends Partial<ClassDriverArgs>, ModeArgs, MetadataArgs, ClusterArgs {
   /** How workloads authenticate: `Key`, or `IAM` for service accounts. */
-  authenticationType: pulumi.Input<string>;
+  authenticationType: pulumi.Input<Suggested<AuthenticationType>>;
   /**
    * Parameters for the driver, sent unchanged when access is granted.
    *

@@ -10,6 +10,8 @@ import {
 } from "../../provider/resources/bucket-access/bucket-access";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { select } from "../../provider/util/select";
+import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
+import type { Suggested } from "../../provider/util/suggested";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/additional-claims";
 import type { ClaimBucket } from "../claimed/bucket-object";
@@ -85,7 +87,7 @@ export interface BucketAccessOptions extends MetadataArgs, ClusterArgs, Controll
    *
    * @default the protocol of the credentials that the driver returns
    */
-  protocol?: pulumi.Input<string>;
+  protocol?: pulumi.Input<Suggested<ApiProtocol>>;
   /**
    * ServiceAccount that gets access; required with authentication type `IAM`.
    *

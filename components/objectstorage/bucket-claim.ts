@@ -10,6 +10,9 @@ import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
+import type { Suggested } from "../../provider/util/suggested";
 import {
   bindingIgnorePaths,
   claimBucket,
@@ -77,14 +80,14 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs, ModeArgs, Co
    */
   driver?: Driver;
   /** Protocols that the bucket must support: `S3`, `Azure` or `GCP`. */
-  protocols: pulumi.Input<pulumi.Input<string>[]>;
+  protocols: pulumi.Input<pulumi.Input<Suggested<ApiProtocol>>[]>;
   /**
    * Whether deleting the claim deletes the bucket: `Retain` or `Delete`. Overrides the class and changes in place,
    * without a driver call. Not allowed for an existing bucket, which is always retained.
    *
    * @default the policy that the class had when the bucket was created
    */
-  deletionPolicy?: pulumi.Input<string>;
+  deletionPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Rejects a replacement that would delete the bucket. To allow one, first apply `false` in a separate update.
    *

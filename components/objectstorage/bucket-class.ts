@@ -3,6 +3,7 @@ import type { Mode } from "../../provider/kubernetes/mode";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeBucketClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -21,7 +22,7 @@ export interface BucketClassOptions extends Partial<ClassDriverArgs>, ModeArgs, 
    *
    * @default "Retain"
    */
-  deletionPolicy?: pulumi.Input<string>;
+  deletionPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
    * Parameters for the driver, sent unchanged when a bucket is created.
    *

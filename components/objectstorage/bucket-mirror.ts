@@ -4,6 +4,8 @@ import { bucketKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { BucketArgs as DriverBucketArgs } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
+import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
+import type { Suggested } from "../../provider/util/suggested";
 import { ComponentResource } from "../kubernetes/component-resource";
 import {
   asInput,
@@ -46,7 +48,7 @@ export interface BucketMirrorArgs extends MetadataArgs, ClusterArgs {
    *
    * @default ["S3"]
    */
-  protocols?: pulumi.Input<pulumi.Input<string>[]>;
+  protocols?: pulumi.Input<pulumi.Input<Suggested<ApiProtocol>>[]>;
 }
 
 /** Arguments that a bucket shares with its mirror. */

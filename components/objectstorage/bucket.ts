@@ -3,6 +3,9 @@ import type { BucketSettings } from "../../provider/contracts/extension/settings
 import type { Mode } from "../../provider/kubernetes/mode";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
+import type { Suggested } from "../../provider/util/suggested";
 import type { StaticSource } from "../claimed/source";
 import { requireRetain, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -34,7 +37,7 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
   /** ID of the bucket in the backend. */
   existingBucketId: pulumi.Input<string>;
   /** Protocols that the bucket must support: `S3`, `Azure` or `GCP`. */
-  protocols: pulumi.Input<pulumi.Input<string>[]>;
+  protocols: pulumi.Input<pulumi.Input<Suggested<ApiProtocol>>[]>;
   /**
    * Reserves the Bucket for one claim.
    *
@@ -58,7 +61,7 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
    *
    * @default "Retain"
    */
-  deletionPolicy?: pulumi.Input<string>;
+  deletionPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
 }
 
 /**

@@ -14,6 +14,7 @@ export type { ClusterArgs } from "../kubernetes/installation";
 export { install, type InstallArgs } from "./installation";
 export { InvalidArgumentError } from "../kubernetes/validation";
 export type { BucketNameFormat } from "../../provider/models/objectstorage-v1alpha1/bucket-name";
+export type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
 export type { BucketInfoName } from "../secrets/bucket-info";
 export type { ExtraKeys } from "../secrets/extra-keys";
 export type { AdditionalBucketClaim } from "../claimed/additional-claims";

@@ -14,7 +14,7 @@ export class FailedResourceError extends Error {
     message: string,
     readonly id: string,
     readonly properties: Readonly<Record<string, unknown>>,
-    options?: ErrorOptions,
+    options?: { cause?: unknown },
   ) {
     super(message, options);
     this.reasons = [message];
@@ -35,11 +35,7 @@ export function withProperties(
  * Records that no backend object exists. The resource stays in the state so that its Kubernetes objects are
  * cleaned up.
  */
-export function withNothingCreated({
-  message,
-  id,
-  properties,
-  cause,
-}: FailedResourceError): FailedResourceError {
+export function withNothingCreated(error: FailedResourceError): FailedResourceError {
+  const { message, id, properties, cause } = error;
   return new FailedResourceError(message, id, { ...properties, nothingMade: true }, { cause });
 }

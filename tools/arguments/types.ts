@@ -47,7 +47,9 @@ export class ArgumentTypes {
   }
 
   #ofOne(type: ts.Type): ValueType {
-    if ((type.flags & ts.TypeFlags.StringLike) !== 0) return { type: "string" };
+    // `Suggested` has the intersection `string & {}`.
+    const parts = type.isIntersection() ? type.types : [type];
+    if (parts.some(({ flags }) => (flags & ts.TypeFlags.StringLike) !== 0)) return { type: "string" };
     if ((type.flags & ts.TypeFlags.NumberLike) !== 0) return { type: "number" };
     if ((type.flags & ts.TypeFlags.BooleanLike) !== 0) return { type: "boolean" };
     const resource = this.#resource(type);

@@ -11,7 +11,7 @@ export class CosiError extends Error {
   constructor(
     readonly errorCode: ErrorCode,
     readonly detail: string,
-    options?: ErrorOptions,
+    options?: { cause?: unknown },
   ) {
     super(withCode(errorCode, detail), options);
   }

@@ -116,7 +116,8 @@ export class TypeWalker {
         names.add(wrappers.get(wrapper.symbol.name) ?? "");
         for (const inner of checker.getTypeArguments(wrapper as ts.TypeReference).slice(0, 1))
           pending.add(inner);
-      } else if (!parts.every(({ flags }) => flags & ts.TypeFlags.Object))
+      } else if (parts.some(({ flags }) => flags & ts.TypeFlags.String)) names.add("string");
+      else if (!parts.every(({ flags }) => flags & ts.TypeFlags.Object))
         names.add(checker.typeToString(type));
       else if (ancestors.includes(type)) names.add("recursive");
       else if (checker.isArrayLikeType(type)) {
