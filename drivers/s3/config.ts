@@ -64,7 +64,8 @@ export interface Config {
 /** Where the driver listens (specification: Environment Variables). */
 const ENDPOINT_VARIABLE = "COSI_ENDPOINT";
 
-const DEFAULT_DRIVER_NAME = "s3.pulumi-cosi.dev";
+/** The name without `S3_DRIVER_NAME`. */
+export const DEFAULT_DRIVER_NAME = "s3.pulumi-cosi.dev";
 
 /** Variables that point the AWS SDK to credentials outside the environment. */
 const CREDENTIAL_SOURCES = [
@@ -92,6 +93,13 @@ const OTHER_ENDPOINTS = [
 export function readConfig(env: Environment): Config {
   return {
     socket: readSocketConfig(env, ENDPOINT_VARIABLE, "S3_DRIVER_SOCKET_MODE"),
+    ...readDriverConfig(env),
+  };
+}
+
+/** Like {@link readConfig}, for a command that uses the store without serving it. */
+export function readDriverConfig(env: Environment): Omit<Config, "socket"> {
+  return {
     driverName: driverName(env, "S3_DRIVER_NAME", DEFAULT_DRIVER_NAME),
     logLevel: choice(env, "S3_DRIVER_LOG_LEVEL", LOG_LEVELS, "info"),
     store: readStoreConfig(env),

@@ -1,5 +1,6 @@
 import type { S3Client } from "@aws-sdk/client-s3";
 import type { Capability } from "../../../provider/contracts/extension/fields";
+import type { Listing } from "./listing";
 import type { AccessMode } from "./parameters";
 import type { BucketSettings } from "./settings/bucket-settings";
 import type { Tags } from "./tags";
@@ -12,6 +13,7 @@ export interface Backend {
   readonly buckets: BucketStore;
   readonly intents: CreateIntents;
   readonly users: UserStore;
+  readonly listing: Listing;
   /** Absent if `bucketOwner` is unsupported. */
   readonly owners?: BucketOwners;
   /** The features that the store lacks, each with the reason shown to users. */

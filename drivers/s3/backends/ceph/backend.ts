@@ -10,6 +10,7 @@ import type { BackendContext } from "../context";
 import { decodeRecord, encodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
+import { cephListing } from "./listing";
 
 type Call = (
   method: AdminRequest["method"],
@@ -26,6 +27,7 @@ export function cephBackend({ driver, store }: BackendContext, api: AdminApi): B
     buckets: new TaggedBuckets(store),
     intents: userIntents(users, driver),
     users,
+    listing: cephListing(api),
     unsupported: {
       owner: "bucket owners are not supported on Ceph",
       encryption: "bucket encryption is not supported on Ceph",

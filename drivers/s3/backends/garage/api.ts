@@ -19,8 +19,8 @@ export interface GarageBucket {
   readonly quotas: unknown;
 }
 
-/** ListKeys has no paging and returns at most this many keys. */
-const MAX_LISTED_KEYS = 10_000;
+/** ListKeys and ListBuckets have no paging and return at most this many entries. */
+export const MAX_LISTED = 10_000;
 
 /** Garage's admin API v2. */
 export class GarageApi {
@@ -42,10 +42,10 @@ export class GarageApi {
   /** All keys with a label. Key names are not unique. */
   async keys(label: string): Promise<GarageKey[]> {
     const all = list(await this.#get("ListKeys", {}));
-    if (all.length >= MAX_LISTED_KEYS) {
+    if (all.length >= MAX_LISTED) {
       throw new DriverError(
         "failed-precondition",
-        `Garage at ${this.api.endpoint} lists at most ${MAX_LISTED_KEYS} keys, so the driver could miss one; delete unused keys`,
+        `Garage at ${this.api.endpoint} lists at most ${MAX_LISTED} keys, so the driver could miss one; delete unused keys`,
       );
     }
     return all.filter((key) => labelOf(key) === label).map((key) => toKey(key, "id"));
@@ -79,7 +79,8 @@ export class GarageApi {
   }
 }
 
-function labelOf(key: unknown): string {
+/** The first word of a key's name. */
+export function labelOf(key: unknown): string {
   return stringMember(key, "name").split(" ", 1).join("");
 }
 

@@ -6,6 +6,7 @@ import { type AdminApi, member } from "../admin-api";
 import type { BackendContext } from "../context";
 import { GarageApi } from "./api";
 import { GarageBuckets } from "./buckets";
+import { garageListing } from "./listing";
 
 /** Garage 2, through its admin API. */
 export function garageBackend(context: BackendContext, admin: AdminApi): Backend {
@@ -15,6 +16,7 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
     buckets,
     intents: buckets,
     users: garageUsers(api),
+    listing: garageListing(admin),
     unsupported: {
       versioning: "Garage has no versioning",
       policy: "Garage has no bucket policies",

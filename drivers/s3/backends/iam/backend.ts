@@ -3,6 +3,7 @@ import type { Backend } from "../../core/backend";
 import type { BackendContext } from "../context";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
+import { iamListing } from "./listing";
 import { IamOwners } from "./owners";
 import { BucketQuotas } from "./quota";
 import { IamUsers } from "./users";
@@ -16,6 +17,7 @@ export function iamBackend({ driver, config, store, lock, recent }: BackendConte
     buckets: new TaggedBuckets(store, recent),
     intents: userIntents(users, driver),
     users,
+    listing: iamListing(store),
     owners: new IamOwners(users, lock, policyPartition(config)),
     unsupported: {
       maxObjects: "the S3 and IAM APIs have no object quota",

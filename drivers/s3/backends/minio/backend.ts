@@ -12,6 +12,7 @@ import { FOREIGN, decodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
 import { encryptBody } from "./encryption";
+import { minioListing } from "./listing";
 
 type Call = (
   method: AdminRequest["method"],
@@ -29,6 +30,7 @@ export function minioBackend({ driver, store }: BackendContext, api: AdminApi): 
     buckets: new MinioBuckets(store),
     intents: userIntents(users, driver),
     users,
+    listing: minioListing(store, api),
     unsupported: {
       owner: "bucket owners are not supported on MinIO",
       maxObjects: "MinIO has no object quota",

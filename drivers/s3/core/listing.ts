@@ -1,0 +1,21 @@
+import type { Tags } from "./tags";
+
+/** Enumerates a store for `pulumi-cosi inventory`. Sends only read requests. */
+export interface Listing {
+  buckets(): AsyncIterable<ListedPage>;
+  users(): AsyncIterable<ListedPage>;
+}
+
+/** One response of a list request. */
+export interface ListedPage {
+  readonly entries: readonly ListedEntry[];
+  /** Explains why the store omitted entries that no later page contains. */
+  readonly incomplete?: string | undefined;
+}
+
+/** A bucket or a user. */
+export interface ListedEntry {
+  readonly name: string;
+  /** The ownership record, if the response contains it. */
+  readonly record?: Tags;
+}
