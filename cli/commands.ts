@@ -5,12 +5,19 @@ import { exitCodes } from "./exit-codes";
 import { graphCommand } from "./graph/command";
 import { importClaims } from "./import-claims/command";
 import { InputError } from "./input";
+import { inventoryCommand } from "./inventory/command";
 import { printable } from "./printable";
 import { reviewCommand } from "./review/command";
 import { InterruptedError } from "./run-pulumi";
 import { UsageError } from "./usage-error";
 
-const commands: readonly Command[] = [conformance, graphCommand, importClaims, reviewCommand];
+const commands: readonly Command[] = [
+  conformance,
+  graphCommand,
+  importClaims,
+  inventoryCommand,
+  reviewCommand,
+];
 
 function usage(): string {
   const width = Math.max(...commands.map(({ name }) => name.length));

@@ -5,6 +5,8 @@ export const exitCodes = {
   notCompliant: 1,
   /** `import-claims`: some claims were skipped. */
   leftOut: 1,
+  /** `inventory`: the store did not list everything. */
+  incomplete: 1,
   /** `review`: a finding matches `--fail-on`. */
   found: 1,
   usage: 2,

@@ -1,6 +1,7 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { errorText } from "../provider/util/error-text";
+import { isRecord, tryParseJson } from "../provider/util/values";
 
 /** Input that cannot be read or exceeds a limit. */
 export class InputError extends Error {}
@@ -55,6 +56,22 @@ export async function readStreamText(
   } catch {
     throw new InputError(`${source} is not valid ${encoding.toUpperCase()} text. Save it as UTF-8.`);
   }
+}
+
+/**
+ * Parses a JSON object that Pulumi printed.
+ *
+ * @param advice Tells the user what to pass instead.
+ * @throws InputError
+ */
+export function parsePulumiJson(text: string, source: string, advice: string): Record<string, unknown> {
+  // Skip text around the document when stderr is redirected too.
+  const begin = Math.max(text.search(/^\{/m), 0);
+  const end = text.lastIndexOf("\n}");
+  checkJsonDepth(text.slice(begin), source);
+  const document = tryParseJson(text.slice(begin)) ?? tryParseJson(text.slice(begin, end + 2));
+  if (isRecord(document)) return document;
+  throw new InputError(`${source} is not JSON. ${advice}`);
 }
 
 /** Checks the nesting of JSON text before it is parsed. @throws InputError */

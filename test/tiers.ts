@@ -44,7 +44,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration/driver-config", "rejected-create two-stores"),
     ...within("integration/kubernetes", "components objectbucket/storage-class"),
     ...within("integration/objectbucket", "adopted-program examples import-claims"),
-    ...within("integration/stores", "access bench conformance pulumi settings-program"),
+    ...within("integration/stores", "access bench conformance inventory pulumi settings-program"),
     ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),
     ...within("integration/workflows", "failed replace rotation-continued rotation-program"),
   ],

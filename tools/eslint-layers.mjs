@@ -25,6 +25,12 @@ const consumers = {
     "models/objectbucket",
     "models/objectstorage-v1alpha1/kinds",
   ),
+  // Reads a store as the bundled driver does, and validates the settings that it generates.
+  "cli/inventory": [
+    "drivers/common",
+    "drivers/s3",
+    ...provider("driver/s3-settings", "pulumi/check-failures", "resources/bucket/validate-settings"),
+  ],
   // Components declare resources. They use no Kubernetes or driver client, and no run state.
   components: [
     "components",

@@ -1,5 +1,5 @@
 import { isRecord } from "../../provider/util/values";
-import { checkJsonDepth, InputError } from "../input";
+import { InputError, parsePulumiJson } from "../input";
 import { isControlled, normalizeState, normalizeSteps } from "../review/controller";
 import { readPreview, readState, type Links, type PlannedState, type PlannedStep } from "../review/preview";
 import { isAccessType, isDataType } from "../review/resources";
@@ -29,7 +29,11 @@ export interface GraphResource extends Links {
  * @throws InputError
  */
 export function readResources(text: string, source: string): GraphResource[] {
-  const document = parseJson(text, source);
+  const document = parsePulumiJson(
+    text,
+    source,
+    "Pass the complete output of pulumi stack export or pulumi preview --json.",
+  );
   const { deployment, steps } = document;
   if (Array.isArray(steps)) return fromPreview(normalizeSteps(readPreview(text, source)));
   if (isRecord(deployment)) {
@@ -41,21 +45,6 @@ export function readResources(text: string, source: string): GraphResource[] {
   }
   throw new InputError(
     `${source} has neither resources nor steps. Pass the output of pulumi stack export or pulumi preview --json.`,
-  );
-}
-
-function parseJson(text: string, source: string): Record<string, unknown> {
-  // Skip warnings that precede the document when stderr is redirected too.
-  const begin = Math.max(text.search(/^\{/m), 0);
-  checkJsonDepth(text.slice(begin), source);
-  try {
-    const document: unknown = JSON.parse(text.slice(begin));
-    if (isRecord(document)) return document;
-  } catch {
-    // Reported below.
-  }
-  throw new InputError(
-    `${source} is not JSON. Pass the complete output of pulumi stack export or pulumi preview --json.`,
   );
 }
 

@@ -2,6 +2,7 @@ import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
 import { limitsText, maxListMiB, readFileText } from "../input";
 import { printable } from "../printable";
+import { installNote, type WrittenProject } from "../project-folder";
 import { UsageError } from "../usage-error";
 import { readImportArguments, type ImportArguments } from "./arguments";
 import { selectClaims } from "./claims";
@@ -9,7 +10,7 @@ import { readLists, type ClusterLists, type ListText } from "./cluster-lists";
 import { selectCosiClaims } from "./cosi-claims";
 import { ImportError } from "./import-error";
 import { listing } from "./list-text";
-import { writeProject, type WrittenProject } from "./project";
+import { writeProject } from "./project";
 
 const help = `pulumi-cosi import-claims: generate a Pulumi program that adopts existing claims
 
@@ -104,7 +105,7 @@ function summary(
     "pulumi up removes the claims that the program does not declare.",
     driver ? "Stop the operator that serves these claims." : "Keep the controller or operator running.",
     "In that folder, run npm install, pulumi stack init prod, pulumi up and pulumi preview --expect-no-changes.",
-    "pulumi-cosi is not on npm yet: pass its git URL or tarball to npm install.",
+    installNote,
     "",
   ].join("\n");
 }

@@ -1,0 +1,87 @@
+import { canBeBucket } from "../../drivers/s3/core/names";
+import type { Tags } from "../../drivers/s3/core/tags";
+import type { Terminal } from "../command";
+import { InputError } from "../input";
+import { printable } from "../printable";
+import { installNote, writeProjectFolder } from "../project-folder";
+import { readAdoptedSettings } from "./adopted-settings";
+import { type AdoptedBucket, driverArguments, programSource } from "./program";
+import { Progress } from "./progress";
+import type { States } from "./states";
+import { classifyBucket } from "./status";
+import { type OpenStore, attempt } from "./store";
+
+/**
+ * Writes a program that adopts buckets with their current settings.
+ *
+ * @returns the summary.
+ * @throws InputError, without writing anything, if a bucket does not exist.
+ */
+export async function adoptBuckets(
+  store: OpenStore,
+  states: States,
+  { names, folder }: { readonly names: readonly string[]; readonly folder: string },
+  terminal: Terminal,
+  warn: (text: string) => void,
+): Promise<string> {
+  const records = await requireRecords(store, names);
+  const buckets = await readBuckets(store, names, terminal);
+  const source = programSource(driverArguments(store, terminal.environment), buckets);
+  const { project, files } = writeProjectFolder(folder, {
+    description: "Adopted buckets",
+    fallbackName: "adopted-buckets",
+    declarations: { file: "index.ts", text: source, noun: "buckets" },
+  });
+  for (const { name, omitted } of buckets) {
+    const { resource, status } = classifyBucket({ name, record: records.get(name) ?? {} }, states);
+    if (resource !== undefined)
+      warn(`bucket ${name} is managed by ${resource}. Declare its settings in only one program.`);
+    else if (status === "other-stack")
+      warn(
+        `bucket ${name} was created by another stack, which can still change or delete it unless it has retained it.`,
+      );
+    for (const text of omitted) warn(`bucket ${name}: not in settings, and left unchanged: ${text}.`);
+  }
+  return printable(
+    [
+      `Wrote the project ${project} with ${names.length} bucket(s) to ${folder}: ${files.join(", ")}`,
+      "In that folder, run npm install, pulumi stack init and pulumi up, with the same credentials in the environment.",
+      installNote,
+      "",
+    ].join("\n"),
+  );
+}
+
+async function requireRecords({ backend, address }: OpenStore, names: readonly string[]) {
+  const records = new Map<string, Tags>();
+  for (const name of names.filter(canBeBucket)) {
+    const record = await attempt(`read bucket ${name}`, () => backend.buckets.recordOf(name));
+    if (record !== undefined) records.set(name, record);
+  }
+  const missing = names.filter((name) => !records.has(name)).map((name) => JSON.stringify(name));
+  if (missing.length === 0) return records;
+  throw new InputError(
+    `The store at ${address} has no bucket ${missing.join(", ")}. Run pulumi-cosi inventory to list its buckets.`,
+  );
+}
+
+async function readBuckets(
+  { backend }: OpenStore,
+  names: readonly string[],
+  terminal: Terminal,
+): Promise<AdoptedBucket[]> {
+  const probed = await attempt("determine the store's features", async () => backend.probeUnsupported?.());
+  const unsupported = { ...backend.unsupported, ...probed };
+  const progress = new Progress(terminal);
+  const buckets: AdoptedBucket[] = [];
+  try {
+    for (const name of names) {
+      const read = () => readAdoptedSettings(backend, unsupported, name);
+      buckets.push({ name, ...(await attempt(`read the settings of bucket ${name}`, read)) });
+      progress.update("Reading settings", buckets.length, names.length);
+    }
+  } finally {
+    progress.end();
+  }
+  return buckets;
+}

@@ -1,0 +1,56 @@
+import { parseArgs } from "node:util";
+import { errorText } from "../../provider/util/error-text";
+import { UsageError } from "../usage-error";
+
+export interface InventoryArguments {
+  readonly help: false;
+  /** Paths, or `-` for standard input. */
+  readonly states: readonly string[];
+  readonly json: boolean;
+  readonly adopt: { readonly names: readonly string[]; readonly folder: string } | undefined;
+}
+
+const flags = {
+  state: { type: "string", multiple: true },
+  json: { type: "boolean", default: false },
+  adopt: { type: "string", multiple: true },
+  out: { type: "string" },
+  help: { type: "boolean", short: "h", default: false },
+} as const;
+
+/** `--state` and `--adopt` take several values, so that shell patterns work. @throws UsageError */
+export function readInventoryArguments(
+  args: readonly string[],
+): InventoryArguments | { readonly help: true } {
+  const { values, tokens } = parsed(args);
+  if (values.help) return { help: true };
+  const [states, names] = [new Set<string>(), new Set<string>()];
+  let list: Set<string> | undefined;
+  for (const token of tokens) {
+    if (token.kind === "option-terminator") continue;
+    if (token.kind === "option")
+      list = token.name === "state" ? states : token.name === "adopt" ? names : undefined;
+    else if (list === undefined) {
+      throw new UsageError(
+        `Unexpected argument ${JSON.stringify(token.value)}. Pass state files with --state and buckets with --adopt.`,
+      );
+    }
+    if (token.value !== undefined) list?.add(token.value);
+  }
+  const { json, out: folder } = values;
+  if (names.size === 0) {
+    if (folder !== undefined) throw new UsageError("--out requires --adopt with the names of the buckets.");
+    return { help: false, states: [...states], json, adopt: undefined };
+  }
+  if (!folder) throw new UsageError("--adopt requires --out, for example --out adopted.");
+  if (json) throw new UsageError("--json cannot be used with --adopt.");
+  return { help: false, states: [...states], json, adopt: { names: [...names], folder } };
+}
+
+function parsed(args: readonly string[]) {
+  try {
+    return parseArgs({ args: [...args], options: flags, allowPositionals: true, tokens: true });
+  } catch (error) {
+    throw new UsageError(errorText(error));
+  }
+}

@@ -1,0 +1,109 @@
+import type { Command, Terminal } from "../command";
+import { exitCodes } from "../exit-codes";
+import { limitsText, maxStackMiB, readFileText } from "../input";
+import { oneLine, printable } from "../printable";
+import { UsageError } from "../usage-error";
+import { adoptBuckets } from "./adopt";
+import { readInventoryArguments } from "./arguments";
+import { States } from "./states";
+import { classifyAccount, classifyBucket } from "./status";
+import { type OpenStore, type Scan, scanAccounts, scanBuckets, withStore } from "./store";
+import { renderTable } from "./table";
+
+const help = `Usage: pulumi-cosi inventory [--state <file>...] [--json]
+       pulumi-cosi inventory --adopt <bucket>... --out <folder>
+
+List the buckets and accounts of an S3 store, or generate a program that adopts buckets.
+It changes no bucket or account and prints no secrets.
+
+Examples:
+  pulumi stack export | pulumi-cosi inventory --state -
+  pulumi-cosi inventory --state dev.json prod.json --json
+  pulumi-cosi inventory --adopt photos logs --out adopted
+
+Options:
+  --state <file>...     Output of pulumi stack export, or - for standard input
+  --json                Print JSON instead of tables
+  --adopt <bucket>...   Write a program that adopts these buckets with their current settings
+  --out <folder>        Folder for that program. It must not contain another project
+  -h, --help            Show this help
+
+Statuses:
+  managed       In one of the given states
+  orphaned      Created by one of those stacks, but no longer in its state
+  other-stack   Created by another stack, or by one that was destroyed
+  foreign       Not created by a stack through the bundled driver
+
+The store is configured with the variables of cosi-driver-s3:
+  AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY
+  S3_DRIVER_S3_ENDPOINT                            Omit it for Amazon S3
+  S3_DRIVER_ADMIN_ENDPOINT, S3_DRIVER_ADMIN_TOKEN  For Garage, instead of the keys
+
+${limitsText(maxStackMiB)}
+Exit codes: 0 success, 1 the list is incomplete, 2 invalid arguments or variables, 3 the command failed.
+`;
+
+/** `pulumi-cosi inventory`. */
+export const inventoryCommand: Command = {
+  name: "inventory",
+  summary: "List a store's buckets and accounts, or generate a program that adopts buckets",
+  help,
+  run: async (args, terminal) => {
+    const options = readInventoryArguments(args);
+    if (options.help) {
+      terminal.out(help);
+      return exitCodes.ok;
+    }
+    const states = await readStates(options.states, terminal);
+    const warn = (text: string) => {
+      terminal.err(`warning: ${printable(oneLine(text))}\n`);
+    };
+    states.warnings.forEach(warn);
+    return withStore(terminal.environment, async (store) => {
+      if (options.adopt === undefined) return list(store, states, options.json, terminal, warn);
+      terminal.out(await adoptBuckets(store, states, options.adopt, terminal, warn));
+      return exitCodes.ok;
+    });
+  },
+};
+
+async function readStates(files: readonly string[], { input }: Terminal): Promise<States> {
+  const states = new States();
+  for (const file of files) {
+    if (file !== "-") states.add(await readFileText(file, maxStackMiB), file);
+    else if (input !== undefined) states.add(await input(maxStackMiB), "the input");
+    else
+      throw new UsageError("Nothing is piped in for --state -. Pipe in pulumi stack export, or pass a file.");
+  }
+  return states;
+}
+
+async function list(
+  store: OpenStore,
+  states: States,
+  json: boolean,
+  terminal: Terminal,
+  warn: (text: string) => void,
+): Promise<number> {
+  const scans = {
+    buckets: await scanBuckets(store, terminal),
+    accounts: await scanAccounts(store, terminal),
+  };
+  const buckets = scans.buckets.entries.map((entry) => classifyBucket(entry, states));
+  const accounts = scans.accounts.entries.map((entry) => classifyAccount(entry, states));
+  const incomplete = Object.entries<Scan>(scans).flatMap(([noun, scan]) =>
+    scan.incomplete === undefined ? [] : `The list of ${noun} is incomplete: ${scan.incomplete}.`,
+  );
+  incomplete.forEach(warn);
+  const unreadable = [...buckets, ...accounts].filter(({ problem }) => problem !== undefined).length;
+  if (unreadable > 0)
+    warn(
+      `${unreadable} ownership record(s) could not be read. They count as foreign unless a state has them.`,
+    );
+  terminal.out(
+    json
+      ? `${JSON.stringify({ store: store.address, buckets, accounts, incomplete }, undefined, 2)}\n`
+      : `${renderTable("bucket", buckets)}\n${renderTable("account", accounts)}`,
+  );
+  return incomplete.length === 0 ? exitCodes.ok : exitCodes.incomplete;
+}

@@ -1,0 +1,129 @@
+import { accountNameOf } from "../../drivers/s3/contracts/cosi-2020-07/account-name";
+import { plainUserName } from "../../drivers/s3/core/user-names";
+import { ownerOf } from "../../provider/contracts/metadata";
+import { resourceTypes, typeName } from "../../provider/models/descriptors";
+import { isRecord, isSecretOutput, tryParseJson } from "../../provider/util/values";
+import { InputError, parsePulumiJson } from "../input";
+import { readState } from "../review/preview";
+import { grantsAtCreate, typeOfUrn } from "../review/resources";
+import { hiddenOrValue, isHidden, knownProperties, readable } from "../review/values";
+
+/** A resource that refers to a bucket or an account. */
+export interface StateResource {
+  readonly urn: string;
+  /** The owner that the store must have recorded. Undefined for an adopted resource, or if the state hides it. */
+  readonly owner: string | undefined;
+}
+
+/** The buckets, accounts and owners of the given states. */
+export class States {
+  /** By bucket name. */
+  readonly buckets = new Index();
+  /** By user name, in the form of {@link plainUserName}. */
+  readonly users = new Index();
+  /** By the account name of the grant, which is known even if the grant was interrupted. */
+  readonly grants = new Index();
+  /** By bucket name: the `cosi-2020-02` buckets, whose user names are secret. */
+  readonly bucketAccounts = new Index();
+  /** The `project/stack` of each owner. */
+  readonly owners = new Map<string, string>();
+  readonly warnings: string[] = [];
+
+  /**
+   * Adds the output of `pulumi stack export`, or a checkpoint file of a state backend.
+   *
+   * @throws InputError
+   */
+  add(text: string, source: string): void {
+    const resources = resourcesIn(text, source);
+    const hidden = resources.filter((resource) => !this.#addResource(resource));
+    if (resources.length === 0) {
+      this.warnings.push(
+        `${source} has no resources. Buckets that a destroyed stack retained are listed as other-stack.`,
+      );
+    } else if (hidden.length > 0) {
+      this.warnings.push(
+        `${source} has ${hidden.length} resource(s) with a secret driver or id, so some statuses may be wrong. ` +
+          "Pipe in pulumi stack export --show-secrets with --state -.",
+      );
+    }
+  }
+
+  /** @returns false if a value that identifies the resource is encrypted. */
+  #addResource(resource: Readonly<Record<string, unknown>>): boolean {
+    const urn = String(resource["urn"]);
+    const type = typeOfUrn(urn);
+    const descriptor = resourceTypes.get(type);
+    if (descriptor === undefined || typeName(type).startsWith("Deployment")) return true;
+    const state = readState(resource, type);
+    const properties = knownProperties(state);
+    const at = (path: string) => hiddenOrValue(properties, path);
+    const texts = (...paths: string[]) => paths.flatMap((path) => readable(at(path)) ?? []);
+
+    // The Driver and the stack id outlive the buckets that were removed from the program.
+    const [stack = "", project = ""] = urn.slice("urn:pulumi:".length).split("::");
+    const [stackId] = texts("objects.kubernetes.stackId", "kubernetes.stackId", "stackId");
+    const [seed] = texts("driver.ownerSeed", "driver.seed", "seed");
+    const source = stackId ?? seed;
+    const owner = source === undefined ? undefined : ownerOf({ seed: source });
+    if (owner !== undefined) this.owners.set(owner, `${project}/${stack}`);
+    if (descriptor.manages === undefined) return true;
+
+    const isAdopted =
+      descriptor.controlled !== undefined ||
+      at("adopted") === true ||
+      [at("existingBucketId"), at("existingAccount")].some((value) => value !== undefined);
+    const entry = { urn, owner: isAdopted ? undefined : owner };
+    // The resource id of a bucket or an access is the name that was sent to the driver.
+    const sent = descriptor.controlled === undefined ? (readable(state.id) ?? texts("name")[0]) : undefined;
+    if (descriptor.manages === "data") {
+      const name = texts("bucketId", "bucketName")[0] ?? sent;
+      this.buckets.add(name, entry);
+      if (grantsAtCreate(state)) this.bucketAccounts.add(name, { urn, owner });
+      return name !== undefined ? !isHidden(at("driver")) : !isHidden(at("bucketName"));
+    }
+    const [accountId] = texts("accountId");
+    this.users.add(accountId && plainUserName(accountId), entry);
+    this.grants.add(sent, entry);
+    const [bucketId] = texts("bucketId");
+    if (sent !== undefined && bucketId !== undefined) this.grants.add(accountNameOf(bucketId, sent), entry);
+    return !isHidden(at("driver")) && (sent !== undefined || !isHidden(at("accountId")));
+  }
+}
+
+class Index {
+  readonly #byName = new Map<string, StateResource[]>();
+
+  add(name: string | undefined, resource: StateResource): void {
+    if (name !== undefined) this.#byName.set(name, [...this.get(name), resource]);
+  }
+
+  get(name: string | undefined): readonly StateResource[] {
+    return (name === undefined ? undefined : this.#byName.get(name)) ?? [];
+  }
+}
+
+/** Includes the resources of interrupted operations, which the next update completes. */
+function resourcesIn(text: string, source: string): Record<string, unknown>[] {
+  const advice = "Pass the complete output of pulumi stack export.";
+  const { deployment, checkpoint } = parsePulumiJson(text, source, advice);
+  const snapshot = isRecord(checkpoint) ? (checkpoint["latest"] ?? {}) : deployment;
+  const { resources, pending_operations: operations } = isRecord(snapshot) ? snapshot : {};
+  const [current, pending] = [resources ?? [], operations ?? []];
+  if (isRecord(snapshot) && Array.isArray(current) && Array.isArray(pending)) {
+    const all: unknown[] = [current, pending.map((each) => hiddenOrValue(each, "resource"))].flat();
+    if (all.every((each) => isRecord(each) && typeof each["urn"] === "string"))
+      return all.map(withoutSecretWrappers).filter(isRecord);
+  }
+  throw new InputError(`${source} is not the state of a Pulumi stack. ${advice}`);
+}
+
+/** Unwraps the secrets of `--show-secrets`. Encrypted ones stay hidden. */
+function withoutSecretWrappers(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutSecretWrappers);
+  if (!isRecord(value)) return value;
+  const { plaintext } = value;
+  if (isSecretOutput(value) && typeof plaintext === "string")
+    return withoutSecretWrappers(tryParseJson(plaintext));
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withoutSecretWrappers(part)]));
+}

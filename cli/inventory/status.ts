@@ -1,0 +1,58 @@
+import { TAG } from "../../drivers/s3/core/tags";
+import { plainUserName } from "../../drivers/s3/core/user-names";
+import type { StateResource, States } from "./states";
+import type { StoredEntry } from "./store";
+
+/** In the order of the table. */
+export const statuses = ["orphaned", "other-stack", "foreign", "managed"] as const;
+
+export type Status = (typeof statuses)[number];
+
+/** A bucket or an account in the output. Absent values are omitted. */
+export interface InventoryEntry {
+  readonly name: string;
+  readonly status: Status;
+  /** The URN of the resource that manages it. */
+  readonly resource?: string | undefined;
+  /** The `project/stack` of the given state that created it. */
+  readonly stack?: string | undefined;
+  /** The owner id in its record. */
+  readonly owner?: string | undefined;
+  /** The driver that created it. */
+  readonly driver?: string | undefined;
+  /** The bucket that an account was granted for. */
+  readonly bucket?: string | undefined;
+  /** Why its record could not be read. */
+  readonly problem?: string | undefined;
+}
+
+export function classifyBucket(bucket: StoredEntry, states: States): InventoryEntry {
+  return classify(bucket, states.buckets.get(bucket.name), states);
+}
+
+export function classifyAccount(account: StoredEntry, states: States): InventoryEntry {
+  const { name, record } = account;
+  const bucket = record[TAG.bucket];
+  const resources = [
+    ...states.users.get(plainUserName(name)),
+    ...states.grants.get(record[TAG.account]),
+    ...states.bucketAccounts.get(bucket).filter(({ owner }) => owner === record[TAG.owner]),
+  ];
+  return { ...classify(account, resources, states), bucket };
+}
+
+function classify(
+  { name, record, problem }: StoredEntry,
+  resources: readonly StateResource[],
+  states: States,
+): InventoryEntry {
+  const owner = record[TAG.owner];
+  const stack = owner === undefined ? undefined : states.owners.get(owner);
+  const isOtherStack = owner !== undefined && stack === undefined;
+  // If another stack owns it, the state created its namesake in another store, or has lost the bucket to that stack.
+  const candidates = resources.filter((resource) => !isOtherStack || resource.owner === undefined);
+  const resource = candidates.find((candidate) => candidate.owner !== undefined) ?? candidates[0];
+  const unmanaged = isOtherStack ? "other-stack" : stack === undefined ? "foreign" : "orphaned";
+  const status = resource === undefined ? unmanaged : "managed";
+  return { name, status, resource: resource?.urn, stack, owner, driver: record[TAG.driver], problem };
+}

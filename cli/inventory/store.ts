@@ -1,0 +1,156 @@
+import { ConfigError } from "../../drivers/common/config-error";
+import type { Environment } from "../../drivers/common/environment";
+import { createLog } from "../../drivers/common/log";
+import { amazonS3Url } from "../../drivers/s3/aws-partition";
+import { selectBackend } from "../../drivers/s3/backends/select";
+import { type StoreConfig, readDriverConfig, usesDefaultCredentials } from "../../drivers/s3/config";
+import type { Backend } from "../../drivers/s3/core/backend";
+import type { ListedEntry, ListedPage } from "../../drivers/s3/core/listing";
+import { RecentWrites } from "../../drivers/s3/core/recent-writes";
+import { connectStore, requireDefaultCredentials } from "../../drivers/s3/core/store";
+import { isOfOtherRegion, kindOf, reasonOf } from "../../drivers/s3/core/store-error";
+import { TAG, type Tags } from "../../drivers/s3/core/tags";
+import { isDriversUserName } from "../../drivers/s3/core/user-names";
+import { KeyedLock } from "../../provider/util/locks";
+import { InputError } from "../input";
+import { InterruptedError } from "../run-pulumi";
+import { UsageError } from "../usage-error";
+import { Progress, type ProgressTerminal } from "./progress";
+
+/** A bucket or a user, with its ownership record. */
+export interface StoredEntry {
+  readonly name: string;
+  readonly record: Tags;
+  /** Why the record could not be read. It is then empty. */
+  readonly problem?: string;
+}
+
+/** A store, reached with the configuration of `cosi-driver-s3`. */
+export interface OpenStore {
+  readonly address: string;
+  readonly driverName: string;
+  readonly config: StoreConfig;
+  readonly backend: Backend;
+}
+
+/** The entries of a store, and why some are missing. */
+export interface Scan {
+  readonly entries: readonly StoredEntry[];
+  readonly incomplete: string | undefined;
+}
+
+const concurrentRequests = 16;
+
+/** Connects for the duration of a task. @throws UsageError for a wrong variable; InputError if the store fails. */
+export async function withStore<T>(env: Environment, task: (store: OpenStore) => Promise<T>): Promise<T> {
+  const { driverName, config, log } = await configure(env);
+  const store = connectStore(config, log);
+  const address = config.s3Endpoint ?? amazonS3Url(config.region);
+  try {
+    const context = {
+      driver: driverName,
+      config,
+      store,
+      log,
+      lock: new KeyedLock(),
+      recent: new RecentWrites(),
+    };
+    const backend = await attempt(`connect to ${address}`, () => selectBackend(context));
+    return await task({ address, driverName, config, backend });
+  } finally {
+    store.s3.destroy();
+  }
+}
+
+async function configure(env: Environment) {
+  try {
+    const { driverName, logLevel, store: config } = readDriverConfig(env);
+    const log = createLog(logLevel);
+    if (usesDefaultCredentials(env)) await requireDefaultCredentials(config, log);
+    return { driverName, config, log };
+  } catch (error) {
+    throw error instanceof ConfigError ? new UsageError(`${error.message}.`) : error;
+  }
+}
+
+/** Runs store requests, and reports their failure as an InputError. */
+export async function attempt<T>(action: string, requests: () => Promise<T>): Promise<T> {
+  try {
+    return await requests();
+  } catch (error) {
+    if (error instanceof InterruptedError || error instanceof InputError) throw error;
+    throw new InputError(`Cannot ${action}: ${reasonOf(error)}`, { cause: error });
+  }
+}
+
+export function scanBuckets({ backend }: OpenStore, terminal: ProgressTerminal): Promise<Scan> {
+  return attempt("list the buckets", () =>
+    scan("buckets", backend.listing.buckets(), (name) => backend.buckets.recordOf(name), terminal),
+  );
+}
+
+/** Omits the users that only hold a bucket's record. A missing permission to list users is no failure. */
+export function scanAccounts({ backend }: OpenStore, terminal: ProgressTerminal): Promise<Scan> {
+  // The driver's permissions may be limited to its own users.
+  const recordOf = async (name: string) => (isDriversUserName(name) ? backend.users.recordOf(name) : {});
+  return attempt("list the accounts", async () => {
+    try {
+      const { entries, incomplete } = await scan("accounts", backend.listing.users(), recordOf, terminal);
+      const isAccount = ({ record }: StoredEntry) => !(TAG.driver in record) || TAG.account in record;
+      return { entries: entries.filter(isAccount), incomplete };
+    } catch (error) {
+      if (kindOf(error) !== "permission-denied") throw error;
+      return { entries: [], incomplete: reasonOf(error) };
+    }
+  });
+}
+
+/** Lists all pages, then reads the records. Entries that were deleted in between are omitted. */
+export async function scan(
+  noun: string,
+  pages: AsyncIterable<ListedPage>,
+  recordOf: (name: string) => Promise<Tags | undefined>,
+  terminal: ProgressTerminal,
+): Promise<Scan> {
+  const progress = new Progress(terminal);
+  const listed: ListedEntry[] = [];
+  const entries: StoredEntry[] = [];
+  let incomplete: string | undefined;
+  try {
+    for await (const page of pages) {
+      for (const entry of page.entries) listed.push(entry);
+      incomplete ??= page.incomplete;
+      progress.update(`Listing ${noun}`, listed.length);
+    }
+    const total = listed.length;
+    let done = 0;
+    const worker = async (): Promise<void> => {
+      for (let next = listed.pop(); next !== undefined; next = listed.pop()) {
+        const entry = await withRecord(next, recordOf);
+        if (entry !== undefined) entries.push(entry);
+        progress.update(`Reading ${noun}`, ++done, total);
+      }
+    };
+    await Promise.all(Array.from({ length: concurrentRequests }, worker));
+  } finally {
+    // After a failure, this stops the other workers.
+    listed.length = 0;
+    progress.end();
+  }
+  return { entries: entries.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))), incomplete };
+}
+
+async function withRecord(
+  { name, record: listed }: ListedEntry,
+  recordOf: (name: string) => Promise<Tags | undefined>,
+): Promise<StoredEntry | undefined> {
+  try {
+    const record = listed ?? (await recordOf(name));
+    return record && { name, record };
+  } catch (error) {
+    if (isOfOtherRegion(error)) return { name, record: {}, problem: "it is in another region" };
+    // A temporary failure must not turn a stack's bucket into a foreign one.
+    if (!["permission-denied", "invalid-argument"].includes(kindOf(error))) throw error;
+    return { name, record: {}, problem: reasonOf(error) };
+  }
+}

@@ -1,0 +1,41 @@
+import { oneLine, printable } from "../printable";
+import { type InventoryEntry, statuses } from "./status";
+
+/** One table with a summary line. Entries that need attention come first. */
+export function renderTable(noun: "bucket" | "account", entries: readonly InventoryEntry[]): string {
+  const groups = statuses.map(
+    (status) => [status, entries.filter((entry) => entry.status === status)] as const,
+  );
+  const counts = groups.flatMap(([status, { length }]) => (length === 0 ? [] : `${length} ${status}`));
+  if (entries.length === 0) return `No ${noun}s.\n`;
+  const columns: Record<string, (entry: InventoryEntry) => string | undefined> = {
+    [noun.toUpperCase()]: ({ name }) => name,
+    STATUS: ({ status }) => status,
+    ...(noun === "account" ? { BUCKET: ({ bucket }) => bucket } : { OWNER: ({ owner }) => owner }),
+    DETAILS: detailsOf,
+  };
+  const rows = groups
+    .flatMap(([, group]) => group)
+    .map((entry) =>
+      Object.values(columns).map((column) => printable(oneLine(column(entry) ?? "-")).replaceAll("\t", " ")),
+    );
+  const all = [Object.keys(columns), ...rows];
+  const widths = Object.keys(columns).map((_, index) =>
+    all.reduce((width, row) => Math.max(width, row[index]?.length ?? 0), 0),
+  );
+  const lines = all.map((row) =>
+    row
+      .map((cell, index) => cell.padEnd(widths[index] ?? 0))
+      .join("  ")
+      .trimEnd(),
+  );
+  const total = `${entries.length} ${noun}${entries.length === 1 ? "" : "s"}`;
+  return `${lines.join("\n")}\n${total}: ${counts.join(", ")}\n`;
+}
+
+function detailsOf({ resource, stack, problem }: InventoryEntry): string | undefined {
+  if (problem !== undefined) return `record not readable: ${problem}`;
+  if (resource === undefined) return stack && `created by ${stack}`;
+  const [name = "", project = "", , ...logicalName] = resource.slice("urn:pulumi:".length).split("::");
+  return `${logicalName.join("::")} in ${project}/${name}`;
+}

@@ -1,0 +1,139 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import * as os from "node:os";
+import * as path from "node:path";
+import { Readable } from "node:stream";
+import { programSource } from "../../../cli/inventory/program";
+import { scan } from "../../../cli/inventory/store";
+import { declarationsOf, runInventory, type InventoryReport } from "../../support/stores/inventory";
+
+describe("pulumi-cosi inventory", () => {
+  /** A fake store that pages by three buckets, and denies listing users and reading the bucket `closed`. */
+  const names = ["a1", "a2", "a3", "b1", "b2", "b3", "closed"];
+  const fakeStore = createServer(({ method, url = "" }, response) => {
+    const { pathname, searchParams } = new URL(url, "http://store");
+    const denied = "<Error><Code>AccessDenied</Code></Error>";
+    if (method === "POST") return response.writeHead(403).end(`<ErrorResponse>${denied}</ErrorResponse>`);
+    if (pathname.startsWith("/closed")) return response.writeHead(403).end(denied);
+    if (searchParams.has("tagging")) return response.end("<Tagging><TagSet/></Tagging>");
+    if (pathname !== "/") return response.writeHead(501).end("<Error><Code>NotImplemented</Code></Error>");
+    const start = Number(searchParams.get("continuation-token"));
+    const page = names.slice(start, start + 3).map((name) => `<Bucket><Name>${name}</Name></Bucket>`);
+    const next = start + 3 < names.length ? `<ContinuationToken>${start + 3}</ContinuationToken>` : "";
+    return response.end(
+      `<ListAllMyBucketsResult><Buckets>${page.join("")}</Buckets>${next}</ListAllMyBucketsResult>`,
+    );
+  });
+  let environment: Record<string, string>, folder: string;
+
+  before(async () => {
+    await once(fakeStore.listen(0, "127.0.0.1"), "listening");
+    folder = fs.mkdtempSync(path.join(os.tmpdir(), "inventory-"));
+    environment = {
+      AWS_REGION: "us-east-1",
+      AWS_ACCESS_KEY_ID: "admin-key",
+      AWS_SECRET_ACCESS_KEY: "admin-secret",
+      S3_DRIVER_BACKEND: "iam",
+      S3_DRIVER_S3_ENDPOINT: `http://127.0.0.1:${(fakeStore.address() as AddressInfo).port}`,
+    };
+  });
+  after(() => {
+    fakeStore.close().closeAllConnections();
+    fs.rmSync(folder, { recursive: true });
+  });
+
+  it("reads every page, and reports what it may not read", async () => {
+    const { code, out, err } = await runInventory(["--json"], { environment });
+    const { buckets } = JSON.parse(out) as InventoryReport;
+    assert.deepEqual(
+      buckets.map(({ name }) => name),
+      names,
+    );
+    assert.match(buckets.at(-1)?.problem ?? "", /403 AccessDenied/);
+    assert.match(err, /list of accounts is incomplete: .*AccessDenied/);
+    assert.equal(code, 1);
+  });
+
+  it("reports progress for 10,000 buckets, and omits those that are deleted meanwhile", async () => {
+    const pages = Array.from({ length: 10 }, (_, page) => ({
+      entries: Array.from({ length: 1000 }, (_, index) => ({ name: `b-${page}-${index}` })),
+    }));
+    const lines: string[] = [];
+    const terminal = {
+      err: (text: string) => lines.push(text),
+      interactive: false,
+      interrupt: new AbortController().signal,
+    };
+    const recordOf = (name: string) => Promise.resolve(name === "b-0-0" ? undefined : {});
+    const { entries } = await scan("buckets", Readable.from(pages), recordOf, terminal);
+    assert.equal(new Set(entries.map(({ name }) => name)).size, 9999);
+    assert.deepEqual(
+      [lines.length, lines[0], lines.at(-1)],
+      [20, "Listing buckets: 1000\n", "Reading buckets: 10000 of 10000\n"],
+    );
+  });
+
+  it("stops on Ctrl-C without printing a partial list", async () => {
+    const { code, out } = await runInventory([], { environment, interrupt: AbortSignal.abort() });
+    assert.deepEqual([code, out], [130, ""]);
+  });
+
+  it("reads a state that PowerShell saved as UTF-16", async () => {
+    const file = path.join(folder, "state.json");
+    const resources = [{ urn: "urn:pulumi:prod::shop::pulumi-nodejs:dynamic/cosi:Bucket::photos", id: "b2" }];
+    const text = JSON.stringify({ deployment: { resources } }, undefined, 4).replaceAll("\n", "\r\n");
+    fs.writeFileSync(file, `\ufeff${text}`, "utf16le");
+    const { out } = await runInventory(["--state", file, file], { environment });
+    assert.match(out, /^b2 +managed .* photos in shop\/prod$/m);
+  });
+
+  it("generates a Driver that names the credential variables, and never overwrites a program", async () => {
+    const out = path.join(folder, "adopted");
+    const adopt = (name: string) =>
+      runInventory(["--adopt", name, "--out", out], {
+        environment: { ...environment, S3_DRIVER_NAME: "s3.example.com" },
+      });
+    assert.equal((await adopt("a1")).code, 0);
+    const second = await adopt("a2");
+    assert.equal(second.code, 3);
+    assert.match(second.err, /index\.ts already exists/);
+    assert.deepEqual(declarationsOf(fs.readFileSync(path.join(out, "index.ts"), "utf8")), {
+      driver: {
+        s3: {
+          backend: "iam",
+          endpoint: environment["S3_DRIVER_S3_ENDPOINT"],
+          region: "us-east-1",
+          credentialsFromEnv: "AWS",
+        },
+        environment: { S3_DRIVER_NAME: "s3.example.com" },
+      },
+      buckets: { a1: { existingBucketId: "a1" } },
+    });
+  });
+
+  it("keeps text from the store out of the generated code", () => {
+    const text = '"`${x}\\*/\n\r\u2028\u202ethrow 1';
+    const settings = { tags: { [text]: text } };
+    const source = programSource({}, [{ name: "photos", settings, omitted: [text] }]);
+    assert.deepEqual(declarationsOf(source).buckets, { photos: { existingBucketId: "photos", settings } });
+    assert.doesNotMatch(source, /[^\n -~]/);
+  });
+
+  for (const [args, message] of [
+    [["state.json"], /Pass state files with --state/],
+    [["--adopt", "photos"], /--adopt requires --out/],
+    [["--out", "adopted"], /--out requires --adopt/],
+    [["--adopt", "photos", "--out", "adopted", "--json"], /--json cannot be used/],
+    [["--state", "-"], /Nothing is piped in/],
+    [[], /AWS_REGION/],
+  ] as const) {
+    it(`rejects the arguments "${args.join(" ")}" in an empty environment`, async () => {
+      const { code, err } = await runInventory(args);
+      assert.equal(code, 2);
+      assert.match(err, message);
+    });
+  }
+});

@@ -1,0 +1,195 @@
+import assert from "node:assert/strict";
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import type { Settings } from "../../../provider/contracts/extension/settings";
+import { STORE_NAMES } from "../../../tools/local/store";
+import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
+import { administratorOf } from "../../../tools/local/stores/administrator";
+import { s3Client } from "../../../tools/local/stores/clients";
+import type { StoreRequest } from "../../drivers/s3/support/fake-store";
+import { startFaultProxy, type FaultProxy } from "../../drivers/s3/support/fault-proxy";
+import { Lifecycle, type Properties } from "../../support/lifecycle";
+import { bucketAccessProvider, bucketProvider } from "../../support/providers";
+import { beginRun, closeConnections } from "../../support/run";
+import { driverReference } from "../../support/settings";
+import { declarationsOf, inventoryReport, runInventory } from "../../support/stores/inventory";
+import { inventory } from "../../support/stores/probes";
+import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
+
+const [bucket, access] = [new Lifecycle(bucketProvider), new Lifecycle(bucketAccessProvider)];
+
+const isWrite = ({ method, action }: StoreRequest) =>
+  action === undefined ? !["GET", "HEAD"].includes(method) : !/^(Get|List)/.test(action);
+
+for (const storeName of STORE_NAMES) {
+  describe(`pulumi-cosi inventory on ${storeName}`, function () {
+    this.timeout(120_000);
+    const servers: { stop(): Promise<void> }[] = [];
+    let store: LocalStore, server: StoreDriver, environment: Record<string, string>, folder: string;
+    let writes: string[] = [];
+    let fateOf: FaultProxy["fateOf"];
+
+    const driver = (seed = "ours") =>
+      driverReference(server.endpoint, { driverName: "s3.pulumi-cosi.dev", seed, callTimeoutSeconds: 60 });
+    const createBucket = (name: string, inputs: Properties = {}) =>
+      bucket.create({ driver: driver(), logicalName: name, name, ...inputs });
+    const grant = (name: string, bucketId: string, seed?: string) =>
+      access.create({ driver: driver(seed), logicalName: name, name, bucketId, bucketName: bucketId });
+    const stored = (type: string, { id, outputs }: { id: string; outputs: Properties }) => ({
+      urn: `urn:pulumi:prod::shop::pulumi-nodejs:dynamic/cosi:${type}::${id}`,
+      id,
+      outputs,
+    });
+
+    async function adopt(...names: string[]) {
+      const out = path.join(folder, names.join("-"));
+      const { code, err } = await runInventory(["--adopt", ...names, "--out", out], { environment });
+      assert.equal(code, 0, err);
+      for (const file of fs.readdirSync(out)) {
+        const text = fs.readFileSync(path.join(out, file), "utf8");
+        assert.equal(text.includes(store.admin?.token ?? store.secretAccessKey), false, file);
+      }
+      return { ...declarationsOf(fs.readFileSync(path.join(out, "index.ts"), "utf8")), err };
+    }
+
+    before(async function () {
+      servers.unshift((store = await startStoreOrSkip(this, storeName)));
+      const observe: FaultProxy["fateOf"] = (request) => {
+        if (isWrite(request)) writes.push(`${request.method} ${request.action ?? request.url}`);
+        return fateOf(request);
+      };
+      servers.unshift((server = await startStoreDriver(store, { fateOf: observe })));
+      environment = driverEnvironment(store);
+      for (const name of ["S3_DRIVER_S3_ENDPOINT", "S3_DRIVER_ADMIN_ENDPOINT"]) {
+        if (environment[name] === undefined) continue;
+        const proxy = Object.assign(await startFaultProxy(environment[name]), { fateOf: observe });
+        servers.unshift(proxy);
+        environment[name] = proxy.endpoint;
+      }
+    });
+    beforeEach(() => {
+      beginRun();
+      fateOf = () => "pass";
+      folder = fs.mkdtempSync(path.join(os.tmpdir(), "inventory-"));
+    });
+    afterEach(() => {
+      fs.rmSync(folder, { recursive: true });
+    });
+    after(async () => {
+      await closeConnections();
+      for (const running of servers) await running.stop();
+    });
+
+    it("finds buckets and accounts of all four statuses with read requests only", async () => {
+      const admin = administratorOf(store);
+      await admin.createUser("by-hand", await admin.createBucket("legacy"));
+      const [photos, app] = [await createBucket("photos"), await grant("app", "photos")];
+      await createBucket("retained");
+      await createBucket("theirs", { driver: driver("theirs") });
+      const [lost, theirs] = [await grant("lost", "photos"), await grant("their-app", "theirs", "theirs")];
+      writes = [];
+
+      const resources = [stored("Bucket", photos), stored("BucketAccess", app)];
+      const { buckets, accounts } = await inventoryReport(environment, { deployment: { resources } });
+      assert.deepEqual(
+        buckets.map(({ name, status }) => `${name} ${status}`),
+        ["legacy foreign", "photos managed", "retained orphaned", "theirs other-stack"],
+      );
+      assert.deepEqual(
+        accounts
+          .filter(({ status }) => status !== "foreign")
+          .map(({ name, status, bucket }) => [name, status, bucket]),
+        [
+          [app.outputs["accountId"], "managed", "photos"],
+          [lost.outputs["accountId"], "orphaned", "photos"],
+          [theirs.outputs["accountId"], "other-stack", "theirs"],
+        ],
+      );
+      const foreign = accounts.filter(({ status }) => status === "foreign").map(({ name }) => name);
+      assert.ok(storeName === "minio" || foreign.includes("by-hand"), foreign.join());
+      assert.deepEqual(
+        foreign.filter((name) => name.startsWith("cosi-")),
+        [],
+      );
+      assert.deepEqual(writes, []);
+    });
+
+    it("fails instead of reporting a bucket as foreign when its record cannot be read", async () => {
+      await createBucket("flaky");
+      fateOf = ({ url }) => (url.includes("flaky") ? "refuse" : "pass");
+      const { code, out, err } = await runInventory([], { environment });
+      assert.deepEqual([code, out], [3, ""]);
+      assert.match(err, /Cannot list the buckets: the store returned 500/);
+    });
+
+    it("writes a program whose first update changes nothing", async () => {
+      const Statement = [
+        { Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: "arn:aws:s3:::configured/*" },
+      ];
+      const lifecycleRules = [{ id: '"); throw 1; // `${x}` \\', prefix: "logs/", expirationDays: 3 }];
+      const settings: Settings = {
+        lifecycleRules,
+        ...(storeName !== "garage" && {
+          versioning: true,
+          tags: { "cost center": "42" },
+          policy: JSON.stringify({ Version: "2012-10-17", Statement }),
+        }),
+        ...(storeName !== "minio" && { corsRules: [{ allowedMethods: ["GET"], allowedOrigins: ["*"] }] }),
+        ...(storeName !== "seaweedfs-4.18" && { quota: { maxSize: "1Mi" } }),
+      };
+      const admin = administratorOf(store);
+      await Promise.all([admin.createBucket("configured"), admin.createBucket("plain")]);
+      await bucket.create({
+        driver: driver(),
+        logicalName: "setup",
+        existingBucketId: "configured",
+        settings,
+      });
+      const before = await inventory(admin);
+
+      const { buckets, err } = await adopt("configured", "plain");
+      assert.equal(err, "");
+      assert.deepEqual(await inventory(admin), before);
+      assert.deepEqual(buckets["plain"], { existingBucketId: "plain" });
+      const declared = buckets["configured"]?.["settings"] as Settings;
+      assert.deepEqual(Object.keys(declared).sort(), Object.keys(settings).sort());
+      assert.deepEqual([declared.lifecycleRules, declared.tags], [lifecycleRules, settings.tags]);
+
+      beginRun();
+      writes = [];
+      await bucket.create({ driver: driver("new"), logicalName: "configured", ...buckets["configured"] });
+      // On Garage, the driver reads a foreign bucket's settings with a temporary key.
+      assert.deepEqual(
+        writes.filter((write) => !/^POST \/v2\/(Create|AllowBucket|Delete)Key/.test(write)),
+        [],
+      );
+    });
+
+    it("writes nothing if a bucket does not exist", async () => {
+      await createBucket("present");
+      const args = ["--adopt", "present", "legcy", "../x", "--out", folder];
+      const { code, err } = await runInventory(args, { environment });
+      assert.deepEqual([code, fs.readdirSync(folder)], [3, []]);
+      assert.match(err, /has no bucket "legcy", "\.\.\/x"/);
+    });
+
+    if (storeName === "minio" || storeName === "ceph") {
+      it("reports lifecycle rules that settings cannot express, and declares none of them", async () => {
+        const [s3, Bucket] = [s3Client(store), "filtered"];
+        await s3.createBucket({ Bucket });
+        await s3.putBucketTagging({ Bucket, Tagging: { TagSet: [{ Key: "cost", Value: "42" }] } });
+        const rule = { Status: "Enabled", Expiration: { Days: 1 } } as const;
+        const Rules = [
+          { ...rule, ID: "plain", Filter: { Prefix: "tmp/" } },
+          { ...rule, ID: "tagged", Filter: { Tag: { Key: "temporary", Value: "yes" } } },
+        ];
+        await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } });
+        const { buckets, err } = await adopt(Bucket);
+        assert.deepEqual(buckets[Bucket]?.["settings"], { tags: { cost: "42" } });
+        assert.match(err, /bucket filtered: .*lifecycleRules: rule "tagged" has a tag/);
+      });
+    }
+  });
+}
