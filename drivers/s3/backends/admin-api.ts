@@ -1,5 +1,5 @@
 import type { Readable } from "node:stream";
-import { text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
 import { DriverError } from "../../common/driver-error";
 import type { Log } from "../../common/log";
 import { isObject, jsonObject } from "../core/settings/json-object";
@@ -39,8 +39,11 @@ export class AdminApi {
   ) {}
 
   /** Sends a request once. Returns the parsed response, or undefined if it is empty. */
-  async call(request: AdminRequest): Promise<unknown> {
-    const body = await this.#send(request, (status) => status < 300);
+  async call(
+    request: AdminRequest,
+    decode: (body: Buffer) => string | Promise<string> = String,
+  ): Promise<unknown> {
+    const body = await decode(await this.#send(request, (status) => status < 300));
     try {
       return body === "" ? undefined : JSON.parse(body);
     } catch {
@@ -57,13 +60,13 @@ export class AdminApi {
     return this.#send(
       { method: "GET", path, query },
       (status) => status === 501 || (status < 500 && status !== 429),
-    );
+    ).then(String);
   }
 
   #send(
     { method, path, query = {}, body }: AdminRequest,
     accept: (status: number) => boolean,
-  ): Promise<string> {
+  ): Promise<Buffer> {
     return traced(this.log, `${method} ${path}`, this.endpoint, async () => {
       const { config } = this.store.s3;
       const { protocol, hostname, host, port } = new URL(this.endpoint);
@@ -89,8 +92,8 @@ export class AdminApi {
       const { response } = (await config.requestHandler.handle(request)) as {
         response: { statusCode: number; body: Readable };
       };
-      const received = await text(response.body);
-      if (!accept(response.statusCode)) throw new AdminError(response.statusCode, received);
+      const received = await buffer(response.body);
+      if (!accept(response.statusCode)) throw new AdminError(response.statusCode, String(received));
       return received;
     });
   }
@@ -112,6 +115,12 @@ export function stringMember(response: unknown, name: string): string {
 export function list(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
   throw unexpectedResponse("a list");
+}
+
+/** The members of a required response object. */
+export function members(response: unknown): [string, unknown][] {
+  if (isObject(response)) return Object.entries(response);
+  throw unexpectedResponse("an object");
 }
 
 function unexpectedResponse(missing: string): DriverError {

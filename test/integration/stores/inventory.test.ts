@@ -108,7 +108,7 @@ for (const storeName of STORE_NAMES) {
         ],
       );
       const foreign = accounts.filter(({ status }) => status === "foreign").map(({ name }) => name);
-      assert.ok(storeName === "minio" || foreign.includes("by-hand"), foreign.join());
+      assert.ok(foreign.includes("by-hand"), foreign.join());
       assert.deepEqual(
         foreign.filter((name) => name.startsWith("cosi-")),
         [],
@@ -174,6 +174,18 @@ for (const storeName of STORE_NAMES) {
       assert.deepEqual([code, fs.readdirSync(folder)], [3, []]);
       assert.match(err, /has no bucket "legcy", "\.\.\/x"/);
     });
+
+    if (storeName === "minio") {
+      it("decrypts a list of users that has several fragments", async () => {
+        const names = Array.from({ length: 60 }, (_, index) => `user-${index}-${"x".repeat(120)}`);
+        for (const name of names) await administratorOf(store).createUser(name, "legacy");
+        const listed = (await inventoryReport(environment)).accounts.map(({ name }) => name);
+        assert.deepEqual(
+          listed.filter((name) => name.startsWith("user-")),
+          names.sort(),
+        );
+      });
+    }
 
     if (storeName === "minio" || storeName === "ceph") {
       it("reports lifecycle rules that settings cannot express, and declares none of them", async () => {

@@ -1,10 +1,14 @@
-import { createCipheriv, pbkdf2, randomBytes } from "node:crypto";
+import { createCipheriv, createDecipheriv, pbkdf2, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
 
-/** The method that uses PBKDF2 and AES-256-GCM. The others need Argon2id, which Node 22 lacks. */
+/** The method that uses PBKDF2 and AES-256-GCM. The others use Argon2id, which takes about a second. */
 const METHOD = 2;
 const ROUNDS = 8192;
 const LAST_FRAGMENT = 0x80;
+/** The method that uses Argon2id and ChaCha20-Poly1305. MinIO selects it on processors without AES instructions. */
+const CHACHA_METHOD = 1;
+const FRAGMENT_BYTES = 16_384;
+const TAG_BYTES = 16;
 
 /**
  * Encrypts a short request body for MinIO's admin API, as a single fragment.
@@ -27,4 +31,42 @@ export async function encryptBody(password: string, body: string): Promise<Buffe
     nonce,
     seal(1, body, Buffer.of(LAST_FRAGMENT, ...streamTag)),
   ]);
+}
+
+/**
+ * Decrypts a response of MinIO's admin API.
+ *
+ * @param password - the secret key that signed the request.
+ */
+export async function decryptBody(password: string, body: Buffer): Promise<string> {
+  const [salt, method, nonce, sealed] = [
+    body.subarray(0, 32),
+    body[32],
+    body.subarray(33, 41),
+    body.subarray(41),
+  ];
+  const key =
+    method === METHOD
+      ? await promisify(pbkdf2)(password, salt, ROUNDS, 32, "sha256")
+      : (await import("@noble/hashes/argon2")).argon2id(password, salt, { t: 1, m: 65_536, p: 4, dkLen: 32 });
+  // Both ciphers have the same interface.
+  const algorithm = (method === CHACHA_METHOD ? "chacha20-poly1305" : "aes-256-gcm") as "aes-256-gcm";
+  const iv = (counter: number) => {
+    const bytes = Buffer.of(...nonce, 0, 0, 0, 0);
+    bytes.writeUInt32LE(counter, nonce.length);
+    return bytes;
+  };
+  const stream = createCipheriv(algorithm, key, iv(0));
+  stream.final();
+  const streamTag = stream.getAuthTag();
+  const size = FRAGMENT_BYTES + TAG_BYTES;
+  const parts: Buffer[] = [];
+  for (let start = 0; start < sealed.length; start += size) {
+    const fragment = sealed.subarray(start, start + size);
+    const decipher = createDecipheriv(algorithm, key, iv(start / size + 1));
+    decipher.setAAD(Buffer.of(start + size < sealed.length ? 0 : LAST_FRAGMENT, ...streamTag));
+    decipher.setAuthTag(fragment.subarray(-TAG_BYTES));
+    parts.push(decipher.update(fragment.subarray(0, -TAG_BYTES)), decipher.final());
+  }
+  return Buffer.concat(parts).toString();
 }

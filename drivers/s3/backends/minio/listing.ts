@@ -1,22 +1,25 @@
 import type { Listing } from "../../core/listing";
-import { isObject } from "../../core/settings/json-object";
 import type { Store } from "../../core/store";
 import { isDriversUserName } from "../../core/user-names";
-import type { AdminApi } from "../admin-api";
+import { type AdminApi, members } from "../admin-api";
 import { listS3Buckets } from "../listed-buckets";
-import { decodeRecord } from "../record-text";
+import { FOREIGN, decodeRecord } from "../record-text";
+import { decryptBody } from "./encryption";
 
-/** The driver's accounts are found by their policies, which hold the records. */
+/** Lists users together with the driver's policies, which hold the records and exist before their users. */
 export function minioListing({ s3 }: Store, api: AdminApi): Listing {
+  const get = (name: string, decode?: (body: Buffer) => Promise<string>) =>
+    api.call({ method: "GET", path: `/minio/admin/v3/${name}` }, decode).then(members);
   return {
     buckets: () => listS3Buckets(s3),
     async *users() {
-      const policies = await api.call({ method: "GET", path: "/minio/admin/v3/list-canned-policies" });
-      yield {
-        entries: Object.entries(isObject(policies) ? policies : {})
-          .filter(([name]) => isDriversUserName(name))
-          .map(([name, policy]) => ({ name, record: decodeRecord(JSON.stringify(policy)) })),
-      };
+      const { secretAccessKey } = await s3.config.credentials();
+      const users = await get("list-users", (body) => decryptBody(secretAccessKey, body));
+      const records = new Map(users.map(([name]) => [name, FOREIGN]));
+      for (const [name, policy] of await get("list-canned-policies")) {
+        if (isDriversUserName(name)) records.set(name, decodeRecord(JSON.stringify(policy)));
+      }
+      yield { entries: [...records].map(([name, record]) => ({ name, record })) };
     },
   };
 }
