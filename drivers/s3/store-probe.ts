@@ -15,17 +15,14 @@ export function storeProbe(driver: Driver, config: StoreConfig, env: Environment
     principal:
       config.adminToken === undefined ? (config.credentials?.accessKeyId ?? env["AWS_PROFILE"] ?? "") : "",
     id: () => driver.storeId(),
-    owners: async (bucketId, accountId) => {
+    bucket: (bucketId) => driver.holdsBucket(bucketId),
+    account: async (bucketId, accountId) => {
       // Callers of cosi-2020-07 know only the name of the access, which can be too long for a user name.
-      const users =
-        accountId === undefined
-          ? []
-          : [accountId, accountUserName(driver.name, accountNameOf(bucketId, accountId))];
-      const records = await Promise.all([
-        driver.holdsBucket(bucketId),
-        ...users.filter((user) => /^[\w+=,.@-]{1,64}$/.test(user)).map((user) => driver.holdsAccount(user)),
-      ]);
-      return records.map((record) => record?.owner);
+      const users = [accountId, accountUserName(driver.name, accountNameOf(bucketId, accountId))];
+      const records = await Promise.all(
+        users.filter((user) => /^[\w+=,.@-]{1,64}$/.test(user)).map((user) => driver.holdsAccount(user)),
+      );
+      return records.find((record) => record?.owner !== undefined);
     },
   };
 }

@@ -34,6 +34,24 @@ export function ownerOf(
     .slice(0, 32);
 }
 
+/** Request header with {@link ExpectedOwners} as JSON. The bundled drivers check it, and other drivers ignore it. */
+export const expectedOwnersMetadata = "pulumi-cosi-expected-owners-bin";
+
+/** The objects of a call that the caller created, and the owners that it may have created them as. */
+export interface ExpectedOwners {
+  readonly owners: readonly string[];
+  /** Bucket or deployment IDs. Adopted buckets are not listed, because they can have any owner. */
+  readonly buckets: readonly string[];
+  /** True if the call's account must have one of the owners. */
+  readonly account: boolean;
+}
+
+/** A deployment counts as a bucket. */
+export type OwnedKind = "bucket" | "account";
+
+/** Trailer of a call that was rejected because of {@link ExpectedOwners}: `<kind> <recorded owner>`. */
+export const otherOwnerMetadata = "pulumi-cosi-other-owner";
+
 /**
  * The contracts identify a driver but not the store behind it. The bundled drivers report their store in gRPC metadata, and
  * verify it when the caller sends it back. A driver that never reports a store never receives this metadata.

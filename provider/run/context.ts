@@ -13,6 +13,7 @@ import { ObjectUsage } from "./object-usage";
 import { SecretWriters } from "./secret-writers";
 import { RevokePolicies } from "./revoke-policies";
 import { Rotations } from "./rotations";
+import { BucketRecords } from "./store-records";
 import { OwnershipIndex } from "./ownership";
 
 /**
@@ -41,6 +42,7 @@ export class RunContext {
   // Which resource uses which backend or Kubernetes object.
   readonly buckets = new OwnershipIndex(this.drivers);
   readonly accounts = new OwnershipIndex(this.drivers);
+  readonly bucketRecords = new BucketRecords();
   readonly objectUsage = new ObjectUsage();
   readonly objectWriters = new ObjectWriters(this.clusters);
   readonly secretWriters = new SecretWriters();

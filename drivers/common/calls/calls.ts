@@ -1,12 +1,9 @@
 import { type handleUnaryCall, Metadata, type sendUnaryData, status } from "@grpc/grpc-js";
-import {
-  ownerMetadata,
-  requestMetadata,
-  storeMetadata,
-  wrongStoreMetadata,
-} from "../../../provider/contracts/metadata";
+import { otherOwnerMetadata, storeMetadata, wrongStoreMetadata } from "../../../provider/contracts/metadata";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
+import { readCaller } from "./caller";
+import { OtherOwnerError, OwnerGuard } from "./owner-guard";
 import { STATUS_CODE } from "./status";
 import { type StoreGuard, WrongStoreError } from "./store-guard";
 
@@ -28,9 +25,13 @@ export interface UnaryCall<Request, Response> {
   readonly addTrailers?: (trailers: Metadata, headers: Metadata) => Promise<void>;
 }
 
-function hexIn(metadata: Metadata, key: string): string | undefined {
-  const [value] = metadata.get(key);
-  return typeof value === "string" && /^[0-9a-f]{1,64}$/.test(value) ? value : undefined;
+/** Sets the trailer of a guard's rejection. Returns false for other errors. */
+function markRejection(trailers: Metadata, error: unknown): error is WrongStoreError | OtherOwnerError {
+  if (error instanceof WrongStoreError) trailers.set(wrongStoreMetadata, error.override);
+  else if (error instanceof OtherOwnerError)
+    trailers.set(otherOwnerMetadata, `${error.object} ${encodeURIComponent(error.owner)}`);
+  else return false;
+  return true;
 }
 
 /** Converts any error to a DriverError whose message includes the attempted operation. */
@@ -67,15 +68,10 @@ export class Calls {
           (error: unknown) => {
             const { kind, message } = this.explain(error, call.attempt(request));
             const code = STATUS_CODE[kind];
-            const isWrongStore = error instanceof WrongStoreError;
-            if (isWrongStore) trailers.set(wrongStoreMetadata, error.override);
-            const name = isWrongStore ? undefined : call.errorName?.(error, kind);
+            const isGuarded = markRejection(trailers, error);
+            const name = isGuarded ? undefined : call.errorName?.(error, kind);
             this.log.error("call failed", line(code, { error: name, reason: message }));
-            const details = isWrongStore
-              ? error.message
-              : name === undefined
-                ? message
-                : `${name}: ${message}`;
+            const details = isGuarded ? error.message : name === undefined ? message : `${name}: ${message}`;
             // A lone surrogate cannot be encoded in a header.
             callback({ code, details: details.toWellFormed(), metadata: trailers });
           },
@@ -88,18 +84,20 @@ export class Calls {
     };
   }
 
-  /** Serves a call. For a caller that sends this package's metadata, also verifies and reports the store. */
+  /** Serves a call. For a caller that sends this package's metadata, also guards it and reports the store. */
   async #handle<Request, Response>(
     call: UnaryCall<Request, Response>,
     request: Request,
     metadata: Metadata,
     trailers: Metadata,
   ): Promise<Response> {
-    const owner = hexIn(metadata, ownerMetadata);
-    const [expected] = metadata.get(storeMetadata);
-    if (expected !== undefined) await this.guard?.verify(expected.toString());
-    const response = await call.handle(request, owner, hexIn(metadata, requestMetadata));
-    if (this.guard !== undefined && (owner ?? expected) !== undefined) {
+    const { owner, requestId, store, owners } = readCaller(metadata);
+    if (store !== undefined) await this.guard?.verify(store, owners);
+    const ownerGuard = new OwnerGuard(owners);
+    const response = await ownerGuard.run(() => call.handle(request, owner, requestId));
+    // Without a bucket, the response would not show that the caller's resource is in this store.
+    const wantsStore = (owner ?? store) !== undefined || (owners !== undefined && ownerGuard.hasSeenBucket);
+    if (this.guard !== undefined && wantsStore) {
       trailers.set(storeMetadata, Buffer.from(await this.guard.identity()));
     }
     await call.addTrailers?.(trailers, metadata);

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import type { ExpectedStore } from "../../../provider/contracts/metadata";
+import type { ExpectedOwners, ExpectedStore } from "../../../provider/contracts/metadata";
 import { DriverError } from "../driver-error";
+import { parseStrings } from "./caller";
 
 /** Read-only access to the facts that identify a driver's store. */
 export interface StoreProbe {
@@ -9,8 +10,15 @@ export interface StoreProbe {
   readonly principal: string;
   /** An ID that does not depend on the address, if the store has one. */
   id(): Promise<string | undefined>;
-  /** The owners that this driver recorded in the store for the bucket and for its account. */
-  owners(bucketId: string, accountId: string | undefined): Promise<readonly (string | undefined)[]>;
+  /** Returns undefined if the store has no such bucket. */
+  bucket(bucketId: string): Promise<Ownership | undefined>;
+  /** Returns undefined if the store has no such account. */
+  account(bucketId: string, accountId: string): Promise<Ownership | undefined>;
+}
+
+/** The caller for which a bucket or account was created, if the store has a record of that. */
+export interface Ownership {
+  readonly owner: string | undefined;
 }
 
 /** Callers keep this as JSON in their state. */
@@ -44,12 +52,8 @@ export class StoreGuard {
     return JSON.stringify(this.#identityWith(await this.#storeId().catch(() => undefined)));
   }
 
-  /**
-   * @param header - an {@link ExpectedStore} as JSON.
-   * @throws WrongStoreError unless this is the expected store.
-   */
-  async verify(header: string): Promise<void> {
-    const expected = parseStrings<ExpectedStore>(header, ["identity", "owner"]);
+  /** @throws WrongStoreError unless this is the expected store. */
+  async verify(expected: ExpectedStore, owners?: ExpectedOwners): Promise<void> {
     if (this.#verified.has(expected.identity)) return;
     const recorded = parseStrings<StoreIdentity>(expected.identity, ["address", "principal"]);
     const current = this.#identityWith(recorded.id === undefined ? undefined : await this.#storeId());
@@ -63,7 +67,8 @@ export class StoreGuard {
 
     // An ID alone decides nothing: a clone keeps it, and an upgrade in place can change it.
     const isUnrelated = hasIds && !sameTenant && !sameAddress;
-    if (!isUnrelated && (await this.#holds(expected))) this.#verified.add(expected.identity);
+    if (!isUnrelated && (await this.#holds(expected, owners, sameAddress)))
+      this.#verified.add(expected.identity);
     if (this.#verified.has(expected.identity)) return;
     const difference = sameAddress
       ? "another account or server at that address"
@@ -75,8 +80,20 @@ export class StoreGuard {
     );
   }
 
-  async #holds({ bucketId, accountId, owner }: ExpectedStore): Promise<boolean> {
-    return bucketId !== undefined && (await this.store.owners(bucketId, accountId)).includes(owner);
+  /** True if the store has the caller's resource. */
+  async #holds(
+    { bucketId, accountId, owner }: ExpectedStore,
+    expected: ExpectedOwners | undefined,
+    sameAddress: boolean,
+  ): Promise<boolean> {
+    if (bucketId === undefined) return false;
+    const isOwn = (found: Ownership | undefined) =>
+      found?.owner !== undefined && [owner, ...(expected?.owners ?? [])].includes(found.owner);
+    if (accountId !== undefined && isOwn(await this.store.account(bucketId, accountId))) return true;
+    const bucket = await this.store.bucket(bucketId);
+    // An adopted bucket has no record of the caller. New credentials at the same address only have to find it.
+    const isAdopted = accountId === undefined && expected?.buckets.includes(bucketId) === false;
+    return isOwn(bucket) || (sameAddress && isAdopted && bucket !== undefined);
   }
 
   #identityWith(id: string | undefined): StoreIdentity {
@@ -93,19 +110,4 @@ export class StoreGuard {
 
 function shortHash(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 8);
-}
-
-/** Parses a JSON object whose values are all strings. */
-function parseStrings<T extends object>(json: string, required: readonly (keyof T)[]): T {
-  try {
-    const parsed = JSON.parse(json) as T;
-    const values: unknown[] = [
-      ...required.map((key) => parsed[key]),
-      ...(Object.values(parsed) as unknown[]),
-    ];
-    if (values.every((value) => typeof value === "string")) return parsed;
-  } catch {
-    // Reported below.
-  }
-  throw new DriverError("failed-precondition", "the store identity in the request metadata is malformed");
 }

@@ -5,7 +5,8 @@ import { quote } from "../../common/text";
 import { accountSettings, type AccountSettings } from "./account-parameters";
 import { administratorOf, joinRoles } from "./administrator";
 import { findRole, holdingsOf, type FoundRole } from "./catalog";
-import { lockOf, type Deployments } from "./deployments";
+import { changing } from "./changes";
+import type { Deployments } from "./deployments";
 import { dropIdleHeirs, ensureHeir } from "./heirs";
 import { disableLogin, enableLogin, terminateSessions } from "./login";
 import { checkRoleName, requireNameInDatabase } from "./names";
@@ -43,7 +44,7 @@ export class Accounts {
    */
   async grant(deployment: string, account: string, parameters: Parameters, owner?: string): Promise<Grant> {
     checkRoleName("name", account);
-    return this.server.locked([lockOf(deployment), lockOfAccount(account)], async (session) => {
+    return changing(this.server, this.driver, { verb: "grant", deployment, account }, async (session) => {
       await this.deployments.requireReady(session, deployment);
       const record: AccountRecord = {
         kind: "account",
@@ -76,7 +77,8 @@ export class Accounts {
    * deployment, or owns objects under `onRevoke` = `refuse`.
    */
   async revoke(deployment: string, accountId: string): Promise<void> {
-    await this.server.locked([lockOf(deployment), lockOfAccount(accountId)], async (session) => {
+    const change = { verb: "revoke", deployment, account: accountId } as const;
+    await changing(this.server, this.driver, change, async (session) => {
       const role = await findRole(session, this.driver, accountId);
       if (role === undefined) return;
       const record = this.#requireRecord(role, deployment, accountId);
@@ -195,10 +197,6 @@ export class Accounts {
     await inside.query(sql`GRANT ${identifier(reader)} TO ${identifier(heir)}`);
     await inside.query(grantMembership(await administratorOf(inside), { of: heir, member: admin }));
   }
-}
-
-function lockOfAccount(account: string): string {
-  return `account ${account}`;
 }
 
 function limitOf({ connectionLimit }: AccountSettings): string {

@@ -11,6 +11,7 @@ import {
   rolesNamed,
   type Found,
 } from "./catalog";
+import { changing } from "./changes";
 import { deploymentSettings, type DeploymentSettings } from "./deployment-parameters";
 import { extensionStatements, requireExtensions, type Extension } from "./extensions";
 import { dropIdleHeirs, type RoleRef } from "./heirs";
@@ -42,11 +43,6 @@ const FINAL_ERRORS: readonly ErrorKind[] = [
 /** SQLSTATEs for an unknown, incompatible or unsupported encoding or locale. */
 const INVALID_LOCALE_STATES: readonly string[] = ["42704", "42809", "42P17", "22023", "0A000"];
 
-/** The lock key that serializes the calls for one deployment. */
-export function lockOf(deployment: string): string {
-  return `deployment ${deployment}`;
-}
-
 /**
  * Manages deployments. Each is a database with its own owner role.
  *
@@ -71,7 +67,7 @@ export class Deployments {
    */
   async create(name: string, parameters: Parameters, owner?: string): Promise<void> {
     checkDatabaseName("name", name, this.server.maintenanceDatabase);
-    await this.server.locked([lockOf(name)], (session) =>
+    await changing(this.server, this.driver, { verb: "create", deployment: name }, (session) =>
       this.#create(session, {
         kind: "deployment",
         driver: this.driver,
@@ -90,7 +86,7 @@ export class Deployments {
    * has data and was not created with `onDelete` = `drop`.
    */
   async delete(id: string): Promise<void> {
-    await this.server.locked([lockOf(id)], async (session) => {
+    await changing(this.server, this.driver, { verb: "delete", deployment: id }, async (session) => {
       const { role, database } = await this.find(session, id);
       if (database !== undefined && !(database.ours && this.#isManaged(id, role))) {
         throw new DriverError("failed-precondition", "the database was not created by this driver");

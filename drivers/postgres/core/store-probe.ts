@@ -15,12 +15,13 @@ export function storeProbe(server: Server, { host, port, user }: ServerConfig, d
     address: `${host}:${port}`,
     principal: user,
     id: () => server.locked([], systemIdentifier),
-    owners: (deployment, account) =>
+    bucket: (deployment) =>
       server.locked([], async (session) => {
         const { role } = await findDeployment(session, deployment, deploymentRoles(driver, deployment).owner);
-        const login = account === undefined ? undefined : await findRole(session, driver, account);
-        return [role?.record?.owner, login?.record?.owner];
+        return role?.record;
       }),
+    account: (_deployment, account) =>
+      server.locked([], async (session) => (await findRole(session, driver, account))?.record),
   };
 }
 

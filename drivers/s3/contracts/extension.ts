@@ -51,15 +51,10 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       rpc: "UpdateBucketAccess",
       attempt: ({ accountId }) => `update the buckets of account ${quote(accountId)}`,
       subject: ({ bucketId, accountId }) => ({ bucket: quote(bucketId), account: quote(accountId) }),
-      handle: async ({ bucketId, accountId, additionalBuckets }, owner) => {
+      handle: async ({ bucketId, accountId, additionalBuckets }) => {
         checkRequired("bucket_id", bucketId);
         checkRequired("account_id", accountId);
-        await driver.accounts.setAdditionalBuckets(
-          bucketId,
-          accountId,
-          additionalBuckets.map(parseBucket),
-          owner,
-        );
+        await driver.accounts.setAdditionalBuckets(bucketId, accountId, additionalBuckets.map(parseBucket));
         return {};
       },
     }),

@@ -17,7 +17,7 @@ import {
 } from "./parameters";
 import { rollBack } from "./roll-back";
 import { isRejection, toDriverError } from "./store-error";
-import { type Tags, TAG, hasTags, isOfOther, ownerTag, requireOwner } from "./tags";
+import { type Tags, TAG, hasTags, ownerTag, requireOwner } from "./tags";
 import { accountUserName, isDriversUserName } from "./user-names";
 
 /** A granted account and its only valid key. */
@@ -124,13 +124,11 @@ export class Accounts {
     bucket: string,
     accountId: string,
     additional: readonly { bucket: string; mode?: AccessMode }[],
-    owner?: string,
   ): Promise<void> {
     const { buckets, users } = this.backend;
     await this.lock.run(`user ${accountId}`, async () => {
       const record = await this.#ownRecord(bucket, accountId, undefined);
       if (record === undefined) throw new DriverError("not-found", "the store has no such account");
-      if (isOfOther(record, owner)) throw new ForeignAccountError("the account belongs to another owner");
       const mode = accessMode(parseParameters(record[TAG.parameters] ?? ""));
       const permissions = [{ bucket, mode }];
       for (const other of additional) {

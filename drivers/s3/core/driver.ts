@@ -1,10 +1,12 @@
 import { ListBucketsCommand } from "@aws-sdk/client-s3";
 import { isAtAmazon } from "../aws-partition";
 import type { StoreConfig, StoreCredentials } from "../config";
+import type { Ownership } from "../../common/calls/store-guard";
 import type { Log } from "../../common/log";
 import { Accounts } from "./accounts";
 import { Buckets } from "./buckets";
 import { Emptyings } from "./emptyings";
+import { guardedBackend } from "./guarded-backend";
 import { RecentWrites } from "./recent-writes";
 import { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket } from "./names";
@@ -31,19 +33,14 @@ export interface Driver {
   readonly settings: Pick<Settings, "capabilities" | "get" | "update">;
   /** Identifies the AWS account, because all accounts share one address. Undefined for other stores. */
   storeId(): Promise<string | undefined>;
-  /** Returns undefined unless the store has the bucket and this driver created it. */
+  /** Returns undefined if the store has no such bucket. */
   holdsBucket(bucketId: string): Promise<Ownership | undefined>;
-  /** Returns undefined unless the store has the account and this driver created it. */
+  /** Returns undefined if the store has no such account. */
   holdsAccount(accountId: string): Promise<Ownership | undefined>;
   /** The same driver at the same store, with other keys than its own; calls of both are put in one order. */
   withKeys(keys: StoreCredentials): Driver;
   /** Stops background jobs. Repeating the call that started a job resumes it. */
   stop(): Promise<void>;
-}
-
-/** The caller for which a resource was created, if the caller identified itself. */
-export interface Ownership {
-  readonly owner: string | undefined;
 }
 
 /** The cache size for drivers that use credentials from a request. */
@@ -64,13 +61,12 @@ export function createDriver(
   const lock = new KeyedLock();
   const emptyings = new Emptyings(log);
   const others = new Map<string, Driver>();
-  const ownership = (record: Tags | undefined) =>
-    record?.[TAG.driver] === name ? { owner: record[TAG.owner] } : undefined;
+  const ownership = (record: Tags | undefined) => record && { owner: record[TAG.owner] };
 
   function driverWith(credentials: StoreCredentials | undefined): Driver {
     const store = connectStore({ ...config, credentials }, log);
     const connect = untilSuccess(async () => {
-      const backend = await selectBackend({ driver: name, config, store, lock, recent, log });
+      const backend = guardedBackend(await selectBackend({ driver: name, config, store, lock, recent, log }));
       const buckets = new Buckets(backend, emptyings, lock, name, region, log);
       return {
         backend,

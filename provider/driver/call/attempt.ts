@@ -6,11 +6,17 @@ import { StatusError, type Channel } from "../connect/channel";
 import type { Endpoint } from "../connect/endpoint";
 import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
-import { ownerMetadata, requestMetadata, storeMetadata, wrongStoreMetadata } from "../../contracts/metadata";
+import {
+  expectedOwnersMetadata,
+  ownerMetadata,
+  requestMetadata,
+  storeMetadata,
+} from "../../contracts/metadata";
 import type { Failure } from "./driver-error";
 import { readTransportStatus } from "./transport-status";
 import { withOutput } from "./hints";
-import { acceptStoreVariable, type StoreScope } from "./store-scope";
+import { readRejection } from "./rejections";
+import type { StoreScope } from "./store-scope";
 import { traceCall } from "./trace";
 import type { Logger } from "../../util/logger";
 
@@ -69,7 +75,11 @@ async function sendOnce<Request, Reply>(
     if (settings.store !== undefined && reported !== undefined) settings.store.reported = reported;
     return { reply: readReply(log, method, bytes, redactReply, plain) };
   } catch (error) {
-    failure = interpret(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
+    const rejection =
+      error instanceof StatusError ? readRejection(log, error, method.verb, settings.store) : undefined;
+    failure =
+      rejection ??
+      interpret(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
     // Mask last, because masking could hide an error name.
     failure = { ...failure, reason: output?.mask(failure.reason) ?? failure.reason };
     return failure;
@@ -90,12 +100,12 @@ async function sendOnce<Request, Reply>(
 }
 
 function metadataOf({ owner, request, store }: AttemptSettings): Readonly<Record<string, string>> {
+  const binary = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64");
   return {
     ...(owner === undefined ? {} : { [ownerMetadata]: owner }),
     ...(request === undefined ? {} : { [requestMetadata]: request }),
-    ...(store?.expected === undefined
-      ? {}
-      : { [storeMetadata]: Buffer.from(JSON.stringify(store.expected)).toString("base64") }),
+    ...(store === undefined ? {} : { [expectedOwnersMetadata]: binary(store.owners) }),
+    ...(store?.expected === undefined ? {} : { [storeMetadata]: binary(store.expected) }),
   };
 }
 
@@ -150,7 +160,7 @@ function interpret(
       "The response violates the contract. Report this to the driver's maintainers or use another release.";
     return { ...failure, hint, issued: issuesCredential(contract, verb) };
   }
-  if (readError === undefined || failure.wrongStore === true) return failure;
+  if (readError === undefined) return failure;
   const reading = readError(failure.code, failure.reason);
   return { ...failure, code: reading.code, reading };
 }
@@ -162,8 +172,6 @@ function issuesCredential(contract: ContractName, verb: Verb): boolean {
 /** @param overdue The deadline had passed when the attempt failed. */
 function toFailure(log: Logger, error: unknown, overdue: boolean): Failure {
   if (error instanceof StatusError) {
-    const override = error.trailers?.get(wrongStoreMetadata)[0];
-    if (override !== undefined) return wrongStore(log, error, override.toString());
     const own = readTransportStatus(error);
     if (own !== undefined) return own;
     return {
@@ -178,16 +186,4 @@ function toFailure(log: Logger, error: unknown, overdue: boolean): Failure {
   }
   // The channel was closed during the call. The request may or may not have been sent.
   return { code: status.UNAVAILABLE, reason: log.secrets.apply(errorText(error)), undecodable: false };
-}
-
-function wrongStore(log: Logger, { code, reason }: StatusError, override: string): Failure {
-  return {
-    code,
-    reason: log.secrets.apply(reason),
-    undecodable: false,
-    wrongStore: true,
-    hint:
-      "Configure the driver for the original store. If this is that store or its replacement, run the command again with " +
-      `${acceptStoreVariable}=${override}.`,
-  };
 }

@@ -57,7 +57,7 @@ function describeAttempts({ verb, code, attempts, seconds }: DriverErrorDetails)
 
 /** A failed attempt. */
 export interface Failure {
-  /** Set if reconnecting failed. */
+  /** Set if reconnecting failed, or the driver's guard rejected the call. */
   readonly errorCode?: ErrorCode | undefined;
   readonly code: number;
   /** Secrets masked. */
@@ -70,8 +70,8 @@ export interface Failure {
   readonly issued?: boolean;
   /** A retry would fail in the same way, regardless of the code. */
   readonly final?: boolean;
-  /** The driver rejected the call as meant for another store, without processing it. */
-  readonly wrongStore?: boolean;
+  /** The driver's guard rejected the call, so the code says nothing about the resource. */
+  readonly unprocessed?: boolean;
   /** Overrides the default advice for the code. */
   readonly hint?: string | undefined;
   readonly reading?: InterpretedError;

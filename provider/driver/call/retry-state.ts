@@ -96,9 +96,8 @@ export class RetryState {
   error({ failure, driver }: FailedAttempt): DriverError {
     return new DriverError({
       rpc: rpcName(this.#method),
-      ...(failure.wrongStore === true
-        ? { errorCode: "WrongStore" }
-        : { errorCode: failure.errorCode, verb: this.#method.verb }),
+      errorCode: failure.errorCode,
+      ...(failure.unprocessed === true ? {} : { verb: this.#method.verb }),
       code: failure.code,
       errorName: failure.reading?.name,
       reason: failure.reason,

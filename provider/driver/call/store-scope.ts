@@ -1,12 +1,18 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { ExpectedStore } from "../../contracts/metadata";
+import type { ExpectedOwners, ExpectedStore } from "../../contracts/metadata";
 
 /** Overrides the store check. It is a variable because `destroy` runs no program. */
 export const acceptStoreVariable = "PULUMI_COSI_ACCEPT_STORE";
 
-/** The store of the resource that is being created, updated or deleted. */
+/** Names further owners of resources whose state does not prove their owner. */
+export const acceptOwnerVariable = "PULUMI_COSI_ACCEPT_OWNER";
+
+/** The store and the owners of the resource that is being created, read, updated or deleted. */
 export interface StoreScope {
   readonly expected: ExpectedStore | undefined;
+  readonly owners: ExpectedOwners;
+  /** False if the stack may have had another id when it created the resource. */
+  readonly ownersAreComplete: boolean;
   /** The identity that the last successful call reported. */
   reported?: string;
 }

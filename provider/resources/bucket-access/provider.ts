@@ -2,7 +2,7 @@ import { create, read, remove, update } from "./lifecycle";
 import { check, diff } from "./plan";
 import type { AccessInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
-import { withStoreRecord } from "../driver/store-record";
+import { withAccessRecord } from "./store-record";
 import { hosted } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
@@ -10,7 +10,7 @@ import { processContext } from "../../run/process-context";
 
 /** The operations that `BucketAccess` and `DeploymentAccess` share. */
 export function accessOperations(ctx: RunContext, resourceKind: string) {
-  return withStoreRecord<AccessInputs, AccessOutputs>(ctx, {
+  return withAccessRecord(ctx, {
     check: (olds, news) => Promise.resolve(check(ctx, olds, news, resourceKind)),
     diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
     create: (inputs) => create(ctx, inputs),

@@ -1,7 +1,7 @@
 import { create, read, remove, update } from "./lifecycle";
 import { check, diff } from "./plan";
 import type { BucketInputs, BucketOutputs } from "./state";
-import { withStoreRecord } from "../driver/store-record";
+import { withBucketRecord } from "./store-record";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
@@ -27,7 +27,7 @@ export function bucketOperations(
 
 export function createProvider(ctx: RunContext) {
   const operations = withSettings(ctx, bucketOperations(ctx, bucketTerms));
-  return hosted(ctx, withTypeValidation("Bucket", withStoreRecord(ctx, operations)));
+  return hosted(ctx, withTypeValidation("Bucket", withBucketRecord(ctx, operations)));
 }
 
 export const provider = createProvider(processContext);

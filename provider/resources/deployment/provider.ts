@@ -1,6 +1,6 @@
 import { deploymentV1alpha1 } from "../../contracts/v1alpha1-adapter";
 import { deploymentProperties } from "../../contracts/traits";
-import { withStoreRecord } from "../driver/store-record";
+import { withBucketRecord } from "../bucket/store-record";
 import { hosted } from "../../pulumi/hosted";
 import { renamed } from "../../pulumi/renamed";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
@@ -10,7 +10,7 @@ import { bucketOperations } from "../bucket/provider";
 
 /** The bucket provider with a deployment's property names. */
 export function createProvider(ctx: RunContext) {
-  const operations = withStoreRecord(ctx, bucketOperations(ctx, deploymentV1alpha1.terms));
+  const operations = withBucketRecord(ctx, bucketOperations(ctx, deploymentV1alpha1.terms));
   return hosted(ctx, withTypeValidation("Deployment", renamed(operations, deploymentProperties)));
 }
 

@@ -1,82 +1,170 @@
 import type { IssuedCredential } from "../../contracts/contract";
 import { contractTerms, identifyMethod } from "../../contracts/registry";
 import { ownerOf, type ExpectedStore } from "../../contracts/metadata";
-import { acceptStoreVariable, storeScope, type StoreScope } from "../../driver/call/store-scope";
+import {
+  acceptOwnerVariable,
+  acceptStoreVariable,
+  storeScope,
+  type StoreScope,
+} from "../../driver/call/store-scope";
 import { withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import { sameValue, secretOutput } from "../../util/values";
 import { connect, driverNameOf } from "./driver-reference";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
+import type { Ownership } from "../../run/store-records";
 
-/** The outputs of a bucket or an access that the store check uses. */
-interface StoredResource {
+/** The inputs from which a resource's owner is derived. */
+interface OwnedResource {
   readonly driver: DriverReference;
+  readonly objects?: { readonly kubernetes: { readonly stackId?: string | null | undefined } };
+}
+
+/** The outputs that this module adds. Previews hide their names. */
+interface RecordOutputs {
+  /** Absent if the driver reported no store. Secret, because the store's address can be. */
+  readonly __store?: string;
+  /** Owners from before the stack id changed, for example by `pulumi state move`. The store keeps the first one. */
+  readonly __formerOwners?: readonly string[];
+  /** The former owners have been tracked since the create. Only for owners that are derived from a stack id. */
+  readonly __ownersTracked?: boolean;
+}
+
+/** The outputs of a bucket or an access that the checks use. */
+export interface StoredResource extends OwnedResource, RecordOutputs {
   readonly name: string;
   readonly bucketId: string | null;
   readonly accountId?: string | null;
   readonly issued?: IssuedCredential | readonly IssuedCredential[] | null;
-  readonly objects?: { readonly kubernetes: { readonly stackId?: string | null | undefined } };
-  /** Absent if the driver reported no store. Secret, because the store's address can be. Previews hide the name. */
-  readonly __store?: string;
 }
 
-/** Records the store in which a resource was created, and sends it with every later call for that resource. */
-export function withStoreRecord<Inputs extends { driver: DriverReference }, Outputs extends StoredResource>(
+/** The store and the owners that the calls of one operation expect. An absent ownership is not checked. */
+export interface Expectation {
+  readonly store: ExpectedStore | undefined;
+  readonly buckets: readonly (readonly [bucketId: string, Ownership | undefined])[];
+  readonly account: Ownership | undefined;
+}
+
+/**
+ * Records the store and the owner of a resource, and sends them with every driver call of its operations (DATA-011).
+ *
+ * @param expect Receives no `olds` on create, and no `news` on read and delete.
+ */
+export function withStoreRecord<Inputs extends OwnedResource, Outputs extends StoredResource>(
   ctx: RunContext,
   provider: CompleteProvider<Inputs, Outputs>,
+  expect: (olds: Outputs | undefined, news: Inputs | undefined) => Expectation,
 ): CompleteProvider<Inputs, Outputs> {
+  async function recording<Result extends { readonly outs?: object }>(
+    olds: Outputs | undefined,
+    news: Inputs | undefined,
+    operation: (scope: StoreScope) => Promise<Result>,
+  ): Promise<Result> {
+    const scope = scopeOf(expect(olds, news));
+    const record = <T extends object>(outputs: T): T => ({
+      ...outputs,
+      ...recordOutputs(olds, news, scope.reported),
+    });
+    try {
+      const result = await storeScope.run(scope, () => operation(scope));
+      return result.outs === undefined ? result : { ...result, outs: record(result.outs) };
+    } catch (error) {
+      throw withProperties(error, record);
+    }
+  }
   return {
     ...provider,
-    create: (inputs) => recording(undefined, () => provider.create(inputs)),
+    create: (inputs) => recording(undefined, inputs, () => provider.create(inputs)),
     update: (id, olds, news) =>
-      recording(expectedStore(olds), async () => {
+      recording(olds, news, async () => {
         await verifyReconfigured(ctx, olds, news.driver);
         return provider.update(id, olds, news);
       }),
     read: async (id, olds) => {
-      const result = await storeScope.run({ expected: olds && expectedStore(olds) }, () =>
-        provider.read(id, olds),
-      );
+      // An import has no state, and the provider rejects it.
+      if (olds === undefined || !("driver" in olds)) return provider.read(id, olds);
+      const result = await storeScope.run(scopeOf(expect(olds, undefined)), () => provider.read(id, olds));
       return result.props === undefined
         ? result
-        : { ...result, props: withStore(result.props, olds?.__store) };
+        : { ...result, props: { ...result.props, ...recordOutputs(olds, undefined, undefined) } };
     },
     delete: async (id, olds) => {
-      await recording(expectedStore(olds), () => provider.delete(id, olds).then(() => ({})));
+      await recording(olds, undefined, () => provider.delete(id, olds).then(() => ({})));
     },
   };
 }
 
-async function recording<Result extends { readonly outs?: object }>(
-  expected: ExpectedStore | undefined,
-  operation: () => Promise<Result>,
-): Promise<Result> {
-  const scope: StoreScope = { expected };
-  const record = <T extends object>(outputs: T): T =>
-    withStore(outputs, scope.reported ?? expected?.identity);
-  try {
-    const result = await storeScope.run(scope, operation);
-    return result.outs === undefined ? result : { ...result, outs: record(result.outs) };
-  } catch (error) {
-    throw withProperties(error, record);
-  }
+function scopeOf({ store, buckets, account }: Expectation): StoreScope {
+  const checked = [account, ...buckets.map(([, ownership]) => ownership)].filter((one) => one !== undefined);
+  const ownersAreComplete = checked.every(({ isComplete }) => isComplete);
+  const accepted = ownersAreComplete ? [] : (process.env[acceptOwnerVariable]?.split(",") ?? []);
+  return {
+    expected: store && { ...store, accepted: process.env[acceptStoreVariable] },
+    owners: {
+      owners: [...new Set([...checked.flatMap(({ owners }) => owners), ...accepted])],
+      buckets: buckets.flatMap(([id, ownership]) => (ownership === undefined ? [] : [id])),
+      account: account !== undefined,
+    },
+    ownersAreComplete,
+  };
 }
 
-function withStore<T extends object>(outputs: T, identity: string | undefined): T {
-  return identity === undefined ? outputs : { ...outputs, __store: secretOutput(identity) };
+function recordOutputs(
+  olds: StoredResource | undefined,
+  news: OwnedResource | undefined,
+  reported: string | undefined,
+): RecordOutputs {
+  const identity = reported ?? olds?.__store;
+  const current = news ?? olds;
+  const former = olds && current && ownersOf(olds).filter((owner) => owner !== currentOwner(current));
+  const isTracked =
+    olds === undefined
+      ? reported !== undefined && news?.objects !== undefined
+      : olds.__ownersTracked === true;
+  return {
+    ...(identity === undefined ? {} : { __store: secretOutput(identity) }),
+    ...(former === undefined || former.length === 0 ? {} : { __formerOwners: former }),
+    ...(isTracked ? { __ownersTracked: true } : {}),
+  };
 }
 
-function expectedStore(resource: StoredResource): ExpectedStore | undefined {
-  const { __store: identity, driver, objects, bucketId, accountId, issued } = resource;
+function currentOwner({ driver, objects }: OwnedResource): string {
+  return ownerOf(driver, objects?.kubernetes.stackId);
+}
+
+function ownersOf(resource: StoredResource): string[] {
+  return [...(resource.__formerOwners ?? []), currentOwner(resource)];
+}
+
+/** The store that a resource's state records. */
+export function storeOf(resource: StoredResource): ExpectedStore | undefined {
+  const { __store: identity, bucketId, accountId, issued } = resource;
   if (identity === undefined) return undefined;
   return {
     identity,
-    owner: ownerOf(driver, objects?.kubernetes.stackId),
+    owner: currentOwner(resource),
     bucketId: bucketId ?? undefined,
     accountId: accountId ?? [issued].flat()[0]?.values["userName"],
-    accepted: process.env[acceptStoreVariable],
   };
+}
+
+/**
+ * The owners that the store may have recorded for a resource.
+ *
+ * @param isUnique Whether the name rules out another owner. If the state cannot prove the owner, such a resource is
+ * not checked, because a mismatch could only be false.
+ */
+export function ownershipOf<Outputs extends StoredResource>(
+  olds: Outputs | undefined,
+  news: OwnedResource | undefined,
+  isUnique: (olds: Outputs) => boolean,
+): Ownership | undefined {
+  const next = news === undefined ? [] : [currentOwner(news)];
+  if (olds === undefined) return { owners: next, isComplete: true };
+  // Without a stack id, the owner follows from `ownerSeed`, which every release has preserved.
+  const isComplete = olds.objects === undefined || olds.__ownersTracked === true;
+  return isComplete || !isUnique(olds) ? { owners: [...ownersOf(olds), ...next], isComplete } : undefined;
 }
 
 /** Checks changed store settings before they replace the working ones in the resource's state. */

@@ -47,6 +47,8 @@ interface DriverCodes {
   WrongDriver: never;
   /** The driver is configured for a different store than the one that holds the resource. Restore its settings. If the store moved, set `PULUMI_COSI_ACCEPT_STORE` as the message shows. */
   WrongStore: never;
+  /** The bucket, database or account was deleted in the store, and another stack has created one with its name. That one is never changed. Remove the resource from the program, or give it another name. */
+  OtherOwner: never;
   /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
   InvalidDriverName: never;
   /** The state has an empty name or id, which some drivers would apply to the whole store. Repair the state, or remove the resource with `pulumi state delete`. */

@@ -1,12 +1,16 @@
+import { Metadata } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
+import { readCaller } from "../../../drivers/common/calls/caller";
 import { StoreGuard, WrongStoreError } from "../../../drivers/common/calls/store-guard";
+import { expectedOwnersMetadata, storeMetadata } from "../../../provider/contracts/metadata";
 
 function guardOfFake({ address = "a", principal = "admin", id = "", owner = "somebody else" }): StoreGuard {
   return new StoreGuard({
     address,
     principal,
     id: () => Promise.resolve(id === "" ? undefined : id),
-    owners: () => Promise.resolve([owner]),
+    bucket: () => Promise.resolve({ owner }),
+    account: () => Promise.resolve(undefined),
   });
 }
 
@@ -22,16 +26,28 @@ describe("StoreGuard", () => {
   ] as const) {
     it(`${verdict} ${situation}`, async () => {
       const expected = { identity: await guardOfFake(recorded).identity(), owner: "us", bucketId: "photos" };
-      const verified = guardOfFake(current).verify(JSON.stringify(expected));
+      const verified = guardOfFake(current).verify(expected);
       await (verdict === "accepts"
         ? assert.doesNotReject(verified)
         : assert.rejects(verified, WrongStoreError));
     });
   }
 
+  it("accepts an adopted bucket with new credentials, but not at another address", async () => {
+    const expected = { identity: await guardOfFake({}).identity(), owner: "us", bucketId: "photos" };
+    const adopted = { owners: ["us"], buckets: [], account: true };
+    await guardOfFake({ principal: "new" }).verify(expected, adopted);
+    await assert.rejects(guardOfFake({ address: "b" }).verify(expected, adopted), WrongStoreError);
+  });
+
   it("rejects malformed metadata", async () => {
-    for (const header of ["", "null", "{}", '{"identity":"{}","owner":"us"}']) {
-      await assert.rejects(guardOfFake({}).verify(header), /malformed/);
+    for (const key of [storeMetadata, expectedOwnersMetadata]) {
+      for (const header of ["", "null", "{}", '{"owners":"us","buckets":[],"account":true}']) {
+        const metadata = new Metadata();
+        metadata.set(key, Buffer.from(header));
+        assert.throws(() => readCaller(metadata), /malformed/);
+      }
     }
+    await assert.rejects(guardOfFake({}).verify({ identity: "{}", owner: "us" }), /malformed/);
   });
 });

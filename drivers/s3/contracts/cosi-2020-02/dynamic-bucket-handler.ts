@@ -7,6 +7,7 @@ import { toDriverError } from "../../core/store-error";
 import { quote } from "../../../common/text";
 import { accountUserName } from "../../core/user-names";
 import type { Calls } from "../../../common/calls/calls";
+import { OtherOwnerError } from "../../../common/calls/owner-guard";
 import { createdAccountName } from "./account-names";
 import {
   accountParameters,
@@ -68,11 +69,21 @@ export function dynamicBucketHandler(
         const accounts = new Set(UserName === "" ? [created] : [created, UserName]);
         // Revoke last, so that the keys keep working if the bucket cannot be deleted.
         const revokeAccounts = async () => {
-          for (const account of accounts) await driver.accounts.revoke(bucket, account, name);
+          for (const account of accounts) {
+            await driver.accounts.revoke(bucket, account, name).catch((error: unknown) => {
+              if (!(error instanceof OtherOwnerError)) throw error;
+            });
+          }
         };
         const emptying = await locks.run(bucket, async () => {
           for (const account of accounts) await driver.accounts.requireOf(bucket, account, name);
-          const begun = await driver.buckets.beginDelete(bucket, ownerIn(DriverParameters));
+          const begun = await driver.buckets
+            .beginDelete(bucket, ownerIn(DriverParameters))
+            .catch(async (error: unknown) => {
+              // The caller's bucket is gone, and its key must not keep access to the new one.
+              if (error instanceof OtherOwnerError) await revokeAccounts();
+              throw error;
+            });
           if (begun === undefined) await revokeAccounts();
           return begun;
         });

@@ -1,0 +1,73 @@
+import type { Metadata } from "@grpc/grpc-js";
+import {
+  type ExpectedOwners,
+  expectedOwnersMetadata,
+  type ExpectedStore,
+  ownerMetadata,
+  requestMetadata,
+  storeMetadata,
+} from "../../../provider/contracts/metadata";
+import { DriverError } from "../driver-error";
+
+/** The request metadata of this package's providers. Other callers send none. */
+export interface Caller {
+  readonly owner: string | undefined;
+  /** The same for every retry. */
+  readonly requestId: string | undefined;
+  readonly store: ExpectedStore | undefined;
+  readonly owners: ExpectedOwners | undefined;
+}
+
+/** @throws DriverError `failed-precondition` for a malformed expectation, which must not disable its check. */
+export function readCaller(metadata: Metadata): Caller {
+  const owner = hexIn(metadata, ownerMetadata);
+  const [store, owners] = [storeMetadata, expectedOwnersMetadata].map((key) =>
+    metadata.get(key)[0]?.toString(),
+  );
+  // Earlier releases send only their owner.
+  const implied = owner === undefined ? undefined : { owners: [owner], buckets: [], account: true };
+  return {
+    owner,
+    requestId: hexIn(metadata, requestMetadata),
+    store: store === undefined ? undefined : parseStrings<ExpectedStore>(store, ["identity", "owner"]),
+    owners: owners === undefined ? implied : parseOwners(owners),
+  };
+}
+
+function hexIn(metadata: Metadata, key: string): string | undefined {
+  const [value] = metadata.get(key);
+  return typeof value === "string" && /^[0-9a-f]{1,64}$/.test(value) ? value : undefined;
+}
+
+function parseOwners(json: string): ExpectedOwners {
+  return parse<ExpectedOwners>(
+    json,
+    ({ owners, buckets, account }) =>
+      areStrings(owners) && areStrings(buckets) && typeof account === "boolean",
+  );
+}
+
+/** Parses a JSON object whose values are all strings. */
+export function parseStrings<T extends object>(json: string, required: readonly (keyof T)[]): T {
+  return parse<T>(
+    json,
+    (parsed) => areStrings(required.map((key) => parsed[key])) && areStrings(Object.values(parsed)),
+  );
+}
+
+function parse<T>(json: string, isValid: (parsed: T) => boolean): T {
+  try {
+    const parsed = JSON.parse(json) as T;
+    if (isValid(parsed)) return parsed;
+  } catch {
+    // Reported below.
+  }
+  throw new DriverError(
+    "failed-precondition",
+    "the expected store or owner in the request metadata is malformed",
+  );
+}
+
+function areStrings(values: unknown): boolean {
+  return Array.isArray(values) && values.every((value) => typeof value === "string");
+}

@@ -1,0 +1,65 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { ExpectedOwners, OwnedKind } from "../../../provider/contracts/metadata";
+import { DriverError } from "../driver-error";
+import { quote } from "../text";
+
+/** The name is taken by another owner, so the caller's bucket or account of that name no longer exists. */
+export class OtherOwnerError extends DriverError {
+  constructor(
+    readonly object: OwnedKind,
+    id: string,
+    readonly owner: string,
+  ) {
+    const subject = object === "account" ? `account ${quote(id)}` : quote(id);
+    super("failed-precondition", `${subject} belongs to another owner, such as another Pulumi stack`);
+  }
+}
+
+const running = new AsyncLocalStorage<OwnerGuard>();
+
+/**
+ * Compares the owners that one call expects with the record of each bucket and account that it changes (DATA-011).
+ * A record without an owner passes: a sidecar wrote it, or an administrator restored the bucket.
+ */
+export class OwnerGuard {
+  /** The recorded owners that this call has read, so that the guard adds no request of its own. */
+  readonly #owners = { bucket: new Map<string, Owner>(), account: new Map<string, Owner>() };
+
+  /** @param expected - absent if the caller sends no metadata, like the COSI sidecar. */
+  constructor(private readonly expected?: ExpectedOwners) {}
+
+  /** The guard of the running call, including the background work that the call starts. */
+  static current(): OwnerGuard {
+    return running.getStore() ?? new OwnerGuard();
+  }
+
+  run<T>(call: () => T): T {
+    return running.run(this, call);
+  }
+
+  /** True if the call found a bucket in the store. */
+  get hasSeenBucket(): boolean {
+    return this.#owners.bucket.size > 0;
+  }
+
+  /** Notes the record of an existing bucket or account. */
+  note(kind: OwnedKind, id: string, owner: Owner): void {
+    this.#owners[kind].set(id, owner);
+  }
+
+  /**
+   * Call before a change, under the object's lock.
+   *
+   * @param read - reads the recorded owner, unless it is already noted.
+   * @throws OtherOwnerError
+   */
+  async require(kind: OwnedKind, id: string, read: () => Promise<Owner>): Promise<void> {
+    const { expected } = this;
+    if (expected === undefined || !(kind === "account" ? expected.account : expected.buckets.includes(id)))
+      return;
+    const owner = this.#owners[kind].has(id) ? this.#owners[kind].get(id) : await read();
+    if (owner !== undefined && !expected.owners.includes(owner)) throw new OtherOwnerError(kind, id, owner);
+  }
+}
+
+type Owner = string | undefined;

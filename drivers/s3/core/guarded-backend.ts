@@ -1,0 +1,78 @@
+import { OwnerGuard } from "../../common/calls/owner-guard";
+import type { Backend, BucketStore, UserStore } from "./backend";
+import { TAG } from "./tags";
+
+/** Also requires the optional members, so that a new member does not compile until it is listed. */
+type Every<T> = {
+  readonly [Key in keyof Required<T>]: T[Key] | (undefined extends T[Key] ? undefined : never);
+};
+
+/**
+ * The only backend that the driver's operations receive. Each method that changes a bucket or an account passes the
+ * running call's {@link OwnerGuard} first. A member without a wrapper must only read, or create under a free name.
+ */
+export function guardedBackend(backend: Backend): Backend {
+  const { buckets, users, intents, owners } = backend;
+
+  const requireBucket = (name: string) =>
+    OwnerGuard.current().require("bucket", name, async () => (await buckets.recordOf(name))?.[TAG.owner]);
+  const requireAccount = (user: string) =>
+    OwnerGuard.current().require("account", user, async () => (await users.recordOf(user))?.[TAG.owner]);
+
+  const guardedBuckets: Every<BucketStore> = {
+    // This also rejects reads, because another owner's bucket must not be reported as the caller's.
+    async recordOf(name) {
+      const record = await buckets.recordOf(name);
+      if (record === undefined) return undefined;
+      OwnerGuard.current().note("bucket", name, record[TAG.owner]);
+      await requireBucket(name);
+      return record;
+    },
+    recordBeforeCreate: (name) => buckets.recordBeforeCreate(name),
+    create: (...args) => buckets.create(...args),
+    setRecord: (name, record) => requireBucket(name).then(() => buckets.setRecord(name, record)),
+    delete: (name) => requireBucket(name).then(() => buckets.delete(name)),
+    withClient: (name, ...rest) => requireBucket(name).then(() => buckets.withClient(name, ...rest)),
+  };
+
+  const guardedUsers: Every<UserStore> = {
+    async recordOf(user, expected) {
+      const record = await users.recordOf(user, expected);
+      OwnerGuard.current().note("account", user, record?.[TAG.owner]);
+      return record;
+    },
+    create: (...args) => users.create(...args),
+    setRecord: (user, record) => requireAccount(user).then(() => users.setRecord(user, record)),
+    async issueKey(user, access) {
+      await requireAccount(user);
+      await requireBucket(access.bucket);
+      return users.issueKey(user, access);
+    },
+    async setPermissions(user, permissions, record) {
+      await requireAccount(user);
+      for (const { bucket } of permissions) await requireBucket(bucket);
+      await users.setPermissions(user, permissions, record);
+    },
+    remove: (user) => requireAccount(user).then(() => users.remove(user)),
+    removeUnused: (user) => requireAccount(user).then(() => users.removeUnused(user)),
+  };
+
+  const guarded: Every<Backend> = {
+    buckets: guardedBuckets,
+    users: guardedUsers,
+    owners: owners && {
+      require: (...args) => owners.require(...args),
+      grant: (user, bucket) => requireBucket(bucket).then(() => owners.grant(user, bucket)),
+      revoke: (user, bucket) => requireBucket(bucket).then(() => owners.revoke(user, bucket)),
+    },
+    setQuota: (bucket, limits) => requireBucket(bucket).then(() => backend.setQuota(bucket, limits)),
+    // Intents belong to creates, and give no access to a bucket.
+    intents,
+    listing: backend.listing,
+    unsupported: backend.unsupported,
+    probeUnsupported: backend.probeUnsupported?.bind(backend),
+    expiresByTtl: backend.expiresByTtl?.bind(backend),
+    getQuota: (bucket) => backend.getQuota(bucket),
+  };
+  return guarded as Backend;
+}

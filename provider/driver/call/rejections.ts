@@ -1,0 +1,45 @@
+import { status } from "@grpc/grpc-js";
+import type { Verb } from "../../contracts/contract";
+import { otherOwnerMetadata, wrongStoreMetadata } from "../../contracts/metadata";
+import { withCode } from "../../util/errors";
+import type { Logger } from "../../util/logger";
+import type { StatusError } from "../connect/channel";
+import type { Failure } from "./driver-error";
+import { acceptOwnerVariable, acceptStoreVariable, type StoreScope } from "./store-scope";
+
+/** Interprets a rejection by the guard of a bundled driver. Returns `undefined` for other errors. */
+export function readRejection(
+  log: Logger,
+  { code, reason: given, trailers }: StatusError,
+  verb: Verb,
+  scope: StoreScope | undefined,
+): Failure | undefined {
+  const [override, found] = [wrongStoreMetadata, otherOwnerMetadata].map((key) =>
+    trailers?.get(key)[0]?.toString(),
+  );
+  const reason = log.secrets.apply(given);
+  const failure = { code, reason, undecodable: false };
+  if (override !== undefined) {
+    const hint =
+      "Configure the driver for the original store. If this is that store or its replacement, run the command again with " +
+      `${acceptStoreVariable}=${override}.`;
+    return { ...failure, errorCode: "WrongStore", unprocessed: true, hint };
+  }
+  if (found === undefined) return undefined;
+  const [kind, owner = ""] = found.split(" ");
+  if (scope?.ownersAreComplete !== true) {
+    const hint =
+      "Nothing was changed. An earlier release wrote this state, which does not prove the owner. If another stack has " +
+      "taken the name, remove the resource with pulumi state delete. If the resource was moved here from another " +
+      `stack, or the stack id changed, run the command again with ${acceptOwnerVariable}=${owner}.`;
+    return { ...failure, errorCode: "OtherOwner", unprocessed: true, hint };
+  }
+  const gone = "The one that this stack created no longer exists, and nothing was changed.";
+  if (verb === (kind === "account" ? "revoke" : "delete")) {
+    return { ...failure, reading: { code, done: withCode("OtherOwner", `${reason}. ${gone}`) } };
+  }
+  const hint = `${gone} Remove it from the program, or give it another name.`;
+  // Callers already handle a bucket that is gone. They would mistake that code for a finished revoke.
+  const effective = verb === "revoke" || verb === "delete" ? code : status.NOT_FOUND;
+  return { ...failure, code: effective, errorCode: "OtherOwner", reading: { code: effective }, hint };
+}

@@ -1,0 +1,26 @@
+import type { CompleteProvider } from "../../pulumi/hosted";
+import type { RunContext } from "../../run/context";
+import { ownershipOf, storeOf, withStoreRecord } from "../driver/store-record";
+import type { AccessInputs } from "./inputs";
+import type { AccessOutputs } from "./state";
+
+type Provider = CompleteProvider<AccessInputs, AccessOutputs>;
+
+/** Guards the calls of an access with its own record and with those of its buckets. */
+export function withAccessRecord(ctx: RunContext, operations: Provider): Provider {
+  return withStoreRecord(ctx, operations, (olds, news) => ({
+    store: olds && storeOf(olds),
+    // A delete expects nothing of the buckets: the account must be revoked whoever has them now.
+    buckets:
+      news === undefined
+        ? []
+        : [news, ...(news.additionalBuckets ?? [])].map(
+            ({ bucketId }) => [bucketId, ctx.bucketRecords.get(news.driver, bucketId)?.ownership] as const,
+          ),
+    account: ownershipOf(olds, news, hasUniqueName),
+  }));
+}
+
+function hasUniqueName({ name, rotation, objects }: AccessOutputs): boolean {
+  return objects !== undefined && (rotation?.firstName ?? name).includes(objects.access.uid);
+}

@@ -1,0 +1,49 @@
+import type { CompleteProvider } from "../../pulumi/hosted";
+import type { RunContext } from "../../run/context";
+import { select } from "../../util/select";
+import { plain } from "../../util/values";
+import { ownershipOf, storeOf, withStoreRecord, type Expectation } from "../driver/store-record";
+import { hasUniqueName } from "./naming";
+import { inputKeys, type BucketInputs, type BucketOutputs } from "./state";
+
+type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
+
+/** Guards the calls of a bucket or deployment, and publishes its record for the grants of its accesses. */
+export function withBucketRecord(ctx: RunContext, operations: Provider): Provider {
+  const provider = withStoreRecord(ctx, operations, expectation);
+  function publish(bucket: BucketOutputs, { driver }: BucketInputs): void {
+    const { store, buckets } = expectation(bucket, undefined);
+    for (const [id, ownership] of buckets) ctx.bucketRecords.set(driver, id, { store, ownership });
+  }
+  function published<Result extends { outs?: BucketOutputs }>(result: Result, news: BucketInputs): Result {
+    if (result.outs !== undefined) publish(plain(result.outs) as BucketOutputs, news);
+    return result;
+  }
+  return {
+    ...provider,
+    async diff(id, olds, news) {
+      const result = await provider.diff(id, olds, news);
+      const isKept = !result.replaces?.length && ctx.buckets.isRegistered(select(news, inputKeys));
+      if (isKept) publish(olds, news);
+      return result;
+    },
+    create: async (inputs) => published(await provider.create(inputs), inputs),
+    update: async (id, olds, news) => published(await provider.update(id, olds, news), news),
+  };
+}
+
+function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undefined): Expectation {
+  // With cosi-2020-02, the resource also has an account, even if it adopts its bucket.
+  const account = ownershipOf(olds, news, (bucket) => !isCreated(bucket) || hasUniqueName(bucket));
+  const bucketId = olds?.bucketId ?? null;
+  return {
+    store: olds && storeOf(olds),
+    buckets:
+      olds === undefined || bucketId === null ? [] : [[bucketId, isCreated(olds) ? account : undefined]],
+    account,
+  };
+}
+
+function isCreated({ existingBucketId, adopted }: BucketOutputs): boolean {
+  return existingBucketId === undefined && !adopted;
+}

@@ -1,0 +1,36 @@
+import type { ExpectedStore } from "../contracts/metadata";
+import type { DriverReference } from "../driver/reference";
+
+/** The store and the owners that the state records for a bucket or an account. */
+export interface StoreRecord {
+  /** Absent if the driver reported no store. */
+  readonly store: ExpectedStore | undefined;
+  /** Absent if the owner is not checked, as for an adopted bucket. */
+  readonly ownership: Ownership | undefined;
+}
+
+export interface Ownership {
+  /** Every owner that the resource is known to have had. */
+  readonly owners: readonly string[];
+  /** False if the stack may have had another id when it created the resource. */
+  readonly isComplete: boolean;
+}
+
+/** The records of the program's buckets, for the grants of their accesses. */
+export class BucketRecords {
+  readonly #records = new Map<string, StoreRecord>();
+
+  /** A resource that adopts the bucket does not replace the record of the resource that created it. */
+  set(driver: DriverReference, bucketId: string, record: StoreRecord): void {
+    if (record.ownership === undefined && this.get(driver, bucketId)?.ownership !== undefined) return;
+    this.#records.set(keyOf(driver, bucketId), record);
+  }
+
+  get(driver: DriverReference, bucketId: string): StoreRecord | undefined {
+    return this.#records.get(keyOf(driver, bucketId));
+  }
+}
+
+function keyOf({ seed }: DriverReference, bucketId: string): string {
+  return `${seed} ${bucketId}`;
+}
