@@ -50,6 +50,8 @@ export class KubernetesClient {
   /** JSON of recently written objects by path, oldest first. */
   readonly #written = new Map<string, string>();
   readonly #lists = new SharedReads<readonly KubernetesObject[]>();
+  /** The kinds and fields whose selector the server has rejected. */
+  readonly #unselectable = new Set<string>();
   readonly #lookups = new Map<string, Promise<unknown>>();
 
   private constructor(transport: Transport, clusterUid: string | null) {
@@ -175,14 +177,43 @@ export class KubernetesClient {
     return response === undefined || response["kind"] === "Status" ? undefined : asObject(response);
   }
 
-  /**
-   * Lists all pages. An unknown kind has no objects. Concurrent identical calls share a request, because every
-   * claim lists the accesses of its namespace.
-   */
+  /** Lists all pages. An unknown kind has no objects. Concurrent identical calls share a request. */
   list(kind: KubernetesKind, options: ListOptions = {}): Promise<readonly KubernetesObject[]> {
     const { namespace, fieldSelector, labelSelector, limit, fields } = options;
     const key = canonical([kind, namespace, fieldSelector, labelSelector, limit, fields]);
     return this.#lists.get(key, () => this.#listAll(kind, options));
+  }
+
+  /**
+   * Lists the current objects that have `value` in one of the fields, such as `spec.bucketName`.
+   *
+   * The server filters if the CRD declares the fields as `selectableFields` (Kubernetes 1.31). Otherwise it rejects
+   * the selector, and the whole list is filtered here. `options.fields` must then include them.
+   */
+  async listByField(
+    kind: KubernetesKind,
+    paths: readonly string[],
+    value: string,
+    options: Pick<ListOptions, "namespace" | "fields"> = {},
+  ): Promise<readonly KubernetesObject[]> {
+    const key = canonical([kind, paths]);
+    const matchingPath = (object: KubernetesObject) =>
+      paths.find((path) => fieldAt(object, ...path.split(".")) === value);
+    if (!this.#unselectable.has(key)) {
+      try {
+        const lists = paths.map(async (path) => {
+          const fieldSelector = `${path}=${value.replace(/[\\,=]/g, "\\$&")}`;
+          const found = await this.list(kind, { ...options, fieldSelector });
+          // An object that matches several fields is returned once.
+          return found.filter((object) => matchingPath(object) === path);
+        });
+        return (await Promise.all(lists)).flat();
+      } catch (error) {
+        if (!(error instanceof KubernetesError && error.failure.code === 400)) throw error;
+        this.#unselectable.add(key);
+      }
+    }
+    return (await this.list(kind, options)).filter((object) => matchingPath(object) !== undefined);
   }
 
   /** Runs a command in a container, without a shell or TTY. */

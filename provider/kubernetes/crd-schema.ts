@@ -103,6 +103,8 @@ export interface Layout {
   readonly annotations?: Record<string, string>;
   /** The Age column is added automatically. */
   readonly columns: readonly PrinterColumn[];
+  /** Fields that `listByField` searches. Kubernetes before 1.31 ignores them. */
+  readonly selectable?: readonly string[];
   /** Validation rules for the whole object. */
   readonly rules?: readonly Rule[];
   readonly conflictingCrd?: ConflictingCrd;
@@ -110,7 +112,17 @@ export interface Layout {
 
 /** Builds a CRD. A kind with a `status` field gets the status subresource. */
 export function defineCrd(group: string, layout: Layout): CustomResourceDefinition {
-  const { kind, scope, shortNames, fields, required, columns, rules = [], conflictingCrd } = layout;
+  const {
+    kind,
+    scope,
+    shortNames,
+    fields,
+    required,
+    columns,
+    selectable,
+    rules = [],
+    conflictingCrd,
+  } = layout;
   const meta = {
     apiVersion: { type: "string" },
     kind: { type: "string" },
@@ -137,6 +149,7 @@ export function defineCrd(group: string, layout: Layout): CustomResourceDefiniti
           schema: { openAPIV3Schema: object({ ...meta, ...fields }, required, more) },
           ...("status" in fields ? { subresources: { status: {} } } : {}),
           additionalPrinterColumns: [...columns, age],
+          ...(selectable && { selectableFields: selectable.map((path) => ({ jsonPath: `.${path}` })) }),
         },
       ],
     },

@@ -38,6 +38,7 @@ export interface CrdVersion {
   schema: { openAPIV3Schema: object };
   subresources?: { status: object };
   additionalPrinterColumns?: { name: string; type: string; jsonPath: string; description?: string }[];
+  selectableFields?: { jsonPath: string }[];
 }
 
 /** The kind that a CRD defines, at its first version. */

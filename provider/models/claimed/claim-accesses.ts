@@ -5,17 +5,16 @@ import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation, type StackOwner } from "../../kubernetes/ownership";
 import { forceDeleteCommand, untrackedCauses } from "../../lifecycle/untracked";
 import type { RunContext } from "../../run/context";
-import { isRecord } from "../../util/values";
 import type { ClaimedApi } from "./claimed-api";
 import { accessStatus } from "./status";
 
-/** Lists the accesses of a claim. Only a few fields are kept, because a large destroy lists them thousands of times. */
-export async function listAccesses(
+/** Lists the accesses of a claim. Only a few fields are kept, in case the server cannot filter the list. */
+export function listAccesses(
   client: KubernetesClient,
   { kinds, fields }: ClaimedApi,
   claim: { readonly namespace: string; readonly name: string },
 ): Promise<readonly KubernetesObject[]> {
-  const accesses = await client.list(kinds.access, {
+  return client.listByField(kinds.access, [`spec.${fields.claimName}`], claim.name, {
     namespace: claim.namespace,
     fields: [
       ["metadata", "namespace"],
@@ -26,7 +25,6 @@ export async function listAccesses(
       ["spec", fields.claimName],
     ],
   });
-  return accesses.filter(({ spec }) => isRecord(spec) && spec[fields.claimName] === claim.name);
 }
 
 /**

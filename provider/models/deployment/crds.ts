@@ -161,6 +161,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         column("Secret", ".spec.credentialsSecretName"),
         column("Granted", ".status.accessGranted", "boolean"),
       ],
+      selectable: ["spec.deploymentRequestName"],
     }),
     defineCrd(group, {
       kind: kinds.deploymentAccessClass,

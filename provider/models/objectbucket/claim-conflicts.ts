@@ -8,9 +8,10 @@ import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import type { RunContext } from "../../run/context";
 import type { ClaimInputs, ClaimOutputs, ClaimId } from "./claim-state";
 import { operatorOf } from "./class-parameters";
+import { claimBucketFields, objectBucketFields } from "./crds";
 import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kinds";
 import { provisionerLabel } from "./names";
-import { belongsToClaim, driverStateKey, readClaim, readObjectBucket } from "./records";
+import { belongsToClaim, driverStateKey, readObjectBucket } from "./records";
 
 /**
  * OBC-044, OBC-055, OBC-074, OBC-116: verifies that the names a claim needs are free or already its own.
@@ -73,7 +74,7 @@ async function requireFreeBucket(
   uid: string,
   bucket: string,
 ): Promise<void> {
-  for (const object of await client.list(objectBucketKind)) {
+  for (const object of await client.listByField(objectBucketKind, objectBucketFields, bucket)) {
     const record = readObjectBucket(object);
     if (record.endpoint.bucketName !== bucket || belongsToClaim(record, uid)) continue;
     const driver = record.additionalState[driverStateKey];
@@ -87,11 +88,10 @@ async function requireFreeBucket(
     );
   }
   const label = labelValue(provisioner);
-  for (const object of await client.list(objectBucketClaimKind)) {
+  for (const object of await client.listByField(objectBucketClaimKind, claimBucketFields, bucket)) {
     const { metadata } = object;
     const isRequested = metadata.annotations?.[createSentAnnotation] !== undefined;
     if (!isRequested || metadata.uid === uid || metadata.labels?.[provisionerLabel] !== label) continue;
-    if (readClaim(object).bucketName !== bucket) continue;
     throw new RejectedError(
       "BucketInUse",
       `Bucket ${bucket} was already requested by ${describe(objectBucketClaimKind, metadata)}. Choose another ` +

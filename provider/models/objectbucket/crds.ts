@@ -12,6 +12,10 @@ import {
 } from "../../kubernetes/crd-schema";
 import { group, objectBucketClaimKind, objectBucketKind } from "./kinds";
 
+/** The fields that name the backend bucket. An ObjectBucket has one for each dialect. */
+export const claimBucketFields = ["spec.bucketName"];
+export const objectBucketFields = ["spec.endpoint.bucketName", "spec.connection.endpoint.bucketName"];
+
 /** Operators write `null` for an empty map. */
 const nullableMap = (description: string): Schema => ({ ...stringMap(description), nullable: true });
 
@@ -56,6 +60,7 @@ export const crds: readonly CustomResourceDefinition[] = [
     },
     required: ["spec"],
     columns: [column("Storage-Class", ".spec.storageClassName"), column("Phase", ".status.phase")],
+    selectable: claimBucketFields,
   }),
   defineCrd(group, {
     kind: objectBucketKind,
@@ -89,5 +94,6 @@ export const crds: readonly CustomResourceDefinition[] = [
       column("Reclaim-Policy", ".spec.reclaimPolicy"),
       column("Phase", ".status.phase"),
     ],
+    selectable: objectBucketFields,
   }),
 ];

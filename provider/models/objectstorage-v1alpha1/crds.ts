@@ -34,7 +34,7 @@ const protocols = stringList("Protocols that the bucket must support: S3, Azure 
 
 /**
  * The CRDs of objectstorage.k8s.io/v1alpha1. They validate exactly like those of COSI v0.2.2 and add printer
- * columns.
+ * columns and selectable fields.
  */
 export const crds: readonly CustomResourceDefinition[] = [
   defineCrd(group, {
@@ -125,6 +125,7 @@ export const crds: readonly CustomResourceDefinition[] = [
       column("Secret", ".spec.credentialsSecretName"),
       column("Granted", ".status.accessGranted", "boolean"),
     ],
+    selectable: ["spec.bucketClaimName"],
   }),
   defineCrd(group, {
     kind: bucketAccessClassKind,

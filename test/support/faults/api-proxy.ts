@@ -40,6 +40,8 @@ export type AtApiPoint = (point: ApiPoint) => Refusal | undefined | Promise<Refu
  */
 export class ApiProxy {
   readonly writes: ApiWrite[] = [];
+  /** Total size of the responses to list and watch requests. */
+  listedBytes = 0;
   at: AtApiPoint = () => undefined;
   /** Called before a read is forwarded. */
   atRead: (path: string) => void | Promise<void> = () => undefined;
@@ -117,8 +119,14 @@ export class ApiProxy {
       return;
     }
     response.writeHead(reply.statusCode ?? 502, reply.rawHeaders);
+    if (method === "GET" && isCollection(url ?? "/"))
+      reply.on("data", (chunk: Buffer) => (this.listedBytes += chunk.length));
     reply.pipe(response);
   }
+}
+
+function isCollection(url: string): boolean {
+  return /^\/(api|apis\/[^/]+)\/[^/]+(\/namespaces\/[^/]+)?\/[^/?]+(\?|$)/.test(url);
 }
 
 function refuse(response: ServerResponse, { code, reason, message }: Refusal): void {
