@@ -3,7 +3,7 @@ modules:
   - path: .
 lint:
   use: [STANDARD]
-  # These names are given by the proposal; changing them would change the wire or the generated API.
+  # The proposal defines these names. Changing them would change the wire format or the generated API.
   except:
     - ENUM_VALUE_PREFIX
     - ENUM_ZERO_VALUE_SUFFIX

@@ -3,7 +3,7 @@ modules:
   - path: .
 lint:
   use: [STANDARD]
-  # These names are given by the specification; changing them would change the wire or the generated API.
+  # The specification defines these names. Changing them would change the wire format or the generated API.
   except:
     - ENUM_VALUE_PREFIX
     - ENUM_VALUE_UPPER_SNAKE_CASE

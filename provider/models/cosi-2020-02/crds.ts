@@ -65,19 +65,19 @@ const hasIdentifier = "has(self.bucketIdentifier) && size(self.bucketIdentifier)
 const classRules: readonly Rule[] = [
   {
     rule: "has(self.provisioner) || has(self.secretRef)",
-    message: "give provisioner, or secretRef for a static bucket",
+    message: "provisioner is required unless secretRef is set for a static bucket",
   },
   {
     rule: `!has(self.secretRef) || (${hasIdentifier})`,
-    message: "secretRef requires bucketIdentifier, of a static bucket",
+    message: "secretRef requires bucketIdentifier, which identifies the static bucket",
   },
   {
     rule: `!(${hasIdentifier}) || self.releasePolicy == 'Retain'`,
-    message: "releasePolicy Delete is not for a bucket that was there before (bucketIdentifier): give Retain",
+    message: "releasePolicy must be Retain when bucketIdentifier names an existing bucket",
   },
   {
     rule: `!(${hasIdentifier}) || has(self.secretRef) || 'bucketName' in self.bucketIdentifier || 'containerName' in self.bucketIdentifier`,
-    message: "bucketIdentifier has no name of a bucket: give bucketName or containerName",
+    message: "bucketIdentifier must contain bucketName or containerName",
   },
 ];
 

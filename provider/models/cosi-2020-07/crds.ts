@@ -45,7 +45,7 @@ const namespaces = (description: string): Schema => ({
 
 const exactlyOne = (one: string, other: string): Rule => ({
   rule: `has(self.${one}) != has(self.${other})`,
-  message: `give exactly one of ${one} and ${other}`,
+  message: `exactly one of ${one} and ${other} must be set`,
 });
 
 /** Members of a Bucket's `protocol`. Source: COSI proposal of 2020-07-08, Bucket, `protocol`. */
@@ -79,7 +79,7 @@ const protocolMembers = {
 
 const isFilled = (member: ApiProtocol, ...signatures: string[]): Rule => ({
   rule: `has(self.${member}) == (self.protocolSignature in [${signatures.map((name) => `'${name}'`).join(", ")}])`,
-  message: `fill ${member} if protocolSignature is ${signatures.join(" or ")}, and only then`,
+  message: `${member} must be set if and only if protocolSignature is ${signatures.join(" or ")}`,
 });
 
 const otherGroup = "july.cosi.io";

@@ -20,12 +20,12 @@ const deletionPolicy = oneOf(
 
 const newOrExisting = {
   rule: "has(self.deploymentClassName) != has(self.existingDeploymentName)",
-  message: "give exactly one of deploymentClassName and existingDeploymentName",
+  message: "exactly one of deploymentClassName and existingDeploymentName must be set",
 };
 
 const existingIsRetained = {
   rule: "!has(self.existingDeploymentID) || self.deletionPolicy == 'Retain'",
-  message: "an existing deployment is always kept: leave deletionPolicy out",
+  message: "deletionPolicy must be Retain when existingDeploymentID is set",
 };
 
 /** Recognizes the published CRD of the same name, which requires Git fields. */

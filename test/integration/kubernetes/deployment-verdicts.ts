@@ -72,13 +72,13 @@ export const deploymentVerdicts: readonly Verdict[] = [
     what: "DeploymentRequest of neither",
     kind: deploymentRequest,
     fields: { spec: {} },
-    rejects: /give exactly one of deploymentClassName and existingDeploymentName/,
+    rejects: /exactly one of deploymentClassName and existingDeploymentName must be set/,
   },
   {
     what: "DeploymentRequest of both",
     kind: deploymentRequest,
     fields: { spec: { deploymentClassName: "c", existingDeploymentName: "d" } },
-    rejects: /give exactly one of deploymentClassName and existingDeploymentName/,
+    rejects: /exactly one of deploymentClassName and existingDeploymentName must be set/,
   },
   {
     what: "DeploymentRequest of a class without a name",
@@ -114,7 +114,7 @@ export const deploymentVerdicts: readonly Verdict[] = [
     what: "Deployment that exists and would be deleted",
     kind: deployment,
     fields: { spec: { driverName: "d", existingDeploymentID: "id", deletionPolicy: "Delete" } },
-    rejects: /an existing deployment is always kept/,
+    rejects: /deletionPolicy must be Retain when existingDeploymentID is set/,
   },
   {
     what: "Deployment without driver",

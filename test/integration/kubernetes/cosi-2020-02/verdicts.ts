@@ -49,9 +49,13 @@ const bucketClass: Row[] = [
   [
     "neither provisioner nor Secret",
     { ...greenfield, provisioner: undefined },
-    /give provisioner, or secretRef/,
+    /provisioner is required unless secretRef/,
   ],
-  ["an identifier alone", { ...brownfield, provisioner: undefined }, /give provisioner, or secretRef/],
+  [
+    "an identifier alone",
+    { ...brownfield, provisioner: undefined },
+    /provisioner is required unless secretRef/,
+  ],
   ["an empty provisioner", { ...greenfield, provisioner: "" }, /provisioner/],
   ["no protocols", { ...greenfield, supportedProtocols: undefined }, /supportedProtocols: Required/],
   [
@@ -75,17 +79,17 @@ const bucketClass: Row[] = [
   [
     "Delete and an identifier",
     { ...brownfield, releasePolicy: "Delete" },
-    /releasePolicy Delete is not for a bucket that was there/,
+    /releasePolicy must be Retain when bucketIdentifier/,
   ],
   [
     "Delete and a Secret",
     { ...staticClass, releasePolicy: "Delete" },
-    /releasePolicy Delete is not for a bucket that was there/,
+    /releasePolicy must be Retain when bucketIdentifier/,
   ],
   [
     "an identifier without name",
     { ...greenfield, bucketIdentifier: { region: "eu-1" } },
-    /bucketIdentifier has no name of a bucket/,
+    /bucketIdentifier must contain bucketName or containerName/,
   ],
   [
     "an identifier with a number",

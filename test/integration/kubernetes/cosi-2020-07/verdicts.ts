@@ -97,13 +97,13 @@ export const verdicts: readonly Verdict[] = [
     what: "Bucket without member",
     kind: kinds.bucket,
     fields: withProtocol({ protocolSignature: "s3" }),
-    rejects: /fill s3 if protocolSignature is s3, and only then/,
+    rejects: /s3 must be set if and only if protocolSignature is s3/,
   },
   {
     what: "Bucket with another member",
     kind: kinds.bucket,
     fields: withProtocol({ protocolSignature: "s3", gcs: { bucketName: "b" } }),
-    rejects: /fill gcs if protocolSignature is gcs, and only then/,
+    rejects: /gcs must be set if and only if protocolSignature is gcs/,
   },
   {
     what: "Bucket with two members",
@@ -113,7 +113,7 @@ export const verdicts: readonly Verdict[] = [
       gcs: { bucketName: "b" },
       azureBlob: { containerName: "c" },
     }),
-    rejects: /fill azureBlob if protocolSignature is azureBlob or azureblob, and only then/,
+    rejects: /azureBlob must be set if and only if protocolSignature is azureBlob or azureblob/,
   },
   {
     what: "Bucket without its name in the backend",
@@ -243,13 +243,13 @@ export const verdicts: readonly Verdict[] = [
     what: "BucketAccessRequest with Secret and ServiceAccount",
     kind: kinds.bucketAccessRequest,
     fields: { spec: { ...accessRequest, serviceAccountName: "web" } },
-    rejects: /give exactly one of serviceAccountName and accessSecretName/,
+    rejects: /exactly one of serviceAccountName and accessSecretName must be set/,
   },
   {
     what: "BucketAccessRequest with neither",
     kind: kinds.bucketAccessRequest,
     fields: { spec: { ...accessRequest, accessSecretName: undefined } },
-    rejects: /give exactly one of serviceAccountName and accessSecretName/,
+    rejects: /exactly one of serviceAccountName and accessSecretName must be set/,
   },
   { what: "BucketAccess with a Secret", kind: kinds.bucketAccess, fields: { spec: access } },
   {
@@ -262,7 +262,7 @@ export const verdicts: readonly Verdict[] = [
     what: "BucketAccess with Secret and ServiceAccount",
     kind: kinds.bucketAccess,
     fields: { spec: { ...access, serviceAccountName: "web" } },
-    rejects: /give exactly one of/,
+    rejects: /exactly one of .* must be set/,
   },
 ];
 
