@@ -23,7 +23,16 @@ export function parseDocuments(source: string, text: string): unknown[] {
       `${source} is in UTF-16. In Windows PowerShell, write it with ${listing} | Out-File -Encoding utf8 <file>`,
     );
   }
-  return /^\s*[{[]/.test(plain) ? [parseJson(source, plain)] : parseYaml(source, plain);
+  const documents = /^\s*[{[]/.test(plain) ? [parseJson(source, plain)] : parseYaml(source, plain);
+  return documents.map(withoutNullFields);
+}
+
+/** Kubernetes treats a `null` field as absent. In YAML, a key without a value is `null`. */
+function withoutNullFields(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNullFields);
+  if (!isRecord(value)) return value;
+  const present = Object.entries(value).filter(([, field]) => field !== null);
+  return Object.fromEntries(present.map(([key, field]) => [key, withoutNullFields(field)]));
 }
 
 function parseYaml(source: string, text: string): unknown[] {

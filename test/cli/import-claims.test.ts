@@ -8,7 +8,7 @@ import { runCommandLine } from "../../cli/commands";
 import type { ImportedClaim } from "../../cli/import-claims/claims";
 import { programText, writeProject } from "../../cli/import-claims/project";
 import type { KubernetesObject } from "../../provider/kubernetes/object";
-import { isRecord } from "../../provider/util/values";
+import { isRecord, readRecord } from "../../provider/util/values";
 import { listOf, obcOf, obOf, rookClaim, secretOf, type RookClaim } from "../support/objectbucket/rook-claim";
 
 const endpoint = "unix:///run/cosi/cosi.sock";
@@ -91,6 +91,42 @@ describe("pulumi-cosi import-claims", () => {
         },
       ],
     });
+  });
+
+  it("treats every null field like an absent one", async () => {
+    const objects = [obcOf(rookClaim), obOf(rookClaim), storageClass("rook-ceph-bucket", "store")];
+    const optional = ["annotations", "labels", "finalizers", "deletionTimestamp", "ownerReferences"];
+    const pathsIn = (value: unknown): string[][] =>
+      Object.entries(isRecord(value) ? value : {}).flatMap(([key, field]) => [
+        [key],
+        ...pathsIn(field).map((rest) => [key, ...rest]),
+      ]);
+    const withField = (value: unknown, [key, ...rest]: string[], field: unknown): unknown =>
+      key === undefined
+        ? field
+        : { ...readRecord(value), [key]: withField(readRecord(value)[key], rest, field) };
+    for (const object of objects) {
+      for (const fieldPath of [...pathsIn(object), ...optional.map((key) => ["metadata", key])]) {
+        const resultWith = async (field: null | undefined) => {
+          fs.rmSync(out, { recursive: true, force: true });
+          const items = objects.map((item) => (item === object ? withField(item, fieldPath, field) : item));
+          const result = await run(["--endpoint", endpoint, "--out", out], JSON.stringify({ items }));
+          return { ...result, claims: fs.existsSync(out) ? written() : undefined };
+        };
+        assert.deepEqual(await resultWith(null), await resultWith(undefined), fieldPath.join("."));
+      }
+    }
+  });
+
+  it("imports a YAML claim with an empty annotations key", async () => {
+    const claim = dump(changed(obcOf(rookClaim), { metadata: { annotations: null } }));
+    const text = claim.replace("annotations: null", "annotations:");
+    const { code, err } = await run(["--endpoint", endpoint, "--out", out], text);
+    assert.deepEqual([code, err], [0, ""]);
+    assert.deepEqual(
+      written().claims.map(({ name, annotations }) => [name, annotations]),
+      [["photos", undefined]],
+    );
   });
 
   it("omits absent fields and a null additionalConfig", async () => {
