@@ -12,7 +12,7 @@ import { attemptCall } from "./call/attempt";
 import { recoveryOf, rpcName } from "./call/codes";
 import { ConnectFailure } from "./connect/connect-failure";
 import { RetryState, type FailedAttempt } from "./call/retry-state";
-import { DriverError } from "./call/driver-error";
+import { DriverError, type Failure } from "./call/driver-error";
 import { verifyDriver, withRequiredIds } from "./call/guard";
 import { Progress } from "./progress";
 import { pauseBeforeRetry, sleep } from "./call/retry";
@@ -25,6 +25,7 @@ import type { Logger } from "../util/logger";
 
 /** Minimum deadline of an attempt, in milliseconds. */
 const minimumDeadline = 100;
+const maximumCauseLength = 300;
 
 /** Returns the pool's connection for these settings. */
 export function connectionTo(pool: DriverPool, settings: ConnectionSettings): Connection {
@@ -104,10 +105,15 @@ export class Connection implements Caller {
         return alreadyDone(this.pool.log, method, target, retries, `${done} [${result.driver}]`);
       const pause = pauseBeforeRetry(round, this.#settings.firstRetryDelayMilliseconds);
       if (!retries.shouldRetry(result.failure, pause)) throw retries.error(result);
-      const what = retries.describe(result.failure);
-      progress.report(retries.elapsed, what);
+      const what = retries.describe(result.failure) + causeOf(result.failure);
+      if (round === 1) progress.reportNow(retries.elapsed, what);
+      else progress.report(retries.elapsed, what);
       target.retrying?.(what);
-      await sleep(pause);
+      await sleep(pause, this.pool.cancelled);
+      if (this.pool.cancelled.aborted) {
+        const hint = "The run was cancelled, so the call was not retried. Run the command again to continue.";
+        throw retries.error({ ...result, failure: { ...result.failure, hint } });
+      }
     }
   }
 
@@ -209,6 +215,13 @@ export class Connection implements Caller {
     }
     session.channel.close();
   }
+}
+
+/** The start of a failure's reason, as the end of a progress line. The final error has all of it. */
+function causeOf({ reason }: Failure): string {
+  const line = reason.replace(/\s+/g, " ").trim();
+  if (line === "") return "";
+  return `: ${line.length > maximumCauseLength ? `${line.slice(0, maximumCauseLength)}…` : line}`;
 }
 
 /** Warns and returns an empty response for an error that counts as success. */

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import type { ClusterPool } from "../kubernetes/cluster-pool";
 import { KeyedLock, Semaphore } from "../util/locks";
 import type { Logger } from "../util/logger";
@@ -11,13 +12,24 @@ export class DriverPool {
   readonly processes = new DriverProcesses();
   /** Filled by `connectionTo`, so that programs do not load the gRPC client. */
   readonly open = new Map<string, Connection>();
+  readonly #cancellation = new AbortController();
+  /** Aborted when the user cancels the run. */
+  readonly cancelled = this.#cancellation.signal;
   readonly #bucketLock = new KeyedLock();
   readonly #semaphores = new Map<string, Semaphore>();
 
   constructor(
     readonly log: Logger,
     readonly clusters: ClusterPool,
-  ) {}
+  ) {
+    // Every call that waits for a retry listens.
+    setMaxListeners(0, this.cancelled);
+  }
+
+  /** Stops retries and waits. Calls in flight continue, because cancelling one would leave its outcome unknown. */
+  cancel(): void {
+    this.#cancellation.abort();
+  }
 
   /** Serializes the calls for one bucket across all connections to its driver (GRPC-037). */
   withBucketLock<T>(settings: ConnectionSettings, bucket: string, call: () => Promise<T>): Promise<T> {

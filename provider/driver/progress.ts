@@ -17,7 +17,11 @@ export class Progress {
    * @param elapsed Milliseconds since the wait began.
    */
   report(elapsed: number, text: string): void {
-    if (elapsed < this.#due) return;
+    if (elapsed >= this.#due) this.reportNow(elapsed, text);
+  }
+
+  /** Prints the text even if no line is due. */
+  reportNow(elapsed: number, text: string): void {
     while (this.#due <= elapsed) this.#due += Math.min(this.#due, maximumInterval);
     this.log.info(text);
   }

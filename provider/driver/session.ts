@@ -46,7 +46,7 @@ export interface Session {
  * @throws ConnectFailure
  */
 export async function openSession(pool: DriverPool, settings: ConnectionSettings): Promise<Session> {
-  const wait = new ConnectWait(pool.log, settings.connectTimeoutSeconds);
+  const wait = new ConnectWait(pool.log, settings.connectTimeoutSeconds, pool.cancelled);
   const { pod } = settings;
   if (pod !== undefined) {
     return connectToPod(pool, { ...pod, clusterUid: pod.clusterUid ?? settings.clusterUid }, settings, wait);

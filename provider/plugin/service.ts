@@ -183,8 +183,10 @@ export function providerService(
       return new Empty();
     }),
 
-    // Cancelling a driver call would leave its outcome unknown, so calls run until their deadline.
-    cancel: unary(() => new Empty()),
+    cancel: unary(() => {
+      ctx.connections.cancel();
+      return new Empty();
+    }),
 
     construct: unimplemented("components for other languages"),
     invoke: unimplemented("functions"),

@@ -1,3 +1,4 @@
+import { onHostCancel } from "../util/host-process";
 import { RunContext } from "./context";
 
 /**
@@ -5,3 +6,7 @@ import { RunContext } from "./context";
  * separately, so they meet here. Use it only to bind an entry point; other code takes the context as an argument.
  */
 export const processContext = new RunContext();
+
+onHostCancel(() => {
+  processContext.connections.cancel();
+});

@@ -1,3 +1,4 @@
+import { subscribe } from "node:diagnostics_channel";
 import * as http2 from "node:http2";
 
 let pluginEngineAddress: string | undefined;
@@ -32,6 +33,19 @@ export function watchEngine(address: string, onExit: () => void): void {
   session.on("error", () => undefined);
   session.once("close", onExit);
   session.unref();
+}
+
+/**
+ * Calls back when the engine cancels the run of a dynamic provider host, as it does on Ctrl-C. The host receives no
+ * signal and answers the Cancel RPC without telling its providers, so this observes its HTTP/2 requests. Node.js
+ * reports them since 22.17.
+ */
+export function onHostCancel(callback: () => void): void {
+  if (engineAddress() === undefined) return;
+  subscribe("http2.server.stream.start", (message) => {
+    const { headers } = message as { readonly headers: http2.IncomingHttpHeaders };
+    if (headers[":path"] === "/pulumirpc.ResourceProvider/Cancel") callback();
+  });
 }
 
 let watching = false;

@@ -8,6 +8,7 @@ import * as grpc from "@grpc/grpc-js";
 import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as messages from "@pulumi/pulumi/proto/provider_pb";
 import { Status } from "@pulumi/pulumi/proto/status_pb";
+import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
 import { wire, type Properties } from "./lifecycle";
 
@@ -115,6 +116,11 @@ export class ProviderHost {
   async delete(id: string, outputs: Properties): Promise<void> {
     const request = new messages.DeleteRequest().setId(id).setProperties(toStruct(outputs));
     await unary((done) => this.client.delete(request, done));
+  }
+
+  /** What the engine sends on Ctrl-C. */
+  async cancel(): Promise<void> {
+    await unary((done) => this.client.cancel(new Empty(), done));
   }
 
   /** True until the process exits. */

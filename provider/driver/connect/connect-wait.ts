@@ -4,6 +4,8 @@ import type { Logger } from "../../util/logger";
 
 /** In milliseconds. */
 const pollInterval = 100;
+/** The limit in a cancelled run. It lets an operation that has begun reach a driver that is starting. */
+const cancelledSeconds = 5;
 
 /** The shared deadline for finding a driver, connecting and identifying it. */
 export class ConnectWait {
@@ -12,9 +14,17 @@ export class ConnectWait {
 
   constructor(
     log: Logger,
-    readonly seconds: number,
+    private readonly timeoutSeconds: number,
+    private readonly cancelled?: AbortSignal,
   ) {
     this.#progress = new Progress(log);
+  }
+
+  /** The time limit. */
+  get seconds(): number {
+    return this.cancelled?.aborted === true
+      ? Math.min(this.timeoutSeconds, cancelledSeconds)
+      : this.timeoutSeconds;
   }
 
   /** Remaining milliseconds. */

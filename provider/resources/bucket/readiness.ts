@@ -61,7 +61,13 @@ export async function waitUntilReady(
       throw notReadyError(inputs, created, text);
     }
     progress.report(elapsed, `waiting for the ${object} ${name} to be ready${detail}`);
-    await sleep(pause);
+    await sleep(pause, ctx.connections.cancelled);
+    if (ctx.connections.cancelled.aborted)
+      throw notReadyError(
+        inputs,
+        created,
+        `The run was cancelled before the ${object} ${name} was ready${detail}.`,
+      );
   }
 }
 

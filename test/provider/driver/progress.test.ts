@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../provider/driver/connection";
 import { Progress } from "../../../provider/driver/progress";
-import { sleep } from "../../../provider/driver/call/retry";
 import { answers, driverName, obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import { quickSettings } from "../../support/settings";
 import { ctx } from "../../support/run";
@@ -63,13 +62,11 @@ describe("progress messages", () => {
     }
   });
 
-  it("name the call that is repeated, its code, attempt and budget", async () => {
+  it("name the call that is repeated, its code, attempt, budget and cause", async () => {
     const driver = await obligingDriver()
-      .on(paths.create, async (_, earlier) => {
-        if (earlier > 0) return answers.created("b1");
-        await sleep(5_100);
-        return { code: status.RESOURCE_EXHAUSTED };
-      })
+      .on(paths.create, (_, earlier) =>
+        earlier > 1 ? answers.created("b1") : { code: status.RESOURCE_EXHAUSTED, message: "slow\ndown" },
+      )
       .start();
     const connection = new Connection(ctx.connections, {
       ...quickSettings(driver.endpoint),
@@ -81,7 +78,7 @@ describe("progress messages", () => {
       assert.equal(lines.length, 1);
       assert.match(
         lines[0] ?? "",
-        /^DriverCreateBucket for bucket b1: RESOURCE_EXHAUSTED, attempt 1, [5-9] s of 10 s$/,
+        /^DriverCreateBucket for bucket b1: RESOURCE_EXHAUSTED, attempt 1, \d+ s of 10 s: slow down$/,
       );
     } finally {
       await connection.close();

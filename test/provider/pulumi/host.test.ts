@@ -353,6 +353,24 @@ describe("Pulumi's host of dynamic providers", function () {
     }
   });
 
+  it("shows the cause of the first failed attempt, and stops retrying when the run is cancelled", async () => {
+    driver.on(paths.create, () => ({ code: status.UNAVAILABLE, message: "connect ECONNREFUSED" }));
+    await host.configure({});
+    const patient = { retryBudgetSeconds: 3600, firstRetryDelayMilliseconds: 5000 };
+    const { inputs } = await host.check(
+      {},
+      bucketInputs({ driver: driverReference(driver.endpoint, patient) }),
+    );
+    const failure = host.create(inputs).then(() => undefined, failedResourceOf);
+    await eventually("the retry is reported", () => host.output.includes("attempt 1"));
+    assert.match(host.output, /UNAVAILABLE, attempt 1, \d+ s of 3600 s: connect ECONNREFUSED\n/);
+    await host.cancel();
+    // The call may have taken effect, so the bucket stays in the state.
+    const failed = await failure;
+    assert.equal(failed?.id, inputs["name"]);
+    assertCode(failed?.reasons.join() ?? "", "DriverCallFailed", /ECONNREFUSED.*The run was cancelled/);
+  });
+
   it("keeps running while the engine runs", async () => {
     await host.configure({});
     await host.check({}, bucketInputs());

@@ -20,4 +20,14 @@ describe("the wait for a driver", () => {
     assert.equal(looks, 1);
     await next;
   });
+
+  it("is limited to 5 s in a cancelled run", () => {
+    mock.timers.enable({ apis: ["Date"] });
+    const run = new AbortController();
+    const wait = new ConnectWait(ctx.log, 30, run.signal);
+    mock.timers.tick(4_000);
+    assert.equal(wait.left, 26_000);
+    run.abort();
+    assert.equal(wait.left, 1_000);
+  });
 });
