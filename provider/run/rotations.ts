@@ -1,4 +1,5 @@
 import type { GrantedCredentials } from "../contracts/credentials/reader";
+import type { ExpectedStore } from "../contracts/metadata";
 
 /** When to rotate the credentials of an access. */
 export interface RotationSchedule {
@@ -38,6 +39,8 @@ export interface RetiringAccount {
   readonly adopted: boolean;
   /** For comparing what the old and the new key can do. */
   readonly granted?: GrantedCredentials | null;
+  /** The new account must be granted in the same store. */
+  readonly store?: ExpectedStore | undefined;
 }
 
 /** The stored rotation of an access, if it has one. */

@@ -21,6 +21,7 @@ import {
   sameInputs,
 } from "../shared-plan";
 import { isOtherDriver, keepIdentity, referenceOutput } from "../driver/driver-reference";
+import { storeOf } from "../driver/store-record";
 import { CheckFailures, choiceProblem } from "../../pulumi/check-failures";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
@@ -302,7 +303,10 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
     const { name, accountId, granted } = olds;
     const firstName = olds.rotation?.firstName ?? name;
     const account = { name, firstName, accountId, granted, adopted: retainedAccount(olds) !== undefined };
-    ctx.rotations.retire(describeResource(olds.logicalName, olds.parent), account);
+    ctx.rotations.retire(describeResource(olds.logicalName, olds.parent), {
+      ...account,
+      store: storeOf(olds),
+    });
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
   if (ctx.accounts.isRegistered(select(news, inputKeys))) {

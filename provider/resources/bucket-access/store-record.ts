@@ -1,5 +1,7 @@
+import type { ExpectedStore } from "../../contracts/metadata";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
+import { describeResource } from "../../util/type-token";
 import { ownershipOf, storeOf, withStoreRecord } from "../driver/store-record";
 import type { AccessInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
@@ -9,7 +11,7 @@ type Provider = CompleteProvider<AccessInputs, AccessOutputs>;
 /** Guards the calls of an access with its own record and with those of its buckets. */
 export function withAccessRecord(ctx: RunContext, operations: Provider): Provider {
   return withStoreRecord(ctx, operations, (olds, news) => ({
-    store: olds && storeOf(olds),
+    store: (olds && storeOf(olds)) ?? (news && storeOfGrant(ctx, news)),
     // A delete expects nothing of the buckets: the account must be revoked whoever has them now.
     buckets:
       news === undefined
@@ -19,6 +21,15 @@ export function withAccessRecord(ctx: RunContext, operations: Provider): Provide
           ),
     account: ownershipOf(olds, news, hasUniqueName),
   }));
+}
+
+/** The store of the account that a rotation replaces, or else that of the bucket. */
+function storeOfGrant(
+  ctx: RunContext,
+  { logicalName, parent, driver, bucketId }: AccessInputs,
+): ExpectedStore | undefined {
+  const retiring = ctx.rotations.retiring(describeResource(logicalName, parent));
+  return retiring?.store ?? ctx.bucketRecords.get(driver, bucketId)?.store;
 }
 
 function hasUniqueName({ name, rotation, objects }: AccessOutputs): boolean {

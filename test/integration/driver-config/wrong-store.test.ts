@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { startPostgres } from "../../../tools/local/postgres";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
+import { administratorOf } from "../../../tools/local/stores/administrator";
+import { s3Client } from "../../../tools/local/stores/clients";
 import { startStatementProxy } from "../../drivers/postgres/support/statement-proxy";
 import { startFakeStore, storeError } from "../../drivers/s3/support/fake-store";
 import { startFaultProxy } from "../../drivers/s3/support/fault-proxy";
@@ -8,6 +10,7 @@ import { withEnvironment } from "../../support/environment";
 import { errorWith } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
+import { assertWorks } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import {
   bucketAccessProvider as accessProvider,
@@ -37,6 +40,22 @@ function messageOf(action: Promise<unknown>): Promise<string> {
 
 function bucketInputs(name: string, driver: Properties): Properties {
   return { logicalName: name, name, driver, deletionPolicy: "Delete" };
+}
+
+function accessInputs(bucketId: string, driver: Properties): Properties {
+  return { logicalName: "app", driver, bucketName: bucketId, bucketId };
+}
+
+/** The key of an access, with the endpoint that is handed out with it. */
+function keyOf(outputs: Properties) {
+  const text = (name: string) => String(outputs[name]);
+  return {
+    endpoint: text("endpoint"),
+    region: text("region"),
+    bucket: text("bucketId"),
+    accessKeyId: text("accessKeyId"),
+    secretAccessKey: text("accessSecretKey"),
+  };
 }
 
 describe("the store of a resource", function () {
@@ -100,6 +119,48 @@ describe("the store of a resource", function () {
         beginRun();
         await assert.rejects(bucket.delete(ours), wrongStore);
       });
+    });
+
+    it("[DATA-011] rejects a rotation or a new access in another store before the grant", async () => {
+      const program = bucketInputs("rotated", ambient);
+      const rotation = (trigger: number) => ({ ...accessInputs("rotated", ambient), rotation: { trigger } });
+      const [ours, key] = await at(
+        home,
+        async () => [await create(program), (await access.create(rotation(1))).outputs] as const,
+      );
+      const users = await administratorOf(other).users();
+      await administratorOf(other).createBucket("rotated");
+      const rotate = async () => {
+        const diff = await access.diff(key, (await access.check(key, rotation(2))).inputs);
+        assert.deepEqual(diff.replaces, ["rotation"]);
+        return (await access.create(rotation(2))).outputs;
+      };
+      await at(other, async () => {
+        // With --target, the provider does not see the bucket.
+        await assert.rejects(rotate(), wrongStore);
+        beginRun();
+        await bucket.diff(ours, (await bucket.check(ours, program)).inputs);
+        await assert.rejects(access.create(accessInputs("rotated", ambient)), wrongStore);
+      });
+      assert.deepEqual(await administratorOf(other).users(), users);
+      await assertWorks(keyOf(key));
+      await assertWorks(keyOf(await at(moved, rotate)));
+    });
+
+    it("rejects settings for an adopted bucket in another store", async () => {
+      await Promise.all([home, other].map((store) => administratorOf(store).createBucket("adopted")));
+      const adopt = (versioning: boolean) => ({
+        logicalName: "adopted",
+        driver: ambient,
+        existingBucketId: "adopted",
+        settings: { tags: { team: "shop" }, versioning },
+      });
+      const outputs = await at(home, () => create(adopt(false)));
+      await assert.rejects(
+        at(other, () => bucket.update(outputs, adopt(true))),
+        errorWith("WrongStore"),
+      );
+      assert.equal((await s3Client(other).getBucketVersioning({ Bucket: "adopted" })).Status, undefined);
     });
 
     it("treats a missing bucket as deleted only at the recorded address, or when the user accepts the store", async () => {
