@@ -1,3 +1,4 @@
+export * from "./components/app";
 export * as cosi20200227 from "./components/cosi20200227";
 export * as cosi20200708 from "./components/cosi20200708";
 export * as deployment from "./components/deployment";

@@ -1,6 +1,7 @@
 import type { ResourceDescriptor } from "../../provider/models/descriptor";
 import { componentTypes, resourceTypes, typeName } from "../../provider/models/descriptors";
 import { isOwnDynamicType } from "../../provider/util/type-token";
+import { isControlled } from "../review/controller";
 import type { GraphResource } from "./resources";
 
 /** The resources drawn as one node. */
@@ -46,6 +47,7 @@ function headOf(
   const ancestor = enclosingComponent(resource, byUrn);
   if (resource.isPending) return own === undefined ? undefined : resource;
   if (own === undefined) return ancestor;
+  if (isControlled(resource)) return ancestor ?? resource;
   const hasNoSecret =
     resourceTypes.get(resource.type)?.writesSecret === "bucket" &&
     typeof resource.state.inputs["secretName"] !== "string";

@@ -1,3 +1,4 @@
+import { isAppComponent, pluginPrefix } from "../../provider/models/descriptors";
 import { isRecord } from "../../provider/util/values";
 import { InputError, parsePulumiJson } from "../input";
 import { isControlled, normalizeState, normalizeSteps } from "../review/controller";
@@ -153,7 +154,7 @@ function createPlaceholder(urn: string): GraphResource {
     provider: undefined,
     dependsOn: parent === undefined ? [] : [parent],
     deletedWith: undefined,
-    isComponent: type.startsWith("cosi:") && !type.startsWith("cosi:index:"),
+    isComponent: type.startsWith("cosi:") && (!type.startsWith(pluginPrefix) || isAppComponent(type)),
     isProtected: false,
   };
   return {

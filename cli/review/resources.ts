@@ -1,5 +1,11 @@
 import { textAt } from "../../policy/resources/properties";
-import { descriptors, pluginPrefix, resourceTypes, typeName } from "../../provider/models/descriptors";
+import {
+  descriptors,
+  isAppComponent,
+  pluginPrefix,
+  resourceTypes,
+  typeName,
+} from "../../provider/models/descriptors";
 import { isOwnDynamicType } from "../../provider/util/type-token";
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
@@ -104,7 +110,7 @@ export function isGuestAccess({ inputs, links }: PlannedState): boolean {
 /** True for a resource from another version of this package. Components have no effects of their own. */
 export function isUnknownType(type: string, isCustom: boolean): boolean {
   const isOwn = isOwnDynamicType(type) || type.startsWith(isCustom ? "cosi:" : pluginPrefix);
-  return isOwn && !resourceTypes.has(type);
+  return isOwn && !resourceTypes.has(type) && (isCustom || !isAppComponent(type));
 }
 
 /** True if the step writes a bucket's `settings`. Unlike parameters, they also apply in place and to adopted buckets. */

@@ -1,4 +1,4 @@
-import { resourceTypes } from "../../provider/models/descriptors";
+import { isAppComponent, resourceTypes } from "../../provider/models/descriptors";
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
@@ -10,18 +10,26 @@ type SecretName = readonly [namespace: unknown, name: unknown];
 /** Returns `<namespace>/<name>` of the Secret that holds an account's credentials. */
 export type SecretOf = (state: PlannedState | undefined) => string | undefined;
 
-/** If an account comes with its bucket, a sibling binding writes the Secret. */
+/** A sibling writes the Secret if the account comes with its bucket, and in an `AppBucket` or `AppBucketAccess`. */
 export function secretsIn(steps: readonly PlannedStep[]): SecretOf {
   const bound = new Map<string, SecretName>();
+  const formerlyBound = new Map<string, SecretName>();
   for (const { type, before, after } of steps) {
-    if (resourceTypes.get(type)?.writesSecret !== "bucket") continue;
+    const writes = resourceTypes.get(type)?.writesSecret;
+    if (writes === undefined) continue;
     for (const state of [before, after]) {
       const [parent, location] = [state?.links.parent, writtenSecret(state)];
-      if (parent !== undefined && location !== undefined) bound.set(parent, location);
+      if (parent === undefined || location === undefined) continue;
+      const isOfApp = isAppComponent(typeOfUrn(parent));
+      if (writes === "bucket" || isOfApp) bound.set(parent, location);
+      if (isOfApp && state === before) formerlyBound.set(parent, location);
     }
   }
+  const oldStates = new Set(steps.map(({ before }) => before));
   return (state) => {
-    const location = bound.get(state?.links.parent ?? "") ?? referencedSecret(state);
+    const parent = state?.links.parent ?? "";
+    const former = oldStates.has(state) ? formerlyBound.get(parent) : undefined;
+    const location = former ?? bound.get(parent) ?? referencedSecret(state);
     return location === undefined ? undefined : formatName(location);
   };
 }

@@ -1,9 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { ProblemError, quoted } from "./validation";
 
-/** Arguments whose changes every component can ignore. */
-const metadataArguments = ["annotations", "labels"];
-
 /** An `ignoreChanges` entry, such as `labels.team`. */
 export interface IgnoredArgument {
   readonly argument: string;
@@ -23,7 +20,7 @@ export function ignoredArguments(
   opts: pulumi.ComponentResourceOptions | undefined,
   possible: readonly string[],
 ): IgnoredArgument[] {
-  const known = [...possible, ...metadataArguments].sort();
+  const known = [...possible].sort();
   return (opts?.ignoreChanges ?? []).map((path) => {
     const [argument = ""] = /^\w+/.exec(path) ?? [];
     if (known.includes(argument)) return { argument, subpath: path.slice(argument.length) };

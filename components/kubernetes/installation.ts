@@ -183,7 +183,7 @@ export class Installations {
     const conflictingDeployment = external ? undefined : options.conflictingDeployment;
     const { kubeconfig, context } = args;
     const name = this.#resourceName(args, mode);
-    const owner = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+    const owner = stackName();
     const connection = {
       kubeconfig: protectKubeconfig(kubeconfig),
       context,
@@ -227,6 +227,11 @@ export class Installations {
   }
 }
 
+/** `<organization>/<project>/<stack>`. */
+export function stackName(): string {
+  return `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+}
+
 /** Stack settings that only the default @pulumi/kubernetes provider honours, each with its alternative. */
 const unsupportedConfig = {
   cluster: "select the cluster with kubernetes:context",
@@ -234,7 +239,7 @@ const unsupportedConfig = {
 };
 
 /** Rejects settings that would separate custom resources from their status, Secrets and CRDs. */
-function rejectUnsupportedConfig(module: string): void {
+export function rejectUnsupportedConfig(module: string): void {
   const config = new pulumi.Config("kubernetes");
   for (const [key, fix] of Object.entries(unsupportedConfig)) {
     if ((config.get(key) ?? "") === "") continue;

@@ -30,7 +30,8 @@ export interface InstallArgs extends DefinitionsArgs {
   removeCrds?: pulumi.Input<boolean>;
 }
 
-const installations = new Installations("objectbucket", described, { model: modelName });
+/** @internal */
+export const installations = new Installations("objectbucket", described, { model: modelName });
 
 /**
  * Installs the CRDs and sets options for one cluster. Optional: the first component does this with the defaults.

@@ -22,7 +22,8 @@ export interface InstallArgs extends DefinitionsArgs {
   mode?: string;
 }
 
-const installations = new Installations("objectstorage", described, {
+/** @internal */
+export const installations = new Installations("objectstorage", described, {
   model: modelName,
   conflictingDeployment: controllerDeployment,
 });

@@ -7,6 +7,8 @@ export type ExtraKeys = "aws-environment" | "path-style";
 
 export const extraKeysNames: readonly string[] = ["aws-environment", "path-style"] satisfies ExtraKeys[];
 
+type BucketCredentials = Pick<GrantedAccess, "bucketId" | "credentials">;
+
 /**
  * Generates the named sets of keys.
  *
@@ -14,7 +16,7 @@ export const extraKeysNames: readonly string[] = ["aws-environment", "path-style
  */
 export function extraKeys(
   names: readonly ExtraKeys[],
-  access: GrantedAccess,
+  access: BucketCredentials,
   pathStyle?: boolean,
 ): Record<string, string> {
   const { protocol, endpoint } = access.credentials;
@@ -32,7 +34,7 @@ export function extraKeys(
 }
 
 /** The variables that the AWS SDKs read, plus `BUCKET_NAME`. */
-export function awsEnvironment({ credentials, bucketId }: GrantedAccess): Record<string, string> {
+export function awsEnvironment({ credentials, bucketId }: BucketCredentials): Record<string, string> {
   const required = (name: "accessKeyId" | "accessSecretKey" | "region"): string => {
     const value = credentials[name];
     if (value !== null) return value;

@@ -72,11 +72,15 @@ export function secretCustomizer(
       [SecretOptions, Record<string, string>, SecretConnection | undefined],
       Record<string, string>
     >(scope, [options, base.data, connection], (resolved) => renderSecretData(...resolved));
-    const checksum = data.apply((values) =>
-      createHash("sha256").update(canonical(values)).digest("hex").slice(0, 32),
-    );
-    return { data, checksum: pulumi.unsecret(checksum) };
+    return { data, checksum: checksumOf(data) };
   };
+}
+
+/** A hash of a Secret's data that is not itself secret. */
+export function checksumOf(data: pulumi.Output<Record<string, string>>): pulumi.Output<string> {
+  return pulumi.unsecret(
+    data.apply((values) => createHash("sha256").update(canonical(values)).digest("hex").slice(0, 32)),
+  );
 }
 
 export function s3Connection(

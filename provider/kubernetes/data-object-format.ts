@@ -15,8 +15,8 @@ export interface DataObject extends KubernetesObject {
   data: Record<string, string>;
 }
 
-export function objectOf(format: DataFormat, inputs: DataObjectInputs): DataObject {
-  const { namespace, name, data, labels, annotations } = inputs;
+export function objectOf(format: DataFormat, inputs: DataObjectContent): DataObject {
+  const { namespace, name, owner, data, labels, annotations } = inputs;
   return {
     ...format.fields,
     metadata: {
@@ -24,20 +24,19 @@ export function objectOf(format: DataFormat, inputs: DataObjectInputs): DataObje
       name,
       ...(isRecord(labels) ? { labels } : {}),
       ...(isRecord(annotations) ? { annotations } : {}),
-      ownerReferences: [ownerReference(inputs)],
+      ...(owner === undefined ? {} : { ownerReferences: [ownerReference(owner)] }),
       ...(typeof inputs.finalizer === "string" ? { finalizers: [inputs.finalizer] } : {}),
     },
     data: mapValues(data, format.encode),
   };
 }
 
-function ownerReference({ owner }: DataObjectInputs): OwnerReference {
-  const { blockOwnerDeletion, ...reference } = owner;
+function ownerReference({ blockOwnerDeletion, ...reference }: DataOwner): OwnerReference {
   return { ...reference, controller: true, ...(blockOwnerDeletion === true ? { blockOwnerDeletion } : {}) };
 }
 
 /** Describes how the live object differs from the inputs. Never includes data values. */
-export function driftOf(format: DataFormat, found: KubernetesObject, inputs: DataObjectInputs): string[] {
+export function driftOf(format: DataFormat, found: KubernetesObject, inputs: DataObjectContent): string[] {
   const { finalizers = [], deletionTimestamp, labels, annotations } = found.metadata;
   const drift: string[] = [];
   if (deletionTimestamp !== undefined) drift.push("is being deleted");
@@ -47,7 +46,7 @@ export function driftOf(format: DataFormat, found: KubernetesObject, inputs: Dat
   const changedKeys = dataDrift(inputs.data, decoded(format, found));
   return [
     ...drift,
-    ...ownerDrift(found, inputs),
+    ...(inputs.owner === undefined ? [] : ownerDrift(found, inputs.owner)),
     ...mapDrift("label", inputs.labels, labels),
     ...mapDrift("annotation", inputs.annotations, annotations),
     // Some clusters make every Secret immutable. That only matters if the data is wrong.
@@ -70,7 +69,7 @@ export function isImmutable(object: KubernetesObject): boolean {
   return object["immutable"] === true;
 }
 
-function ownerDrift({ metadata }: KubernetesObject, { owner }: DataObjectInputs): string[] {
+function ownerDrift({ metadata }: KubernetesObject, owner: DataOwner): string[] {
   const owned = metadata.ownerReferences?.find(({ uid }) => uid === owner.uid);
   if (owned?.controller !== true) return ["ownerReference is not the controller's"];
   if (owner.blockOwnerDeletion === true && owned.blockOwnerDeletion !== true) {
@@ -119,12 +118,17 @@ export interface DataOwner {
   blockOwnerDeletion?: boolean | null | undefined;
 }
 
-/** Inputs of a Secret or ConfigMap. */
-export interface DataObjectInputs {
+/** Inputs of a Secret or ConfigMap that belongs to another object. */
+export interface DataObjectInputs extends DataObjectContent {
   kubernetes?: KubernetesTarget | null | undefined;
+  owner: DataOwner;
+}
+
+/** The parts of a Secret or ConfigMap that are written. */
+export interface DataObjectContent {
   namespace: string;
   name: string;
-  owner: DataOwner;
+  owner?: DataOwner;
   /** Unencoded values. */
   data: Record<string, string>;
   labels?: Record<string, string> | null;

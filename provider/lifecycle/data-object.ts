@@ -1,5 +1,11 @@
 import type { KubernetesClient } from "../kubernetes/client";
-import { isLocked, objectOf, type DataFormat, type DataObjectInputs } from "../kubernetes/data-object-format";
+import {
+  isLocked,
+  objectOf,
+  type DataFormat,
+  type DataObjectContent,
+  type DataObjectInputs,
+} from "../kubernetes/data-object-format";
 import { requireCreatable } from "../kubernetes/dry-run";
 import { releaseAndDelete } from "../kubernetes/finalizers";
 import { KubernetesError, RejectedError } from "../kubernetes/kubernetes-error";
@@ -48,18 +54,31 @@ export function dataObjectOutputs(outputs: DataObjectInputs & DataObjectRecord) 
 /** Labels and annotations that an earlier run wrote. */
 export type WrittenMetadata = Pick<DataObjectInputs, "labels" | "annotations">;
 
+/** {@link writeDataObject} for an object that belongs to its ownerReference. @throws RejectedError for another owner. */
+export function createOrUpdate(
+  client: KubernetesClient,
+  format: DataFormat,
+  inputs: DataObjectInputs,
+  former?: WrittenMetadata,
+): Promise<KubernetesObject> {
+  return writeDataObject(client, format, inputs, former, (found) => {
+    requireOwnedByUid(format.kind, found, inputs.owner);
+  });
+}
+
 /**
  * Creates a Secret or ConfigMap, or updates it in place. Recreates it if it is terminating, or if it is immutable
  * and its data must change.
  *
  * @param former The previous labels and annotations, so that obsolete ones are removed.
- * @throws RejectedError if the object has another owner.
+ * @param requireOwned Throws if an existing object must not be changed.
  */
-export async function createOrUpdate(
+export async function writeDataObject(
   client: KubernetesClient,
   format: DataFormat,
-  inputs: DataObjectInputs,
-  former?: WrittenMetadata,
+  inputs: DataObjectContent,
+  former: WrittenMetadata | undefined,
+  requireOwned: (found: KubernetesObject) => void,
 ): Promise<KubernetesObject> {
   const { kind } = format;
   // On the first write, a conflict reveals an existing object without an extra read.
@@ -74,7 +93,7 @@ export async function createOrUpdate(
     }
   }
   const update = async (object: KubernetesObject): Promise<KubernetesObject | undefined> => {
-    requireOwnedByUid(kind, object, inputs.owner);
+    requireOwned(object);
     if (object.metadata.deletionTimestamp === undefined && !isLocked(format, object, inputs))
       return client.patch(kind, inputs, patchOf(format, inputs, object, former));
     await requireRecreatable(client, format, inputs);
@@ -91,7 +110,7 @@ export async function createOrUpdate(
 export async function requireRecreatable(
   client: KubernetesClient,
   format: DataFormat,
-  inputs: DataObjectInputs,
+  inputs: DataObjectContent,
 ): Promise<void> {
   try {
     await requireCreatable(client, format.kind, objectOf(format, inputs));
@@ -109,12 +128,12 @@ export async function requireRecreatable(
 /** A merge patch replaces whole lists, so it includes foreign owners and finalizers and is conditional. */
 function patchOf(
   format: DataFormat,
-  inputs: DataObjectInputs,
+  inputs: DataObjectContent,
   found: KubernetesObject,
   former: WrittenMetadata | undefined,
 ): unknown {
   const { metadata, data } = objectOf(format, inputs);
-  const otherOwners = (found.metadata.ownerReferences ?? []).filter(({ uid }) => uid !== inputs.owner.uid);
+  const otherOwners = (found.metadata.ownerReferences ?? []).filter(({ uid }) => uid !== inputs.owner?.uid);
   const otherFinalizers = (found.metadata.finalizers ?? []).filter((entry) => entry !== inputs.finalizer);
   return {
     metadata: {
@@ -131,7 +150,7 @@ function patchOf(
 export async function removeDataObject(
   client: KubernetesClient,
   { kind }: DataFormat,
-  inputs: DataObjectInputs,
+  inputs: DataObjectContent,
   found: KubernetesObject,
 ): Promise<void> {
   await releaseAndDelete(client, kind, found, typeof inputs.finalizer === "string" ? [inputs.finalizer] : []);

@@ -72,10 +72,19 @@ export const resourceTypes: ReadonlyMap<string, ResourceDescriptor> = new Map([
   ...descriptors.flatMap(({ resources }) => withPrefix(dynamicPrefix, resources)),
 ]);
 
-/** The components of all models, by type token. */
-export const componentTypes: ReadonlyMap<string, ComponentDescriptor> = new Map(
-  descriptors.flatMap(({ module, components }) => withPrefix(`cosi:${module}:`, components)),
-);
+/** Components without a Kubernetes object of their own. Tools look at their children. */
+const appComponents: ModelDescriptor["components"] = { AppBucket: {}, AppBucketAccess: {} };
+
+/** The package's components, by type token. */
+export const componentTypes: ReadonlyMap<string, ComponentDescriptor> = new Map([
+  ...withPrefix(pluginPrefix, appComponents),
+  ...descriptors.flatMap(({ module, components }) => withPrefix(`cosi:${module}:`, components)),
+]);
+
+/** True for `AppBucket` and `AppBucketAccess`, each of which has one key and writes it to one Secret. */
+export function isAppComponent(type: string): boolean {
+  return type.startsWith(pluginPrefix) && componentTypes.has(type);
+}
 
 /** The last part of a type token, such as `BucketClaim`. */
 export function typeName(type: string): string {

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { exitWithEngine, engineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";
+import { rejectSourceChange } from "./app-source";
 import { withProperties } from "./failed";
 import { hasHidden } from "./internal-properties";
 import { requireKnownFormat } from "./state-format";
@@ -32,6 +33,7 @@ export function hosted<Inputs extends object, Outputs extends object>(
       call(ctx, news, async ({ storeInputs }) => {
         const before = decodeState(olds);
         const checked = withoutNulls(checkedInputs(news, before));
+        rejectSourceChange(before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);
         const { inputs, ...result } = await provider.check(before, checked);

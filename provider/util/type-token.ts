@@ -24,3 +24,8 @@ export function splitUrn(urn: string): [type: string, name: string] {
   const at = urn.indexOf("::");
   return [urn.slice(0, at), urn.slice(at + 2)];
 }
+
+/** True for the URN of an `AppBucket`, complete or relative to the stack. */
+export function isAppBucketUrn(urn: unknown): urn is string {
+  return typeof urn === "string" && /(^|\$|::)cosi:index:AppBucket::/.test(urn);
+}

@@ -4,7 +4,6 @@ import * as path from "node:path";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../index";
-import * as core from "../../core";
 import { describeArguments } from "../../tools/arguments/describe";
 import { describedModules } from "../../tools/arguments/modules";
 import { run } from "../components/objectstorage/mocks";
@@ -26,7 +25,7 @@ function classesOf(prefix: string, module: object): (readonly [what: string, mak
 }
 
 const classes = [
-  ...classesOf("", core),
+  ...classesOf("", cosi),
   ...Object.entries(models).flatMap(([model, module]) => classesOf(`${model}.`, module)),
 ];
 

@@ -7,7 +7,7 @@ export interface DescribedModule {
   readonly file: string;
 }
 
-const models = descriptors.map(({ module }) => module);
+const models = ["app", ...descriptors.map(({ module }) => module)];
 
 /** Each module has a separate file, so a program loads only the descriptions that it needs. */
 export const describedModules: readonly DescribedModule[] = [

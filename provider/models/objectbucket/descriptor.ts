@@ -20,6 +20,7 @@ export const descriptor: ModelDescriptor = {
     "cosi/objectbucket:AdoptedClaim": {},
     "cosi/objectbucket:ObjectBucketBinding": {},
     "cosi/controller:ObjectBucketClaim": {
+      node: { role: "claim", kind: "ObjectBucketClaim" },
       manages: "data",
       writesObject: true,
       controlled: { parameters: ["spec.additionalConfig"], secretName: ["workloadSecretName", "name"] },

@@ -16,12 +16,14 @@ export const descriptor: ModelDescriptor = {
   resources: {
     "cosi/objectstorage:ClaimBinding": {},
     "cosi/controller:BucketClaim": {
+      node: { role: "claim", kind: "BucketClaim" },
       manages: "data",
       writesObject: true,
       controlled: {},
       fields: { className: ["spec.bucketClassName"] },
     },
     "cosi/controller:BucketAccess": {
+      node: { role: "access", kind: "BucketAccess" },
       manages: "account",
       writesObject: true,
       controlled: { secretName: ["workloadSecretName", "spec.credentialsSecretName"] },

@@ -186,6 +186,8 @@ export class BucketAccess extends DynamicResource {
   declare readonly name: pulumi.Output<string>;
   /** Unlike the Bucket's output, this is known in a preview that updates the bucket. @internal */
   declare readonly bucketId: pulumi.Output<string>;
+  /** Registered only if the input is set. Its IDs are known like `bucketId`. @internal */
+  declare readonly additionalBuckets?: pulumi.Output<{ bucketId: string }[]>;
   /** The account ID that the driver returned. */
   declare readonly accountId: pulumi.Output<string>;
   /** The authentication type at the time of the grant. */

@@ -69,6 +69,10 @@ interface BucketCodes {
   BucketNameInUse: never;
   /** The driver already has a bucket of this name. Use another name, or adopt the bucket as the message describes. */
   BucketAlreadyExists: never;
+  /** The source of an existing `AppBucket` cannot change. Revert it. To migrate, declare a second `AppBucket` and copy the data. */
+  SourceChanged: never;
+  /** The source of the `AppBucket` cannot provide this input. Remove the input, or use a source that the message names. */
+  UnsupportedBySource: never;
   /** An adopted bucket is never deleted. Set its deletion policy to `Retain`. */
   AdoptedBucket: never;
   /** COSI cannot change the parameters of a bucket. Revert the change and use `settings`, or set `configChange: "resend"` on the claim. */

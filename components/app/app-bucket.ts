@@ -1,0 +1,76 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { select } from "../../provider/util/select";
+import { withoutNulls } from "../../provider/util/values";
+import { ComponentResource } from "../kubernetes/component-resource";
+import { requireExactlyOne, validateNow } from "../kubernetes/validation";
+import type { AppBucketArgs } from "./args";
+import { bucketClassStorage, storageClassStorage } from "./class-storage";
+import { driverStorage } from "./driver-storage";
+import { createScope, requireArguments, requireSupported, type AppScope } from "./scope";
+import type { Storage } from "./storage";
+import { workloadSecret } from "./workload-secret";
+
+/**
+ * A bucket, a key for it, and a Secret that a workload reads with `envFrom`.
+ *
+ * The bucket comes from a `driver`, from the cluster's COSI controller (`bucketClassName`) or from a bucket operator
+ * (`storageClassName`). The Secret has the same keys in each case: `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`,
+ * `AWS_REGION`, `AWS_DEFAULT_REGION`, `AWS_ENDPOINT_URL_S3`, `BUCKET_NAME` and `S3_FORCE_PATH_STYLE`.
+ *
+ * @example
+ * ```ts
+ * const photos = new cosi.AppBucket("photos", { namespace: "shop", driver, bucketName: "shop-photos" });
+ * // In the Pod template: envFrom: photos.envFrom, and annotations: photos.podAnnotations
+ * ```
+ */
+export class AppBucket extends ComponentResource {
+  /** @internal */
+  static readonly __pulumiType = "cosi:index:AppBucket";
+
+  /** Name of the bucket at the store. */
+  readonly bucketName: pulumi.Output<string>;
+  /** For the `envFrom` of a container. */
+  declare readonly envFrom: pulumi.Output<{ secretRef: { name: string } }[]>;
+  /** For the annotations of a Pod template. They change with the Secret, which restarts the Pods. */
+  declare readonly podAnnotations: pulumi.Output<Record<string, string>>;
+  /** Namespace of the Secret. */
+  declare readonly namespace: pulumi.Output<string>;
+  /** Name of the Secret. Known once the Secret is written. */
+  declare readonly secretName: pulumi.Output<string>;
+  /** The value in `podAnnotations`. */
+  declare readonly checksum: pulumi.Output<string>;
+  /** URL of the store. */
+  declare readonly endpoint: pulumi.Output<string>;
+  /** Region of the store. */
+  declare readonly region: pulumi.Output<string>;
+  /** Secret. */
+  declare readonly accessKeyId: pulumi.Output<string>;
+  /** Secret. */
+  declare readonly secretAccessKey: pulumi.Output<string>;
+  /** @internal */
+  readonly scope: AppScope;
+  /** @internal */
+  readonly storage: Storage;
+
+  constructor(name: string, args: AppBucketArgs, opts?: pulumi.ComponentResourceOptions) {
+    super(AppBucket.__pulumiType, name, opts);
+    const named = { component: this, logicalName: name };
+    requireArguments(named, "AppBucket", args);
+    const given = withoutNulls(args);
+    const source = validateNow(named, () => {
+      const chosen = requireExactlyOne(given, "driver", "bucketClassName", "storageClassName");
+      requireSupported(chosen, given);
+      return chosen;
+    });
+    const place = { namespace: given.namespace, cluster: select(given, ["kubeconfig", "context"]) };
+    const scope = createScope(named, place, opts, ["deletionPolicy", "protectData", "settings"]);
+    const declareSecret = workloadSecret(scope, given);
+    this.scope = scope;
+    if (given.driver !== undefined) this.storage = driverStorage(scope, given, given.driver);
+    else if (source === "bucketClassName") this.storage = bucketClassStorage(scope, given);
+    else this.storage = storageClassStorage(scope, given);
+    this.bucketName = this.storage.bucketName;
+    Object.assign(this, declareSecret(this.storage.grant(scope, given)));
+    this.registerOutputs({ bucketName: this.bucketName, secretName: this.secretName });
+  }
+}

@@ -1,0 +1,166 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { AccessMode } from "../../provider/contracts/contract";
+import type { BucketSettings } from "../../provider/contracts/extension/settings";
+import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Driver } from "../../provider/resources/driver/driver";
+import type { ClusterArgs } from "../kubernetes/installation";
+import type { SecretContentArgs } from "../secrets/secret-content";
+import type { AppBucket } from "./app-bucket";
+
+/** The key and the Secret of one workload. */
+export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
+  /**
+   * Name of the Secret. A change keeps the bucket and the key.
+   *
+   * @default the component's name; renaming the component with an alias does not change it
+   */
+  secretName?: pulumi.Input<string>;
+  /**
+   * Labels of the Secret.
+   *
+   * @default none
+   */
+  secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * With `driver`: the rights of the key, `ro`, `wo` or `rw`. A change replaces the key.
+   *
+   * @default "rw"
+   */
+  accessMode?: pulumi.Input<AccessMode>;
+  /**
+   * When to rotate the key. The old one is revoked after the Secret and its workloads are updated. Not with
+   * `storageClassName`.
+   *
+   * @default no rotation
+   */
+  rotation?: BucketAccessRotation;
+  /**
+   * Region of the store, used if the source does not report one.
+   *
+   * @default "us-east-1"
+   */
+  region?: pulumi.Input<string>;
+  /**
+   * With a class: how long to wait for the cluster's controller.
+   *
+   * @default 600
+   */
+  timeoutSeconds?: pulumi.Input<number>;
+  /**
+   * With `driver`: confirms that the Secret moves to another cluster. It is the UID of that cluster's `kube-system`
+   * namespace, and can be removed after the update.
+   *
+   * @default the cluster that the state records
+   */
+  clusterUid?: pulumi.Input<string>;
+}
+
+/** Arguments of {@link AppBucket}. Set exactly one source: `driver`, `bucketClassName` or `storageClassName`. */
+export interface AppBucketArgs extends AppAccessArgs {
+  /** Namespace of the workload. It must exist. With `driver`, a change keeps the bucket and the key. */
+  namespace: pulumi.Input<string>;
+  /**
+   * Source: Pulumi calls this driver. The Secret is the only Kubernetes object.
+   *
+   * @default none
+   */
+  driver?: Driver;
+  /**
+   * Source: the cluster's COSI controller provisions a BucketClaim of this class. Requires `bucketAccessClassName`.
+   *
+   * @default none
+   */
+  bucketClassName?: pulumi.Input<string>;
+  /**
+   * With `bucketClassName`: the BucketAccessClass of the key.
+   *
+   * @default none
+   */
+  bucketAccessClassName?: pulumi.Input<string>;
+  /**
+   * Source: an operator such as Rook provisions an ObjectBucketClaim of this class.
+   *
+   * @default none
+   */
+  storageClassName?: pulumi.Input<string>;
+  /**
+   * Name of the new bucket. A change replaces it. Not with `bucketClassName`, whose controller chooses the name.
+   *
+   * @default the component's name with a generated suffix
+   */
+  bucketName?: pulumi.Input<string>;
+  /**
+   * With `driver`: adopts an existing bucket, which is never deleted.
+   *
+   * @default the driver creates a bucket
+   */
+  existingBucketId?: pulumi.Input<string>;
+  /**
+   * With `driver`: whether deleting the component deletes the bucket. With a class, the class decides.
+   *
+   * @default "Retain"
+   */
+  deletionPolicy?: pulumi.Input<DeletionPolicy>;
+  /**
+   * Rejects a replacement that would delete the bucket. To allow one, first apply `false` in a separate update.
+   *
+   * @default true
+   */
+  protectData?: pulumi.Input<boolean>;
+  /**
+   * With `driver`: versioning, lifecycle rules and other settings that change in place.
+   *
+   * @default no setting is managed
+   */
+  settings?: pulumi.Input<BucketSettings>;
+  /**
+   * With `driver`: driver-specific parameters of the bucket. A change replaces it.
+   *
+   * @default the driver's defaults
+   */
+  parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+}
+
+/** Another bucket that the key of an {@link AppBucketAccess} can use. */
+export interface AdditionalAppBucket {
+  /** A bucket of the same Driver. */
+  bucket: AppBucket;
+  /**
+   * `ro`, `wo` or `rw`.
+   *
+   * @default the mode of the access
+   */
+  accessMode?: pulumi.Input<AccessMode>;
+  /**
+   * The variable in the Secret that holds the bucket's name.
+   *
+   * @default `BUCKET_NAME_<component's name>`, such as `BUCKET_NAME_USER_PHOTOS` for `user-photos`
+   */
+  variable?: string;
+}
+
+/** Arguments of {@link AppBucketAccess}. `kubeconfig` and `context` default to those of the bucket. */
+export interface AppBucketAccessArgs extends AppAccessArgs {
+  /** The bucket that `BUCKET_NAME` names. Its source must be `driver` or `bucketClassName`. */
+  bucket: AppBucket;
+  /**
+   * Namespace of the workload. With `bucketClassName`, it must be the bucket's.
+   *
+   * @default the bucket's namespace
+   */
+  namespace?: pulumi.Input<string>;
+  /**
+   * With `driver`: other buckets that the same key can use. The list changes in place. Requires a driver with the
+   * extension service, such as `cosi-driver-s3`.
+   *
+   * @default none
+   */
+  additionalBuckets?: AdditionalAppBucket[];
+  /**
+   * With `bucketClassName`: the BucketAccessClass of the key.
+   *
+   * @default the bucket's
+   */
+  bucketAccessClassName?: pulumi.Input<string>;
+}

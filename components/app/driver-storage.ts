@@ -1,0 +1,96 @@
+import { createHash } from "node:crypto";
+import type * as pulumi from "@pulumi/pulumi";
+import { accessModes, type AccessMode } from "../../provider/contracts/contract";
+import { BucketAccess, type AdditionalBucket } from "../../provider/resources/bucket-access/bucket-access";
+import { Bucket } from "../../provider/resources/bucket/bucket";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { select } from "../../provider/util/select";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
+import { protectKubeconfig } from "../kubernetes/providers";
+import { bothSet, oneOf, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import type { AdditionalAppBucket, AppBucketArgs } from "./args";
+import type { AppScope } from "./scope";
+import { otherSources, type Grant, type GrantArgs, type Storage } from "./storage";
+
+/** The bucket's inputs do not depend on the namespace or the Secret, so neither can replace it. */
+export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driver): Storage {
+  const { bucketName } = args;
+  validateNow(scope, () => {
+    if (bucketName !== undefined && args.existingBucketId !== undefined)
+      throw bothSet("bucketName", "existingBucketId");
+  });
+  const bucket = new Bucket(
+    scope.logicalName,
+    {
+      driver,
+      ...(bucketName === undefined ? {} : { name: bucketName }),
+      ...select(args, ["existingBucketId", "deletionPolicy", "protectData", "settings", "parameters"]),
+    },
+    {
+      parent: scope.component,
+      aliases: otherSources("driver"),
+      ...ignoreChangesFor(scope, sameNames("deletionPolicy", "protectData", "settings")),
+    },
+  );
+  return {
+    source: "driver",
+    bucketName: bucket.bucketId,
+    bucket,
+    grant: (workload, access) => grant(workload, access, bucket),
+  };
+}
+
+function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
+  const additionalBuckets = (args.additionalBuckets ?? []).map((entry, index) =>
+    validateNow(scope, () => additionalBucket(entry, index)),
+  );
+  const access = new BucketAccess(
+    scope.logicalName,
+    {
+      bucket,
+      protocol: "S3",
+      ...(args.accessMode === undefined ? {} : { parameters: modeParameters(scope, args.accessMode) }),
+      ...(additionalBuckets.length === 0 ? {} : { additionalBuckets }),
+      // `verifyCredentials` connects as the workload does.
+      ...select(args, ["rotation", "region", "endpointOverride", "caBundle", "pathStyle"]),
+    },
+    { parent: scope.component, ...ignoreChangesFor(scope, sameNames("rotation")) },
+  );
+  const { kubeconfig, context } = scope.cluster;
+  const { endpoint, region, accessKeyId, accessSecretKey } = access;
+  return {
+    target: { kubeconfig: protectKubeconfig(kubeconfig), context, stackId: stackId(bucket.driverResource()) },
+    bucketName: access.bucketId,
+    additionalBucketNames: access.additionalBuckets?.apply((all) => all.map(({ bucketId }) => bucketId)),
+    endpoint,
+    region,
+    accessKeyId,
+    accessSecretKey,
+  };
+}
+
+/** The default is not sent, so that writing it out keeps the key. */
+function modeParameters(scope: AppScope, mode: pulumi.Input<AccessMode>) {
+  return validateInput<AccessMode | undefined, Record<string, string>>(scope, mode, (given) => {
+    const accessMode = oneOf("accessMode", given ?? "rw", accessModes);
+    return accessMode === "rw" ? {} : { accessMode };
+  });
+}
+
+function additionalBucket(entry: AdditionalAppBucket, index: number): AdditionalBucket {
+  const { source, bucket } = entry.bucket.storage;
+  if (bucket !== undefined) return { bucket, ...select(entry, ["accessMode"]) };
+  throw new ProblemError(
+    `additionalBuckets[${index}].bucket uses ${source}, but one key can only cover buckets of one driver. ` +
+      "Declare a separate access for it.",
+    "UnsupportedBySource",
+  );
+}
+
+/**
+ * Distinguishes the Secret from that of a stack with the same name in another backend. No installation records a
+ * stack id here, so it derives from the Driver's random seed.
+ */
+function stackId({ seed }: Driver): pulumi.Output<string> {
+  return seed.apply((known) => createHash("sha256").update(`stack-id ${known}`).digest("hex").slice(0, 32));
+}

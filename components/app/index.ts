@@ -1,0 +1,3 @@
+export { AppBucket } from "./app-bucket";
+export { AppBucketAccess } from "./app-bucket-access";
+export type { AdditionalAppBucket, AppAccessArgs, AppBucketAccessArgs, AppBucketArgs } from "./args";

@@ -1,0 +1,83 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { AppSource } from "../../provider/pulumi/app-source";
+import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
+import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
+import type { NamedComponent, ObjectScope } from "../kubernetes/custom-resource";
+import { ignoredArguments } from "../kubernetes/ignored-changes";
+import { rejectUnsupportedConfig, type ClusterArgs } from "../kubernetes/installation";
+import { kubernetesProvider, relativeUrn } from "../kubernetes/scope";
+import { namespaceInput, ProblemError, validateNow } from "../kubernetes/validation";
+import type { AppBucketAccessArgs, AppBucketArgs } from "./args";
+import types from "./argument-types.json";
+
+/** Settings shared by the children of one component. */
+export interface AppScope extends NamedComponent, Pick<ObjectScope, "resource" | "ignored"> {
+  readonly namespace: pulumi.Output<string>;
+  readonly cluster: ClusterArgs;
+}
+
+const described: DescribedArguments = types;
+
+/** Rejects unknown arguments and wrong types. */
+export function requireArguments(named: NamedComponent, type: keyof typeof types, args: unknown): void {
+  validateNow(named, () => {
+    const problem = argumentsProblem(described[type], args);
+    if (problem !== undefined) throw new ProblemError(problem);
+  });
+}
+
+/** @param ignorable The arguments that `ignoreChanges` may name, in addition to those of the key and the Secret. */
+export function createScope(
+  named: NamedComponent,
+  { namespace, cluster }: { readonly namespace: unknown; readonly cluster: ClusterArgs },
+  opts: pulumi.ComponentResourceOptions | undefined,
+  ignorable: readonly string[] = [],
+): AppScope {
+  const ignored = validateNow(named, () =>
+    ignoredArguments(opts, [...ignorable, "rotation", "secretAnnotations", "secretLabels"]),
+  );
+  kubernetesProvider(named, cluster);
+  if (cluster.kubeconfig === undefined && cluster.context === undefined)
+    rejectUnsupportedConfig(`${named.component.constructor.name} ${named.logicalName}`);
+  return {
+    ...named,
+    resource: relativeUrn(named.component),
+    ignored,
+    namespace: namespaceInput(named, "namespace", namespace),
+    cluster,
+  };
+}
+
+interface Limit {
+  readonly sources: readonly AppSource[];
+  /** Why the other sources cannot provide the argument. */
+  readonly reason: string;
+}
+
+const setByClass: Limit = { sources: ["driver"], reason: "the class sets it" };
+
+/** The arguments that only some sources provide. */
+const limits: Readonly<Partial<Record<keyof AppBucketArgs | keyof AppBucketAccessArgs, Limit>>> = {
+  accessMode: setByClass,
+  deletionPolicy: setByClass,
+  parameters: setByClass,
+  settings: { sources: ["driver"], reason: "the controller does not apply settings" },
+  existingBucketId: { sources: ["driver"], reason: "the controller creates the bucket" },
+  additionalBuckets: { sources: ["driver"], reason: "the controller grants one bucket per key" },
+  clusterUid: { sources: ["driver"], reason: "the clusterUid option of install() confirms a move" },
+  bucketName: { sources: ["driver", "storageClassName"], reason: "the COSI controller chooses the name" },
+  rotation: { sources: ["driver", "bucketClassName"], reason: "the operator issues one key per claim" },
+  bucketAccessClassName: { sources: ["bucketClassName"], reason: "only the COSI controller reads it" },
+  timeoutSeconds: { sources: ["bucketClassName", "storageClassName"], reason: "no controller is involved" },
+};
+
+/** Rejects the arguments that `source` would otherwise ignore. */
+export function requireSupported(source: AppSource, args: object): void {
+  const problems = Object.entries(limits)
+    .filter(([name, { sources }]) => Reflect.get(args, name) !== undefined && !sources.includes(source))
+    .map(
+      ([name, { sources, reason }]) =>
+        `${name} cannot be used with ${source}, because ${reason}. Remove it, or use ${sources.join(" or ")}.`,
+    );
+  if (problems.length > 0) throw new ProblemError(problems.join(" "), "UnsupportedBySource");
+}

@@ -1,0 +1,46 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { KubernetesTarget } from "../../provider/kubernetes/target";
+import type { AppSource } from "../../provider/pulumi/app-source";
+import type { DeepInput } from "../../provider/pulumi/resource";
+import { Bucket } from "../../provider/resources/bucket/bucket";
+import {
+  ControlledBucketClaim,
+  ControlledObjectBucketClaim,
+} from "../../provider/resources/controller/resources";
+import type { AppBucketAccessArgs } from "./args";
+import type { AppScope } from "./scope";
+
+/** The bucket that a source has declared. */
+export interface Storage {
+  readonly source: AppSource;
+  /** Name of the bucket at the store. */
+  readonly bucketName: pulumi.Output<string>;
+  /** Only with `driver`. */
+  readonly bucket?: Bucket;
+  /** Declares the key of one workload. */
+  grant(scope: AppScope, args: GrantArgs): Grant;
+}
+
+export type GrantArgs = Omit<AppBucketAccessArgs, "bucket">;
+
+/** A key, and the cluster that its Secret is written to. */
+export interface Grant {
+  readonly target: DeepInput<KubernetesTarget>;
+  readonly bucketName: pulumi.Output<string>;
+  /** In the order of `additionalBuckets`. */
+  readonly additionalBucketNames?: pulumi.Output<string[]> | undefined;
+  readonly endpoint: pulumi.Output<string | null>;
+  readonly region: pulumi.Output<string | null>;
+  readonly accessKeyId: pulumi.Output<string | null>;
+  readonly accessSecretKey: pulumi.Output<string | null>;
+}
+
+/** The aliases of the first child of `source`. See `rejectSourceChange`. */
+export function otherSources(source: AppSource): pulumi.Alias[] {
+  const types: Record<AppSource, string> = {
+    driver: Bucket.__pulumiType,
+    bucketClassName: ControlledBucketClaim.__pulumiType,
+    storageClassName: ControlledObjectBucketClaim.__pulumiType,
+  };
+  return Object.entries(types).flatMap(([name, type]) => (name === source ? [] : [{ type }]));
+}

@@ -1,0 +1,25 @@
+import * as pulumi from "@pulumi/pulumi";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { split } from "../../util/select";
+import type { AppSecretInputs } from "./app-secret";
+
+export type AppSecretArgs = { [Key in keyof AppSecretInputs]: DeepInput<AppSecretInputs[Key]> | undefined };
+
+/** A Secret that belongs to the stack instead of a Kubernetes object. Previews and tools treat it like `Secret`. */
+export class AppSecret extends DynamicResource {
+  declare readonly namespace: pulumi.Output<string>;
+  declare readonly name: pulumi.Output<string>;
+
+  constructor(name: string, args: AppSecretArgs, opts: pulumi.CustomResourceOptions) {
+    // The SDK creates an output and four stack traces for every key, even if its value is undefined.
+    const [given] = split(args, (_key, value) => value !== undefined);
+    super(
+      "cosi/kubernetes",
+      "Secret",
+      "resources/kubernetes/app-secret",
+      name,
+      { ...given, data: pulumi.secret(args.data) },
+      { ...opts, additionalSecretOutputs: ["data"] },
+    );
+  }
+}

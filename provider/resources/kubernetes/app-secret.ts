@@ -1,0 +1,191 @@
+// The Secret of an AppBucket. It has no owning object, so annotations prove that it belongs to the stack.
+import { rememberCredentials } from "../../contracts/credentials/masking";
+import type { KubernetesClient } from "../../kubernetes/client";
+import { decoded, driftOf, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
+import { identityChanges, keepNamed } from "../../kubernetes/identity";
+import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
+import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
+import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import {
+  belongsToStack,
+  componentAnnotations,
+  ownerAnnotation,
+  resourceAnnotation,
+} from "../../kubernetes/ownership";
+import { diffResult } from "../../kubernetes/recorded";
+import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import { removeDataObject, writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
+import { objectProvider, partialFailure } from "../../lifecycle/object-provider";
+import { stateFormat } from "../../pulumi/state-format";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
+import { select } from "../../util/select";
+import { sameValue, secretOutput } from "../../util/values";
+
+export interface AppSecretInputs extends Omit<DataObjectContent, "owner" | "finalizer"> {
+  kubernetes: KubernetesTarget | null;
+  /** `<organization>/<project>/<stack>`. */
+  stack: string;
+  /** URN of the component, relative to the stack. */
+  resource: string;
+  isDefaultName?: boolean;
+  /** The cluster that the program confirms. */
+  clusterUid?: string | null;
+}
+
+/** `clusterUid` is the cluster that has the Secret, or `null` if the user may not read its UID. */
+type Outputs = AppSecretInputs & DataObjectRecord;
+
+const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName"] as const;
+const inputKeys = ["kubernetes", "namespace", "name", "resource", ...updatedKeys] as const;
+
+export function createProvider(ctx: RunContext) {
+  /** Connects, and describes the problem if this is not the expected cluster. */
+  async function connect(secret: AppSecretInputs, expected: string | null = null) {
+    const target = secret.kubernetes ?? {};
+    const client = await ctx.clusters.connect(target);
+    // A target with a UID comes from an installation, which confirms moves itself.
+    const isOther =
+      typeof target.clusterUid !== "string" &&
+      expected !== null &&
+      (client.clusterUid ?? expected) !== expected;
+    return { client, otherCluster: isOther ? otherClusterError(secret, client, expected) : undefined };
+  }
+
+  async function write(inputs: AppSecretInputs, olds?: Outputs): Promise<Outputs> {
+    rememberCredentials(ctx.log, inputs.data);
+    const expected = inputs.clusterUid ?? olds?.clusterUid ?? null;
+    const { client, otherCluster } = await connect(inputs, expected);
+    if (otherCluster !== undefined) throw otherCluster;
+    const written = { ...inputs, clusterUid: client.clusterUid ?? expected };
+    try {
+      const { metadata } = await writeDataObject(client, secretFormat, contentOf(inputs), olds, (found) => {
+        if (!isOwned(found, inputs) && !(olds && isOwned(found, olds))) throw foreignSecretError(found);
+      });
+      return outputsOf({ ...written, uid: metadata.uid ?? null, drift: [] });
+    } catch (error) {
+      // A failed update keeps the old state. A failed create may have left the Secret.
+      if (olds !== undefined || isRejection(error)) throw error;
+      const outs = outputsOf({ ...written, uid: null, drift: ["not written completely"] });
+      throw partialFailure(pathOf(inputs), inputs, outs, error);
+    }
+  }
+
+  return objectProvider<AppSecretInputs, Outputs>(ctx, {
+    type: "Secret",
+    inputKeys,
+
+    check(olds, news, failures) {
+      // Removing `secretName` restores the default name.
+      const inputs = keepNamed(olds.isDefaultName === true ? olds : select(olds, ["resource"]), news);
+      failures.validate("namespace", inputs.namespace, namespaceProblem);
+      failures.validate("secretName", inputs.name, objectNameProblem);
+      const problem = ctx.objectWriters.problemOf({
+        ...inputs,
+        kind: secretKind,
+        resource: news.resource,
+        advice: "Give one of them another secretName",
+      });
+      if (problem !== undefined) failures.add("", problem, "DuplicateName");
+      return inputs;
+    },
+
+    diff(_id, olds, news) {
+      const replaces = identityChanges<AppSecretInputs>(olds, news, ["namespace", "name"]);
+      const isChanged =
+        (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
+        updatedKeys.some((key) => !sameValue(olds[key], news[key]));
+      // Workloads switch to the new Secret before the old one is deleted.
+      return { ...diffResult(olds, news, replaces, isChanged), deleteBeforeReplace: false };
+    },
+
+    create: async (inputs) => ({ id: pathOf(inputs), outs: await write(inputs) }),
+
+    update: async (_id, olds, news) => ({ outs: await write(news, olds) }),
+
+    async refresh(props) {
+      rememberCredentials(ctx.log, props.data);
+      const { client, otherCluster } = await connect(props, props.clusterUid);
+      if (otherCluster !== undefined) {
+        ctx.log.warn("Secret", pathOf(props), otherCluster.message);
+        return outputsOf({ ...props, drift: ["the API server belongs to another cluster"] });
+      }
+      const found = await client.get(secretKind, props);
+      if (found === undefined) return undefined;
+      if (!isOwned(found, props)) {
+        const text = "no longer belongs to this stack. The next update will fail without changing it.";
+        ctx.log.warn("Secret", pathOf(props), text);
+        return undefined;
+      }
+      return outputsOf({
+        ...props,
+        data: decoded(secretFormat, found),
+        uid: found.metadata.uid ?? null,
+        drift: driftOf(secretFormat, found, contentOf(props)),
+      });
+    },
+
+    async delete(_id, props) {
+      rememberCredentials(ctx.log, props.data);
+      const { client, otherCluster } = await connect(props, props.clusterUid);
+      if (otherCluster !== undefined) throw otherCluster;
+      const found = await client.get(secretKind, props);
+      if (found === undefined) return;
+      if (!isOwned(found, props)) {
+        ctx.log.warn("Secret", pathOf(props), "was not deleted, because this stack does not own it");
+        return;
+      }
+      // After `--replace`, or a rename without an alias, another resource of the stack has written the same Secret.
+      const writer = found.metadata.annotations?.[resourceAnnotation] ?? props.resource;
+      if (writer !== props.resource || ctx.objectWriters.writes({ ...props, kind: secretKind })) return;
+      await removeDataObject(client, secretFormat, props, found);
+    },
+  });
+}
+
+export const provider = createProvider(processContext);
+
+function isOwned(found: KubernetesObject, { stack, kubernetes, uid }: AppSecretInputs & Partial<Outputs>) {
+  return belongsToStack(found, { owner: stack, kubernetes }, uid);
+}
+
+function contentOf({ stack, kubernetes, resource, ...content }: AppSecretInputs): DataObjectContent {
+  const ownership = componentAnnotations({ owner: stack, kubernetes, resource });
+  return { ...content, annotations: { ...content.annotations, ...ownership } };
+}
+
+function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
+  const { kubernetes, namespace, name, stack, resource, data, clusterUid = null, uid, drift } = outputs;
+  return {
+    ...select(outputs, ["labels", "annotations", "isDefaultName"]),
+    kubernetes: targetOutput(kubernetes),
+    data: secretOutput(data),
+    namespace,
+    name,
+    stack,
+    resource,
+    clusterUid,
+    uid,
+    drift,
+    schemaVersion: stateFormat,
+  };
+}
+
+function foreignSecretError({ metadata }: KubernetesObject): RejectedError {
+  const owner = metadata.annotations?.[ownerAnnotation];
+  const whose = owner === undefined ? "" : ` It was written by ${owner}, with another state or Driver.`;
+  return new RejectedError(
+    "ForeignObject",
+    `${describe(secretKind, metadata)} exists and does not belong to this stack.${whose} Set another secretName, ` +
+      "or delete the Secret first.",
+  );
+}
+
+function otherClusterError(secret: AppSecretInputs, client: KubernetesClient, expected: string) {
+  return new RejectedError(
+    "ClusterChanged",
+    `${describe(secretKind, secret)} belongs in the cluster ${expected}, but the API server ${client.server} is the ` +
+      `cluster ${client.clusterUid ?? ""}. Correct kubeconfig or context. To write the Secret to this cluster, set ` +
+      `clusterUid: "${client.clusterUid ?? ""}" on the component and run \`pulumi up\`. The bucket and its key are kept.`,
+  );
+}

@@ -1,0 +1,219 @@
+import assert from "node:assert/strict";
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import * as cosi from "../../../index";
+import { plain } from "../../../provider/util/values";
+import { assertCode } from "../../support/errors";
+import { only, run, type Answer, type Registered } from "../objectstorage/mocks";
+
+const namespace = "shop";
+const newDriver = () => new cosi.Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
+
+const sources = {
+  driver: () => ({ driver: newDriver() }),
+  bucketClassName: () => ({ bucketClassName: "gold", bucketAccessClassName: "keys" }),
+  storageClassName: () => ({ storageClassName: "gold" }),
+};
+
+/** Mock providers that report one key in the form of each source. */
+function granting(reported: object = {}): Answer {
+  const key = { accessKeyId: "AKIA", accessSecretKey: "s3cr3t", endpoint: "rgw.rook:80", region: "" };
+  const credentials = { ...key, ...reported };
+  return ({ type, name, inputs }) => {
+    const given = inputs as object;
+    const bucket = { bucketId: `id-${name}`, bucketName: `id-${name}` };
+    if (type.endsWith("cosi:Bucket")) return { id: name, state: { ...given, ...bucket } };
+    if (type.endsWith("cosi:BucketAccess")) return { id: name, state: { ...given, ...credentials } };
+    if (type.includes("/controller:")) return { id: name, state: { ...given, ...bucket, credentials } };
+    return undefined;
+  };
+}
+
+function declare(program: () => unknown, reported?: object): Promise<Registered[]> {
+  return run(program, { answer: granting(reported) });
+}
+
+function secretData(registered: readonly Registered[], name: string): Record<string, string> {
+  const secret = registered.find((each) => each.type.endsWith(":Secret") && each.name === name);
+  return plain(secret?.inputs["data"]) as Record<string, string>;
+}
+
+/** The error of a constructor, or else that of an output. */
+async function errorOf(program: () => unknown, reported?: object): Promise<unknown> {
+  const errors: unknown[] = [];
+  await declare(() => {
+    try {
+      program();
+    } catch (error) {
+      errors.push(error);
+    }
+  }, reported).catch((error: unknown) => errors.push(error));
+  return errors[0] ?? assert.fail("the program was accepted");
+}
+
+const standardData = {
+  AWS_ACCESS_KEY_ID: "AKIA",
+  AWS_SECRET_ACCESS_KEY: "s3cr3t",
+  AWS_REGION: "us-east-1",
+  AWS_DEFAULT_REGION: "us-east-1",
+  AWS_ENDPOINT_URL_S3: "http://rgw.rook",
+  BUCKET_NAME: "id-photos",
+  S3_FORCE_PATH_STYLE: "true",
+};
+
+describe("AppBucket", () => {
+  for (const [name, source] of Object.entries(sources)) {
+    it(`writes the standard Secret under its own name with ${name}`, async () => {
+      const registered = await declare(() => new cosi.AppBucket("photos", { namespace, ...source() }));
+      assert.deepEqual(secretData(registered, "photos"), standardData);
+      const { inputs } = only(registered, "Secret");
+      assert.deepEqual([inputs["namespace"], inputs["name"]], [namespace, "photos"]);
+    });
+  }
+
+  it("registers four resources with a driver, and no CRDs", async () => {
+    const registered = await declare(() => new cosi.AppBucket("photos", { namespace, driver: newDriver() }));
+    assert.deepEqual(registered.map(({ type }) => type.replace(/.*:/, "")).sort(), [
+      "AppBucket",
+      "Bucket",
+      "BucketAccess",
+      "Driver",
+      "Secret",
+      "Stack",
+    ]);
+  });
+
+  it("applies the Secret options, and changes the Pod annotation with the data", async () => {
+    const seen: Record<string, string>[] = [];
+    const registered = await declare(() => {
+      const driver = newDriver();
+      const custom = { region: "eu-1", pathStyle: false, secretKeys: { S3_HOST: "host" } };
+      for (const options of [{}, { ...custom, endpointOverride: "https://s3.example.com/" }]) {
+        const args = { namespace, driver, existingBucketId: "old", secretName: "creds", ...options };
+        const name = "region" in options ? "custom" : "photos";
+        new cosi.AppBucket(name, args).podAnnotations.apply((annotations) => seen.push(annotations));
+      }
+    });
+    assert.deepEqual(secretData(registered, "custom"), {
+      ...standardData,
+      AWS_REGION: "eu-1",
+      AWS_DEFAULT_REGION: "eu-1",
+      AWS_ENDPOINT_URL_S3: "https://s3.example.com",
+      BUCKET_NAME: "id-custom",
+      S3_FORCE_PATH_STYLE: "false",
+      S3_HOST: "s3.example.com",
+    });
+    assert.deepEqual(seen.flatMap(Object.keys), Array(2).fill("checksum.pulumi-cosi/creds"));
+    assert.notDeepEqual(seen[0], seen[1]);
+  });
+
+  it("sends an access mode only if it is not the default", async () => {
+    for (const [accessMode, parameters] of [
+      ["ro", { accessMode: "ro" }],
+      ["rw", {}],
+    ] as const) {
+      const registered = await declare(
+        () => new cosi.AppBucket("photos", { namespace, driver: newDriver(), accessMode }),
+      );
+      assert.deepEqual(only(registered, "BucketAccess").inputs["parameters"], parameters);
+    }
+  });
+
+  const setByClass = { accessMode: "ro", deletionPolicy: "Retain", settings: {}, existingBucketId: "old" };
+  const unsupported = {
+    driver: { bucketAccessClassName: "keys", timeoutSeconds: 5 },
+    bucketClassName: { ...setByClass, bucketName: "shop-photos" },
+    storageClassName: { ...setByClass, rotation: { everyDays: 30 }, bucketAccessClassName: "keys" },
+  };
+  for (const [name, source] of Object.entries(sources)) {
+    it(`rejects the inputs that ${name} cannot provide`, async () => {
+      for (const [input, value] of Object.entries(unsupported[name as keyof typeof sources])) {
+        const error = await errorOf(
+          () => new cosi.AppBucket("photos", { namespace, ...source(), [input]: value }),
+        );
+        assertCode(error, "UnsupportedBySource", `AppBucket photos: ${input} cannot be used with ${name}`);
+      }
+    });
+  }
+
+  const invalid: Record<string, [args: () => object, message: string]> = {
+    "no source": [() => ({}), "Set one of driver, bucketClassName, storageClassName"],
+    "two sources": [() => ({ driver: newDriver(), storageClassName: "a" }), "are both set"],
+    "a bucket class alone": [() => ({ bucketClassName: "gold" }), "bucketAccessClassName is missing"],
+    "no namespace": [() => ({ driver: newDriver(), namespace: null }), "namespace is missing"],
+    "a bad Secret name": [() => ({ driver: newDriver(), secretName: "My_Secret" }), "secretName"],
+    "a bad access mode": [() => ({ driver: newDriver(), accessMode: "readonly" }), '"ro"'],
+    "a name for an existing bucket": [
+      () => ({ driver: newDriver(), bucketName: "a", existingBucketId: "b" }),
+      "bucketName and existingBucketId are both set",
+    ],
+    "the name of the controller's Secret": [
+      () => ({ storageClassName: "gold", secretName: "photos-obc" }),
+      "the controller writes",
+    ],
+  };
+  for (const [title, [args, message]] of Object.entries(invalid)) {
+    it(`rejects ${title}`, async () => {
+      const error = await errorOf(() => new cosi.AppBucket("photos", { namespace, ...args() }));
+      assertCode(error, "InvalidArgument", "AppBucket photos: ", message);
+    });
+  }
+
+  it("rejects a Kubernetes provider whose cluster it cannot see", async () => {
+    const error = await errorOf(() => {
+      const providers = [new k8s.Provider("other", { context: "other" })];
+      new cosi.AppBucket("photos", { namespace, driver: newDriver() }, { providers });
+    });
+    assertCode(error, "InvalidArgument", "Set kubeconfig or context");
+  });
+
+  it("writes no Secret that lacks an endpoint or a key", async () => {
+    const program = () => new cosi.AppBucket("photos", { namespace, ...sources.bucketClassName() });
+    assertCode(await errorOf(program, { endpoint: null }), "InvalidSecretContent", "endpointOverride");
+    assertCode(await errorOf(program, { accessKeyId: null }), "InvalidSecretContent", "no S3 key");
+  });
+});
+
+describe("AppBucketAccess", () => {
+  function buckets(...names: string[]): cosi.AppBucket[] {
+    const driver = newDriver();
+    return names.map((name) => new cosi.AppBucket(name, { namespace, driver }));
+  }
+  function accessTo([bucket, ...others]: cosi.AppBucket[], variable?: string): cosi.AppBucketAccess {
+    assert.ok(bucket);
+    const additionalBuckets = others.map((other) => ({ bucket: other, ...(variable ? { variable } : {}) }));
+    return new cosi.AppBucketAccess("backup", { bucket, additionalBuckets });
+  }
+
+  it("names each bucket in its Secret", async () => {
+    const registered = await declare(() => accessTo(buckets("photos", "user-logs")));
+    assert.deepEqual(secretData(registered, "backup"), {
+      ...standardData,
+      BUCKET_NAME_PHOTOS: "id-photos",
+      BUCKET_NAME_USER_LOGS: "id-user-logs",
+    });
+  });
+
+  it("rejects two buckets with one variable, unless the program names another", async () => {
+    const error = await errorOf(() => accessTo(buckets("a-b", "a.b")));
+    assertCode(error, "InvalidArgument", "additionalBuckets[0].variable", "BUCKET_NAME_A_B");
+    const registered = await declare(() => accessTo(buckets("a-b", "a.b"), "OTHER"));
+    assert.equal(secretData(registered, "backup")["OTHER"], "id-a.b");
+  });
+
+  it("rejects what the bucket's source cannot provide", async () => {
+    const second = (source: keyof typeof sources, args: object = {}) =>
+      errorOf(() => {
+        const bucket = new cosi.AppBucket("photos", { namespace, ...sources[source]() });
+        new cosi.AppBucketAccess("backup", { bucket, ...args });
+      });
+    assertCode(await second("storageClassName"), "UnsupportedBySource", "one key per claim");
+    assertCode(await second("bucketClassName", { accessMode: "ro" }), "UnsupportedBySource", "accessMode");
+    const elsewhere = await second("bucketClassName", { namespace: pulumi.output("ops") });
+    assertCode(elsewhere, "InvalidArgument", "AppBucketAccess backup", "same namespace");
+    const mixed = await errorOf(() =>
+      accessTo([...buckets("photos"), new cosi.AppBucket("logs", { namespace, storageClassName: "gold" })]),
+    );
+    assertCode(mixed, "UnsupportedBySource", "additionalBuckets[0].bucket uses storageClassName");
+  });
+});

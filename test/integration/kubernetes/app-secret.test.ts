@@ -1,0 +1,126 @@
+import assert from "node:assert/strict";
+import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
+import { secretKind } from "../../../provider/kubernetes/object";
+import { createProvider } from "../../../provider/resources/kubernetes/app-secret";
+import { assertCode, errorWith } from "../../support/errors";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
+import { beginRun, inCurrentRun } from "../../support/run";
+import { cluster, newNamespace, type Cluster } from "./cluster";
+
+describe("the Secret of an AppBucket", function () {
+  this.timeout(120_000);
+  const secret = new Lifecycle(inCurrentRun(createProvider));
+  const otherCluster = "11111111-1111-4111-8111-111111111111";
+  let kube: Cluster;
+  let inputs: Properties & { namespace: string; name: string };
+
+  const live = () => kube.client.get(secretKind, inputs);
+  const liveData = async () => decoded(secretFormat, (await live()) ?? assert.fail("there is no Secret"));
+
+  /** Creates the Secret in a run of its own. */
+  async function created(changes: Properties = {}): Promise<Properties> {
+    const { outputs } = await secret.create({ ...inputs, ...changes });
+    beginRun();
+    return outputs;
+  }
+
+  beforeEach(async () => {
+    beginRun();
+    kube = await cluster();
+    inputs = {
+      kubernetes: kube.target,
+      stack: "organization/shop/dev",
+      resource: "cosi:index:AppBucket::photos",
+      namespace: await newNamespace(kube),
+      name: "photos",
+      isDefaultName: true,
+      data: { KEY: "first-value" },
+    };
+  });
+
+  it("is created again after a kill, updated in place and deleted", async () => {
+    const first = await created();
+    const outputs = await created();
+    assert.equal(outputs["uid"], first["uid"]);
+    assert.equal((await secret.diff(outputs, inputs)).changes, false);
+    const updated = await secret.update(outputs, { ...inputs, data: { OTHER: "second-value" } });
+    assert.deepEqual([updated["uid"], await liveData()], [first["uid"], { OTHER: "second-value" }]);
+    beginRun();
+    await secret.delete(updated);
+    assert.equal(await live(), undefined);
+  });
+
+  it("[DATA-007] never overwrites or deletes the Secret of a person or of another stack", async () => {
+    const ours = await created();
+    const sameName = {
+      kubernetes: { ...kube.target, stackId: "of-another-backend" },
+      data: { KEY: "theirs" },
+    };
+    for (const other of [sameName, { stack: "organization/shop/prod" }]) {
+      await assert.rejects(created(other), errorWith("ForeignObject", "/photos", "secretName"));
+    }
+    await kube.client.delete(secretKind, inputs, { uid: String(ours["uid"]) });
+    const { namespace, name } = inputs;
+    await kube.client.create(secretKind, { metadata: { namespace, name }, stringData: { KEY: "by hand" } });
+    await assert.rejects(created(), errorWith("ForeignObject"));
+    await assert.rejects(secret.update(ours, inputs), errorWith("ForeignObject"));
+    assert.match((await printed(() => secret.delete(ours))).join(), /does not own it/);
+    assert.deepEqual(await liveData(), { KEY: "by hand" });
+  });
+
+  it("repairs drift after a refresh", async () => {
+    const outputs = await created();
+    assert.equal((await secret.diff((await secret.read(outputs)).outputs, inputs)).changes, false);
+    await kube.client.patch(secretKind, inputs, { stringData: { KEY: "edited", EXTRA: "added" } });
+    const drifted = (await secret.read(outputs)).outputs;
+    assert.equal((await secret.diff(drifted, inputs)).changes, true);
+    await secret.update(drifted, inputs);
+    assert.deepEqual(await liveData(), inputs["data"]);
+  });
+
+  it("follows a renamed stack", async () => {
+    const renamed = await secret.update(await created(), { ...inputs, stack: "organization/shop/prod" });
+    assert.equal((await live())?.metadata.annotations?.["pulumi-cosi/owner"], renamed["stack"]);
+  });
+
+  for (const [title, resource] of [
+    ["--replace", "cosi:index:AppBucket::photos"],
+    ["a rename without an alias", "cosi:index:AppBucket::pictures"],
+  ] as const) {
+    it(`survives the deletion of the old resource after ${title}`, async () => {
+      const old = await created();
+      await secret.create({ ...inputs, resource, data: { KEY: "second-value" } });
+      await secret.delete(old);
+      assert.deepEqual(await liveData(), { KEY: "second-value" });
+    });
+  }
+
+  it("keeps a default name under an alias, but not a name that the program set", async () => {
+    const renamed = { ...inputs, name: "pictures", resource: "cosi:index:AppBucket::pictures" };
+    assert.equal((await secret.check(inputs, renamed)).inputs["name"], "photos");
+    const explicit = { ...inputs, isDefaultName: false };
+    assert.equal((await secret.check(explicit, renamed)).inputs["name"], "pictures");
+  });
+
+  it("rejects two components with one Secret", async () => {
+    await secret.check({}, inputs);
+    const { failures } = await secret.check(
+      {},
+      { ...inputs, resource: "cosi:index:AppBucketAccess::photos" },
+    );
+    assertCode(failures.join(), "DuplicateName", "secretName");
+  });
+
+  it("is written to another cluster only after confirmation", async () => {
+    const elsewhere = { ...(await created()), clusterUid: otherCluster };
+    const { clusterUid } = kube.client;
+    const rejected = errorWith("ClusterChanged", `clusterUid: "${String(clusterUid)}"`);
+    await assert.rejects(secret.update(elsewhere, { ...inputs, data: { KEY: "leaked" } }), rejected);
+    await assert.rejects(secret.delete(elsewhere), rejected);
+    assert.deepEqual(await liveData(), inputs["data"]);
+    const confirmed = { ...inputs, clusterUid };
+    assert.equal((await secret.diff(elsewhere, confirmed)).changes, true);
+    const moved = await secret.update(elsewhere, confirmed);
+    assert.equal((await secret.diff(moved, inputs)).changes, false);
+  });
+});
