@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from "node:util";
-import { PutBucketVersioningCommand } from "@aws-sdk/client-s3";
 import { contentsOf, emptyBucket } from "./bucket-contents";
 import type { Backend } from "./backend";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
@@ -17,7 +16,7 @@ import {
   requireSupported,
 } from "./parameters";
 import { type BucketSettings, bucketSettings } from "./settings/bucket-settings";
-import { writeSettings } from "./settings/settings-writer";
+import { applyParameters } from "./settings/apply-parameters";
 import { isOfOtherRegion, isRejection, kindOf, toDriverError, unlessGone } from "./store-error";
 import {
   type Tags,
@@ -238,14 +237,8 @@ export class Buckets {
   ): Promise<void> {
     const user = settings.owner === "" ? undefined : settings.owner;
     try {
-      if (bucketParameter(parameters, "versioning") === "true") {
-        await this.backend.buckets.withClient(name, (s3) =>
-          s3.send(
-            new PutBucketVersioningCommand({ Bucket: name, VersioningConfiguration: { Status: "Enabled" } }),
-          ),
-        );
-      }
-      await writeSettings(this.backend, name, settings);
+      const versioning = bucketParameter(parameters, "versioning") === "true";
+      await applyParameters(this.backend, name, { ...settings, versioning });
       await this.backend.buckets.setRecord(name, withUser(identityTags, user));
       if (user !== undefined) await this.backend.owners?.grant(user, name);
     } catch (error) {
@@ -275,7 +268,7 @@ export class Buckets {
     const before = userIn(present);
     const user = settings.owner === "" ? undefined : (settings.owner ?? before);
     if (settings.owner) await this.backend.owners?.require(settings.owner, name);
-    await writeSettings(this.backend, name, settings);
+    await applyParameters(this.backend, name, settings);
     if (before !== undefined && before !== user) await this.backend.owners?.revoke(before, name);
     const tags = withUser(record, user);
     if (!isDeepStrictEqual(tags, present)) await this.backend.buckets.setRecord(name, tags);

@@ -1,4 +1,6 @@
 import type { BucketSettings as WireSettings } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { normalizedPolicy } from "./policy";
+import { unordered } from "./unordered";
 
 export type { WireSettings };
 
@@ -43,7 +45,7 @@ export function sameSetting(field: SettingField, a: WireSettings, b: WireSetting
 
 function comparable(field: SettingField, settings: WireSettings): unknown {
   if (field === "maxSize") return Math.ceil(settings.maxSize / 1024);
-  if (field === "policy") return settings.policy && JSON.parse(settings.policy, normalizePolicy);
+  if (field === "policy") return normalizedPolicy(settings.policy);
   if (field === "encryption" && settings.encryption !== undefined) {
     // MinIO prefixes the key's name.
     return { ...settings.encryption, kmsKeyId: settings.encryption.kmsKeyId.replace(/^arn:aws:kms:/, "") };
@@ -57,21 +59,4 @@ function comparable(field: SettingField, settings: WireSettings): unknown {
     exposeHeaders: rule.exposeHeaders.map((header) => header.toLowerCase()),
     maxAgeSeconds: rule.maxAgeSeconds ?? 0,
   }));
-}
-
-function normalizePolicy(key: string, value: unknown): unknown {
-  // Labels have no effect, and stores add a default version.
-  if (["Sid", "Id", "ID", "Version"].includes(key) || value === null) return undefined;
-  if (key.endsWith("Principal") && unordered(value) === '"*"') return { AWS: "*" };
-  if (typeof value === "string") return value.replace(/^arn:[\w-]+:iam::(\d{12}):root$/, "$1");
-  if (typeof value !== "object") return JSON.stringify(value);
-  return Object.keys(value).length === 0 ? undefined : value;
-}
-
-/** Serializes a value with lists as sets. A list of one item equals the item. */
-function unordered(value: unknown): string {
-  if (typeof value !== "object" || value === null) return JSON.stringify(value ?? null);
-  if (Array.isArray(value)) return [...new Set(value.map(unordered))].sort().join("|");
-  const members = Object.entries(value).map(([key, member]) => `${JSON.stringify(key)}:${unordered(member)}`);
-  return `{${members.sort().join()}}`;
 }

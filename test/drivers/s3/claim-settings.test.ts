@@ -161,7 +161,10 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
             );
             assert.match(details, new RegExp(`key "${key}": .*has no quotas`));
           });
-          assert.equal(requests.filter((line) => line.includes("quota")).join(), "GET ?seaweedfs-quota=");
+          assert.deepEqual(
+            new Set(requests.filter((line) => line.includes("quota"))),
+            new Set(["GET ?seaweedfs-quota="]),
+          );
           assert.deepEqual(writes(requests).slice(-2), ["DELETE ", "DeleteUser"]);
         }
         await client.create("photos", { maxSize: "" });

@@ -23,10 +23,10 @@ describe("a setting that a fake store accepts but does not return", () => {
     return settings.update("logs", ["versioning"], toWire({ versioning: true }, "logs"));
   }
 
-  it("fails with an error that leaves the outcome unknown", async () => {
+  it("is rejected after the earlier value is restored", async () => {
     await assert.rejects(
       enableVersioning(() => Promise.resolve({})),
-      { kind: "internal", message: /"versioning"/ },
+      { kind: "invalid-argument", message: /"versioning".*restored/ },
     );
   });
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { PutBucketLifecycleConfigurationCommand } from "@aws-sdk/client-s3";
 import { extensionClient } from "../../../provider/contracts/extension/client";
 import type { Settings } from "../../../provider/contracts/extension/settings";
 import { connect } from "../../../provider/resources/driver/driver-reference";
@@ -64,6 +65,15 @@ const features: [string, Settings, StoreName[]][] = [
   ["policy", { policy: JSON.stringify({ Version: "2012-10-17", Statement: [publicRead] }) }, ["garage"]],
   ["encryption", { encryption: { algorithm: "AES256" } }, ["minio", "garage", "ceph"]],
   ["emptyOnDelete", { emptyOnDelete: true }, []],
+];
+
+const tag = { Key: "keep", Value: "no" };
+
+/** Each condition that narrows a lifecycle rule, a rule with it, and the stores that drop it. */
+const conditions: [string, object, StoreName[]][] = [
+  ["a tag", { Filter: { Tag: tag } }, ["garage"]],
+  ["a prefix and a tag", { Filter: { And: { Prefix: "a/", Tags: [tag] } } }, ["garage"]],
+  ["a size", { Filter: { ObjectSizeGreaterThan: 1000 } }, ["ceph"]],
 ];
 
 for (const storeName of STORE_NAMES) {
@@ -164,6 +174,51 @@ for (const storeName of STORE_NAMES) {
       await destroy(await update(month, { emptyOnDelete: true }));
       assert.equal(await exists(), false);
     });
+
+    const lifecycle = (rule: object) => ({
+      bucketLifecycle: JSON.stringify({ Rules: [{ Status: "Enabled", Expiration: { Days: 1 }, ...rule }] }),
+    });
+
+    /** The rules as the store returns them. Garage's administrator has no key for the driver's buckets. */
+    async function storedRules() {
+      const s3 = s3Client(storeName === "garage" ? await server.grant(name, name) : store);
+      return (await s3.getBucketLifecycleConfiguration({ Bucket: name })).Rules ?? [];
+    }
+
+    it("keeps the prefix of a bucketLifecycle rule that has no filter [DATA-012]", async () => {
+      inputs["parameters"] = lifecycle({ Prefix: "tmp/", Expiration: { Date: "2100-01-01T00:00:00Z" } });
+      await create();
+      assert.deepEqual(
+        (await storedRules()).map(({ Status, Filter }) => [Status, Filter?.Prefix]),
+        [["Enabled", "tmp/"]],
+      );
+    });
+
+    for (const [condition, rule, dropping] of conditions) {
+      const isDropped = dropping.includes(storeName);
+      it(`${isDropped ? "never enables" : "stores"} a bucketLifecycle rule with ${condition} [DATA-012]`, async () => {
+        await server.client.create(name, lifecycle({ ID: "old", Filter: { Prefix: "old/" } }));
+        const before = await storedRules();
+        const written: string[] = [];
+        fateOf = ({ method, url, body }) => {
+          if (method === "PUT" && url.includes("lifecycle")) written.push(body);
+          return "pass";
+        };
+        const changing = server.client.create(name, lifecycle({ ID: "new", Filter: {}, ...rule }));
+        if (!isDropped) {
+          await changing;
+          assert.match(JSON.stringify(await storedRules()), /"Key":"keep"|"ObjectSizeGreaterThan":1000/);
+          return;
+        }
+        await assert.rejects(changing, /key "bucketLifecycle": (Garage has no|.*dropped)/);
+        assert.deepEqual(await storedRules(), before);
+        const tried = written.filter((body) => body.includes("<ID>new<"));
+        assert.deepEqual(
+          tried.map((body) => /<Status>(\w+)/.exec(body)?.[1]),
+          storeName === "garage" ? [] : ["Disabled"],
+        );
+      });
+    }
 
     if (storeName === "garage" || storeName === "ceph") {
       it("enforces a quota that is set, raised, lowered below the usage and removed [CASE-P14]", async () => {
@@ -312,6 +367,28 @@ for (const storeName of STORE_NAMES) {
       };
       await server.client.create(name, { bucketLifecycle: JSON.stringify({ Rules: [rule] }) });
       await assertNoDrift(await update((await refresh(created)).state, expiry(7)));
+    });
+
+    it("detects and removes MinIO's action that expires all versions", async () => {
+      const created = await create(expiry(7));
+      const Rules = await storedRules();
+      const put = new PutBucketLifecycleConfigurationCommand({
+        Bucket: name,
+        LifecycleConfiguration: { Rules },
+      });
+      put.middlewareStack.add(
+        (next) => (args) => {
+          const request = args.request as { body: string };
+          const action = "<ExpiredObjectAllVersions>true</ExpiredObjectAllVersions>";
+          request.body = request.body.replace("</Days>", `</Days>${action}`);
+          return next(args);
+        },
+        { step: "build", priority: "high" },
+      );
+      await s3Client(store).send(put);
+      const { state, warnings } = await refresh(created);
+      assert.match(warnings, /lifecycleRules changed in the store/);
+      await assertNoDrift(await update(state, expiry(7)));
     });
 
     it("only warns if the store fails during a refresh, and completes a failed update later", async () => {

@@ -22,6 +22,8 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
       policy: "Garage has no bucket policies",
       owner: "bucket owners are not supported on Garage",
       tags: "Garage has no bucket tags",
+      lifecycleTags: "Garage has no object tags, and would apply a rule with a tag filter to all objects",
+      transitions: "Garage has no storage classes, and would ignore a transition",
       objectLock: "Garage has no object lock",
       encryption: "Garage has no bucket encryption",
     },

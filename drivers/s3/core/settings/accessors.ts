@@ -1,5 +1,4 @@
 import * as sdk from "@aws-sdk/client-s3";
-import type { LifecycleRule } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import {
   type SettingField,
   type WireSettings,
@@ -9,7 +8,27 @@ import { DriverError } from "../../../common/driver-error";
 import type { Backend } from "../backend";
 import { emptiesOnDelete } from "../parameters";
 import { type Tags, TAG } from "../tags";
-import { unlessUnset, writeLifecycle, writePolicy } from "./settings-writer";
+import { type Lifecycle, getLifecycle, putLifecycle } from "./lifecycle-requests";
+import { fromS3Rule, toS3Rule } from "./lifecycle-rules";
+import { unlessUnset } from "./setting-refusal";
+
+/** The settings of a bucket. Its lifecycle rules can have members that the extension service cannot express. */
+export type StoreSettings = Omit<WireSettings, "lifecycleRules"> & { readonly lifecycleRules: Lifecycle };
+
+/** Converts the settings of a request. */
+export function fromWireSettings(settings: WireSettings): StoreSettings {
+  return { ...settings, lifecycleRules: { rules: settings.lifecycleRules.map(toS3Rule) } };
+}
+
+/** Converts settings for a response or a comparison. */
+export function toWireSettings(settings: StoreSettings): WireSettings {
+  return {
+    ...settings,
+    lifecycleRules: settings.lifecycleRules.rules.map(fromS3Rule),
+    maxSize: Math.min(settings.maxSize, Number.MAX_SAFE_INTEGER),
+    maxObjects: Math.min(settings.maxObjects, Number.MAX_SAFE_INTEGER),
+  };
+}
 
 /** An existing bucket and the clients that can configure it. */
 export interface OpenBucket {
@@ -20,11 +39,11 @@ export interface OpenBucket {
 
 interface Accessor<Value> {
   read(bucket: OpenBucket): Promise<Value>;
-  write(bucket: OpenBucket, settings: WireSettings): Promise<unknown>;
+  write(bucket: OpenBucket, settings: StoreSettings): Promise<unknown>;
 }
 
-/** How each setting of the extension service is read from the store and written to it. */
-export const ACCESSORS: { readonly [Field in SettingField]: Accessor<WireSettings[Field]> } = {
+/** How each setting is read from the store and written to it. Only `applySettings` writes. */
+export const ACCESSORS: { readonly [Field in SettingField]: Accessor<StoreSettings[Field]> } = {
   versioning: {
     read: async ({ s3, Bucket }) =>
       (await s3.send(new sdk.GetBucketVersioningCommand({ Bucket }))).Status === "Enabled",
@@ -65,8 +84,11 @@ export const ACCESSORS: { readonly [Field in SettingField]: Accessor<WireSetting
       const rule = reply?.ServerSideEncryptionConfiguration?.Rules?.[0]?.ApplyServerSideEncryptionByDefault;
       return rule && { algorithm: rule.SSEAlgorithm ?? "", kmsKeyId: rule.KMSMasterKeyID ?? "" };
     },
-    write({ s3, Bucket }, { encryption }) {
+    async write({ s3, Bucket }, { encryption }) {
       if (encryption === undefined) return s3.send(new sdk.DeleteBucketEncryptionCommand({ Bucket }));
+      // The rule has further options, such as the bucket key, which stay as they are.
+      const reply = await unlessUnset(s3.send(new sdk.GetBucketEncryptionCommand({ Bucket })));
+      const [rule] = reply?.ServerSideEncryptionConfiguration?.Rules ?? [];
       const ApplyServerSideEncryptionByDefault = {
         SSEAlgorithm: encryption.algorithm as sdk.ServerSideEncryption,
         KMSMasterKeyID: encryption.kmsKeyId || undefined,
@@ -74,18 +96,15 @@ export const ACCESSORS: { readonly [Field in SettingField]: Accessor<WireSetting
       return s3.send(
         new sdk.PutBucketEncryptionCommand({
           Bucket,
-          ServerSideEncryptionConfiguration: { Rules: [{ ApplyServerSideEncryptionByDefault }] },
+          ServerSideEncryptionConfiguration: { Rules: [{ ...rule, ApplyServerSideEncryptionByDefault }] },
         }),
       );
     },
   },
 
   lifecycleRules: {
-    async read({ s3, Bucket }) {
-      const reply = await unlessUnset(s3.send(new sdk.GetBucketLifecycleConfigurationCommand({ Bucket })));
-      return (reply?.Rules ?? []).map(fromS3Rule);
-    },
-    write: ({ s3, Bucket }, { lifecycleRules }) => writeLifecycle(s3, Bucket, lifecycleRules.map(toS3Rule)),
+    read: ({ s3, Bucket }) => getLifecycle(s3, Bucket),
+    write: ({ s3, Bucket }, { lifecycleRules }) => putLifecycle(s3, Bucket, lifecycleRules),
   },
 
   corsRules: {
@@ -115,13 +134,13 @@ export const ACCESSORS: { readonly [Field in SettingField]: Accessor<WireSetting
   maxSize: {
     read: async ({ backend, Bucket }) => toLimit((await backend.getQuota(Bucket)).maxSize),
     write: ({ backend, Bucket }, { maxSize }) =>
-      backend.setQuota(Bucket, { quota: { key: "maxSize", bytes: BigInt(maxSize) } }),
+      backend.setQuota(Bucket, { quota: { key: "maxSize", bytes: toInt64(maxSize) } }),
   },
 
   maxObjects: {
     read: async ({ backend, Bucket }) => toLimit((await backend.getQuota(Bucket)).maxObjects),
     write: ({ backend, Bucket }, { maxObjects }) =>
-      backend.setQuota(Bucket, { maxObjects: BigInt(maxObjects) }),
+      backend.setQuota(Bucket, { maxObjects: toInt64(maxObjects) }),
   },
 
   tags: {
@@ -147,7 +166,10 @@ export const ACCESSORS: { readonly [Field in SettingField]: Accessor<WireSetting
   policy: {
     read: async ({ s3, Bucket }) =>
       (await unlessUnset(s3.send(new sdk.GetBucketPolicyCommand({ Bucket }))))?.Policy ?? "",
-    write: ({ s3, Bucket }, { policy }) => writePolicy(s3, Bucket, policy),
+    write: ({ s3, Bucket }, { policy }) =>
+      policy === ""
+        ? unlessUnset(s3.send(new sdk.DeleteBucketPolicyCommand({ Bucket })))
+        : s3.send(new sdk.PutBucketPolicyCommand({ Bucket, Policy: policy })),
   },
 };
 
@@ -161,48 +183,10 @@ async function readTags({ backend, Bucket }: OpenBucket, include: (key: string) 
 
 /** Stores report "no limit" as null, zero or a negative number. */
 function toLimit(value: unknown): number {
-  return typeof value === "number" && value > 0 ? Math.min(value, Number.MAX_SAFE_INTEGER) : 0;
+  return typeof value === "number" && value > 0 ? value : 0;
 }
 
-function toS3Rule(rule: LifecycleRule): sdk.LifecycleRule {
-  const {
-    expirationDays: Days,
-    noncurrentVersionExpirationDays: NoncurrentDays,
-    abortIncompleteMultipartUploadDays: DaysAfterInitiation,
-  } = rule;
-  return {
-    ID: rule.id,
-    Status: rule.disabled ? "Disabled" : "Enabled",
-    Filter: { Prefix: rule.prefix },
-    ...(rule.expiredObjectDeleteMarker && { Expiration: { ExpiredObjectDeleteMarker: true } }),
-    ...(Days > 0 && { Expiration: { Days } }),
-    ...(NoncurrentDays > 0 && { NoncurrentVersionExpiration: { NoncurrentDays } }),
-    ...(DaysAfterInitiation > 0 && { AbortIncompleteMultipartUpload: { DaysAfterInitiation } }),
-  };
-}
-
-/** Ceph returns the deprecated top-level `Prefix` for a rule without a prefix. */
-function fromS3Rule(
-  rule: Omit<sdk.LifecycleRule, "Prefix"> & { Prefix?: string | undefined },
-): LifecycleRule {
-  const { And, ...filter } = rule.Filter ?? {};
-  const { Prefix = rule.Prefix, ...otherFilters } = { ...filter, ...And };
-  return {
-    id: rule.ID ?? "",
-    disabled: rule.Status !== "Enabled",
-    prefix: Prefix ?? "",
-    expirationDays: rule.Expiration?.Days ?? 0,
-    noncurrentVersionExpirationDays: rule.NoncurrentVersionExpiration?.NoncurrentDays ?? 0,
-    abortIncompleteMultipartUploadDays: rule.AbortIncompleteMultipartUpload?.DaysAfterInitiation ?? 0,
-    expiredObjectDeleteMarker: rule.Expiration?.ExpiredObjectDeleteMarker ?? false,
-    hasOtherFields: [
-      ...Object.values(otherFilters),
-      rule.Expiration?.Date,
-      rule.Transitions,
-      rule.NoncurrentVersionTransitions,
-      rule.NoncurrentVersionExpiration?.NewerNoncurrentVersions,
-    ]
-      .flat()
-      .some(Boolean),
-  };
+/** The largest limit of a parameter is rounded up to 2^63 as a number. */
+function toInt64(limit: number): bigint {
+  return limit < 2 ** 63 ? BigInt(limit) : 2n ** 63n - 1n;
 }

@@ -6,7 +6,7 @@ import { isObject, jsonObject } from "./json-object";
 const MAX_MEMBER = 64;
 
 /** The parsed rules, or a validation problem. */
-export type Lifecycle =
+type ParsedLifecycle =
   { readonly rules: LifecycleRule[]; readonly problem?: never } | { readonly problem: string };
 
 /** The type of a member: a scalar, a list or an object. */
@@ -41,11 +41,20 @@ const rule = {
   ...actions,
 } satisfies Members;
 
+/** The names of a rule's members, at any depth. */
+export const RULE_MEMBERS: ReadonlySet<string> = new Set(namesIn(rule));
+
+function namesIn(shape: Shape): string[] {
+  if (typeof shape === "string") return [];
+  if (isList(shape)) return namesIn(shape[0]);
+  return Object.entries(shape).flatMap(([name, member]) => [name, ...namesIn(member)]);
+}
+
 /**
  * Parses lifecycle rules and rejects unknown members. The SDK would drop them, so a misspelled filter could expire all
  * objects.
  */
-export function readLifecycle(text: string): Lifecycle {
+export function readLifecycle(text: string): ParsedLifecycle {
   const document = jsonObject(text);
   if (document === undefined) return { problem: "is not a JSON object" };
   const { Rules: rules, ...others } = document;

@@ -21,3 +21,16 @@ export async function setting<T>(key: string, request: Promise<T>): Promise<T> {
 export function invalidSetting(key: string, reason: string): DriverError {
   return new DriverError("invalid-argument", `parameters: key "${key}": ${reason}`);
 }
+
+/** The error codes for a setting that a bucket does not have. Garage returns status 404 without a code. */
+const UNSET = /^NoSuch(BucketPolicy|\w+Configuration)$|ConfigurationNotFound|^NotFound$/;
+
+/** Returns the result of a request, or undefined if the bucket does not have the setting. */
+export async function unlessUnset<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (!(error instanceof Error && UNSET.test(error.name))) throw error;
+    return undefined;
+  }
+}

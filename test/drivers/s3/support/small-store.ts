@@ -131,6 +131,10 @@ export class SmallStore {
           ),
         );
         return { status: 200, body: "" };
+      case "GET versioning": {
+        const state = bucket.isVersioned ? "<Status>Enabled</Status>" : "";
+        return { status: 200, body: `<VersioningConfiguration>${state}</VersioningConfiguration>` };
+      }
       case "PUT versioning":
         bucket.isVersioned = true;
         return { status: 200, body: "" };

@@ -1,0 +1,73 @@
+import { BucketSettings as WireSettings } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { type SettingField, settingFields } from "../../../../provider/contracts/extension/fields";
+import type { Backend } from "../backend";
+import type { BucketSettings } from "./bucket-settings";
+import type { Rule } from "./lifecycle-rules";
+import { applySettings } from "./pipeline";
+import { invalidSetting } from "./setting-refusal";
+
+/**
+ * Applies the settings in the parameters of a create, except the owner.
+ *
+ * @returns warnings.
+ * @throws DriverError `invalid-argument` with the key of the parameter that the store cannot enforce.
+ */
+export async function applyParameters(
+  backend: Backend,
+  bucket: string,
+  { versioning, policy, lifecycle, quota, maxObjects }: BucketSettings & { readonly versioning?: boolean },
+): Promise<string[]> {
+  const given: Partial<Record<SettingField, readonly [key: string, value: unknown]>> = {
+    ...(versioning === true && { versioning: ["versioning", versioning] }),
+    ...(lifecycle !== undefined && { lifecycleRules: ["bucketLifecycle", lifecycle] }),
+    ...(quota !== undefined && { maxSize: [quota.key, quota.bytes] }),
+    ...(maxObjects !== undefined && { maxObjects: ["maxObjects", maxObjects] }),
+    ...(policy !== undefined && { policy: ["bucketPolicy", policy] }),
+  };
+  // An empty value removes a setting, which also holds for a store that lacks it.
+  const fields = settingFields.filter(
+    (field) => field in given && (Boolean(given[field]?.[1]) || backend.unsupported[field] === undefined),
+  );
+  if (fields.length === 0) return [];
+  const { rules, warnings } = withoutIdleActions(lifecycle ?? [], backend.unsupported);
+  const limits = { maxSize: Number(quota?.bytes ?? 0), maxObjects: Number(maxObjects ?? 0) };
+  const wanted = {
+    ...WireSettings.fromPartial({ versioning: true, policy: policy ?? "", ...limits }),
+    lifecycleRules: { rules },
+  };
+  const invalid = (field: SettingField, reason: string) =>
+    invalidSetting(given[field]?.[0] ?? field, `${reason}; change or remove the parameter`);
+  // Parameters have never required the permission to read a setting. Unverified lifecycle rules could delete data.
+  const mayBeUnreadable = fields.filter((field) => field !== "lifecycleRules");
+  const more = await backend.buckets.withClient(bucket, (s3) =>
+    applySettings({ s3, backend, Bucket: bucket }, { fields, wanted, invalid, mayBeUnreadable }),
+  );
+  return [...warnings, ...more];
+}
+
+/**
+ * Omits the cleanup of versions and uploads where the store ignores it. Rules that were written for Amazon S3 often
+ * include both, and omitting them deletes nothing.
+ */
+function withoutIdleActions(
+  given: readonly Rule[],
+  { versioning, abortIncompleteMultipartUploadDays: uploads }: Backend["unsupported"],
+): { rules: Rule[]; warnings: string[] } {
+  const warnings = new Set<string>();
+  const rules = given.flatMap((rule) => {
+    const idle = {
+      AbortIncompleteMultipartUpload: uploads,
+      NoncurrentVersionExpiration: versioning,
+      NoncurrentVersionTransitions: versioning,
+      Expiration: rule.Expiration?.ExpiredObjectDeleteMarker ? versioning : undefined,
+    };
+    const kept = { ...rule };
+    for (const [action, reason] of Object.entries(idle)) {
+      if (reason === undefined || !(action in rule)) continue;
+      warnings.add(`${action} in bucketLifecycle has no effect: ${reason}.`);
+      Reflect.deleteProperty(kept, action);
+    }
+    return [...Object.keys(idle), "Transitions"].some((action) => action in kept) ? [kept] : [];
+  });
+  return { rules, warnings: [...warnings] };
+}

@@ -1,0 +1,50 @@
+import type { SettingField } from "../../../../provider/contracts/extension/fields";
+import type { Backend, Feature } from "../backend";
+import type { StoreSettings } from "./accessors";
+import { type Rule, filterOf, sameRules } from "./lifecycle-rules";
+
+/** The parts of a lifecycle rule that not every store has. */
+const RULE_FEATURES: readonly (readonly [Feature, (rule: Rule) => unknown])[] = [
+  ["lifecycleTags", (rule) => filterOf(rule).Tags?.length],
+  ["transitions", (rule) => rule.Transitions?.length],
+  ["abortIncompleteMultipartUploadDays", (rule) => rule.AbortIncompleteMultipartUpload],
+  [
+    "versioning",
+    (rule) =>
+      rule.NoncurrentVersionExpiration ??
+      rule.NoncurrentVersionTransitions ??
+      rule.Expiration?.ExpiredObjectDeleteMarker,
+  ],
+];
+
+/** Explains why the store is known to be unable to enforce a value. */
+export function settingProblem(
+  { unsupported }: Backend,
+  field: SettingField,
+  wanted: StoreSettings,
+): string | undefined {
+  const rules = field === "lifecycleRules" ? wanted.lifecycleRules.rules : [];
+  const needed = RULE_FEATURES.filter(([, isUsed]) => rules.some(isUsed)).map(([feature]) => feature);
+  return [field, ...needed].map((feature) => unsupported[feature]).find(Boolean);
+}
+
+/** The limits of the store that users must know about a value that it has accepted. */
+export async function settingWarnings(
+  backend: Backend,
+  field: SettingField,
+  wanted: StoreSettings,
+  previous: StoreSettings,
+): Promise<string[]> {
+  const { rules } = previous.lifecycleRules;
+  const changesExpiry =
+    field === "lifecycleRules" &&
+    rules.some((rule) => rule.Expiration?.Days) &&
+    !sameRules(wanted.lifecycleRules.rules, rules);
+  if (changesExpiry && (await backend.expiresByTtl?.())) {
+    return [
+      "this store fixes an object's expiry when it is written, so existing objects still expire under the " +
+        "old lifecycle rules. Upload them again to keep them longer.",
+    ];
+  }
+  return [];
+}

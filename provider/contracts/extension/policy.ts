@@ -1,0 +1,39 @@
+import { isRecord, tryParseJson } from "../../util/values";
+import { unordered } from "./unordered";
+
+type Statement = Readonly<Record<string, unknown>>;
+
+/** A bucket policy without the differences that stores introduce when they rewrite one. */
+export function normalizedPolicy(policy: string): unknown {
+  return isRecord(tryParseJson(policy)) ? JSON.parse(policy, normalize) : policy;
+}
+
+/** True if two policies differ at most in values, and not in their statements' effects and elements. */
+export function samePolicyOutline(one: string, other: string): boolean {
+  const outline = (value: unknown, key = ""): unknown => {
+    if (Array.isArray(value)) return value.map((item) => outline(item));
+    if (!isRecord(value)) return key === "Effect" ? value : "";
+    return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, outline(member, name)]));
+  };
+  return unordered(outline(statementsOf(one))) === unordered(outline(statementsOf(other)));
+}
+
+/** The normalized statements of a policy. Invalid JSON has none. */
+export function statementsOf(policy: string): Statement[] {
+  const document = normalizedPolicy(policy);
+  return isRecord(document) ? [document["Statement"]].flat().filter(isRecord) : [];
+}
+
+function normalize(key: string, value: unknown): unknown {
+  // Labels have no effect, and stores add a default version.
+  if (["Sid", "Id", "ID", "Version"].includes(key) || value === null) return undefined;
+  if (key.endsWith("Principal") && unordered(value) === '"*"') return { AWS: "*" };
+  if (typeof value === "string") {
+    // AWS expands an account to its root user, and MinIO an address to a network.
+    return value
+      .replace(/^arn:[\w-]+:iam::(\d{12}):root$/, "$1")
+      .replace(/^([\d.]+)\/32$|^([\da-f:]+)\/128$/, "$1$2");
+  }
+  if (typeof value !== "object") return JSON.stringify(value);
+  return Object.keys(value).length === 0 ? undefined : value;
+}
