@@ -12,6 +12,7 @@ import type {
   FailedDelete,
 } from "./model";
 import { deleteSentAnnotation, recordPending, rollbackFailure } from "./pending-operation";
+import { deletesData } from "../util/deletion-decision";
 
 /**
  * Updates the Kubernetes objects of a bucket around its RPCs, for every API model.
@@ -77,7 +78,7 @@ export class BucketLifecycle {
     if (this.request.grantsAtCreate !== true) return plan;
     const earlierAttempt =
       bucket.mayExist && (await recordPending(this.hooks.pendingCreate.object, deleteSentAnnotation));
-    return { backend: bucket.deletes, ...plan, earlierAttempt };
+    return { backend: deletesData(bucket.facts), ...plan, earlierAttempt };
   }
 
   async deleteFailed(call: FailedDelete): Promise<void> {

@@ -1,7 +1,8 @@
 import { isRecord } from "../util/values";
 import type { KubernetesObject } from "../kubernetes/object";
-import type { CreateRequest } from "./model";
+import type { CreateRequest, DeletePlan } from "./model";
 import type { RunContext } from "../run/context";
+import { decideDeletion, observedPolicy, type DeletionFacts } from "../util/deletion-decision";
 
 /**
  * Compares a bucket's policy in the state with the policy field of its Kubernetes object. An administrator can protect a
@@ -16,18 +17,29 @@ export class LivePolicy {
     private readonly state: Pick<CreateRequest, "deletionPolicy" | "overwritesPolicy">,
   ) {}
 
+  /** Completes the decision with the object's policy. Warns if only that policy retains the data. */
+  decide(
+    facts: DeletionFacts,
+    object: KubernetesObject | undefined,
+  ): Required<Pick<DeletePlan, "backend" | "live">> & { isOverridden: boolean } {
+    const live = object === undefined ? [] : [observedPolicy(this.#valueOf(object))];
+    const { action, reason } = decideDeletion({ ...facts, live });
+    if (reason === "live") {
+      this.ctx.log.warn(
+        this.kind,
+        object?.metadata.name ?? "",
+        `spec.${this.field} is "Retain" in the cluster and "Delete" in the state. "Retain" wins: the data is not deleted ` +
+          "with the resource.",
+      );
+    }
+    return { backend: action === "delete", live, isOverridden: reason === "live" };
+  }
+
   /** True if the object has `Retain` and the state has `Delete`. Warns in that case. */
   retains(object: KubernetesObject | undefined): boolean {
     const { deletionPolicy, overwritesPolicy = false } = this.state;
-    if (object === undefined || overwritesPolicy) return false;
-    if (deletionPolicy !== "Delete" || this.#valueOf(object) !== "Retain") return false;
-    this.ctx.log.warn(
-      this.kind,
-      object.metadata.name,
-      `spec.${this.field} is "Retain" in the cluster and "Delete" in the state. "Retain" wins: the data is not deleted ` +
-        "with the resource.",
-    );
-    return true;
+    if (deletionPolicy === undefined || overwritesPolicy) return false;
+    return this.decide({ state: observedPolicy(deletionPolicy) }, object).isOverridden;
   }
 
   /** The patch of `spec` that restores the policy, or `undefined` if none is needed. */

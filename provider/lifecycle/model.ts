@@ -5,6 +5,7 @@ import { RejectedError } from "../kubernetes/kubernetes-error";
 import type { KubernetesTarget } from "../kubernetes/target";
 import type { RunContext } from "../run/context";
 import type { AccessHooks, BucketHooks, SecretHooks } from "./hooks";
+import type { DeletionFacts, ObservedPolicy } from "../util/deletion-decision";
 
 /** An API model: one set of Kubernetes kinds. */
 export interface Model {
@@ -134,13 +135,15 @@ export interface BucketToDelete {
   driverName: string;
   /** False if the bucket was certainly never created. */
   mayExist: boolean;
-  /** The state's policy is to delete the data. */
-  deletes: boolean;
+  /** Everything except the live policies, which the model reads. */
+  facts: DeletionFacts;
 }
 
 export interface DeletePlan {
-  /** False retains the bucket even if the stored policy is `Delete`. */
+  /** False skips the delete call, even if the stored policy is `Delete`. */
   backend: boolean;
+  /** The policies that the model read from its objects. */
+  live?: readonly ObservedPolicy[];
   /** The model has released the object, or left that to the last resource that uses it. */
   skipsRelease?: boolean;
   /** Pending-operation annotations to set when the finalizers are removed. `null` removes one. */

@@ -204,8 +204,5 @@ export function followAlias(ctx: RunContext, urn: string, outputs: Properties): 
   const { driver, logicalName, deletionPolicy } = stored;
   if (driver === undefined || logicalName === undefined || deletionPolicy === undefined) return;
   const current = parseUrn(urn);
-  ctx.deletionPolicies.followAlias(
-    { ...stored, driver, logicalName },
-    { ...current, logicalName: current.name },
-  );
+  ctx.records.followAlias({ ...stored, driver, logicalName }, { ...current, logicalName: current.name });
 }

@@ -5,8 +5,8 @@ import { ObjectWriters } from "../kubernetes/writers";
 import { KeyedLock } from "../util/locks";
 import { Logger } from "../util/logger";
 import { ControllerObjects } from "./controller-objects";
-import { BucketReplacements, ReplacementNames, AccountReplacements } from "./replacements";
-import { DataProtection, DeletionPolicies } from "./deletion-policies";
+import { AccountReplacements } from "./replacements";
+import { ResourceRecords } from "./resource-records";
 import { DefaultClasses } from "./default-classes";
 import { DriverNames, Drivers, OwnerSeeds } from "./drivers";
 import { ObjectUsage } from "./object-usage";
@@ -49,14 +49,11 @@ export class RunContext {
   readonly defaultClasses = new DefaultClasses(this.clusters);
 
   // Program settings that `delete` and `diff` do not receive.
-  readonly deletionPolicies = new DeletionPolicies();
-  readonly dataProtection = new DataProtection();
+  readonly records = new ResourceRecords();
   readonly revokePolicies = new RevokePolicies();
 
   // Replacements in progress.
-  readonly bucketReplacements = new BucketReplacements();
   readonly accountReplacements = new AccountReplacements();
-  readonly replacementNames = new ReplacementNames();
   readonly rotations = new Rotations();
   readonly controllerObjects = new ControllerObjects();
 }

@@ -1,4 +1,4 @@
-import type { OwnedObject, OwnershipIndex } from "./ownership";
+import type { OwnedObject, OwnershipIndex, PossibleUser } from "./ownership";
 import { describeDriver } from "../driver/settings";
 import type { RunContext } from "./context";
 import { status } from "@grpc/grpc-js";
@@ -33,10 +33,17 @@ export function isUsedByAnotherResource(
     ctx.log.warn(kind, name, "another resource now uses it, so it is only removed from the state");
   }
   if (usage === "kept" || usage === undefined || nothingMade) return usage === "kept";
-  const { resource, elsewhere } = usage;
-  const { driver } = object;
+  throw ownershipUnclear(usage, { ...object, name }, kind, action);
+}
+
+export function ownershipUnclear(
+  { resource, elsewhere }: PossibleUser,
+  { driver, name }: Pick<OwnedObject, "driver"> & { readonly name: string },
+  kind: string,
+  action: "deleted" | "revoked",
+): CosiError {
   const what = `The ${kind} ${name} of driver ${driver.driverName} was not ${action}`;
-  throw new CosiError(
+  return new CosiError(
     "OwnershipUnclear",
     elsewhere === undefined
       ? `${what}: ${resource} requested the same name in this run and failed. Fix that error and run \`pulumi ` +

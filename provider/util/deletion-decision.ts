@@ -54,6 +54,11 @@ export function decideDeletion(facts: DeletionFacts): DeletionDecision {
   return { action: "delete", reason: "policy" };
 }
 
+/** True if the data is deleted. */
+export function deletesData(facts: DeletionFacts): boolean {
+  return decideDeletion(facts).action === "delete";
+}
+
 /** The policy that a controller applies. Rook resets an ObjectBucket from its class, so all objects must retain. */
 export function controllerPolicy(live: readonly ObservedPolicy[]): ObservedPolicy {
   if (live.includes("Delete")) return "Delete";

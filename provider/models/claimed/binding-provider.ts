@@ -108,7 +108,7 @@ export function bindingProvider<Own extends object>(
     check(olds, news) {
       const failures = new CheckFailures();
       const { bucketClass, protectData } = news;
-      ctx.dataProtection.set(olds.claim, protectData);
+      ctx.records.ofBinding(olds.claim).protectData = protectData;
 
       warnIfClassChanged(ctx, kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
       if (isRecord(bucketClass) && !isUnknown(bucketClass.name)) {

@@ -139,7 +139,7 @@ export class ClaimedBucketHooks implements BucketHooks {
     ]);
   }
 
-  async planDelete({ mayExist, deletes }: BucketToDelete): Promise<DeletePlan | undefined> {
+  async planDelete({ mayExist, facts }: BucketToDelete): Promise<DeletePlan | undefined> {
     const { ctx, api, objects } = this;
     const { bucket, claim } = objects;
     const { kinds, finalizers } = api;
@@ -150,8 +150,8 @@ export class ClaimedBucketHooks implements BucketHooks {
     const foundClaim = await client.get(kinds.claim, claim);
     requireNotReassigned(ctx.identity, kinds.claim, claim, foundClaim, claim.uid, objects);
     const accesses = await requireNoForeignAccess(ctx, client, api, claim, objects, "bucket");
-    if (!deletes) return undefined;
-    if (mayExist && this.#policy.retains(found)) return { backend: false };
+    const plan = this.#policy.decide(facts, mayExist ? found : undefined);
+    if (!plan.backend) return plan;
     await requireAccessesRevoked(client, api, claim, accesses);
     if (!mayExist) return undefined;
     // Delete the data only if the cluster allows the objects to be deleted too.

@@ -24,6 +24,7 @@ import type { Kinds } from "./kinds";
 import { readBucket, readClass, readContent } from "./records";
 import { protocolBlocks } from "./specs";
 import { writeStatus, type StatusChange } from "./status";
+import { decideDeletion, deletesData, type ObservedPolicy } from "../../util/deletion-decision";
 
 /** Updates the BucketContent and Bucket around driver calls. */
 export class ContentHooks implements BucketHooks {
@@ -101,7 +102,8 @@ export class ContentHooks implements BucketHooks {
       this.#bucket.uid,
       this.objects,
     );
-    const backend = await this.#deletes(client, bucket);
+    const live = await this.#livePolicies(client, bucket);
+    const backend = deletesData({ ...bucket.facts, live });
     const { bucketId } = bucket;
     if (!backend && bucketId !== null) {
       this.#retainedWarning = `is retained with its data: driver ${this.#driverName}, protocol ${await this.#protocol(client)}, bucket ${bucketId}`;
@@ -109,7 +111,7 @@ export class ContentHooks implements BucketHooks {
     if (bucket.mayExist) await this.#requireDeletable(client, found);
     await this.#setStatus({ isDeleting: true });
     await writeStatus(client, this.kinds.bucket, this.#bucket, { isDeleting: true });
-    return { backend, annotations: { [createSentAnnotation]: null, [deleteSentAnnotation]: null } };
+    return { backend, live, annotations: { [createSentAnnotation]: null, [deleteSentAnnotation]: null } };
   }
 
   async #released(isDeleted: boolean): Promise<void> {
@@ -150,24 +152,27 @@ export class ContentHooks implements BucketHooks {
   }
 
   /** K02-090: the bucket is deleted only if the BucketContent, the class and the state agree. */
-  async #deletes(client: KubernetesClient, { name, bucketId, deletes }: BucketToDelete): Promise<boolean> {
+  async #livePolicies(
+    client: KubernetesClient,
+    { name, bucketId, facts }: BucketToDelete,
+  ): Promise<ObservedPolicy[]> {
     const found = await this.#content.getOwn();
     const own = found && readContent(found);
     const subject = `the bucket ${bucketId ?? name} of driver ${this.#driverName}`;
     const retained = `${subject} is retained and only its account is revoked`;
     if (own === undefined) {
       this.#warn(`is missing, so ${retained}`);
-      return false;
+      return ["unknown"];
     }
     const classPolicy = this.#overridesClass ? undefined : await this.#policyOfClass(client, found);
     if (classPolicy !== undefined && classPolicy !== own.releasePolicy) {
       this.#warn(
         `has releasePolicy ${own.releasePolicy}, but its BucketClass has ${classPolicy}, so ${retained}`,
       );
-    } else if (deletes && own.releasePolicy === "Retain") {
+    } else if (decideDeletion({ ...facts, live: [own.releasePolicy] }).reason === "live") {
       this.#warn(`has releasePolicy Retain, so ${retained}`);
     }
-    return deletes && own.releasePolicy === "Delete" && classPolicy !== "Retain";
+    return classPolicy === undefined ? [own.releasePolicy] : [own.releasePolicy, classPolicy];
   }
 
   /** Also needed under Retain, which revokes the account. */

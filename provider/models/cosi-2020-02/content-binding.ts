@@ -43,6 +43,7 @@ import { writeStatus } from "./status";
 import { warnIfClassChanged } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { decideDeletion, observedPolicy } from "../../util/deletion-decision";
 
 /**
  * Adds the Bucket's finalizer, stores a copy of its class, and creates the BucketContent. It is created before the
@@ -72,7 +73,7 @@ export function createProvider(ctx: RunContext) {
 
     check(olds, news, failures) {
       const { bucketClass, isManaged } = news;
-      ctx.dataProtection.set(olds.bucket, news.protectData);
+      ctx.records.ofBinding(olds.bucket).protectData = news.protectData;
       warnIfClassChanged(ctx, "Bucket", olds.bucketClass, bucketClass);
       // K02-059: editing or recreating a class does not affect existing buckets.
       const before = classNameIn(olds);
@@ -167,12 +168,12 @@ function rejectUnsafeReplacement(
   replaces: readonly string[],
 ): void {
   if (replaces.length === 0 || news.isManaged || !olds.isManaged) return;
-  if (
-    (olds.releasePolicy ?? olds.bucketClass?.releasePolicy) !== "Delete" ||
-    olds.protectData === false ||
-    ctx.dataProtection.isDisabled(olds.bucket)
-  )
-    return;
+  const { action } = decideDeletion({
+    state: observedPolicy(olds.releasePolicy ?? olds.bucketClass?.releasePolicy),
+    protectedReplacement:
+      olds.protectData !== false && ctx.records.ofBinding(olds.bucket).protectData !== false,
+  });
+  if (action !== "reject") return;
   const { namespace, name } = olds.bucket;
   throw new CosiError(
     "DataProtected",

@@ -46,6 +46,7 @@ import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, readStatus, usersOf, type BucketRecord } from "./records";
 import type { AccessPhase } from "./specs";
 import { setPhase } from "./status";
+import { deletesData } from "../../util/deletion-decision";
 
 /** Updates the BucketAccessRequest, BucketAccess and Bucket around grants and revokes. */
 export class RequestedAccessHooks implements AccessHooks {
@@ -215,7 +216,9 @@ export class RequestedAccessHooks implements AccessHooks {
       const bucket = readBucket(object);
       const waits = bucket.deletionTimestamp !== undefined && bucket.isProtected;
       if (!waits || bucket.uid !== uid || usersOf(bucket).length > 0) return undefined;
-      if (bucket.releasePolicy === "Retain" || bucket.request === undefined || bucket.phase === "Deleted") {
+      // The stack that created the bucket has written its own decision to the object.
+      const deletes = deletesData({ state: bucket.releasePolicy, adopted: bucket.request === undefined });
+      if (!deletes || bucket.phase === "Deleted") {
         if (bucket.phase !== "Deleted") {
           this.ctx.log.warn(
             this.kinds.bucket.kind,
@@ -228,7 +231,7 @@ export class RequestedAccessHooks implements AccessHooks {
       }
       // Without the annotation, the object was deleted by hand. The stack that created the bucket may retain it.
       if (!hasAnnotation(object, requestDeletedAnnotation)) {
-        const warning = `is being deleted, but its data is kept until BucketRequest ${bucket.request} is deleted under releasePolicy Delete`;
+        const warning = `is being deleted, but its data is kept until BucketRequest ${bucket.request ?? ""} is deleted under releasePolicy Delete`;
         this.ctx.log.warn(this.kinds.bucket.kind, name, warning);
         return undefined;
       }

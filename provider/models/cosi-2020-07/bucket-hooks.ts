@@ -39,6 +39,7 @@ import { fieldsOf, writeContext } from "./protocol-data";
 import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, usersOf, type BucketRecord } from "./records";
 import { setPhase } from "./status";
+import { deletesData } from "../../util/deletion-decision";
 
 /** The plan for a Bucket that is missing, retained, or still bound. */
 const notReleased: DeletePlan = { backend: false, skipsRelease: true };
@@ -125,8 +126,7 @@ export class RequestedBucketHooks implements BucketHooks {
       this.#plan(client, object, bucket),
     );
     if (plan !== undefined) return plan;
-    this.#warnMissing(bucket);
-    return notReleased;
+    return this.#planMissing(bucket);
   }
 
   async #deleted(): Promise<void> {
@@ -199,13 +199,11 @@ export class RequestedBucketHooks implements BucketHooks {
     target: BucketToDelete,
   ): Promise<DeletePlan> {
     const bucket = readBucket(object);
-    if (!this.#isOwn(bucket)) {
-      this.#warnMissing(target);
-      return notReleased;
-    }
+    if (!this.#isOwn(bucket)) return this.#planMissing(target);
     requireUnbound(this.kinds, this.#request, bucket.bindings);
     if (bucket.phase === "Deleted") return { backend: false, annotations: cleared };
-    if (target.mayExist && !target.deletes && bucket.releasePolicy === "Delete") {
+    const { backend, live } = this.#policy.decide(target.facts, object);
+    if (target.mayExist && !backend && bucket.releasePolicy === "Delete") {
       this.ctx.log.warn(
         this.kinds.bucket.kind,
         bucket.name,
@@ -216,18 +214,15 @@ export class RequestedBucketHooks implements BucketHooks {
         metadata: { resourceVersion: object.metadata.resourceVersion },
         spec: { releasePolicy: "Retain" },
       });
-      return this.#planBy("Retain", client, retained, target);
+      return { live, ...(await this.#planBy(false, client, retained, target)) };
     }
-    return this.#planBy(
-      this.#policy.retains(object) ? "Retain" : bucket.releasePolicy,
-      client,
-      object,
-      target,
-    );
+    // A bucket that was never created has no data, so its object's policy decides what happens to the object.
+    const deletes = target.mayExist ? backend : deletesData({ state: bucket.releasePolicy });
+    return { live, ...(await this.#planBy(deletes, client, object, target)) };
   }
 
   async #planBy(
-    policy: BucketRecord["releasePolicy"],
+    deletes: boolean,
     client: KubernetesClient,
     object: KubernetesObject,
     target: BucketToDelete,
@@ -237,7 +232,7 @@ export class RequestedBucketHooks implements BucketHooks {
     const users = usersOf(bucket);
     const handOver = { metadata: { annotations: { [requestDeletedAnnotation]: "true" }, resourceVersion } };
     if (users.length > 0) {
-      if (policy === "Delete" && bucket.deletionTimestamp === undefined) {
+      if (deletes && bucket.deletionTimestamp === undefined) {
         await client.delete(this.kinds.bucket, this.#reference, { uid, resourceVersion });
         // The last binding may be removed before the annotation below is written, so decide again.
         const terminating = await this.#bucket.get();
@@ -248,11 +243,11 @@ export class RequestedBucketHooks implements BucketHooks {
         this.kinds.bucket.kind,
         bucket.name,
         `is still bound: ${users.join(", ")}. ` +
-          (policy === "Delete" ? "It will be deleted with the last binding." : "Its data is retained."),
+          (deletes ? "It will be deleted with the last binding." : "Its data is retained."),
       );
       return notReleased;
     }
-    if (target.mayExist && policy === "Retain") {
+    if (target.mayExist && !deletes) {
       // Annotate first, so that a concurrent unbind does not wait for this request.
       const annotated = await client.patch(this.kinds.bucket, this.#reference, handOver);
       await client.patchStatus(
@@ -283,14 +278,16 @@ export class RequestedBucketHooks implements BucketHooks {
   }
 
   /** K07-039. */
-  #warnMissing({ deletes, driverName, name, bucketId }: BucketToDelete): void {
-    if (!deletes) return;
-    this.ctx.log.warn(
-      this.kinds.bucket.kind,
-      this.#reference.name,
-      `is missing, so its bindings are unknown and the bucket ${bucketId ?? name} of provisioner ${driverName} is not deleted. ` +
-        "Delete it in the backend if it is unused.",
-    );
+  #planMissing({ facts, driverName, name, bucketId }: BucketToDelete): DeletePlan {
+    if (deletesData(facts)) {
+      this.ctx.log.warn(
+        this.kinds.bucket.kind,
+        this.#reference.name,
+        `is missing, so its bindings are unknown and the bucket ${bucketId ?? name} of provisioner ${driverName} is not deleted. ` +
+          "Delete it in the backend if it is unused.",
+      );
+    }
+    return { ...notReleased, live: ["unknown"] };
   }
 
   #driftOf(found: KubernetesObject, bucketId: string): string[] {

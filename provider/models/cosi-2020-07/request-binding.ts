@@ -37,6 +37,7 @@ import { setPhase } from "./status";
 import { warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { decideDeletion, mayLoseData, observedPolicy } from "../../util/deletion-decision";
 
 /**
  * Adds the BucketRequest's finalizer, stores a copy of its class, and creates the Bucket object. It is created
@@ -67,7 +68,7 @@ export function createProvider(ctx: RunContext) {
 
     check(olds, news) {
       const { bucketClass } = news;
-      ctx.dataProtection.set(olds.request, news.protectData);
+      ctx.records.ofBinding(olds.request).protectData = news.protectData;
       warnIfClassChanged(ctx, "BucketRequest", olds.bucketClass, bucketClass);
       // K07-050: editing or recreating a class does not affect existing buckets.
       const useStored =
@@ -165,10 +166,11 @@ function rejectUnsafeReplacement(
       `${subject} created its own bucket and cannot switch to bucketInstanceName. Add a request with a new name instead.`,
     );
   }
-  const isRetained =
-    (olds.releasePolicy ?? olds.bucketClass?.releasePolicy) === "Retain" ||
-    ctx.deletionPolicies.retainsClaim({ ...olds, namespace, name });
-  if (!isRetained || !keepsName(ctx, olds, news)) return;
+  const decision = decideDeletion({
+    state: observedPolicy(olds.releasePolicy ?? olds.bucketClass?.releasePolicy),
+    program: ctx.records.ofClaim({ ...olds, namespace, name })?.policy,
+  });
+  if (mayLoseData(decision) || !keepsName(ctx, olds, news)) return;
   throw new CosiError(
     "RequestNotReplaceable",
     `${subject} cannot be replaced: Bucket ${bucketOf(olds)} has releasePolicy Retain and would keep the name that the new one needs. ` +

@@ -24,6 +24,7 @@ import {
   objectBucketKind,
 } from "./kinds";
 import { requireNoPendingDelete, writeFailure, writeLastError, writePhase, writeReleased } from "./status";
+import { deletesData } from "../../util/deletion-decision";
 
 /** Records the progress of a bucket on its ObjectBucketClaim. */
 export class ClaimBucketHooks implements BucketHooks {
@@ -85,7 +86,9 @@ export class ClaimBucketHooks implements BucketHooks {
     // OBC-083: accounts in the state are revoked before this point.
     if (found?.metadata.uid === claim.uid) requireNothingUntracked(found, [accountAnnotation]);
     const policy = new LivePolicy(ctx, objectBucketKind.kind, "reclaimPolicy", this.request);
-    const backend = bucket.deletes && !policy.retains(await client.get(objectBucketKind, objects.bucket));
+    const object = deletesData(bucket.facts) ? await client.get(objectBucketKind, objects.bucket) : undefined;
+    const plan = policy.decide(bucket.facts, object);
+    const { backend } = plan;
     if (bucket.mayExist) {
       if (backend) await requireUnsharedBucket(client, claim, objects.bucket.name, bucket);
       if (backend || this.#hasAccount) await requireRemovable(client, objects.bucket, claim, found);
@@ -93,7 +96,7 @@ export class ClaimBucketHooks implements BucketHooks {
     await writeReleased(client, claim, objects.bucket.name);
     // An older checkpoint may still list a deleted bucket, so the claim keeps a record of the delete.
     const deleteSent = backend || this.#hasAccount ? "true" : null;
-    return { backend, annotations: { [createSentAnnotation]: null, [deleteSentAnnotation]: deleteSent } };
+    return { ...plan, annotations: { [createSentAnnotation]: null, [deleteSentAnnotation]: deleteSent } };
   }
 
   async detectDrift(): Promise<DriftReport> {

@@ -99,7 +99,7 @@ export function createProvider(ctx: RunContext) {
       const news = keepNames(olds, given);
       const inputs = keepRecorded(olds, news);
       const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
-      ctx.deletionPolicies.setForClaim(given, olds, policy);
+      ctx.records.declareClaim(given, olds, policy);
       warnIfClassChanged(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("name", inputs.name, objectNameProblem);
@@ -131,7 +131,7 @@ export function createProvider(ctx: RunContext) {
         replaces.push("storageClassName");
       }
       const known = readClaimId(id);
-      ctx.dataProtection.set(known, news.protectData);
+      ctx.records.ofBinding(known).protectData = news.protectData;
       if (bucketNameChanged(known, olds, news)) replaces.push("bucketName");
       // The id lacks the UID if the create's response was lost, and an update cannot change an id.
       if (known.uid === "" && !replaces.includes("name")) replaces.push("name");

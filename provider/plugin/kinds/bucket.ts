@@ -8,6 +8,7 @@ import { hiddenInputs, toProviderNames, toStateNames, toDeploymentNames } from "
 import { createProvider } from "../../resources/bucket/provider";
 import { inputKeys } from "../../resources/bucket/state";
 import { createProvider as createDeploymentProvider } from "../../resources/deployment/provider";
+import { deletesData, observedPolicy } from "../../util/deletion-decision";
 
 interface KindOptions {
   /** The output for the backend id, such as `bucketId`. */
@@ -55,8 +56,9 @@ function storageKind(
     reference: (outputs: Properties) =>
       select<Record<string, unknown>, string>(outputs, ["name", id, info, "driver"]),
     describeDeleted: (outputs) => {
-      const isOwned = (outputs[existing] ?? null) === null && outputs["adopted"] !== true;
-      if (isOwned && outputs["deletionPolicy"] === "Delete") return `the old ${type.toLowerCase()}`;
+      const adopted = (outputs[existing] ?? null) !== null || outputs["adopted"] === true;
+      if (deletesData({ state: observedPolicy(outputs["deletionPolicy"]), adopted }))
+        return `the old ${type.toLowerCase()}`;
       return (outputs["issued"] ?? null) === null ? undefined : "the old account";
     },
     unchangedOutputs: (olds) => ((olds[id] ?? null) === null ? [] : [id, info, "adopted", ...account]),

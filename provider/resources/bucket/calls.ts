@@ -12,7 +12,6 @@ import type { DriverReference } from "../../driver/reference";
 import { hasAccount } from "../../lifecycle/bucket-account";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
-import { isUsedByAnotherResource } from "../../run/deletion";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode } from "../../util/errors";
 import { select } from "../../util/select";
@@ -189,14 +188,6 @@ function adoptionAdvice({ nameAsId = false, objects }: CheckedInputs, isUnique: 
   return nameAsId
     ? `nameAsId adopts it only with deletionPolicy "Retain", because it may belong to someone else.`
     : `To adopt it by name, set nameAsId to true and deletionPolicy to "Retain".`;
-}
-
-/** True if another resource of this run uses or declares the bucket. Throws if that is unclear. */
-export function isUsedElsewhere(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): boolean {
-  return isUsedByAnotherResource(ctx, ctx.buckets, ownedBucket(outputs, bucketId), outputs, {
-    kind: contractTerms(outputs.driver).object,
-    action: "deleted",
-  });
 }
 
 /** Repeats an unconfirmed create call to get the id. Returns `null` if no bucket was created. */

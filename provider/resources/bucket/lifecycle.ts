@@ -2,25 +2,22 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { ContractTerms } from "../../contracts/contract";
 import { withoutOverridden } from "../../contracts/extension/declared";
 import { propertyName, contractTerms } from "../../contracts/registry";
-import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/call/outcome";
+import { isFinalFailure, isAlreadyExists } from "../../driver/call/outcome";
 import { warnOfBucketId } from "../../driver/issued-fields";
 import { hasAccount, ownedAccountOf, rememberAccount } from "../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
 import { driftOf } from "../../lifecycle/objects";
 import { FailedResourceError, withNothingCreated, withProperties } from "../../pulumi/failed";
-import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
 import { describeResource } from "../../util/type-token";
 import { bucketLifecycle } from "../model-registry";
-import { grantForBucket, recoverAccount, revokeBucketAccount } from "./account-calls";
-import { createBucket, deleteBucket, isUsedElsewhere, recoverBucket, type Secrets } from "./calls";
+import { grantForBucket } from "./account-calls";
+import { createBucket, type Secrets } from "./calls";
 import { parametersChanged } from "../shared-plan";
-import { isRetainedByProgram, warnOfSharedId } from "./retention";
-import { syncEmptyOnDelete } from "./settings";
+import { warnOfSharedId } from "./retention";
 import {
   checked,
-  deletesInBackend,
   inputKeys,
   failedBucket,
   outputsOf,
@@ -40,7 +37,7 @@ export async function create(
   ctx: RunContext,
   inputs: BucketInputs,
 ): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
-  ctx.deletionPolicies.beginCreate(inputs);
+  ctx.records.ofProgram(inputs).awaitingCreate = undefined;
   const known = checked(ctx, inputs);
   return { id: known.name, outs: outputsOf(known, await provision(ctx, known, false)) };
 }
@@ -145,101 +142,6 @@ export async function read(
   return refreshed(id, outputs, inputKeys);
 }
 
-/** Applies the deletion policy, then releases the Kubernetes objects. */
-export async function remove(ctx: RunContext, recorded: BucketOutputs): Promise<void> {
-  ctx.deletionPolicies.takePlannedDelete(recorded);
-  maskParameters(ctx, recorded);
-  rememberAccount(ctx, recorded);
-  const isTaken = deletesInBackend(recorded) && isUsedElsewhere(ctx, recorded, recorded.bucketId);
-  const outputs: BucketOutputs =
-    !isTaken && isRetainedByProgram(ctx, recorded) ? { ...recorded, deletionPolicy: "Retain" } : recorded;
-  const lifecycle = lifecycleOf(ctx, outputs);
-  // Even if another resource uses the bucket now, this one must revoke its account and remove its finalizers.
-  if (
-    isTaken &&
-    !hasAccount(outputs) &&
-    ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))
-  )
-    return;
-  const wantsDelete = deletesInBackend(outputs) && !isTaken;
-  // OS1-072: the objects are deleted under Retain too, and another owner's access may need them.
-  const plan = await lifecycle?.beforeDelete({
-    name: outputs.name,
-    bucketId: outputs.bucketId,
-    driverName: outputs.driver.driverName,
-    mayExist: outputs.nothingMade !== true,
-    deletes: wantsDelete,
-  });
-  const deletes = wantsDelete && plan?.backend !== false;
-  if (deletes || hasAccount(outputs)) {
-    try {
-      await (deletes
-        ? deleteInBackend(ctx, outputs, lifecycle)
-        : retainBucket(ctx, outputs, plan?.earlierAttempt === true, lifecycle));
-    } catch (error) {
-      const reason = ctx.log.secrets.apply(errorText(error));
-      // This failure does not rule out that an earlier attempt succeeded.
-      const outcomeUnknown = plan?.earlierAttempt === true || outcomeIsUnknown(error);
-      await lifecycle?.deleteFailed({ outcomeUnknown, reason });
-      throw error;
-    }
-  } else if (!isTaken && outputs.bucketId === null && outputs.nothingMade !== true) {
-    ctx.log.warn(
-      contractTerms(outputs.driver).object,
-      outputs.name,
-      "its creation was never confirmed. Its policy is Retain, so no cleanup was attempted. Check the backend for it.",
-    );
-  }
-  await lifecycle?.deleted(plan);
-}
-
-async function deleteInBackend(
-  ctx: RunContext,
-  outputs: BucketOutputs,
-  lifecycle: BucketLifecycle | undefined,
-): Promise<void> {
-  if (outputs.nothingMade === true) return;
-  const { bucketId, issued } = outputs;
-  const bucket =
-    bucketId === null
-      ? await recoverBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
-      : { bucketId, issued: issued ?? undefined };
-  // Another resource may have adopted the id in the meantime.
-  if (bucket === null) return;
-  if (isUsedElsewhere(ctx, outputs, bucket.bucketId)) {
-    if (bucket.issued !== undefined)
-      await revokeBucketAccount(ctx, outputs, bucket.bucketId, bucket.issued, false, lifecycle?.retrying);
-    return;
-  }
-  await syncEmptyOnDelete(ctx, outputs, bucket.bucketId);
-  await deleteBucket(ctx, outputs, bucket, await lifecycle?.driverSecrets("delete"), lifecycle?.retrying);
-}
-
-/** Revokes the account of a retained bucket. */
-async function retainBucket(
-  ctx: RunContext,
-  outputs: BucketOutputs,
-  earlierAttempt: boolean,
-  lifecycle: BucketLifecycle | undefined,
-): Promise<void> {
-  const { name, existingBucketId, issued = null } = outputs;
-  if (outputs.nothingMade === true) return;
-  const bucketId = outputs.bucketId ?? existingBucketId;
-  if (bucketId === undefined) {
-    // K02-097: repeating the create call to find the account could create the bucket.
-    ctx.log.warn(
-      "bucket",
-      name,
-      "its creation was never confirmed. It is retained, so no cleanup was attempted. Check the backend for the " +
-        "bucket and for active access keys.",
-    );
-    return;
-  }
-  const account = issued ?? (await recoverAccount(ctx, outputs, bucketId));
-  if (account === null) return;
-  await revokeBucketAccount(ctx, outputs, bucketId, account, earlierAttempt, lifecycle?.retrying);
-}
-
 function keepAccount(ctx: RunContext, inputs: CheckedInputs, created: KnownBucket): void {
   const account = ownedAccountOf(inputs, created.bucketId, created);
   if (account !== undefined) ctx.accounts.keep(account);
@@ -320,7 +222,7 @@ async function secretsFor(
   }
 }
 
-function lifecycleOf(
+export function lifecycleOf(
   ctx: RunContext,
   inputs: CheckedInputs,
   overwritesPolicy = false,

@@ -70,6 +70,13 @@ function retentionAdvice(
     : `To keep the data, copy it out of the ${object} first (editing the class ${bucketClassName} changes no existing ${object})`;
 }
 
+export function lateRetainMessage(name: string, { driver }: Pick<Replaced, "driver">): string {
+  return (
+    `is "Retain", but the ${contractTerms(driver).object} ${name} is replaced along with a resource that it depends on, and would be ` +
+    'deleted under its previous policy "Delete". Run pulumi up with only the policy change, then make the other change.'
+  );
+}
+
 export function adoptedMessage({ name, driver }: BucketOutputs): string {
   return (
     `The ${contractTerms(driver).object} ${name} of driver ${driver.driverName} was adopted by nameAsId and is ` +

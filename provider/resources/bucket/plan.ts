@@ -2,20 +2,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { keepNameFromUid } from "../../kubernetes/identity";
 import { computeBucketName } from "./naming";
 import {
-  deletesInBackend,
   deletionPolicies,
   inputKeys,
   ownedBucket,
+  storedFacts,
   type BucketInputs,
   type BucketOutputs,
 } from "./state";
-import {
-  adoptedMessage,
-  byOption,
-  nameInUseMessage,
-  parametersMessage,
-  dataProtectedMessage,
-} from "./plan-errors";
+import { adoptedMessage, parametersMessage } from "./plan-errors";
 import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
 import { accessModes, protocols, type AnonymousAccess, type Protocol } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
@@ -41,10 +35,12 @@ import { keepObjects } from "../../lifecycle/objects";
 import { takesGrantsAtCreate } from "../model-registry";
 import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
-import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement, warnOfSharedId } from "./retention";
+import { planReplacement, validateReplacement } from "./replacement";
+import { warnOfClassPolicy, warnOfSharedId } from "./retention";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
+import { decideDeletion } from "../../util/deletion-decision";
 
 /** Validates the inputs, adds defaults and keeps stored values that must not change. */
 export function check(
@@ -119,13 +115,14 @@ export function check(
   if (withAccount) recordRevokePolicy(ctx, olds, inputs);
   const resource = describeResource(news.logicalName, news.parent);
   inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, inputs.name], olds.name !== undefined);
-  checkPolicy(ctx, failures, olds, news, inputs);
+  const stored =
+    olds.name === undefined ? undefined : { driver: inputs.driver, logicalName: inputs.logicalName, ...olds };
+  const record = ctx.records.declareBucket(news, stored, news.deletionPolicy ?? "Retain");
+  if (objects === undefined) record.nextName = news.name ?? computeBucketName(news);
+  if (olds.name === undefined) validateReplacement(ctx, failures, news, inputs);
+  else warnOfClassPolicy(ctx, olds.name, news, inputs);
   inputs.onDelete = onDelete(inputs);
   const kept = describeResource(inputs.logicalName, inputs.parent);
-  const entry = entryOf(inputs.driver, resource);
-  if (olds.driver !== undefined) {
-    ctx.bucketReplacements.record(entry, entryOf(olds.driver, kept), { ...olds, driver: olds.driver });
-  } else validateForcedReplacement(ctx, failures, inputs, ctx.bucketReplacements.unapproved(entry));
   recordStateName(ctx, inputs.driver, resource, olds.name === undefined ? undefined : kept);
   if (inputs.existingBucketId === undefined) {
     const { driver, name } = inputs;
@@ -139,9 +136,6 @@ export function check(
   }
   ctx.objectUsage.declare(inputs.objects, [resource, kept]);
   ctx.buckets.register(select(inputs, inputKeys));
-  if (objects === undefined) {
-    ctx.replacementNames.set(select(inputs, inputKeys), news.name ?? computeBucketName(news));
-  }
   const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(checked));
 }
@@ -151,35 +145,6 @@ function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInp
   if (!isRecord(objects) || olds.objects === undefined) return name;
   if (objects.bucket.name !== olds.objects.bucket.name) return name;
   return keepNameFromUid({ name: olds.name, object: olds.objects.claim }, { name, object: objects.claim });
-}
-
-type StoredInputs = Partial<BucketInputs> & Pick<BucketInputs, "driver">;
-
-/** A bucket and a deployment can have the same logical name. */
-function entryOf(driver: BucketInputs["driver"], resource: string): string {
-  return `${contractTerms(driver).object} ${resource}`;
-}
-
-/** Applies the checks of `diff` to a replacement that a resource option triggers. */
-function validateForcedReplacement(
-  ctx: RunContext,
-  failures: CheckFailures,
-  inputs: BucketInputs,
-  before: StoredInputs | undefined,
-): void {
-  if (before?.name === undefined || before.existingBucketId !== undefined) return;
-  // A change of Driver goes through `diff`.
-  if (before.driver.seed !== inputs.driver.seed) return;
-  const { name, protectData = true, deletionPolicy } = before;
-  const entry = { ...before, name, bucketId: name };
-  const isSameName = inputs.name === name && inputs.existingBucketId === undefined;
-  if (deletionPolicy === "Delete" && protectData) {
-    failures.add("", dataProtectedMessage(entry, [byOption], isSameName), "DataProtected");
-  } else if (deletionPolicy !== "Delete" || inputs.deletionPolicy === "Retain") {
-    if (!isSameName) warnOfEmptyReplacement(ctx, entry, inputs);
-    else if (inputs.objects === undefined)
-      failures.add("", nameInUseMessage(entry, [byOption]), "BucketNameInUse");
-  }
 }
 
 function recordStateName(
@@ -243,18 +208,19 @@ function adoptId(ctx: RunContext, id: string, driver: BucketInputs["driver"], is
   if (!containsUnknown(driver)) ctx.buckets.keep({ driver, ids: [[id]] });
 }
 
-/** This text is stored and compared, and `review` parses it. Changing it causes a diff. */
-function onDelete({ existingBucketId, deletionPolicy, name, driver }: BucketInputs): string {
+/** Describes the decision to people. The text is stored and compared, so changing it causes a diff. */
+function onDelete(inputs: BucketInputs): string {
+  const { existingBucketId, name, driver } = inputs;
   const withAccount = knownContract(driver.contract)?.grantsAtCreate === true;
   const { object } = contractTerms(driver);
-  const keeps = `${withAccount ? "revokes its account, " : ""}keeps the ${object} and its data`;
-  if (isUnknown(existingBucketId)) return pulumi.runtime.unknownValue;
-  if (existingBucketId !== undefined) return `${keeps} (it existed before)`;
-  if (isUnknown(deletionPolicy)) return pulumi.runtime.unknownValue;
-  if (deletionPolicy !== "Delete") return `${keeps} (deletionPolicy Retain)`;
-  return isUnknown(name)
-    ? pulumi.runtime.unknownValue
-    : `DELETES the ${object} ${String(name)} and what the driver deletes with it (deletionPolicy Delete)`;
+  const { action, reason } = decideDeletion(storedFacts(inputs));
+  const deletes = action === "delete";
+  if (isUnknown(existingBucketId) || reason === "unknown" || (deletes && isUnknown(name)))
+    return pulumi.runtime.unknownValue;
+  if (deletes)
+    return `DELETES the ${object} ${String(name)} and what the driver deletes with it (deletionPolicy Delete)`;
+  const why = reason === "adopted" ? "it existed before" : "deletionPolicy Retain";
+  return `${withAccount ? "revokes its account, " : ""}keeps the ${object} and its data (${why})`;
 }
 
 function protocolProblem(protocol: Protocol, { contract }: BucketInputs["driver"]): string | undefined {
@@ -344,19 +310,9 @@ function classChanged(olds: BucketOutputs, news: BucketInputs): boolean {
 /** Plans an update or replacement, and rejects a replacement that would delete protected data. */
 export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): pulumi.dynamic.DiffResult {
   const replaces = replacingInputs(olds, news);
+  const isChecked = ctx.buckets.isRegistered(select(news, inputKeys));
   if (replaces.length > 0) {
-    const isSameName = sendsSameName(ctx, olds, news, replaces);
-    if (wouldDeleteData(olds) && !isLossAccepted(ctx, olds, news, replaces)) {
-      throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, isSameName));
-    }
-    const adoptsItself = news.existingBucketId === olds.bucketId;
-    if (adoptsItself || isRetained(ctx, olds)) {
-      if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, replaces));
-      if (olds.bucketId !== null) warnOfEmptyReplacement(ctx, { ...olds, bucketId: olds.bucketId }, news);
-    } else if (olds.nothingMade !== true && !ctx.buckets.isRegistered(select(news, inputKeys))) {
-      ctx.deletionPolicies.planDelete(olds);
-    }
-    ctx.bucketReplacements.approve(entryOf(olds.driver, describeResource(news.logicalName, news.parent)));
+    planReplacement(ctx, olds, news, replaces, isChecked);
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
   if (news.objects === undefined) warnIfIdentityUnknown(ctx, olds, news);
@@ -365,7 +321,7 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
   if (parametersChanged(olds, news) && (news.parametersChange !== "resend" || olds.adopted)) {
     throw new CosiError("ImmutableParameters", parametersMessage(olds));
   }
-  if (ctx.buckets.isRegistered(select(news, inputKeys))) {
+  if (isChecked) {
     const entry = describeResource(olds.logicalName, olds.parent);
     ctx.buckets.keep(ownedBucket(olds, olds.bucketId), entry);
     warnOfSharedId(ctx, { ...olds, deletionPolicy: news.deletionPolicy ?? "Retain" });
@@ -374,7 +330,7 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
     if (account !== undefined) ctx.accounts.keep(account, accountEntry(entry));
   } else if (isUnknown(news.onDelete)) {
     // See `replaceWithInput`.
-    ctx.deletionPolicies.planDelete(olds, deletesInBackend(olds) && olds.nothingMade !== true);
+    planReplacement(ctx, olds, news, ["replaceWith"], false);
   }
   const isIncomplete = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
   return {
@@ -395,37 +351,4 @@ function warnIfIdentityUnknown(ctx: RunContext, olds: BucketOutputs, news: Bucke
     `${propertyName(news.driver, input)} is not known yet. If it changes, the ${object} and all its accesses are ` +
       "replaced and their keys revoked. This preview does not show that.",
   );
-}
-
-/** True if the replacement would request the old name. Claims derive their names from UIDs. */
-function sendsSameName(
-  ctx: RunContext,
-  olds: BucketOutputs,
-  news: BucketInputs,
-  replaces: readonly string[],
-): boolean {
-  if (news.objects !== undefined || news.existingBucketId !== undefined) return false;
-  if (replaces.includes("driver")) return false;
-  return ctx.replacementNames.get(select(news, inputKeys)) === olds.name;
-}
-
-/** True if a bucket may remain after its resource is deleted. */
-function isRetained(ctx: RunContext, olds: BucketOutputs): boolean {
-  return olds.nothingMade !== true && (!deletesInBackend(olds) || isRetainedByProgram(ctx, olds));
-}
-
-/** True if the program replaces a lost claim and sets `protectData: false` in the same update. */
-function isLossAccepted(
-  ctx: RunContext,
-  { lostClaim = null, objects }: BucketOutputs,
-  { protectData }: BucketInputs,
-  replaces: readonly string[],
-): boolean {
-  const unprotected = protectData === false || ctx.dataProtection.isDisabled(objects?.claim);
-  return lostClaim !== null && unprotected && replaces.every((property) => property === "name");
-}
-
-/** An unconfirmed create may have produced a bucket that holds data by now. */
-function wouldDeleteData(olds: BucketOutputs): boolean {
-  return deletesInBackend(olds) && olds.protectData && olds.nothingMade !== true;
 }

@@ -1,5 +1,6 @@
-import { create, read, remove, update } from "./lifecycle";
+import { create, read, update } from "./lifecycle";
 import { check, diff } from "./plan";
+import { remove } from "./remove";
 import type { BucketInputs, BucketOutputs } from "./state";
 import { withBucketRecord } from "./store-record";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";

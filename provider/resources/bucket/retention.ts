@@ -1,16 +1,16 @@
 import {
-  deletesInBackend,
+  storedFacts,
   type BucketInputs,
   type BucketOutputs,
   type CheckedInputs,
   type CreateOutcome,
 } from "./state";
 import { propertyName, contractTerms } from "../../contracts/registry";
-import type { CheckFailures } from "../../pulumi/check-failures";
 import { isUnknown } from "../../util/values";
 import { modelNamed } from "../model-registry";
 import type { RunContext } from "../../run/context";
 import { describeResource } from "../../util/type-token";
+import { deletesData, type DeletionFacts } from "../../util/deletion-decision";
 
 /** The name of the policy input on the resource that the user declared. */
 export function policyInput({ objects }: Pick<BucketInputs, "objects">): string {
@@ -18,37 +18,23 @@ export function policyInput({ objects }: Pick<BucketInputs, "objects">): string 
 }
 
 /**
- * Records the program's policy for this run, and reports a policy that will not take effect.
+ * Warns if a bucket keeps a policy that its class no longer has.
  *
  * @param news The program's inputs.
  * @param inputs The checked inputs, which keep the values that were copied from a class.
  */
-export function checkPolicy(
+export function warnOfClassPolicy(
   ctx: RunContext,
-  failures: CheckFailures,
-  olds: Partial<BucketInputs>,
+  name: string,
   news: BucketInputs,
   inputs: BucketInputs,
 ): void {
-  const { deletionPolicy: given = "Retain" } = news;
   const { object } = contractTerms(news.driver);
-  const { name } = olds;
-  ctx.deletionPolicies.setForBucket(news, name === undefined ? undefined : { ...inputs, name }, given);
-  if (name === undefined) {
-    const deleted = ctx.deletionPolicies.takePlannedDelete(news, news.onDelete === "");
-    if (deleted === undefined || given !== "Retain") return;
-    failures.add(
-      policyInput(news),
-      `is "Retain", but the ${object} ${deleted} is replaced along with a resource that it depends on, and would be ` +
-        'deleted under its previous policy "Delete". Run pulumi up with only the policy change, then make the other change.',
-      "DataProtected",
-    );
-    return;
-  }
   const { objects, deletionPolicy: kept = "Retain", existingBucketId, ownDeletionPolicy } = inputs;
   if (existingBucketId !== undefined || ownDeletionPolicy === true) return;
-  const wanted = objects === undefined ? given : ctx.deletionPolicies.ofComponent(news.parent);
-  if (wanted === undefined || wanted === kept || isUnknown(wanted) || isUnknown(kept)) return;
+  const wanted = (objects === undefined ? ctx.records.ofProgram(news) : ctx.records.ofComponent(news.parent))
+    ?.policy;
+  if (wanted === undefined || wanted === kept || wanted === "unknown" || isUnknown(kept)) return;
   const input = policyInput(news);
   const next =
     objects === undefined
@@ -62,16 +48,23 @@ export function checkPolicy(
   );
 }
 
-/** True if the state has `Delete` and the program sets `Retain`. Warns in that case. */
-export function isRetainedByProgram(ctx: RunContext, olds: BucketOutputs): boolean {
-  if (!deletesInBackend(olds) || olds.nothingMade === true || !ctx.deletionPolicies.retains(olds))
-    return false;
+/** The facts of the state and the program. */
+export function deletionFacts(ctx: RunContext, olds: BucketOutputs): DeletionFacts {
+  // A create that failed without effect left no data to retain.
+  return {
+    ...storedFacts(olds),
+    program: olds.nothingMade === true ? undefined : ctx.records.programPolicy(olds),
+  };
+}
+
+/** Warns that the program overrides the state. @param isCertain False if the resource may have been renamed. */
+export function warnOfRetainInProgram(ctx: RunContext, olds: BucketOutputs, isCertain = true): void {
+  const where = isCertain ? "the program" : "a resource of the program that may be its replacement";
   ctx.log.warn(
     contractTerms(olds.driver).object,
     olds.name,
-    `${policyInput(olds)} is "Delete" in the state and "Retain" in the program. "Retain" wins: the data is not deleted.`,
+    `${policyInput(olds)} is "Delete" in the state and "Retain" in ${where}. "Retain" wins: the data is not deleted.`,
   );
-  return true;
 }
 
 /** Warns that a replacement moves workloads away from the data in a retained bucket. */
@@ -106,7 +99,7 @@ export function warnOfSharedId(ctx: RunContext, bucket: CheckedInputs & CreateOu
   const own = {
     resource: describeResource(bucket.logicalName, bucket.parent),
     createdAs: bucket.existingBucketId === undefined ? name : undefined,
-    deletes: deletesInBackend(bucket),
+    deletes: deletesData(storedFacts(bucket)),
   };
   for (const other of ctx.buckets.otherHolders(driver, bucketId, own)) {
     const both = [other, own];

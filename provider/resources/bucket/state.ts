@@ -20,9 +20,9 @@ import type { RunContext } from "../../run/context";
 import type { SettingField } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
 import { withCode } from "../../util/errors";
+import { observedPolicy, type DeletionFacts, type DeletionPolicy } from "../../util/deletion-decision";
 
-/** Whether deleting or replacing a resource deletes its data in the backend. */
-export type DeletionPolicy = "Retain" | "Delete";
+export type { DeletionPolicy };
 
 /** How a claim handles changed parameters: it repeats the create call or rejects the change. */
 export type ParametersChange = "resend" | "refuse";
@@ -127,13 +127,16 @@ export type CreateOutcome = Pick<BucketOutputs, "bucketId" | "bucketInfo" | "ado
 
 export type KnownBucket = CreateOutcome & { bucketId: string };
 
-/** True if this resource created the bucket and its policy is `Delete`. */
-export function deletesInBackend({
+/** What a bucket's own inputs and outputs contribute to the deletion decision. */
+export function storedFacts({
   deletionPolicy,
   existingBucketId,
   adopted,
-}: CheckedInputs & CreateOutcome): boolean {
-  return deletionPolicy === "Delete" && existingBucketId === undefined && !adopted;
+}: Partial<Pick<BucketOutputs, "deletionPolicy" | "existingBucketId" | "adopted">>): DeletionFacts {
+  return {
+    state: observedPolicy(deletionPolicy ?? "Retain"),
+    adopted: existingBucketId !== undefined || adopted,
+  };
 }
 
 /** The inputs by which a driver distinguishes buckets of the same name. */

@@ -122,7 +122,7 @@ export function createProvider(ctx: RunContext) {
 
     check(olds, { programPolicy, ...given }, failures) {
       rejectModeChange(olds, "direct");
-      ctx.deletionPolicies.setForClaim(given, olds, programPolicy);
+      ctx.records.declareClaim(given, olds, programPolicy);
       const news = keepNamed(olds, given);
       if (news.conflictingSidecar !== undefined) {
         const key = `${news.kind.apiVersion}/${news.namespace ?? ""}`;

@@ -65,7 +65,7 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
     const forbidden: Refusal = { code: 403, reason: "Forbidden", message: "not by this user" };
     world.api.at = ({ stage, path, body }) =>
       stage === "before" && path.endsWith("/status") && body.includes('"Deleting"') ? forbidden : undefined;
-    const going = { name, bucketId, driverName, mayExist: true, deletes: false };
+    const going = { name, bucketId, driverName, mayExist: true, facts: { state: "Retain" } as const };
     await assert.rejects(
       bucketLifecycle(ctx, objects, { driverName }).beforeDelete(going),
       errorWith("KubernetesRejected", "403 Forbidden"),

@@ -14,7 +14,13 @@ import { createOwned, finalizersOf, statusOf } from "./objects";
 const protection = "deployment.pulumi-cosi/protection";
 const inUse = "deployment.pulumi-cosi/in-use";
 const call = { driverName: "cosi.example.com", parameters: { size: "s" } };
-const going = { name: "d", bucketId: "d", driverName: "cosi.example.com", mayExist: true, deletes: true };
+const going = {
+  name: "d",
+  bucketId: "d",
+  driverName: "cosi.example.com",
+  mayExist: true,
+  facts: { state: "Delete" } as const,
+};
 
 describe("the Kubernetes hooks of a deployment (platform.plural.sh/v1alpha1)", function () {
   this.timeout(120_000);

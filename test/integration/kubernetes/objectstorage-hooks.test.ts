@@ -22,7 +22,7 @@ const goingBucket = {
   bucketId: "b",
   driverName: "cosi.example.com",
   mayExist: true,
-  deletes: true,
+  facts: { state: "Delete" } as const,
 };
 const request = { driverName: "cosi.example.com", parameters: { tier: "hot" } };
 

@@ -110,7 +110,7 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     };
     const { driverName } = driver;
     const lifecycle = bucketLifecycle(ctx, objects, { driverName, parameters, grantsAtCreate: true });
-    const going = { name, bucketId, driverName, mayExist: true, deletes: false };
+    const going = { name, bucketId, driverName, mayExist: true, facts: { state: "Retain" } as const };
     const unanswered = loseAnswer(world.api, markOfEnd, allAttempts);
     await assert.rejects(
       lifecycle.beforeDelete(going),

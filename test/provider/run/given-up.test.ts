@@ -46,16 +46,16 @@ describe("a claim's data protection setting", () => {
       const olds = { ...common, parent: urnOf("before") };
       const news = { ...common, parent: urnOf("after") };
       await tell(olds, { ...news, protectData: false });
-      assert.equal(ctx.dataProtection.isDisabled(claim), true);
+      assert.equal(ctx.records.ofBinding(claim).protectData, false);
       await tell(olds, news);
-      assert.equal(ctx.dataProtection.isDisabled(claim), false);
+      assert.notEqual(ctx.records.ofBinding(claim).protectData, false);
     });
   }
 
   it("does not apply to a claim with an unknown UID", () => {
     for (const unknown of [{ uid: "" }, null, undefined]) {
-      ctx.dataProtection.set(unknown, false);
-      assert.equal(ctx.dataProtection.isDisabled(unknown), false);
+      ctx.records.ofBinding(unknown).protectData = false;
+      assert.equal(ctx.records.ofBinding(unknown).protectData, undefined);
     }
   });
 });

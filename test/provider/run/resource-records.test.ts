@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { DeletionPolicies } from "../../../provider/run/deletion-policies";
+import { ResourceRecords } from "../../../provider/run/resource-records";
+import { deletesData } from "../../../provider/util/deletion-decision";
 import { driverReference } from "../../support/settings";
 
 describe("the policy of a claim that is renamed with an alias and replaced by force", () => {
@@ -14,30 +15,32 @@ describe("the policy of a claim that is renamed with an alias and replaced by fo
     parent: `urn:pulumi:dev::shop::Claim::${component}`,
     objects: { kubernetes: {}, claim: { namespace: "shop", name } },
   });
-  let policies: DeletionPolicies;
+  let records: ResourceRecords;
+  const retains = (stored: ReturnType<typeof bucket>) =>
+    !deletesData({ state: "Delete", program: records.programPolicy(stored) });
   beforeEach(() => {
-    policies = new DeletionPolicies();
+    records = new ResourceRecords();
   });
 
   for (const policy of ["Retain", "Delete"]) {
     for (const name of ["photos", "pictures"]) {
       it(`is ${policy} if the new object is named ${name}`, () => {
-        policies.setForClaim(claim("pictures", name), {}, policy);
-        assert.equal(policies.retains(bucket("photos")), policy === "Retain");
+        records.declareClaim(claim("pictures", name), {}, policy);
+        assert.equal(retains(bucket("photos")), policy === "Retain");
       });
     }
 
     it(`is ${policy} if only the bucket is targeted`, () => {
-      policies.setForBucket(bucket("pictures", "photos"), undefined, policy);
-      assert.equal(policies.retains(bucket("photos")), policy === "Retain");
+      records.declareBucket(bucket("pictures", "photos"), undefined, policy);
+      assert.equal(retains(bucket("photos")), policy === "Retain");
     });
   }
 
   it("applies neither to another replaced claim nor to a removed one", () => {
-    policies.setForClaim(claim("pictures"), {}, "Retain");
-    policies.setForClaim(claim("logs"), claim("logs"), "Delete");
-    assert.equal(policies.retains(bucket("logs")), false);
-    policies.setForBucket(bucket("pictures"), undefined, "Retain");
-    assert.equal(policies.retains(bucket("removed")), false);
+    records.declareClaim(claim("pictures"), {}, "Retain");
+    records.declareClaim(claim("logs"), claim("logs"), "Delete");
+    assert.equal(retains(bucket("logs")), false);
+    records.declareBucket(bucket("pictures"), undefined, "Retain");
+    assert.equal(retains(bucket("removed")), false);
   });
 });

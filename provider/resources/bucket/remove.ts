@@ -1,0 +1,117 @@
+import { contractTerms } from "../../contracts/registry";
+import { outcomeIsUnknown } from "../../driver/call/outcome";
+import { hasAccount, rememberAccount } from "../../lifecycle/bucket-account";
+import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
+import { maskParameters } from "../../pulumi/secret-input";
+import type { RunContext } from "../../run/context";
+import { ownershipUnclear } from "../../run/deletion";
+import { decideDeletion, deletesData, type DeletionFacts } from "../../util/deletion-decision";
+import { errorText } from "../../util/error-text";
+import { describeResource } from "../../util/type-token";
+import { recoverAccount, revokeBucketAccount } from "./account-calls";
+import { deleteBucket, recoverBucket } from "./calls";
+import { lifecycleOf } from "./lifecycle";
+import { deletionFacts, warnOfRetainInProgram } from "./retention";
+import { syncEmptyOnDelete } from "./settings";
+import { ownedBucket, storedFacts, type BucketOutputs } from "./state";
+
+/** Deletes or retains the bucket, then releases the Kubernetes objects. */
+export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<void> {
+  const { name, bucketId, driver, objects } = outputs;
+  ctx.records.ofState(outputs).deletedFirst = undefined;
+  maskParameters(ctx, outputs);
+  rememberAccount(ctx, outputs);
+  const facts = currentFacts(ctx, outputs, bucketId);
+  const { reason } = decideDeletion(facts);
+  if (reason === "program" || reason === "unknown") warnOfRetainInProgram(ctx, outputs, reason === "program");
+  // Even if another resource uses the bucket now, this one must revoke its account and remove its finalizers.
+  const entry = describeResource(outputs.logicalName, outputs.parent);
+  if (reason === "inUse" && !hasAccount(outputs) && ctx.objectUsage.isUsed(objects, entry)) return;
+  const lifecycle = lifecycleOf(ctx, outputs);
+  const mayExist = outputs.nothingMade !== true;
+  // OS1-072: the objects are deleted under Retain too, and another owner's access may need them.
+  const plan = await lifecycle?.beforeDelete({
+    name,
+    bucketId,
+    driverName: driver.driverName,
+    mayExist,
+    facts,
+  });
+  const decision = decideDeletion({ ...facts, live: plan?.live });
+  const earlierAttempt = plan?.earlierAttempt === true;
+  try {
+    if (mayExist && decision.action === "delete" && plan?.backend !== false)
+      await deleteInBackend(ctx, outputs, lifecycle);
+    else if (mayExist && (reason !== "inUse" || hasAccount(outputs)))
+      await retain(ctx, outputs, earlierAttempt, lifecycle);
+  } catch (error) {
+    // This failure does not rule out that an earlier attempt succeeded.
+    const outcomeUnknown = earlierAttempt || outcomeIsUnknown(error);
+    await lifecycle?.deleteFailed({ outcomeUnknown, reason: ctx.log.secrets.apply(errorText(error)) });
+    throw error;
+  }
+  await lifecycle?.deleted(plan);
+}
+
+/**
+ * Adds whether another resource of this run uses or declares the bucket.
+ *
+ * @throws CosiError if that is unclear and the data would be deleted, which keeps the resource in the state.
+ */
+function currentFacts(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): DeletionFacts {
+  const facts = deletionFacts(ctx, outputs);
+  if (!deletesData(storedFacts(outputs))) return facts;
+  const { object } = contractTerms(outputs.driver);
+  const entry = describeResource(outputs.logicalName, outputs.parent);
+  const usage = ctx.buckets.usageOf(ownedBucket(outputs, bucketId), entry);
+  if (usage === "kept") {
+    ctx.log.warn(object, outputs.name, "another resource now uses it, so it is only removed from the state");
+    return { ...facts, inUse: true };
+  }
+  if (usage === undefined || outputs.nothingMade === true) return facts;
+  if (decideDeletion({ ...facts, inUse: "unknown" }).action !== "reject") return facts;
+  throw ownershipUnclear(usage, outputs, object, "deleted");
+}
+
+async function deleteInBackend(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  lifecycle: BucketLifecycle | undefined,
+): Promise<void> {
+  const { bucketId, issued } = outputs;
+  const bucket =
+    bucketId === null
+      ? await recoverBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
+      : { bucketId, issued: issued ?? undefined };
+  if (bucket === null) return;
+  // Another resource may have adopted the id in the meantime.
+  if (currentFacts(ctx, outputs, bucket.bucketId).inUse === true) {
+    if (bucket.issued !== undefined)
+      await revokeBucketAccount(ctx, outputs, bucket.bucketId, bucket.issued, false, lifecycle?.retrying);
+    return;
+  }
+  await syncEmptyOnDelete(ctx, outputs, bucket.bucketId);
+  await deleteBucket(ctx, outputs, bucket, await lifecycle?.driverSecrets("delete"), lifecycle?.retrying);
+}
+
+/** Revokes the account of a retained bucket, if it has one. */
+async function retain(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  earlierAttempt: boolean,
+  lifecycle: BucketLifecycle | undefined,
+): Promise<void> {
+  const { name, driver, existingBucketId, issued = null } = outputs;
+  const bucketId = outputs.bucketId ?? (hasAccount(outputs) ? existingBucketId : undefined);
+  if (bucketId === undefined) {
+    // K02-097: repeating the create call to find the account could create the bucket.
+    const advice = hasAccount(outputs)
+      ? "It is retained, so no cleanup was attempted. Check the backend for the bucket and for active access keys."
+      : "Its policy is Retain, so no cleanup was attempted. Check the backend for it.";
+    ctx.log.warn(contractTerms(driver).object, name, `its creation was never confirmed. ${advice}`);
+  } else if (hasAccount(outputs)) {
+    const account = issued ?? (await recoverAccount(ctx, outputs, bucketId));
+    if (account !== null)
+      await revokeBucketAccount(ctx, outputs, bucketId, account, earlierAttempt, lifecycle?.retrying);
+  }
+}

@@ -1,0 +1,167 @@
+import { contractTerms } from "../contracts/registry";
+import type { DriverReference } from "../driver/reference";
+import type { KubernetesTarget } from "../kubernetes/target";
+import { observedPolicy, type ObservedPolicy } from "../util/deletion-decision";
+import { describeResource } from "../util/type-token";
+import { digest, isUnknown } from "../util/values";
+
+/** A bucket or deployment, as the program declares it or the state stores it. */
+export interface BucketIdentity {
+  readonly driver: DriverReference;
+  readonly logicalName: string;
+  readonly parent?: string;
+  readonly name?: string;
+  readonly existingBucketId?: string;
+  readonly objects?: { readonly kubernetes: KubernetesTarget; readonly claim: ClaimIdentity | null };
+}
+
+/** A claim of any API model. Empty for a claim that is not in the state. */
+interface ClaimIdentity {
+  readonly kubernetes?: KubernetesTarget | null | undefined;
+  readonly namespace?: string;
+  readonly name?: string;
+  /** URN of the component below the stack. */
+  readonly resource?: string;
+}
+
+/** What this run has learned about one bucket or claim. */
+export interface ResourceRecord {
+  /** The policy in the program. */
+  policy?: ObservedPolicy;
+  /** `protectData` in the program. */
+  protectData?: boolean | null | undefined;
+  /** The inputs in the state, if `check` received them. It does not for a create or for `--replace`. */
+  stored?: Omit<BucketIdentity, "objects">;
+  /** The name that a replacement would request. `check` keeps the stored name in the inputs. */
+  nextName?: string;
+  /** `diff` allowed the replacement. */
+  isApproved?: boolean;
+  /** The engine will delete it along with a dependency, before it checks the new inputs. */
+  deletedFirst?: { readonly name: string; readonly losesData: boolean } | undefined;
+  /** It was checked without a state, and its create has not begun. */
+  awaitingCreate?: "bucket" | "claim" | undefined;
+}
+
+/**
+ * One record for each bucket and claim. Pulumi passes only the state to `delete`, and no program name to `diff`, so a
+ * record is indexed by each name that a later call may have. The names differ after a rename with an alias.
+ */
+export class ResourceRecords {
+  readonly #records = new Map<string, ResourceRecord>();
+
+  /** Records a bucket of the program. @param stored Its inputs in the state. */
+  declareBucket(bucket: BucketIdentity, stored: BucketIdentity | undefined, policy: string): ResourceRecord {
+    const { objects, parent = "", existingBucketId } = bucket;
+    if (stored !== undefined) {
+      const known = { stored, isApproved: this.#records.get(stateKey(stored))?.isApproved === true };
+      this.#records.set(stateKey(stored), known).set(programKey(bucket), known);
+    }
+    const record = this.ofProgram(bucket);
+    record.policy = observedPolicy(policy);
+    const component = this.#records.get(belowStack(parent));
+    if (component !== undefined) component.awaitingCreate = undefined;
+    if (stored !== undefined) return record;
+    if (objects === undefined && existingBucketId === undefined) record.awaitingCreate = "bucket";
+    // `--target-replace` skips the other resources of the claim.
+    if (objects?.claim) this.#index(claimKey({ ...objects.claim, kubernetes: objects.kubernetes }), record);
+    return record;
+  }
+
+  /**
+   * Records a claim of the program. When a claim is replaced, the engine deletes its bucket before it checks the bucket.
+   *
+   * @param stored Empty for a create and for `--replace`.
+   */
+  declareClaim(claim: ClaimIdentity & { resource: string }, stored: ClaimIdentity, policy?: string): void {
+    if (policy === undefined) return;
+    const record = this.#at(claim.resource);
+    record.policy = observedPolicy(policy);
+    // An alias changes the component's URN, but not the name of the object.
+    if (stored.name !== undefined) this.#records.set(claimKey(stored), record);
+    else {
+      this.#index(claimKey(claim), record);
+      record.awaitingCreate = "claim";
+    }
+  }
+
+  /** The record of a bucket in the program. */
+  ofProgram(bucket: BucketIdentity): ResourceRecord {
+    return this.#at(programKey(bucket));
+  }
+
+  /** The record of a bucket in the state. It may have been checked without that state, or not yet. */
+  ofState(bucket: BucketIdentity): ResourceRecord {
+    const named = this.ofProgram(bucket);
+    this.#index(stateKey(bucket), named.stored === undefined ? named : {});
+    return this.#at(stateKey(bucket));
+  }
+
+  /** The record of a claim's binding. Aliases, stack renames and state moves change its URN, but not the UID. */
+  ofBinding(claim: { readonly uid: string } | null | undefined): ResourceRecord {
+    const uid = claim?.uid ?? "";
+    return uid === "" || isUnknown(uid) ? {} : this.#at(`uid ${uid}`);
+  }
+
+  /** The record of the claim component with this URN. */
+  ofComponent(urn = ""): ResourceRecord | undefined {
+    return this.#records.get(belowStack(urn));
+  }
+
+  /** The record of a claim in the state. */
+  ofClaim(claim: ClaimIdentity): ResourceRecord | undefined {
+    return this.#records.get(claimKey(claim)) ?? this.ofComponent(claim.resource);
+  }
+
+  /** Matches a stored bucket to its current name. Only the plugin learns that name, from the URN. */
+  followAlias(bucket: BucketIdentity, current: Pick<BucketIdentity, "logicalName" | "parent">): void {
+    const record = this.ofProgram({ driver: bucket.driver, ...current });
+    if (record.policy !== undefined && record.stored === undefined)
+      this.#records.set(stateKey(bucket), record);
+  }
+
+  /** The program's policy for a bucket in the state, or `undefined` if the program has not declared it. */
+  programPolicy(bucket: BucketIdentity): ObservedPolicy | undefined {
+    const { objects, parent: resource = "" } = bucket;
+    const own = this.ofState(bucket).policy;
+    const claim = objects && this.ofClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource });
+    const policy = own === "Retain" ? own : (claim?.policy ?? own);
+    if (policy !== undefined) return policy;
+    // After an alias, `--replace` checks the new name without the state and then deletes the old name. Removed
+    // resources are deleted after all creates, so an unrecognized delete before a create may be such a replacement.
+    const kind = objects === undefined ? "bucket" : "claim";
+    const mayBeRenamed = this.all().some((one) => one.awaitingCreate === kind && one.policy === "Retain");
+    return mayBeRenamed ? "unknown" : undefined;
+  }
+
+  all(): ResourceRecord[] {
+    return [...this.#records.values()];
+  }
+
+  #at(key: string): ResourceRecord {
+    const record = this.#records.get(key) ?? {};
+    this.#records.set(key, record);
+    return record;
+  }
+
+  /** An earlier entry takes precedence. */
+  #index(key: string, record: ResourceRecord): void {
+    if (!this.#records.has(key)) this.#records.set(key, record);
+  }
+}
+
+function belowStack(urn: string): string {
+  return urn.replace(/^urn:pulumi:[^:]*::[^:]*::(pulumi:pulumi:Stack\$)?/, "");
+}
+
+/** A bucket and a deployment can have the same logical name. */
+function programKey({ driver, logicalName, parent }: BucketIdentity): string {
+  return `${contractTerms(driver).object} ${describeResource(logicalName, parent)}`;
+}
+
+function stateKey(bucket: BucketIdentity): string {
+  return digest([programKey(bucket), bucket.name]);
+}
+
+function claimKey({ kubernetes, namespace, name }: ClaimIdentity): string {
+  return digest([kubernetes?.clusterUid ?? null, kubernetes?.stackId ?? null, namespace, name]);
+}
