@@ -11,6 +11,7 @@ import { DefaultClasses } from "./default-classes";
 import { DriverNames, Drivers, OwnerSeeds } from "./drivers";
 import { ObjectUsage } from "./object-usage";
 import { SecretWriters } from "./secret-writers";
+import { SettingWriters } from "./setting-writers";
 import { RevokePolicies } from "./revoke-policies";
 import { Rotations } from "./rotations";
 import { BucketRecords } from "./store-records";
@@ -46,6 +47,7 @@ export class RunContext {
   readonly objectUsage = new ObjectUsage();
   readonly objectWriters = new ObjectWriters(this.clusters);
   readonly secretWriters = new SecretWriters();
+  readonly settingWriters = new SettingWriters(this.drivers);
   readonly defaultClasses = new DefaultClasses(this.clusters);
 
   // Program settings that `delete` and `diff` do not receive.

@@ -13,6 +13,7 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
+import type { BucketSetting } from "../../run/setting-writers";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
 import { select } from "../../util/select";
@@ -52,12 +53,12 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
       // After a failed update, only the store knows whether the lock was enabled, so `update` checks it.
       if (
         !isIncomplete(olds) &&
-        removesObjectLock(olds, news) &&
+        removesObjectLock(ctx, olds, news) &&
         ctx.buckets.isRegistered(select(news, inputKeys))
       ) {
         throw irreversibleLock(olds);
       }
-      return { ...result, changes: result.changes === true || isIncomplete(olds) };
+      return { ...result, changes: result.changes === true || isIncomplete(olds) || lostSetting(ctx, olds) };
     },
 
     create: (inputs) => applyAfter(ctx, undefined, checked(ctx, inputs), () => provider.create(inputs)),
@@ -70,12 +71,13 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
       const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
       if (olds.bucketMissing === true || (resends && hasSettings)) await readStored(ctx, inputs, olds, []);
       if (
-        removesObjectLock(olds, news) &&
+        removesObjectLock(ctx, olds, news) &&
         (await readStored(ctx, inputs, olds, ["objectLock"]))?.objectLock
       ) {
         throw irreversibleLock(olds);
       }
-      const isCurrent = !resends && !isIncomplete(olds) && sameValue(olds.settings, news.settings);
+      const isCurrent =
+        !resends && !isIncomplete(olds) && !lostSetting(ctx, olds) && sameValue(olds.settings, news.settings);
       return isCurrent ? update() : applyAfter(ctx, olds, inputs, update);
     },
 
@@ -97,16 +99,15 @@ function checkSettings(ctx: RunContext, olds: Partial<BucketInputs>, news: Bucke
 
 /** Rejects a setting that another resource declares for the same bucket. Unknown values are checked in the update. */
 function checkSoleWriter(ctx: RunContext, inputs: BucketInputs) {
-  const { driver, name, existingBucketId, settings, logicalName, parent } = inputs;
+  const { driver, name, existingBucketId, settings, parent } = inputs;
   const id = existingBucketId ?? name;
   if (id === undefined || containsUnknown([id, settings, parent])) return [];
   const failures = new CheckFailures();
   for (const field of declaredFields(settings)) {
     if (!appliesTo({ ...inputs, adopted: false }, field)) continue;
-    const other = ctx.buckets.reserveName(
-      { driver, ids: [[id, field]] },
-      describeResource(logicalName, parent),
-    );
+    const setting = { driver, ids: [id], field };
+    const other = ctx.settingWriters.declaredBy(setting, resourceOf(inputs));
+    ctx.settingWriters.declare(setting, resourceOf(inputs));
     if (other === undefined) continue;
     failures.add(
       "settings:",
@@ -146,14 +147,23 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
 
   const client = extensionClient(connect(ctx, driver), targetOf(ctx, inputs, bucketId));
   const wanted = toWire(settings, bucketId);
+  const write = async (field: SettingField): Promise<void> => {
+    if (!declared.includes(field)) {
+      const setting = settingOf({ ...outs, driver }, field);
+      // The setting has moved to another resource.
+      if (ctx.settingWriters.declaredBy(setting, resourceOf(inputs)) !== undefined) return;
+      ctx.settingWriters.recordRemoval(setting, resourceOf(inputs));
+    }
+    const { warnings } = await client.updateBucketSettings({ bucketId, fields: [field], settings: wanted });
+    for (const warning of warnings) ctx.log.warn("bucket", name, warning);
+  };
   // Turning emptyOnDelete off protects data, so it must not depend on the other fields.
   const first: SettingField[] = settings.emptyOnDelete === true ? [] : ["emptyOnDelete"];
   // One call per field shows which ones a failed update wrote. Reverting the program must not remove the others.
   for (const field of new Set([...first, ...settingFields])) {
     if (!(declared.includes(field) || managed.has(field)) || !appliesTo(outs, field)) continue;
     try {
-      const { warnings } = await client.updateBucketSettings({ bucketId, fields: [field], settings: wanted });
-      for (const warning of warnings) ctx.log.warn("bucket", name, warning);
+      await ctx.settingWriters.lock.run(bucketId, () => write(field));
       managed.add(field);
     } catch (error) {
       if (outcomeIsUnknown(error)) managed.add(field);
@@ -254,8 +264,28 @@ function isIncomplete(olds: BucketOutputs): boolean {
   return olds.__managedSettings !== undefined || olds.bucketMissing === true;
 }
 
-function removesObjectLock(olds: BucketOutputs, { settings }: BucketInputs): boolean {
-  return managedFields(olds).includes("objectLock") && !isUnknown(settings) && !settings?.objectLock;
+/** True if another resource of this run has just removed a setting that this one has had since an earlier run. */
+function lostSetting(ctx: RunContext, olds: BucketOutputs): boolean {
+  return declaredFields(olds.settings).some(
+    (field) => ctx.settingWriters.removedBy(settingOf(olds, field), resourceOf(olds)) !== undefined,
+  );
+}
+
+function removesObjectLock(ctx: RunContext, olds: BucketOutputs, { settings }: BucketInputs): boolean {
+  return (
+    managedFields(olds).includes("objectLock") &&
+    !isUnknown(settings) &&
+    !settings?.objectLock &&
+    ctx.settingWriters.declaredBy(settingOf(olds, "objectLock"), resourceOf(olds)) === undefined
+  );
+}
+
+function resourceOf({ logicalName, parent }: BucketInputs): string {
+  return describeResource(logicalName, parent);
+}
+
+function settingOf({ driver, name, bucketId }: BucketOutputs, field: string): BucketSetting {
+  return { driver, ids: [name, bucketId ?? name], field };
 }
 
 /** On an adopted bucket, `emptyOnDelete` would change what its owner's delete does. */
