@@ -1,9 +1,10 @@
 import { valueAt } from "../../policy/resources/properties";
+import { contractNames } from "../../provider/contracts/contract";
+import { traitsOf } from "../../provider/contracts/traits";
 import type { Role } from "../../provider/models/descriptor";
 import { plannedOutcome, retainingOption, storedOutcome } from "../review/deletion";
 import type { PlannedState } from "../review/preview";
 import { isAdopted, isGuestAccess } from "../review/resources";
-import { readable } from "../review/values";
 import type { GraphResource } from "./resources";
 
 /** The effect of deleting a resource. */
@@ -38,25 +39,25 @@ export function describeDeletion(role: Role, resource: DeletedResource, noun: st
 }
 
 function bucketDeletion({ state, isPlanned }: DeletedResource, noun: string): Deletion {
-  const onDelete = readable(state.inputs["onDelete"]) ?? "";
-  const prefix = onDelete.startsWith("revokes its account, ") ? "revokes its account, " : "";
+  const contract = contractNames.find((name) => name === valueAt(state.inputs, "driver.contract"));
+  const prefix = traitsOf(contract)?.grantsAtCreate === true ? "revokes its account, " : "";
   const contents = valueAt(state.inputs, "settings.emptyOnDelete") === true ? " and its objects" : "";
   const keeps = (why: string): Deletion => ({ effect: "keeps", text: `${prefix}keeps the ${noun} (${why})` });
   switch (isPlanned ? plannedOutcome(state) : storedOutcome(state)) {
     case "deleted":
       return {
         effect: "deletes-data",
-        text: `${prefix}DELETES the ${noun}${contents} (deletionPolicy Delete)`,
+        text: `DELETES the ${noun}${contents} (deletionPolicy Delete)`,
       };
     case "unreadable":
       return {
         effect: "deletes-data",
-        text: `${prefix}MAY DELETE the ${noun} (deletionPolicy is not shown)`,
+        text: `MAY DELETE the ${noun} (deletionPolicy is not shown)`,
       };
     case "adopted":
       return keeps("it existed before");
     case "kept":
-      return keeps(/\(([^()]*)\)$/.exec(onDelete)?.[1] ?? "deletionPolicy Retain");
+      return keeps("deletionPolicy Retain");
   }
 }
 

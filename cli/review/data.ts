@@ -1,7 +1,5 @@
 import {
   deletedUrns,
-  mayBeDeleted,
-  plannedOutcome,
   retainingOption,
   storedOutcome,
   type DataOutcome,
@@ -97,13 +95,12 @@ function uncertainty(outcome: DataOutcome): string {
 
 /** A replacement retains the old data if the state or the program says `Retain`. */
 function stepOutcome({ op, after }: PlannedStep, before: PlannedState): DataOutcome {
-  const outcome = storedOutcome(before);
-  if (op !== "replace" || after === undefined || !mayBeDeleted(outcome)) return outcome;
+  if (op !== "replace" || after === undefined) return storedOutcome(before);
   // Under --replace, the provider cannot match a renamed resource to its old state. Neither can another provider process.
   const isMatched =
     before.links.provider === after.links.provider &&
     ["logicalName", "parent"].every((key) => before.inputs[key] === after.inputs[key]);
-  return isMatched && !mayBeDeleted(plannedOutcome(after)) ? "kept" : outcome;
+  return storedOutcome(before, isMatched ? after.inputs : undefined);
 }
 
 /** The `policy` field of a finding. Omitted if the policy is hidden. */

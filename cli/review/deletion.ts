@@ -1,44 +1,53 @@
+import {
+  decideDeletion,
+  mayLoseData,
+  observedPolicy,
+  type DeletionFacts,
+} from "../../provider/util/deletion-decision";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isHidden, isUnknown, knownProperties } from "./values";
+import { isUnknown, knownProperties } from "./values";
 
 /** What deleting a resource does to its data. `unreadable` means that the policy is hidden. */
 export type DataOutcome = "deleted" | "kept" | "adopted" | "unreadable";
 
-/** The outcome according to the stored state. A state without a policy counts as unreadable. */
-export function storedOutcome(state: Pick<PlannedState, "inputs" | "outputs">): DataOutcome {
-  return outcomeOf(state, undefined);
+type Properties = PlannedState["inputs"];
+
+/**
+ * The outcome according to the stored state. A state without a policy counts as unreadable.
+ *
+ * @param program The new inputs of a replacement, if the provider can match them to this state.
+ */
+export function storedOutcome(
+  state: Pick<PlannedState, "inputs" | "outputs">,
+  program?: Properties,
+): DataOutcome {
+  const policy = program && observedPolicy(program["deletionPolicy"] ?? "Retain");
+  return outcomeOf({ ...factsOf(knownProperties(state)), program: policy });
 }
 
 /** The outcome according to the new inputs, in which the policy defaults to Retain. */
 export function plannedOutcome({ inputs }: Pick<PlannedState, "inputs">): DataOutcome {
-  return outcomeOf({ inputs, outputs: {} }, "Retain");
+  return outcomeOf(factsOf({ ...inputs, deletionPolicy: inputs["deletionPolicy"] ?? "Retain" }));
 }
 
 export function mayBeDeleted(outcome: DataOutcome): boolean {
   return outcome === "deleted" || outcome === "unreadable";
 }
 
-function outcomeOf(state: Pick<PlannedState, "inputs" | "outputs">, policy: string | undefined): DataOutcome {
-  const known = knownProperties(state);
-  const existing = known["existingBucketId"] ?? known["existingDeploymentId"];
+function factsOf(properties: Properties): DeletionFacts {
+  const existing = properties["existingBucketId"] ?? properties["existingDeploymentId"];
   // An unknown ID may turn out to be absent.
   const isGiven = (existing ?? "") !== "" && !isUnknown(existing);
-  if (isGiven || known["adopted"] === true) return "adopted";
-  return parseOnDelete(known["onDelete"]) ?? policyOutcome(known["deletionPolicy"] ?? policy);
+  return {
+    state: observedPolicy(properties["deletionPolicy"]),
+    adopted: isGiven || properties["adopted"] === true,
+  };
 }
 
-/** Parses the stored `onDelete` property, which is readable even if the policy is secret. */
-function parseOnDelete(onDelete: unknown): DataOutcome | undefined {
-  if (typeof onDelete !== "string" || isHidden(onDelete)) return undefined;
-  const [, verb, why] = /^(?:revokes its account, )?(DELETES|keeps) .*\(([^()]*)\)$/s.exec(onDelete) ?? [];
-  if (verb === "DELETES") return "deleted";
-  if (verb !== "keeps") return undefined;
-  return why === "it existed before" ? "adopted" : "kept";
-}
-
-function policyOutcome(policy: unknown): DataOutcome {
-  if (policy === "Retain") return "kept";
-  return policy === "Delete" ? "deleted" : "unreadable";
+function outcomeOf(facts: DeletionFacts): DataOutcome {
+  const decision = decideDeletion(facts);
+  if (mayLoseData(decision)) return decision.reason === "unknown" ? "unreadable" : "deleted";
+  return decision.reason === "adopted" ? "adopted" : "kept";
 }
 
 /** Resource options that make Pulumi skip the provider's delete. */

@@ -6,7 +6,7 @@ import type { Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
 import { dataId, describeStep, driverOf, isAccess, isAdopted, isData, nounOf } from "./resources";
-import { isHidden, knownProperties, readableText } from "./values";
+import { isHidden, knownProperties, readable, readableText } from "./values";
 
 interface Lowered {
   readonly what: string;
@@ -39,10 +39,15 @@ function dataProtection(
   for (const { urn, before } of previousOwners) {
     if (before === undefined) continue;
     const isUnchanged = (step.op === "same" || isControlled(step)) && urn === step.urn;
+    // `onDelete` changes with the policy, and is visible even if the policy is secret.
+    const onDelete = readable(after.inputs["onDelete"]);
+    const isSamePolicy =
+      isUnchanged ||
+      (next === "unreadable" && onDelete !== undefined && onDelete === before.inputs["onDelete"]);
     const object = dataId({ before, name: step.name });
     const subject = `${nounOf(step)} ${object}`;
     const all = [
-      ...byPolicy(subject, { before, next, isUnchanged }),
+      ...byPolicy(subject, { before, next, isUnchanged: isSamePolicy }),
       ...byProtect(subject, before, after),
       ...byProtectData(subject, before, after, isUnchanged),
     ];

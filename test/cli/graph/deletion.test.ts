@@ -24,9 +24,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
         assert.deepEqual(endingsOf(bucket, { deletionPolicy: hidden }), [may]);
         assert.deepEqual(endingsOf(bucket, { deletionPolicy: hidden, onDelete: hidden }), [may]);
         const told = "DELETES the bucket b and what the driver deletes with it (deletionPolicy Delete)";
-        assert.deepEqual(endingsOf(bucket, { deletionPolicy: hidden, onDelete: told }), [
-          "DELETES the bucket (deletionPolicy Delete)",
-        ]);
+        assert.deepEqual(endingsOf(bucket, { deletionPolicy: hidden, onDelete: told }), [may]);
         const created = step("create", bucket, "photos", undefined, { deletionPolicy: hidden });
         const [node] = graphOf(JSON.stringify({ steps: [created] })).nodes;
         assert.equal(node?.onDestroy?.text, may);

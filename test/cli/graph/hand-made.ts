@@ -61,7 +61,7 @@ function resourcesOf({ name, namespace, policy = "Delete", protect = false }: Ha
     `${claim}$${own}:Bucket`,
     name,
     [object.urn],
-    { onDelete, driver, name: `bucket-${name}`, parameters: secret },
+    { deletionPolicy: policy, onDelete, driver, name: `bucket-${name}`, parameters: secret },
     { bucketId: `bucket-${name}` },
   );
   const accessObject = custom(`${access}$${group}:BucketAccess`, name, [object.urn, keys], { metadata }, {});

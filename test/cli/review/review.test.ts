@@ -96,14 +96,14 @@ for (const [language, typeOf] of Object.entries(languages)) {
       ]);
     });
 
-    it("fall back to onDelete for an unreadable policy, and then to the worst case", () => {
+    it("assume the worst case for an unreadable policy, whatever onDelete says", () => {
       const deletes =
         "DELETES the bucket b (it keeps) and what the driver deletes with it (deletionPolicy Delete)";
       const keeps = "keeps the bucket and its data (deletionPolicy Retain)";
       for (const deletionPolicy of ["[secret]", secretOfState, unknownText]) {
         const gone = (more: object) => found(step("delete", bucket, "b", { deletionPolicy, ...more }));
         assert.deepEqual(gone({ onDelete: deletes }), ["data-loss Bucket b"]);
-        assert.deepEqual(gone({ onDelete: keeps }), ["orphaned-data Bucket b"]);
+        assert.deepEqual(gone({ onDelete: keeps }), ["data-loss Bucket b"]);
         assert.deepEqual(gone({}), ["data-loss Bucket b"]);
         assert.deepEqual(gone({ onDelete: "[secret]" }), ["data-loss Bucket b"]);
         assert.deepEqual(gone({ existingBucketId: secretOfState }), []);
@@ -113,7 +113,10 @@ for (const [language, typeOf] of Object.entries(languages)) {
         const changes = (before: object, after: object) => found(step("update", bucket, "b", before, after));
         const [was, is] = [{ deletionPolicy: "Retain" }, { deletionPolicy }];
         assert.deepEqual(changes(was, { ...is, onDelete: deletes }), ["protection-lowered Bucket b"]);
-        assert.deepEqual(changes(was, { ...is, onDelete: keeps }), []);
+        assert.deepEqual(changes(was, { ...is, onDelete: keeps }), ["protection-lowered Bucket b"]);
+        assert.deepEqual(changes({ ...is, onDelete: keeps }, { ...is, onDelete: deletes }), [
+          "protection-lowered Bucket b",
+        ]);
         assert.deepEqual(changes(was, is), ["protection-lowered Bucket b"]);
         assert.deepEqual(changes({ ...is, onDelete: deletes }, { ...is, onDelete: deletes }), []);
         const toldLater = { deletionPolicy: "Delete", existingBucketId: unknownText };
@@ -124,11 +127,10 @@ for (const [language, typeOf] of Object.entries(languages)) {
     });
 
     it("report the revocation of a bucket's own account if the policy is unreadable", () => {
-      const onDelete = "revokes its account, keeps the bucket and its data (it existed before)";
       const inputs = {
         driver: { ...driver, contract: "cosi-2020-02" },
         deletionPolicy: "[secret]",
-        onDelete,
+        existingBucketId: "[secret]",
       };
       assert.deepEqual(found(step("delete", bucket, "b", inputs)), ["credential-revoked Bucket b"]);
     });
