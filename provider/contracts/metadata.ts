@@ -63,6 +63,9 @@ export const storeMetadata = "pulumi-cosi-store-bin";
 /** Trailer of a call that was rejected as meant for another store. Its value overrides the check. */
 export const wrongStoreMetadata = "pulumi-cosi-wrong-store";
 
+/** Trailer of a call in an accepted store that has no record of the resource. Its value is the recorded address. */
+export const formerStoreMetadata = "pulumi-cosi-former-store-bin";
+
 /** The store that a call is meant for, and how to recognize it at another address. */
 export interface ExpectedStore {
   /** As the driver reported it. */

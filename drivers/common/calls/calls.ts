@@ -1,5 +1,10 @@
 import { type handleUnaryCall, Metadata, type sendUnaryData, status } from "@grpc/grpc-js";
-import { otherOwnerMetadata, storeMetadata, wrongStoreMetadata } from "../../../provider/contracts/metadata";
+import {
+  formerStoreMetadata,
+  otherOwnerMetadata,
+  storeMetadata,
+  wrongStoreMetadata,
+} from "../../../provider/contracts/metadata";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
 import { readCaller } from "./caller";
@@ -92,7 +97,8 @@ export class Calls {
     trailers: Metadata,
   ): Promise<Response> {
     const { owner, requestId, store, owners } = readCaller(metadata);
-    if (store !== undefined) await this.guard?.verify(store, owners);
+    const formerStore = store && (await this.guard?.verify(store, owners));
+    if (formerStore !== undefined) trailers.set(formerStoreMetadata, Buffer.from(formerStore));
     const ownerGuard = new OwnerGuard(owners);
     const response = await ownerGuard.run(() => call.handle(request, owner, requestId));
     // Without a bucket, the response would not show that the caller's resource is in this store.

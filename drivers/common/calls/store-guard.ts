@@ -41,7 +41,7 @@ export class WrongStoreError extends DriverError {
 
 /** Keeps calls from the wrong store, where a delete or revoke would find nothing and report success. */
 export class StoreGuard {
-  /** Identities that are known to mean this store, even after the resource that proved it is deleted. */
+  /** The resources that this store is known to hold, so that the retry of a finished delete passes too. */
   readonly #verified = new Set<string>();
   #id: Promise<string | undefined> | undefined;
 
@@ -52,24 +52,32 @@ export class StoreGuard {
     return JSON.stringify(this.#identityWith(await this.#storeId().catch(() => undefined)));
   }
 
-  /** @throws WrongStoreError unless this is the expected store. */
-  async verify(expected: ExpectedStore, owners?: ExpectedOwners): Promise<void> {
-    if (this.#verified.has(expected.identity)) return;
-    const recorded = parseStrings<StoreIdentity>(expected.identity, ["address", "principal"]);
+  /**
+   * @returns the recorded address, if the user has accepted this store although it has no record of the resource.
+   * @throws WrongStoreError unless this is the expected store.
+   */
+  async verify(expected: ExpectedStore, owners?: ExpectedOwners): Promise<string | undefined> {
+    const { identity, owner, bucketId, accountId, accepted = "" } = expected;
+    const resource = JSON.stringify([identity, owner, bucketId, accountId]);
+    const recorded = parseStrings<StoreIdentity>(identity, ["address", "principal"]);
     const current = this.#identityWith(recorded.id === undefined ? undefined : await this.#storeId());
     const sameAddress = recorded.address === current.address;
     const hasIds = current.id !== undefined;
     const sameTenant = hasIds ? recorded.id === current.id : recorded.principal === current.principal;
-    if (sameAddress && sameTenant) return;
+    if (sameAddress && sameTenant) return undefined;
 
     const override = shortHash(JSON.stringify([recorded, current.address, current.id]));
-    if (expected.accepted?.split(",").includes(override) === true) return;
+    const isAccepted = accepted.split(",").includes(override);
 
     // An ID alone decides nothing: a clone keeps it, and an upgrade in place can change it.
     const isUnrelated = hasIds && !sameTenant && !sameAddress;
-    if (!isUnrelated && (await this.#holds(expected, owners, sameAddress)))
-      this.#verified.add(expected.identity);
-    if (this.#verified.has(expected.identity)) return;
+    if (isAccepted || !isUnrelated) {
+      if (this.#verified.has(resource) || (await this.#holds(expected, owners, sameAddress))) {
+        this.#verified.add(resource);
+        return undefined;
+      }
+    }
+    if (isAccepted) return recorded.address;
     const difference = sameAddress
       ? "another account or server at that address"
       : `the store at ${current.address}`;
@@ -90,6 +98,8 @@ export class StoreGuard {
     const isOwn = (found: Ownership | undefined) =>
       found?.owner !== undefined && [owner, ...(expected?.owners ?? [])].includes(found.owner);
     if (accountId !== undefined && isOwn(await this.store.account(bucketId, accountId))) return true;
+    // A bucket can be copied to another address without its accounts.
+    if (accountId !== undefined && !sameAddress) return false;
     const bucket = await this.store.bucket(bucketId);
     // An adopted bucket has no record of the caller. New credentials at the same address only have to find it.
     const isAdopted = accountId === undefined && expected?.buckets.includes(bucketId) === false;

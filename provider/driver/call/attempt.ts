@@ -8,6 +8,7 @@ import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
 import {
   expectedOwnersMetadata,
+  formerStoreMetadata,
   ownerMetadata,
   requestMetadata,
   storeMetadata,
@@ -70,6 +71,8 @@ async function sendOnce<Request, Reply>(
     let reported: string | undefined;
     bytes = await channel.unary(method.path, body, timeoutMilliseconds, metadataOf(settings), (trailers) => {
       reported = trailers.get(storeMetadata)[0]?.toString();
+      const former = trailers.get(formerStoreMetadata)[0]?.toString();
+      if (settings.store !== undefined && former !== undefined) settings.store.formerStore = former;
       settings.onTrailers?.(trailers);
     });
     if (settings.store !== undefined && reported !== undefined) settings.store.reported = reported;

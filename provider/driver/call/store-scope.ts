@@ -15,6 +15,8 @@ export interface StoreScope {
   readonly ownersAreComplete: boolean;
   /** The identity that the last successful call reported. */
   reported?: string;
+  /** The recorded address, if the user has accepted a store that has no record of the resource. */
+  formerStore?: string;
 }
 
 /** Covers every call of one resource operation, so that no contract or API model can omit the check. */

@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/call/outcome";
+import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccountKey } from "../../lifecycle/account-record";
 import { driftOf } from "../../lifecycle/objects";
@@ -113,10 +114,11 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   return current;
 }
 
-/** Confirms the finding of the last refresh, which may be old, before the key is replaced. */
+/** True if the key is dead: the store was replaced without the account, or a refresh's finding is confirmed. */
 async function needsReissue(ctx: RunContext, olds: AccessOutputs, inputs: CheckedInputs): Promise<boolean> {
-  if (olds.keyRejected !== true || retainedAccount({ ...inputs, accountId: olds.accountId }) !== undefined)
-    return false;
+  if (retainedAccount({ ...inputs, accountId: olds.accountId }) !== undefined) return false;
+  if (storeScope.getStore()?.formerStore !== undefined) return true;
+  if (olds.keyRejected !== true) return false;
   return (await KeyVerifier.for(ctx, inputs, olds.granted)?.isRejected(olds.grantedAt)) === true;
 }
 

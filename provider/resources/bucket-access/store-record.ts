@@ -3,6 +3,8 @@ import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { describeResource } from "../../util/type-token";
 import { ownershipOf, storeOf, withStoreRecord } from "../driver/store-record";
+import { retainedAccount } from "./existing-account";
+import { storeSetting } from "./store-address";
 import type { AccessInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
 
@@ -11,7 +13,7 @@ type Provider = CompleteProvider<AccessInputs, AccessOutputs>;
 /** Guards the calls of an access with its own record and with those of its buckets. */
 export function withAccessRecord(ctx: RunContext, operations: Provider): Provider {
   return withStoreRecord(ctx, operations, (olds, news) => ({
-    store: (olds && storeOf(olds)) ?? (news && storeOfGrant(ctx, news)),
+    store: olds === undefined ? news && storeOfGrant(ctx, news) : storeOfAccess(ctx, olds, news),
     // A delete expects nothing of the buckets: the account must be revoked whoever has them now.
     buckets:
       news === undefined
@@ -21,6 +23,20 @@ export function withAccessRecord(ctx: RunContext, operations: Provider): Provide
           ),
     account: ownershipOf(olds, news, hasUniqueName),
   }));
+}
+
+function storeOfAccess(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  news: AccessInputs | undefined,
+): ExpectedStore | undefined {
+  const recorded = storeOf(olds);
+  // An adopted account has no record in any store.
+  if (recorded !== undefined || news === undefined || retainedAccount(olds) !== undefined) return recorded;
+  const [before, after] = [olds, news].map(({ driver }) => storeSetting(driver, "endpoint"));
+  if (olds.accountId === null || before === undefined || before === after) return storeOfGrant(ctx, news);
+  // Release 0.1.0 recorded no store, but its key must not follow the endpoint to a store without the account.
+  return storeOf({ ...olds, __store: JSON.stringify({ address: before, principal: "" }) });
 }
 
 /** The store of the account that a rotation replaces, or else that of the bucket. */

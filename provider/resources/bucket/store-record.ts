@@ -1,5 +1,7 @@
+import { storeScope } from "../../driver/call/store-scope";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
 import { select } from "../../util/select";
 import { plain } from "../../util/values";
 import { ownershipOf, storeOf, withStoreRecord, type Expectation } from "../driver/store-record";
@@ -10,7 +12,11 @@ type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
 
 /** Guards the calls of a bucket or deployment, and publishes its record for the grants of its accesses. */
 export function withBucketRecord(ctx: RunContext, operations: Provider): Provider {
-  const provider = withStoreRecord(ctx, operations, expectation);
+  const provider = withStoreRecord(
+    ctx,
+    { ...operations, update: (id, olds, news) => operations.update(id, afterMove(olds), news) },
+    expectation,
+  );
   function publish(bucket: BucketOutputs, { driver }: BucketInputs): void {
     const { store, buckets } = expectation(bucket, undefined);
     for (const [id, ownership] of buckets) ctx.bucketRecords.set(driver, id, { store, ownership });
@@ -42,6 +48,20 @@ function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undef
       olds === undefined || bucketId === null ? [] : [[bucketId, isCreated(olds) ? account : undefined]],
     account,
   };
+}
+
+/** In another store, a bucket is treated like a restored one: it must exist, and all its settings are written. */
+function afterMove(olds: BucketOutputs): BucketOutputs {
+  const { expected, reported, formerStore } = storeScope.getStore() ?? {};
+  if (expected === undefined || reported === undefined || reported === expected.identity) return olds;
+  if (formerStore !== undefined && expected.accountId !== undefined) {
+    throw new CosiError(
+      "WrongStore",
+      `Bucket ${olds.name} cannot move to a store without its account, because the contract ${olds.driver.contract} ` +
+        "issues credentials only at creation. Restore the Driver's settings. Then add a Driver for the new store, and adopt the copy there.",
+    );
+  }
+  return { ...olds, bucketMissing: true };
 }
 
 function isCreated({ existingBucketId, adopted }: BucketOutputs): boolean {

@@ -1,4 +1,5 @@
 import type { IssuedCredential } from "../../contracts/contract";
+import { extensionClient } from "../../contracts/extension/client";
 import { contractTerms, identifyMethod } from "../../contracts/registry";
 import { ownerOf, type ExpectedStore } from "../../contracts/metadata";
 import {
@@ -7,8 +8,9 @@ import {
   storeScope,
   type StoreScope,
 } from "../../driver/call/store-scope";
-import { withProperties } from "../../pulumi/failed";
+import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
+import { withCode } from "../../util/errors";
 import { sameValue, secretOutput } from "../../util/values";
 import { connect, driverNameOf } from "./driver-reference";
 import type { DriverReference } from "../../driver/reference";
@@ -68,8 +70,11 @@ export function withStoreRecord<Inputs extends OwnedResource, Outputs extends St
     });
     try {
       const result = await storeScope.run(scope, () => operation(scope));
+      warnOfLeftBehind(ctx, olds, scope);
       return result.outs === undefined ? result : { ...result, outs: record(result.outs) };
     } catch (error) {
+      // Only this error changes the state.
+      if (error instanceof FailedResourceError) warnOfLeftBehind(ctx, olds, scope);
       throw withProperties(error, record);
     }
   }
@@ -77,8 +82,8 @@ export function withStoreRecord<Inputs extends OwnedResource, Outputs extends St
     ...provider,
     create: (inputs) => recording(undefined, inputs, () => provider.create(inputs)),
     update: (id, olds, news) =>
-      recording(olds, news, async () => {
-        await verifyReconfigured(ctx, olds, news.driver);
+      recording(olds, news, async (scope) => {
+        if (scope.expected !== undefined) await verifyStore(ctx, olds, news.driver);
         return provider.update(id, olds, news);
       }),
     read: async (id, olds) => {
@@ -167,19 +172,41 @@ export function ownershipOf<Outputs extends StoredResource>(
   return isComplete || !isUnique(olds) ? { owners: [...ownersOf(olds), ...next], isComplete } : undefined;
 }
 
-/** Checks changed store settings before they replace the working ones in the resource's state. */
-async function verifyReconfigured(
-  ctx: RunContext,
-  olds: StoredResource,
-  driver: DriverReference,
-): Promise<void> {
-  if (olds.__store === undefined) return;
-  const identify = identifyMethod(driver);
+/**
+ * Checks changed store settings before they replace the working ones in the resource's state. The driver checks the
+ * store on every call, so the cheapest one is sent.
+ */
+async function verifyStore(ctx: RunContext, olds: StoredResource, driver: DriverReference): Promise<void> {
   const [before, after] = [olds.driver, driver].map(({ s3, environment }) => [s3, environment]);
-  if (identify === null || sameValue(before, after)) return;
-  await connect(ctx, driver).call(identify, undefined, {
+  // The driver's variables may have changed outside the program.
+  if (sameValue(before, after) && process.env[acceptStoreVariable] === undefined) return;
+  const connection = connect(ctx, driver);
+  const target = {
     bucket: olds.bucketId ?? olds.name,
-    subject: `${olds.accountId === undefined ? contractTerms(driver).object : "access"} ${olds.name}`,
+    subject: `${kindOf(olds)} ${olds.name}`,
     driverName: driverNameOf(ctx, driver),
-  });
+  };
+  const identify = identifyMethod(driver);
+  await (identify === null
+    ? extensionClient(connection, target).getCapabilities()
+    : connection.call(identify, undefined, target));
+}
+
+/** Names the bucket or key that an accepted store lacks, because no later run can reach it. */
+function warnOfLeftBehind(
+  ctx: RunContext,
+  olds: StoredResource | undefined,
+  { expected, formerStore }: StoreScope,
+): void {
+  if (olds === undefined || formerStore === undefined || expected?.bucketId === undefined) return;
+  const { accountId, bucketId } = expected;
+  const text =
+    accountId === undefined
+      ? `The accepted store has no record that this stack created ${bucketId}. The original may remain in the store at ${formerStore}.`
+      : `The accepted store does not have account ${accountId}. Its credentials may still be valid in the store at ${formerStore}. Delete the account there.`;
+  ctx.log.warn(kindOf(olds), olds.name, withCode("WrongStore", text));
+}
+
+function kindOf({ accountId, driver }: StoredResource): string {
+  return accountId === undefined ? contractTerms(driver).object : "access";
 }

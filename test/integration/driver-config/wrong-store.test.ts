@@ -7,10 +7,10 @@ import { startStatementProxy } from "../../drivers/postgres/support/statement-pr
 import { startFakeStore, storeError } from "../../drivers/s3/support/fake-store";
 import { startFaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { withEnvironment } from "../../support/environment";
-import { errorWith } from "../../support/errors";
-import { Lifecycle, type Properties } from "../../support/lifecycle";
+import { assertCode, errorWith } from "../../support/errors";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
-import { assertWorks } from "../../support/stores/probes";
+import { assertDenied, assertWorks } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import {
   bucketAccessProvider as accessProvider,
@@ -183,6 +183,94 @@ describe("the store of a resource", function () {
         const { inputs } = await bucket.check(updated, bucketInputs("typed", typed(moved)));
         assert.equal((await bucket.diff(updated, inputs)).changes, false);
       }));
+
+    describe("after a bucket was copied to another store without its accounts", () => {
+      const settings = { versioning: true };
+      async function copy(Bucket: string, withTags = true): Promise<void> {
+        const { TagSet } = await s3Client(home).getBucketTagging({ Bucket });
+        await s3Client(other).createBucket({ Bucket });
+        if (withTags) await s3Client(other).putBucketTagging({ Bucket, Tagging: { TagSet } });
+      }
+      /** Repeats a rejected action with the override from its error, and returns the warnings. */
+      async function accepting(action: () => Promise<unknown>): Promise<string> {
+        const message = await messageOf(action());
+        wrongStore(message);
+        const accept = { PULUMI_COSI_ACCEPT_STORE: /STORE=(\w+)/.exec(message)?.[1] ?? "" };
+        return (await withEnvironment(accept, () => printed(action))).join("\n");
+      }
+
+      for (const [name, contract, forgotten] of [
+        ["copied", {}, {}],
+        ["copied-unrecorded", {}, { __store: undefined }],
+        ["copied-july", { contract: "cosi-2020-07", driverName: `cosi/${identity.driverName}` }, {}],
+      ] as const) {
+        it(`[DATA-014] grants a new key there only on request, and reports the old one (${name})`, () =>
+          run({}, async () => {
+            const [before, after] = [home, other].map((store) => ({ ...typed(store), ...contract }));
+            const protocol = "contract" in contract ? { protocol: "S3" } : {};
+            const inputs = (driver: Properties = {}) => ({
+              ...bucketInputs(name, driver),
+              ...protocol,
+              settings,
+            });
+            const ours = await create(inputs(before));
+            const key = (driver: Properties = {}) => ({
+              ...accessInputs(name, driver),
+              bucketInfo: ours["bucketInfo"],
+            });
+            const old: Properties = { ...(await access.create(key(before))).outputs, ...forgotten };
+            await copy(name);
+
+            beginRun();
+            await bucket.update(ours, inputs(after));
+            assert.equal((await s3Client(other).getBucketVersioning({ Bucket: name })).Status, "Enabled");
+            let granted: Properties = {};
+            const warnings = await accepting(async () => (granted = await access.update(old, key(after))));
+            assertCode(warnings, "WrongStore", `account ${String(old["accountId"])}`, home.endpoint);
+            assert.equal(keyOf(granted).endpoint, other.endpoint);
+            await assertWorks(keyOf(granted));
+            beginRun();
+            await access.delete(granted);
+            await assertDenied(keyOf(granted));
+          }));
+      }
+
+      it("applies the settings to an accepted copy without a record, and rejects a store without a copy", () =>
+        run({}, async () => {
+          const inputs = (store: LocalStore) => ({ ...bucketInputs("untagged", typed(store)), settings });
+          const ours = await create(inputs(home));
+          const move = () => bucket.update(ours, inputs(other));
+          await assert.rejects(accepting(move), errorWith("BucketMissing"));
+          await copy("untagged", false);
+          assertCode(await accepting(move), "WrongStore", home.endpoint);
+          assert.equal((await s3Client(other).getBucketVersioning({ Bucket: "untagged" })).Status, "Enabled");
+        }));
+
+      it("reports the key that a revoke in the accepted store leaves valid", async () => {
+        const key = await at(home, async () => {
+          await create(bucketInputs("left", ambient));
+          return (await access.create(accessInputs("left", ambient))).outputs;
+        });
+        await copy("left");
+        const warnings = await at(other, () => accepting(() => access.delete(key)));
+        assertCode(warnings, "WrongStore", `account ${String(key["accountId"])}`, home.endpoint);
+        await assertWorks(keyOf(key));
+      });
+
+      it("does not move a bucket whose contract cannot grant its account again", () =>
+        run({}, async () => {
+          const inputs = (store: LocalStore) => ({
+            ...bucketInputs("copied-february", { ...typed(store), contract: "cosi-2020-02" }),
+            protocol: "S3",
+          });
+          const ours = await create(inputs(home));
+          await copy("copied-february");
+          await assert.rejects(
+            accepting(() => bucket.update(ours, inputs(other))),
+            errorWith("WrongStore", "without its account"),
+          );
+        }));
+    });
 
     it("shows no diff for a bucket without a record, and moves it to typed settings in place", () =>
       at(home, async () => {
