@@ -40,6 +40,11 @@ const consumers = {
   ],
 };
 
+/** Previews validate requests with the bundled driver's own rules, which load no S3 client. */
+const driverRules = {
+  "provider/resources/driver/s3-requests.ts": ["drivers/common/driver-error", "drivers/s3/core/parameters"],
+};
+
 const isWithin = (file, folder) => file === folder || file.startsWith(`${folder}/`);
 
 function allowedImports(file, typeOnly) {
@@ -57,7 +62,9 @@ function allowedImports(file, typeOnly) {
 /** True if `file`, relative to the repository root, may import the relative `specifier`. */
 export function mayImport(file, specifier, typeOnly) {
   const target = path.posix.join(path.posix.dirname(file), specifier).replace(/\.js$/, "");
-  return ["gen", ...allowedImports(file, typeOnly)].some((folder) => isWithin(target, folder));
+  return ["gen", ...allowedImports(file, typeOnly), ...(driverRules[file] ?? [])].some((folder) =>
+    isWithin(target, folder),
+  );
 }
 
 export const layersRule = {

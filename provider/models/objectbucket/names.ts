@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { isIPv4 } from "node:net";
+import { s3NameProblem } from "../../contracts/fields/s3-name";
 
 /**
  * How a bucket is named if the claim sets no `bucketName`. `prefixAndUid` appends the claim's UID to
@@ -17,7 +17,6 @@ export interface ClaimName {
 
 /** From the S3 bucket naming rules. */
 const maxBucketName = 63;
-const minBucketName = 3;
 
 /** Leaves room for a hyphen and a 36-character UID. */
 const maxPrefix = 26;
@@ -55,29 +54,13 @@ export const provisionerLabel = "bucket-provisioner";
 
 /** OBC-053. */
 export function bucketNameProblem(name: string): string | undefined {
-  return nameProblem(name, minBucketName, "");
+  return s3NameProblem(name);
 }
 
 /** OBC-053. The appended UID satisfies the minimum length. */
 export function bucketPrefixProblem(prefix: string): string | undefined {
-  return nameProblem(prefix, 1, '. A "-" and the claim\'s UID are appended to it');
-}
-
-function nameProblem(text: string, minLength: number, note: string): string | undefined {
-  const rule = brokenRule(text, minLength);
-  return rule === undefined ? undefined : `is ${JSON.stringify(text)}, but ${rule}${note}`;
-}
-
-/** The first S3 naming rule that the name violates. */
-function brokenRule(text: string, minLength: number): string | undefined {
-  if (text.length < minLength || text.length > maxBucketName) {
-    return `must have ${minLength} to ${maxBucketName} characters, not ${text.length}`;
-  }
-  if (!/^[a-z0-9.-]*$/.test(text)) return 'must contain only lower-case letters, digits, "." and "-"';
-  if (!/^[a-z0-9].*$/.test(text) || !/[a-z0-9]$/.test(text))
-    return "must start and end with a letter or digit";
-  if (text.includes("..")) return "must not contain two dots in a row";
-  return isIPv4(text) ? "must not be an IPv4 address" : undefined;
+  const problem = s3NameProblem(prefix, { minLength: 1 });
+  return problem && `${problem}. A "-" and the claim's UID are appended to it`;
 }
 
 /** Appends a hash of the claim, truncating the name to fit. */

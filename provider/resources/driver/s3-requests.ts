@@ -1,0 +1,81 @@
+import { DriverError } from "../../../drivers/common/driver-error";
+import { checkParameters } from "../../../drivers/s3/core/parameters";
+import { s3NameProblem } from "../../contracts/fields/s3-name";
+import type { DriverReference } from "../../driver/reference";
+import type { S3Settings } from "../../driver/s3-settings";
+import { CheckFailures } from "../../pulumi/check-failures";
+import type { CompleteProvider } from "../../pulumi/hosted";
+import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
+
+/** The inputs of a bucket or an access that its create or grant request is built from. */
+interface RequestInputs {
+  readonly driver: DriverReference;
+  readonly name?: string;
+  readonly parameters?: Record<string, string>;
+  readonly secretParameters?: boolean;
+  readonly existingBucketId?: string;
+  readonly existingAccount?: unknown;
+}
+
+/**
+ * Adds the bundled S3 driver's own validation to `check`, so that a request that it would reject fails the preview.
+ * Applies to a Driver with the `s3` input. Values that are already in the state are not validated.
+ */
+export function withS3Validation<Inputs extends RequestInputs, Outputs>(
+  kind: "bucket" | "access",
+  provider: CompleteProvider<Inputs, Outputs>,
+): CompleteProvider<Inputs, Outputs> {
+  return {
+    ...provider,
+    async check(olds, news) {
+      const result = await provider.check(olds, news);
+      if (result.inputs === undefined || (result.failures ?? []).length > 0) return result;
+      const failures = new CheckFailures();
+      validate(failures, kind, olds, plain(result.inputs) as RequestInputs);
+      return failures.result(result.inputs);
+    },
+  };
+}
+
+function validate(
+  failures: CheckFailures,
+  kind: "bucket" | "access",
+  olds: Partial<RequestInputs>,
+  inputs: RequestInputs,
+): void {
+  const { driver, name, parameters, secretParameters = false } = inputs;
+  const { s3 } = driver;
+  // The other contracts translate names and parameters before the driver validates them.
+  if (!isRecord(s3) || driver.contract !== "cosi.v1alpha1") return;
+  // An adopted bucket or account sends no request.
+  if (inputs.existingBucketId !== undefined || inputs.existingAccount !== undefined) return;
+  if (kind === "bucket" && name !== olds.name)
+    failures.validate("name", name, (value) => bucketNameProblem(value, s3));
+  for (const [key, value] of Object.entries(readStringMap(parameters))) {
+    if (isUnknown(value) || value === olds.parameters?.[key]) continue;
+    const problem = parameterProblem(key, value);
+    if (problem === undefined) continue;
+    // The driver's message can quote the value.
+    const masked = `parameters: key ${JSON.stringify(key)}: the S3 driver rejects this key or its secret value`;
+    failures.add("", secretParameters ? masked : problem);
+  }
+}
+
+/** The driver leaves these rules to the store. Its own rules are looser than those of `nameProblem`. */
+function bucketNameProblem(name: string, { backend, adminEndpoint }: S3Settings): string | undefined {
+  const allowsAdjacentDots = adminEndpoint !== undefined;
+  const problem = s3NameProblem(name, { allowsAdjacentDots, allowsUpperCase: true });
+  if (problem !== undefined || backend === "ceph" || isUnknown(backend)) return problem;
+  const upperCase = s3NameProblem(name, { allowsAdjacentDots });
+  return upperCase && `${upperCase}. For a Ceph store with relaxed bucket names, set s3.backend to "ceph"`;
+}
+
+function parameterProblem(key: string, value: string): string | undefined {
+  try {
+    checkParameters("parameters", new Map([[key, value]]));
+    return undefined;
+  } catch (error) {
+    if (error instanceof DriverError) return error.message;
+    throw error;
+  }
+}
