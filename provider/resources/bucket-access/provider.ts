@@ -3,6 +3,7 @@ import { check, diff } from "./plan";
 import type { AccessInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
 import { withAccessRecord } from "./store-record";
+import { withS3Validation } from "../driver/s3-requests";
 import { hosted } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
@@ -23,10 +24,14 @@ export function accessOperations(ctx: RunContext, resourceKind: string) {
 export function createProvider(ctx: RunContext) {
   return hosted(
     ctx,
-    withTypeValidation<AccessInputs, AccessOutputs>("BucketAccess", accessOperations(ctx, "cosi.Bucket"), {
-      endpoint: "defaultEndpoint",
-      region: "defaultRegion",
-    }),
+    withTypeValidation<AccessInputs, AccessOutputs>(
+      "BucketAccess",
+      withS3Validation("access", accessOperations(ctx, "cosi.Bucket")),
+      {
+        endpoint: "defaultEndpoint",
+        region: "defaultRegion",
+      },
+    ),
   );
 }
 

@@ -3,6 +3,7 @@ import { check, diff } from "./plan";
 import { remove } from "./remove";
 import type { BucketInputs, BucketOutputs } from "./state";
 import { withBucketRecord } from "./store-record";
+import { withS3Validation } from "../driver/s3-requests";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
@@ -28,7 +29,10 @@ export function bucketOperations(
 
 export function createProvider(ctx: RunContext) {
   const operations = withSettings(ctx, bucketOperations(ctx, bucketTerms));
-  return hosted(ctx, withTypeValidation("Bucket", withBucketRecord(ctx, operations)));
+  return hosted(
+    ctx,
+    withTypeValidation("Bucket", withS3Validation("bucket", withBucketRecord(ctx, operations))),
+  );
 }
 
 export const provider = createProvider(processContext);
