@@ -16,18 +16,46 @@ export function warnIfClassChanged(
   current: unknown,
 ): void {
   if (!isRecord(snapshot) || !isRecord(current) || snapshot["name"] !== current["name"]) return;
-  const edited = Object.keys({ ...snapshot, ...current }).filter(
-    (key) =>
-      !unreported.has(key) &&
-      !containsUnknown(current[key]) &&
-      !sameValue(snapshot[key] ?? {}, current[key] ?? {}),
-  );
+  const edited = editedFields(snapshot, current);
   if (edited.length === 0) return;
   ctx.log.warn(
     "class",
     String(snapshot["name"]),
-    `the change to ${edited.sort().join(", ")} applies only to new ${claimKind}s. Existing ones keep their values.`,
+    `the change to ${edited.join(", ")} applies only to new ${claimKind}s. Existing ones keep their values.`,
   );
+}
+
+/**
+ * Warns if an access differs from its class, which it reads only when an account is granted (DATA-014).
+ *
+ * @param when When the class's values will apply, such as `at the next rotation`.
+ */
+export function warnIfAccessDiffers(
+  ctx: RunContext,
+  { access, className, when }: { readonly access: string; readonly className: string; readonly when: string },
+  granted: object,
+  current: object,
+): void {
+  const edited = editedFields({ ...granted }, { ...current });
+  if (edited.length === 0) return;
+  ctx.log.warn(
+    "access",
+    access,
+    `differs from its class ${className} in ${edited.join(", ")}, and its credentials keep their old permissions. The change applies ${when}.`,
+  );
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function editedFields(before: Fields, after: Fields): string[] {
+  return Object.keys({ ...before, ...after })
+    .filter(
+      (key) =>
+        !unreported.has(key) &&
+        !containsUnknown(after[key]) &&
+        !sameValue(before[key] ?? {}, after[key] ?? {}),
+    )
+    .sort();
 }
 
 /** Pulumi infers secrecy from the current inputs, so the parameters of a stored class must be marked explicitly. */

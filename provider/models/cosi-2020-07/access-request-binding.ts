@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../contracts/contract";
 import { componentAnnotations } from "../../kubernetes/ownership";
-import { withSecretCopy } from "../../lifecycle/class-edits";
+import { warnIfAccessDiffers, withSecretCopy } from "../../lifecycle/class-edits";
 import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
 import { errorText } from "../../util/error-text";
 import { BoundObject } from "../../lifecycle/bound-object";
@@ -77,6 +77,16 @@ export function createProvider(ctx: RunContext) {
       // K07-078: editing or recreating a class does not affect existing accesses.
       const useStored =
         isRecord(olds.accessClass) && isRecord(accessClass) && olds.accessClass.name === accessClass.name;
+      if (useStored && olds.request !== undefined) {
+        const access = `${olds.request.namespace}/${olds.request.name}`;
+        const when = "when the BucketAccessRequest is replaced, for example under a new name";
+        warnIfAccessDiffers(
+          ctx,
+          { access, className: accessClass.name, when },
+          olds.accessClass ?? {},
+          accessClass,
+        );
+      }
       return {
         ...keepResource(olds, news),
         accessClass: withSecretCopy((useStored ? olds.accessClass : accessClass) ?? null),

@@ -35,6 +35,7 @@ import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
 import { checkAdditionalBuckets } from "./additional-buckets";
+import { classInputs, warnOfClassDrift } from "./class-drift";
 import { secretOptionNames, validateSecretOptions } from "./secret-data";
 import { LayoutError } from "./secret-layouts";
 import { warnOfSharedAccount } from "./account";
@@ -65,7 +66,7 @@ export function check(
   keepBucket(olds, inputs);
   const objects = keepObjects(olds.objects, news.objects);
   if (objects !== undefined) inputs.objects = objects;
-  keepClassCopy(olds, inputs, "bucketAccessClassName", ["parameters", "authenticationType", "policyActions"]);
+  keepClassCopy(olds, inputs, "bucketAccessClassName", classInputs);
   const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketAccessClassName");
   validateContractChange(failures, olds, inputs.driver, true);
   const given = inputs.authenticationType;
@@ -109,6 +110,10 @@ export function check(
   );
   const name = nameAccount(ctx, olds, news, inputs);
   inputs.name = name;
+  warnOfClassDrift(ctx, olds, inputs, {
+    ...select(news, classInputs),
+    authenticationType: normalizeAuthenticationType(news.authenticationType),
+  });
   checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
   checkSecretOptions(failures, inputs);
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");

@@ -3,7 +3,7 @@ import { maximumNameLength } from "../../contracts/fields/naming";
 import type { PlannedRotation, RecordedRotation, Rotation, RotationSchedule } from "../../run/rotations";
 import { isUnknown, sameValue, digest } from "../../util/values";
 
-const dayInMilliseconds = 86_400_000;
+export const dayInMilliseconds = 86_400_000;
 
 /**
  * Applies the schedule to the stored rotation. The generation depends only on the state, so the run after a kill

@@ -15,6 +15,7 @@ import {
 } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { keyOf } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
 
@@ -144,11 +145,7 @@ describe("a name that another stack has taken after an administrator freed it", 
         access.update(key, accessOf("staging", "main", { additionalBuckets })),
         otherOwner,
       );
-      const credentials = {
-        accessKeyId: String(key["accessKeyId"]),
-        secretAccessKey: String(key["accessSecretKey"]),
-      };
-      await assert.rejects(s3Client({ ...store, ...credentials }).listObjectsV2({ Bucket: "extra" }), {
+      await assert.rejects(s3Client(keyOf(key)).listObjectsV2({ Bucket: "extra" }), {
         name: "AccessDenied",
       });
     });

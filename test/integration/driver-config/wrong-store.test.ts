@@ -10,7 +10,7 @@ import { withEnvironment } from "../../support/environment";
 import { assertCode, errorWith } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
-import { assertDenied, assertWorks } from "../../support/stores/probes";
+import { assertDenied, assertWorks, keyOf } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import {
   bucketAccessProvider as accessProvider,
@@ -44,18 +44,6 @@ function bucketInputs(name: string, driver: Properties): Properties {
 
 function accessInputs(bucketId: string, driver: Properties): Properties {
   return { logicalName: "app", driver, bucketName: bucketId, bucketId };
-}
-
-/** The key of an access, with the endpoint that is handed out with it. */
-function keyOf(outputs: Properties) {
-  const text = (name: string) => String(outputs[name]);
-  return {
-    endpoint: text("endpoint"),
-    region: text("region"),
-    bucket: text("bucketId"),
-    accessKeyId: text("accessKeyId"),
-    secretAccessKey: text("accessSecretKey"),
-  };
 }
 
 describe("the store of a resource", function () {

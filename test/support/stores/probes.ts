@@ -16,6 +16,18 @@ export async function inventory(
   return { buckets: buckets.sort(), users: users.sort(), grants: grants.sort() };
 }
 
+/** The key of an access, with the endpoint that is handed out with it. */
+export function keyOf(outputs: Readonly<Record<string, unknown>>): BucketKey {
+  const text = (name: string) => String(outputs[name]);
+  return {
+    endpoint: text("endpoint"),
+    region: text("region"),
+    bucket: text("bucketId"),
+    accessKeyId: text("accessKeyId"),
+    secretAccessKey: text("accessSecretKey"),
+  };
+}
+
 /** Writes an object, reads it back and deletes it. */
 export async function assertWorks(key: BucketKey): Promise<void> {
   const s3 = s3Client(key);

@@ -1,0 +1,42 @@
+import { warnIfAccessDiffers } from "../../lifecycle/class-edits";
+import { modelName as objectBucketModel } from "../../models/objectbucket/kinds";
+import type { RunContext } from "../../run/context";
+import { select } from "../../util/select";
+import { isRecord } from "../../util/values";
+import { adopted } from "./existing-account";
+import type { AccessInputs } from "./inputs";
+import { dayInMilliseconds } from "./rotation";
+
+/** The inputs that an access copies from its class. */
+export const classInputs = ["parameters", "authenticationType", "policyActions"] as const;
+
+/**
+ * Warns while the class of an access has other values than its account was granted with.
+ *
+ * @param checked The inputs with the stored copy and the planned rotation.
+ * @param current The class's values in the program.
+ */
+export function warnOfClassDrift(
+  ctx: RunContext,
+  olds: Partial<AccessInputs>,
+  checked: AccessInputs,
+  current: Pick<AccessInputs, (typeof classInputs)[number]>,
+): void {
+  const { bucketAccessClassName: className, objects, rotation } = checked;
+  if (className === undefined || className !== olds.bucketAccessClassName) return;
+  // The claim reports an edited StorageClass, and an adopted account never had the class's permissions.
+  if (objects?.model === objectBucketModel || adopted(checked) !== undefined) return;
+  const access = isRecord(olds.objects)
+    ? `${olds.objects.access.namespace}/${olds.objects.access.name}`
+    : checked.logicalName;
+  const when =
+    (rotation?.generation ?? 0) === (olds.rotation?.generation ?? 0)
+      ? `at the next rotation${dueDate(checked)} or replacement. To apply it now, change rotation.trigger`
+      : "with the rotation in this update";
+  warnIfAccessDiffers(ctx, { access, className, when }, select(checked, classInputs), current);
+}
+
+function dueDate({ rotation, rotationSince = "" }: AccessInputs): string {
+  const due = new Date(Date.parse(rotationSince) + Number(rotation?.everyDays) * dayInMilliseconds);
+  return Number.isNaN(due.getTime()) ? "" : ` (due on ${due.toISOString().slice(0, 10)})`;
+}
