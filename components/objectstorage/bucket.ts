@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { BucketSettings } from "../../provider/contracts/extension/settings";
+import { select } from "../../provider/util/select";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
@@ -57,6 +58,12 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
    */
   settings?: pulumi.Input<BucketSettings>;
   /**
+   * Rejects `settings` that weaken the bucket's existing object lock or drop a `Deny` statement of its policy.
+   *
+   * @default true
+   */
+  protectData?: pulumi.Input<boolean>;
+  /**
    * Must be `Retain`. An existing bucket is never deleted.
    *
    * @default "Retain"
@@ -96,13 +103,13 @@ export class Bucket extends ComponentResource {
       name,
       args,
       opts,
-      ["parameters", "settings"],
+      ["parameters", "protectData", "settings"],
       () => args.bucketClass.mode,
     );
     const { bucketClass } = args;
     requireArgs(scope, args, "bucketClass");
     validateNow(scope, () => {
-      if (bucketClass.mode === "controller") rejectInMode("controller", args, ["settings"]);
+      if (bucketClass.mode === "controller") rejectInMode("controller", args, ["protectData", "settings"]);
     });
     const existingBucketId = requiredInput(scope, "existingBucketId", args.existingBucketId);
     this.mode = bucketClass.mode;
@@ -131,6 +138,7 @@ export class Bucket extends ComponentResource {
         {
           ...bucketArgs,
           ...(args.settings && { settings: args.settings }),
+          ...select(args, ["protectData"]),
           driver,
           existingBucketId,
           bucketClassName: bucketClass.className,
@@ -138,7 +146,7 @@ export class Bucket extends ComponentResource {
         {
           parent: this,
           dependsOn: [object],
-          ...ignoreChangesFor(scope, sameNames("parameters", "settings")),
+          ...ignoreChangesFor(scope, sameNames("parameters", "protectData", "settings")),
         },
       );
     this.source = driver && existing && { resource: this, driver, driverName, object: reference, existing };

@@ -24,6 +24,26 @@ export function statementsOf(policy: string): Statement[] {
   return isRecord(document) ? [document["Statement"]].flat().filter(isRecord) : [];
 }
 
+/** True unless the new policy repeats every Deny statement of the old one. */
+export function losesDeny(before: string, after: string): boolean {
+  const kept = new Set(statementsOf(after).map(unordered));
+  return statementsOf(before).some(
+    (statement) => statement["Effect"] === "Deny" && !kept.has(unordered(statement)),
+  );
+}
+
+/** The statements of a policy for a message. A condition can hold a token, as with `aws:Referer`. */
+export function withoutConditionValues(policy: string): unknown {
+  const hide = (value: unknown): unknown =>
+    isRecord(value)
+      ? Object.fromEntries(Object.entries(value).map(([key, member]) => [key, hide(member)]))
+      : "[secret]";
+  return statementsOf(policy).map(({ Condition, ...rest }) => ({
+    ...rest,
+    ...(Condition !== undefined && { Condition: hide(Condition) }),
+  }));
+}
+
 function normalize(key: string, value: unknown): unknown {
   // Labels have no effect, and stores add a default version.
   if (["Sid", "Id", "ID", "Version"].includes(key) || value === null) return undefined;

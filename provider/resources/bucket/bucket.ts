@@ -103,7 +103,8 @@ export interface BucketArgs {
    */
   nameAsId?: pulumi.Input<boolean>;
   /**
-   * Rejects a replacement that would delete the bucket. To allow one, set it to `false` in an earlier update.
+   * Rejects a replacement that would delete the bucket. To allow one, set it to `false` in an earlier update. Also
+   * rejects `settings` that weaken an adopted bucket's object lock or drop a `Deny` statement of its policy.
    *
    * @default true
    */

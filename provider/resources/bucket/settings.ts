@@ -22,6 +22,7 @@ import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { recordedUnsupported, requireCapabilities } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
 import { parametersChanged } from "../shared-plan";
+import { reportOverwritten, withOverwritten, type Overwritten } from "./overwritten-settings";
 import { checked, inputKeys, type BucketInputs, type BucketOutputs, type CheckedInputs } from "./state";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
@@ -65,7 +66,12 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
 
     async update(id, olds, news) {
       const inputs = checked(ctx, news);
-      const update = () => provider.update(id, olds, news);
+      const update = async () => {
+        const { outs } = await provider.update(id, olds, news).catch((error: unknown) => {
+          throw withProperties(error, (outputs) => withOverwritten(outputs, olds));
+        });
+        return outs === undefined ? {} : { outs: withOverwritten(outs, olds) };
+      };
       // Resent parameters would recreate a deleted bucket, and can overwrite settings.
       const resends = parametersChanged(olds, news) || olds.parametersUnsettled === true;
       const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
@@ -82,7 +88,10 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
     },
 
     read: async (id, olds) =>
-      provider.read(id, olds?.schemaVersion === undefined ? olds : await refresh(ctx, olds)),
+      provider.read(
+        id,
+        olds?.schemaVersion === undefined ? olds : withOverwritten(await refresh(ctx, olds), olds),
+      ),
   };
 }
 
@@ -147,6 +156,34 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
 
   const client = extensionClient(connect(ctx, driver), targetOf(ctx, inputs, bucketId));
   const wanted = toWire(settings, bucketId);
+  let overwritten: Overwritten = {};
+  const failed = (error: unknown) =>
+    new FailedResourceError(
+      errorText(explain(outs, error)),
+      name,
+      incomplete(withOverwritten(outs, olds, overwritten)),
+      { cause: error },
+    );
+
+  // A bucket that this call has created has no earlier values. One that was missing may have any.
+  const isNew = olds === undefined && !isAdopted(outs);
+  const fields = declared.filter(
+    (field) => field !== "emptyOnDelete" && (!managed.has(field) || olds?.bucketMissing === true),
+  );
+  if (!isNew && fields.length > 0) {
+    try {
+      const { settings: stored = wanted } = await client.getBucketSettings({ bucketId, fields });
+      overwritten = reportOverwritten(ctx, name, {
+        fields,
+        stored,
+        wanted,
+        isProtected: inputs.protectData && isAdopted(outs),
+      });
+    } catch (error) {
+      throw failed(error);
+    }
+  }
+
   const write = async (field: SettingField): Promise<void> => {
     if (!declared.includes(field)) {
       const setting = settingOf({ ...outs, driver }, field);
@@ -167,12 +204,10 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
       managed.add(field);
     } catch (error) {
       if (outcomeIsUnknown(error)) managed.add(field);
-      throw new FailedResourceError(errorText(explain(outs, error)), name, incomplete(outs), {
-        cause: error,
-      });
+      throw failed(error);
     }
   }
-  return result;
+  return { ...result, outs: withOverwritten(outs, olds, overwritten) };
 }
 
 /** Call before a delete: after a failed update, the store may still have `emptyOnDelete` on. */
@@ -224,7 +259,7 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) {
       // Dropping the resource from the state would make the next update create an empty bucket.
-      ctx.log.warn("bucket", name, missingBucket(olds).message);
+      ctx.log.warn("bucket", name, errorText(explain(olds, error)));
       return { ...olds, bucketMissing: true };
     }
     if (fields.length > 0 || !hasCode(error, status.UNIMPLEMENTED)) {
@@ -289,11 +324,14 @@ function settingOf({ driver, name, bucketId }: BucketOutputs, field: string): Bu
 }
 
 /** On an adopted bucket, `emptyOnDelete` would change what its owner's delete does. */
-function appliesTo(
-  { adopted, existingBucketId }: Pick<BucketOutputs, "adopted" | "existingBucketId">,
-  field: SettingField,
-): boolean {
-  return field !== "emptyOnDelete" || (!adopted && existingBucketId === undefined);
+function appliesTo(bucket: Origin, field: SettingField): boolean {
+  return field !== "emptyOnDelete" || !isAdopted(bucket);
+}
+
+type Origin = Pick<BucketOutputs, "adopted" | "existingBucketId">;
+
+function isAdopted({ adopted, existingBucketId }: Origin): boolean {
+  return adopted || existingBucketId !== undefined;
 }
 
 function explain(bucket: BucketOutputs, error: unknown): unknown {
@@ -303,7 +341,7 @@ function explain(bucket: BucketOutputs, error: unknown): unknown {
       `Driver ${bucket.driver.driverName}: ${error.details.reason}. Change or remove the setting, then run pulumi up.`,
     );
   }
-  return hasCode(error, status.NOT_FOUND) ? missingBucket(bucket) : error;
+  return hasCode(error, status.NOT_FOUND) && error.errorCode !== "OtherOwner" ? missingBucket(bucket) : error;
 }
 
 function irreversibleLock({ name }: BucketOutputs): CosiError {

@@ -92,6 +92,8 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   bucketMissing?: boolean;
   /** Present while `settings` is not fully applied: the fields that this resource may have written. */
   __managedSettings?: SettingField[];
+  /** The values that the store had before this resource first wrote them, as JSON. */
+  __overwrittenSettings?: string;
   schemaVersion: typeof stateFormat;
 }
 

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import type { S3 } from "@aws-sdk/client-s3";
 import type { Settings } from "../../../provider/contracts/extension/settings";
+import { isSecretOutput } from "../../../provider/util/values";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
-import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
+import { assertCode } from "../../support/errors";
+import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -96,6 +98,100 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
       await apply(first, owner());
       const { ObjectLockConfiguration } = await s3.getObjectLockConfiguration({ Bucket });
       assert.equal(ObjectLockConfiguration?.Rule?.DefaultRetention?.Days, 3);
+    });
+  });
+
+  describe("settings on an adopted bucket", () => {
+    const rule = {
+      ID: "drafts",
+      Status: "Enabled",
+      Filter: { Tag: { Key: "keep", Value: "no" } },
+      Expiration: { Days: 9 },
+    } as const;
+    const deny = (Action: string) => ({
+      Effect: "Deny",
+      Principal: "*",
+      Action,
+      Resource: `arn:aws:s3:::${Bucket}/*`,
+      Condition: { StringNotEquals: { "aws:Referer": "a-token" } },
+    });
+    const policy = (...Statement: object[]) => JSON.stringify({ Version: "2012-10-17", Statement });
+    const retention = async () =>
+      (await s3.getObjectLockConfiguration({ Bucket })).ObjectLockConfiguration?.Rule?.DefaultRetention;
+    const kept = (state: Properties): unknown => JSON.parse(String(state["__overwrittenSettings"]));
+
+    beforeEach(async () => {
+      await s3.createBucket({ Bucket, ObjectLockEnabledForBucket: true });
+      const Rule = { DefaultRetention: { Mode: "COMPLIANCE", Days: 365 } } as const;
+      await s3.putObjectLockConfiguration({
+        Bucket,
+        ObjectLockConfiguration: { ObjectLockEnabled: "Enabled", Rule },
+      });
+      await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules: [rule] } });
+      await s3.putBucketTagging({ Bucket, Tagging: { TagSet: [{ Key: "cost", Value: "42" }] } });
+      await s3.putBucketPolicy({ Bucket, Policy: policy(deny("s3:DeleteObject")) });
+    });
+
+    it("print the values that they overwrite, and keep them in the state [DATA-013]", async () => {
+      const settings = { tags: { team: "shop" }, lifecycleRules: [], versioning: true };
+      const [created, warnings] = await apply(undefined, adopter(settings));
+      assert.match(
+        warnings,
+        /overwrite its lifecycleRules.*"Key":"keep".*\n.*overwrite its tags.*\{"cost":"42"\}$/,
+      );
+      assert.deepEqual((await s3.getBucketTagging({ Bucket })).TagSet, [{ Key: "team", Value: "shop" }]);
+      const expected = { lifecycleRules: { Rules: [rule] }, tags: { cost: "42" } };
+      assert.deepEqual(kept(created), expected);
+
+      beginRun();
+      const [relabelled] = await apply(
+        (await bucket.read(created)).outputs,
+        adopter(settings, { protectData: false }),
+      );
+      const stronger = { ...settings, tags: {}, objectLock: { mode: "COMPLIANCE", days: 400 } } as const;
+      const [updated, later] = await apply(relabelled, adopter(stronger));
+      assert.match(later, /^[^\n]*overwrite its objectLock.*365\}$/);
+      assert.deepEqual(kept(updated), { ...expected, objectLock: { mode: "COMPLIANCE", days: 365 } });
+    });
+
+    for (const [title, settings, shown] of [
+      [
+        "a weaker lock mode",
+        () => ({ objectLock: { mode: "GOVERNANCE", days: 365 } }) as const,
+        "COMPLIANCE",
+      ],
+      ["a shorter lock", () => ({ objectLock: { mode: "COMPLIANCE", days: 1 } }) as const, "365"],
+      ["a lost Deny", () => ({ policy: policy(deny("s3:PutObject")) }), "s3:DeleteObject"],
+    ] as const) {
+      it(`need protectData: false for ${title}, and write nothing before [DATA-013]`, async () => {
+        const stored = async () =>
+          JSON.stringify([await retention(), (await s3.getBucketPolicy({ Bucket })).Policy]);
+        const before = await stored();
+        const declared = { ...settings(), lifecycleRules: [] };
+        const failed = await failedResource(bucket.create(adopter(declared)));
+        assertCode(failed, "DataProtected", Bucket, shown, "protectData");
+        assert.doesNotMatch(failed.message, /a-token/);
+        await failedResource(bucket.update(wire(failed.properties), adopter(declared)));
+        assert.equal(await stored(), before);
+        assert.equal((await s3.getBucketLifecycleConfiguration({ Bucket })).Rules?.length, 1);
+
+        const [state, warnings] = await apply(
+          wire(failed.properties),
+          adopter(declared, { protectData: false }),
+        );
+        assert.notEqual(await stored(), before);
+        assert.ok(warnings.includes(shown) && !warnings.includes("a-token"), warnings);
+        assert.ok(JSON.stringify(kept(state)).includes(shown));
+      });
+    }
+
+    it("may extend a policy, whose earlier text is secret in the state", async () => {
+      const { raw } = await bucket.create(
+        adopter({ policy: policy(deny("s3:PutObject"), deny("s3:DeleteObject")) }),
+      );
+      assert.match((await s3.getBucketPolicy({ Bucket })).Policy ?? "", /s3:PutObject/);
+      assert.ok(isSecretOutput(raw["__overwrittenSettings"]));
+      assert.match(JSON.stringify(kept(wire(raw))), /a-token/);
     });
   });
 });

@@ -84,7 +84,11 @@ export class Settings {
 async function readAll(bucket: OpenBucket, fields: readonly SettingField[]): Promise<BucketSettings> {
   let settings = fromWireSettings(BucketSettings.create());
   for (const field of fields) settings = await explained(field, invalid, read(bucket, field, settings));
-  return toWireSettings(settings);
+  const { rules: Rules } = settings.lifecycleRules;
+  return {
+    ...toWireSettings(settings),
+    lifecycleDocument: Rules.length > 0 ? JSON.stringify({ Rules }) : "",
+  };
 }
 
 function invalid(field: SettingField, reason: string): DriverError {
