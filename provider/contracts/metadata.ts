@@ -44,6 +44,8 @@ export interface ExpectedOwners {
   readonly buckets: readonly string[];
   /** True if the call's account must have one of the owners. */
   readonly account: boolean;
+  /** True if the caller's program has not asked for a delete to empty the bucket, whatever the store has recorded. */
+  readonly keepsObjects?: boolean | undefined;
 }
 
 /** A deployment counts as a bucket. */

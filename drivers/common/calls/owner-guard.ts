@@ -37,6 +37,11 @@ export class OwnerGuard {
     return running.run(this, call);
   }
 
+  /** True if the call must not empty a bucket. An earlier resource may have left `emptyOnDelete` on (DATA-013). */
+  get keepsObjects(): boolean {
+    return this.expected?.keepsObjects === true;
+  }
+
   /** True if the call found a bucket in the store. */
   get hasSeenBucket(): boolean {
     return this.#owners.bucket.size > 0;

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { contentsOf, emptyBucket } from "./bucket-contents";
 import type { Backend } from "./backend";
+import { OwnerGuard } from "../../common/calls/owner-guard";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import type { Log } from "../../common/log";
@@ -146,7 +147,7 @@ export class Buckets {
       requireOwner(tags, owner);
       this.#requireRegion(parameters, true);
       // Record the owner if the original create had none.
-      const record = { ...tags, ...ownerTag(tags[TAG.owner] ?? owner) };
+      const record = { ...withoutEmptying(tags), ...ownerTag(tags[TAG.owner] ?? owner) };
       await updateExisting("the bucket", "change its settings", toDriverError, () =>
         this.#change(name, record, tags, settings),
       );
@@ -293,7 +294,7 @@ export class Buckets {
       );
     }
     const user = userIn(tags);
-    if (!emptiesOnDelete(tags)) {
+    if (!emptiesOnDelete(tags) || OwnerGuard.current().keepsObjects) {
       await this.#deleteEmpty(id, user, "remove them, or apply the setting emptyOnDelete, and delete again");
       return undefined;
     }
@@ -361,6 +362,12 @@ export class Buckets {
       return task();
     });
   }
+}
+
+/** A repeated create may come from a later resource, which applies the setting again if it wants it. */
+function withoutEmptying(tags: Tags): Tags {
+  const { [TAG.emptyOnDelete]: setting, ...others } = tags;
+  return setting === "true" ? others : tags;
 }
 
 function notShownYet(): DriverError {

@@ -21,6 +21,14 @@ export function requiredCapabilities(settings: Settings | undefined): Capability
   return [...needed];
 }
 
+/** True if a program asks for the bucket to be emptied before it is deleted. The setting overrides the parameter. */
+export function emptiesOnDelete(bucket: {
+  readonly settings?: Settings;
+  readonly parameters?: Readonly<Record<string, string>>;
+}): boolean {
+  return bucket.settings?.emptyOnDelete ?? bucket.parameters?.["emptyOnDelete"] === "true";
+}
+
 /** Rook's names for the settings, which classes use in their parameters and allow lists. */
 const rookKeys: Partial<Record<SettingField, string>> = {
   lifecycleRules: "bucketLifecycle",

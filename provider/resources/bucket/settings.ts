@@ -252,9 +252,12 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
       name,
       `${drifted.join(", ")} changed in the store. Run pulumi up to apply the program's settings.`,
     );
+    // Copying this value into the state would let a destroy delete the objects.
+    const copied = drifted.filter((field) => field !== "emptyOnDelete" || stored.emptyOnDelete !== true);
     return {
       ...refreshed,
-      settings: drifted.reduce((all, field) => withStoredValue(all, field, stored), settings),
+      ...(copied.length < drifted.length && { __managedSettings: [...managedFields(olds)] }),
+      settings: copied.reduce((all, field) => withStoredValue(all, field, stored), settings),
     };
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) {

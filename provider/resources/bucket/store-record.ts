@@ -1,4 +1,5 @@
 import { storeScope } from "../../driver/call/store-scope";
+import { emptiesOnDelete } from "../../contracts/extension/declared";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
@@ -47,6 +48,7 @@ function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undef
     buckets:
       olds === undefined || bucketId === null ? [] : [[bucketId, isCreated(olds) ? account : undefined]],
     account,
+    ...(olds !== undefined && news === undefined && { keepsObjects: !emptiesOnDelete(olds) }),
   };
 }
 

@@ -46,6 +46,8 @@ export interface Expectation {
   readonly store: ExpectedStore | undefined;
   readonly buckets: readonly (readonly [bucketId: string, Ownership | undefined])[];
   readonly account: Ownership | undefined;
+  /** A delete must not empty the bucket. */
+  readonly keepsObjects?: boolean;
 }
 
 /**
@@ -100,7 +102,7 @@ export function withStoreRecord<Inputs extends OwnedResource, Outputs extends St
   };
 }
 
-function scopeOf({ store, buckets, account }: Expectation): StoreScope {
+function scopeOf({ store, buckets, account, keepsObjects }: Expectation): StoreScope {
   const checked = [account, ...buckets.map(([, ownership]) => ownership)].filter((one) => one !== undefined);
   const ownersAreComplete = checked.every(({ isComplete }) => isComplete);
   const accepted = ownersAreComplete ? [] : (process.env[acceptOwnerVariable]?.split(",") ?? []);
@@ -110,6 +112,7 @@ function scopeOf({ store, buckets, account }: Expectation): StoreScope {
       owners: [...new Set([...checked.flatMap(({ owners }) => owners), ...accepted])],
       buckets: buckets.flatMap(([id, ownership]) => (ownership === undefined ? [] : [id])),
       account: account !== undefined,
+      keepsObjects,
     },
     ownersAreComplete,
   };

@@ -194,4 +194,42 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
       assert.match(JSON.stringify(kept(wire(raw))), /a-token/);
     });
   });
+
+  describe("emptyOnDelete that the program does not declare", () => {
+    const deleted = { deletionPolicy: "Delete" };
+
+    async function assertKeepsObjects(deleting: () => Promise<unknown>): Promise<void> {
+      await s3.putObject({ Bucket, Key: "photo", Body: "data" });
+      beginRun();
+      await assert.rejects(deleting(), /not empty/);
+      assert.equal((await s3.listObjectsV2({ Bucket })).KeyCount, 1);
+    }
+
+    it("deletes nothing for a later resource of the bucket, or for another caller [DATA-013]", async () => {
+      const [earlier] = await apply(undefined, owner({ emptyOnDelete: true }));
+      beginRun();
+      await bucket.delete(earlier);
+      beginRun();
+      const [later] = await apply(undefined, owner(undefined, deleted));
+      await assertKeepsObjects(() => bucket.delete(later));
+      await assertKeepsObjects(() => server.client.delete(Bucket));
+    });
+
+    it("deletes nothing if the state has lost the update that wrote it [DATA-013]", async () => {
+      const [state] = await apply(undefined, owner(undefined, deleted));
+      await apply(state, owner({ emptyOnDelete: true }, deleted));
+      await assertKeepsObjects(() => bucket.delete(state));
+    });
+
+    it("deletes nothing after a refresh has found it, and is turned off by the next update", async () => {
+      const program = owner({ emptyOnDelete: false }, deleted);
+      const [state] = await apply(undefined, program);
+      await apply(state, owner({ emptyOnDelete: true }, deleted));
+      let refreshed = state;
+      const warnings = await printed(async () => (refreshed = (await bucket.read(state)).outputs));
+      assert.match(warnings.join(), /emptyOnDelete changed/);
+      assert.equal(await hasChanges(refreshed, program), true);
+      await assertKeepsObjects(() => bucket.delete(refreshed));
+    });
+  });
 });
