@@ -23,11 +23,18 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    */
   secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * With `driver`: the rights of the key, `ro`, `wo` or `rw`. A change replaces the key.
+   * With `driver`: the rights of the key, `ro`, `wo` or `rw`. A change replaces the key. `ro` and `wo` require a
+   * driver with the extension service, such as `cosi-driver-s3`.
    *
    * @default "rw"
    */
   accessMode?: pulumi.Input<AccessMode>;
+  /**
+   * With `driver`: driver-specific parameters of the key. A change replaces it.
+   *
+   * @default the driver's defaults
+   */
+  accessParameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
    * When to rotate the key. The old one is revoked after the Secret and its workloads are updated. Not with
    * `storageClassName`.

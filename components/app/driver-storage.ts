@@ -1,7 +1,11 @@
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { accessModes, type AccessMode } from "../../provider/contracts/contract";
-import { BucketAccess, type AdditionalBucket } from "../../provider/resources/bucket-access/bucket-access";
+import {
+  BucketAccess,
+  type AdditionalBucket,
+  type BucketAccessArgs,
+} from "../../provider/resources/bucket-access/bucket-access";
 import { Bucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
@@ -49,7 +53,7 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
     {
       bucket,
       protocol: "S3",
-      ...(args.accessMode === undefined ? {} : { parameters: modeParameters(scope, args.accessMode) }),
+      ...accessParameters(scope, args),
       ...(additionalBuckets.length === 0 ? {} : { additionalBuckets }),
       // `verifyCredentials` connects as the workload does.
       ...select(args, ["rotation", "region", "endpointOverride", "caBundle", "pathStyle"]),
@@ -69,12 +73,21 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
   };
 }
 
-/** The default is not sent, so that writing it out keeps the key. */
-function modeParameters(scope: AppScope, mode: pulumi.Input<AccessMode>) {
-  return validateInput<AccessMode | undefined, Record<string, string>>(scope, mode, (given) => {
-    const accessMode = oneOf("accessMode", given ?? "rw", accessModes);
-    return accessMode === "rw" ? {} : { accessMode };
-  });
+/** The default mode is not sent, so that writing it out keeps the key. */
+function accessParameters(scope: AppScope, args: GrantArgs): Pick<BucketAccessArgs, "parameters"> {
+  if (args.accessMode === undefined && args.accessParameters === undefined) return {};
+  type Parameters = Record<string, string>;
+  const parameters = validateInput<[AccessMode | undefined, Parameters | undefined], Parameters>(
+    scope,
+    [args.accessMode, args.accessParameters],
+    ([mode, given]) => {
+      if (given?.["accessMode"] !== undefined)
+        throw new ProblemError("accessParameters has the key accessMode. Use the accessMode input instead.");
+      const accessMode = oneOf("accessMode", mode ?? "rw", accessModes);
+      return { ...given, ...(accessMode === "rw" ? {} : { accessMode }) };
+    },
+  );
+  return { parameters };
 }
 
 function additionalBucket(entry: AdditionalAppBucket, index: number): AdditionalBucket {

@@ -59,6 +59,7 @@ const setByClass: Limit = { sources: ["driver"], reason: "the class sets it" };
 /** The arguments that only some sources provide. */
 const limits: Readonly<Partial<Record<keyof AppBucketArgs | keyof AppBucketAccessArgs, Limit>>> = {
   accessMode: setByClass,
+  accessParameters: setByClass,
   deletionPolicy: setByClass,
   parameters: setByClass,
   settings: { sources: ["driver"], reason: "the controller does not apply settings" },

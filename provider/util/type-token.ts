@@ -29,3 +29,8 @@ export function splitUrn(urn: string): [type: string, name: string] {
 export function isAppBucketUrn(urn: unknown): urn is string {
   return typeof urn === "string" && /(^|\$|::)cosi:index:AppBucket::/.test(urn);
 }
+
+/** Like {@link isAppBucketUrn}, for an `AppBucketAccess`. */
+export function isAppAccessUrn(urn: unknown): urn is string {
+  return typeof urn === "string" && /(^|\$|::)cosi:index:AppBucketAccess::/.test(urn);
+}

@@ -1,3 +1,4 @@
+import { promisesAccessMode } from "./access-mode";
 import { status } from "@grpc/grpc-js";
 import type { CallResult, CallTarget, GrantedAccess } from "../../contracts/contract";
 import { UnusableCredentialsError } from "../../contracts/credentials/reader";
@@ -40,7 +41,7 @@ export async function grantAccess(
   earlierAttempt: boolean,
   lifecycle?: AccessLifecycle,
 ): Promise<KnownAccount> {
-  await requireAdditionalBucketSupport(ctx, inputs).catch((error: unknown) => {
+  await requireExtensionSupport(ctx, inputs).catch((error: unknown) => {
     throw earlierAttempt ? failedAccess(inputs, null, errorText(error), error) : error;
   });
   const reply = await sendGrant(ctx, inputs, earlierAttempt, lifecycle);
@@ -65,9 +66,12 @@ export async function grantAccess(
   }
 }
 
-export async function requireAdditionalBucketSupport(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
-  if (inputs.additionalBuckets === undefined) return;
-  await requireCapabilities(ctx, inputs.driver, callTarget(ctx, inputs), ["additionalBuckets"]);
+export async function requireExtensionSupport(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
+  const needed = [
+    ...(inputs.additionalBuckets === undefined ? [] : (["additionalBuckets"] as const)),
+    ...(promisesAccessMode(inputs) ? (["accessMode"] as const) : []),
+  ];
+  await requireCapabilities(ctx, inputs.driver, callTarget(ctx, inputs), needed);
 }
 
 /** Replaces the account's whole list of additional buckets. The key does not change. */

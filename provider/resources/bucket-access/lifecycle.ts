@@ -21,7 +21,7 @@ import {
   revokeAccess,
   warnOfEarlierGrant,
   type RevocableAccount,
-  requireAdditionalBucketSupport,
+  requireExtensionSupport,
   setAdditionalBuckets,
 } from "./calls";
 import { adopted, adoptedAccount, retainedAccount } from "./existing-account";
@@ -147,7 +147,7 @@ async function updateAdditionalBuckets(
 ): Promise<void> {
   const additionalBuckets = inputs.additionalBuckets ?? olds.additionalBuckets;
   if (additionalBuckets === undefined) return;
-  await requireAdditionalBucketSupport(ctx, inputs);
+  await requireExtensionSupport(ctx, inputs);
   try {
     await setAdditionalBuckets(ctx, inputs, account.accountId);
   } catch (error) {

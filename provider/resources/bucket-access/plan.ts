@@ -34,6 +34,7 @@ import type { RecordedRotation, Rotation } from "../../run/rotations";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
+import { checkAccessMode } from "./access-mode";
 import { checkAdditionalBuckets } from "./additional-buckets";
 import { classInputs, warnOfClassDrift } from "./class-drift";
 import { secretOptionNames, validateSecretOptions } from "./secret-data";
@@ -115,6 +116,7 @@ export function check(
     authenticationType: normalizeAuthenticationType(news.authenticationType),
   });
   checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
+  checkAccessMode(ctx, failures, inputs);
   checkSecretOptions(failures, inputs);
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
   recordRevokePolicy(ctx, olds, inputs);

@@ -37,7 +37,7 @@ import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
 import { planReplacement, validateReplacement } from "./replacement";
 import { warnOfClassPolicy, warnOfSharedId } from "./retention";
-import { describeResource } from "../../util/type-token";
+import { describeResource, isAppBucketUrn } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { decideDeletion } from "../../util/deletion-decision";
@@ -104,12 +104,13 @@ export function check(
   if (inputs.existingBucketId !== undefined && news.name !== undefined && objects === undefined) {
     failures.add("name", `cannot be combined with ${existingId}. Remove one of them.`);
   }
-  failures.validate("name", news.name, (value) => nameProblem(value, inputs.driver));
+  const nameInput = isAppBucketUrn(news.parent) ? "bucketName" : "name";
+  failures.validate(nameInput, news.name, (value) => nameProblem(value, inputs.driver));
   inputs.name =
     inputs.existingBucketId ?? requestedName(olds, inputs) ?? olds.name ?? computeBucketName(inputs);
   keepOriginOfName(olds, inputs, news.name);
   if (nameIsSecret === true && olds.name !== inputs.name) {
-    const property = news.name === undefined ? existingId : "name";
+    const property = news.name === undefined ? existingId : nameInput;
     warnOfPlainId(ctx, object, news.logicalName, property);
   }
   if (withAccount) recordRevokePolicy(ctx, olds, inputs);
@@ -128,7 +129,7 @@ export function check(
     const { driver, name } = inputs;
     // Two resources with one name would get the same bucket.
     const problem = duplicateNameProblem(ctx.buckets, object, { driver, name, resource: news });
-    if (problem !== undefined) failures.add("name", problem, "DuplicateName");
+    if (problem !== undefined) failures.add(nameInput, problem, "DuplicateName");
     // The stored logical name survives an alias until the resource is replaced.
     ctx.buckets.declare(ownedBucket({ ...inputs, name }, null), resource, kept);
   } else {

@@ -14,6 +14,9 @@ import type { DriverInputs, DriverOutputs } from "./state";
 
 const recheckVariable = "PULUMI_COSI_RECHECK_CAPABILITIES";
 
+/** COSI has no access modes. The extension defines them together with additional buckets. */
+type Feature = Capability | "accessMode";
+
 /** Comma-separated, and absent if unknown. Previews hide the name. */
 type Outputs = DriverOutputs & { __capabilities?: string };
 
@@ -51,7 +54,7 @@ export function withCapabilities(
 export function recordedUnsupported(
   ctx: RunContext,
   driver: DriverReference,
-  needed: readonly Capability[],
+  needed: readonly Feature[],
 ): string | undefined {
   const recorded = ctx.recordedCapabilities.get(driver.seed);
   const problem = recorded && describeUnsupported(driver, recorded, needed);
@@ -63,7 +66,7 @@ export async function requireCapabilities(
   ctx: RunContext,
   driver: DriverReference,
   target: CallTarget,
-  needed: readonly Capability[],
+  needed: readonly Feature[],
 ): Promise<void> {
   if (needed.length === 0) return;
   const connection = connect(ctx, driver);
@@ -88,9 +91,11 @@ export async function requireCapabilities(
 function describeUnsupported(
   { driverName }: DriverReference,
   supported: readonly string[],
-  needed: readonly Capability[],
+  needed: readonly Feature[],
 ): string | undefined {
-  const missing = needed.filter((name) => !supported.includes(name));
+  const missing = needed.filter(
+    (name) => !supported.includes(name === "accessMode" ? "additionalBuckets" : name),
+  );
   if (missing.length === 0) return undefined;
   const reason =
     supported.length === 0 ? ", because it does not serve the pulumi-cosi extension" : " on this store";

@@ -119,6 +119,17 @@ describe("AppBucket", () => {
     }
   });
 
+  it("adds the mode to the driver's own access parameters", async () => {
+    const access = { accessMode: "wo", accessParameters: { tenant: "a" } } as const;
+    const registered = await declare(
+      () => new cosi.AppBucket("photos", { namespace, driver: newDriver(), ...access }),
+    );
+    assert.deepEqual(only(registered, "BucketAccess").inputs["parameters"], {
+      tenant: "a",
+      accessMode: "wo",
+    });
+  });
+
   const setByClass = { accessMode: "ro", deletionPolicy: "Retain", settings: {}, existingBucketId: "old" };
   const unsupported = {
     driver: { bucketAccessClassName: "keys", timeoutSeconds: 5 },
