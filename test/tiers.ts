@@ -21,6 +21,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
   ],
   "test:full": [
     // They need Go.
+    "integration/controller/real-operator",
     "integration/independent/caller",
     "integration/independent/driver-s3",
     // Exhaustive fault matrices and conformance runs.

@@ -54,7 +54,7 @@ async function main(args: readonly string[]): Promise<void> {
   if (!args.every((arg) => /^[1-9]\d*$/.test(arg)))
     throw new Error("Usage: npm run bench:controller -- [claims ...]");
   // On SeaweedFS, grants time out at about 100 accounts, and the stand-in does not retry.
-  const env = await startControllerEnvironment("garage");
+  const env = await startControllerEnvironment({ storeName: "garage" });
   try {
     console.log("| claims | up | last Secret to exit | API requests | per claim |\n|--:|--:|--:|--:|--:|");
     for (const [index, claims] of (args.length === 0 ? [1, 10, 100] : args.map(Number)).entries()) {

@@ -1,7 +1,10 @@
 import { resourceTypes } from "../../provider/models/descriptors";
+import { takeoverRisk } from "../../provider/resources/controller/object-bucket-risks";
 import { canonical } from "../../provider/util/values";
+import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { containsHidden, hiddenOrValue } from "./values";
+import { describeStep, driverOf } from "./resources";
+import { containsHidden, hiddenOrValue, isHidden } from "./values";
 
 /** True for a controller-mode claim or access. */
 export function isControlled({ type }: Pick<PlannedStep, "type">): boolean {
@@ -46,6 +49,28 @@ export function normalizeState(type: string, state: PlannedState, observed = sta
       objects: { claim: { namespace: inputs["namespace"] }, secretName: first(controlled.secretName) },
     },
   };
+}
+
+/** Reports the new ObjectBucketClaims that would take over an existing bucket of their name. */
+export function takeoverFindings(steps: readonly PlannedStep[]): Finding[] {
+  return steps.flatMap((step): Finding[] => {
+    const { op, urn, after } = step;
+    if (!isControlled(step) || after === undefined || (op !== "create" && op !== "replace")) return [];
+    const what = takeoverRisk(after.inputs, isHidden);
+    if (what === undefined) return [];
+    const bucketName = hiddenOrValue(after.inputs, "spec.bucketName");
+    return [
+      {
+        category: "protection-lowered",
+        resource: describeStep(step),
+        urn,
+        driver: driverOf(after),
+        object: typeof bucketName === "string" && !isHidden(bucketName) ? bucketName : step.name,
+        what,
+        why: "bucketName is set, and a bucket from outside Kubernetes cannot be detected",
+      },
+    ];
+  });
 }
 
 /** A resource that is renamed without an alias keeps its object, so its create and delete amount to an update. */

@@ -1,4 +1,4 @@
-import { normalizeSteps } from "./controller";
+import { normalizeSteps, takeoverFindings } from "./controller";
 import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
 import { categories, type Finding } from "./finding";
@@ -24,6 +24,7 @@ export function review(planned: readonly PlannedStep[]): Review {
   const found = [
     ...dataFindings(steps),
     ...protectionFindings(steps),
+    ...takeoverFindings(steps),
     ...wideningFindings(steps),
     ...parameterFindings(steps),
     ...settingsFindings(steps),

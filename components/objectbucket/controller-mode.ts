@@ -57,6 +57,10 @@ const supported = [
   ...secretOptionNames,
 ];
 
+const noRegion =
+  "The operator publishes no region, so extraKeys and secretLayouts have none, and many S3 clients fail. " +
+  'Set region, for example to "us-east-1".';
+
 /** Declares the claim, and a Secret or ConfigMap of our own if the operator's would have to be edited. */
 export function controlledClaim(
   scope: ObjectScope,
@@ -82,6 +86,11 @@ export function controlledClaim(
     },
     parseConnection,
   );
+  if (anySet(extraKeys.secret, extraKeys.configMap, args.secretLayouts)) {
+    connection.region.apply(async (region) => {
+      if (region === "") await pulumi.log.warn(noRegion, parent);
+    });
+  }
   const keys = claim.credentials.apply((known) => ({
     accessKeyId: known.accessKeyId ?? "",
     secretAccessKey: known.accessSecretKey ?? "",
@@ -181,6 +190,7 @@ function declareClaim(
         additionalConfig,
       },
       protectData: args.protectData,
+      classPolicy: storageClass?.reclaimPolicy,
       workloadSecretName: args.secretName,
       workloadConfigMapName: args.configMapName,
     },

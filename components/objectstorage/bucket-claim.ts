@@ -108,6 +108,13 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs, ModeArgs, Co
    * @default "v0.2.2"
    */
   bucketNameFormat?: BucketNameFormat;
+  /**
+   * Controller mode: repairs a claim that COSI v0.2.2 leaves unready although its bucket exists, by temporarily
+   * setting `spec.existingBucketName` to the claim's own Bucket.
+   *
+   * @default true
+   */
+  repairStatus?: boolean;
 }
 
 /**
@@ -164,7 +171,7 @@ export class BucketClaim extends ComponentResource {
       );
       rejectWithSource(args, argument, ["deletionPolicy", "settings"]);
       requireSameMode(this.mode, argument, args.bucketClass ?? args.existingBucket);
-      if (this.mode === "direct") rejectInMode("direct", args, ["adopt", "timeoutSeconds"]);
+      if (this.mode === "direct") rejectInMode("direct", args, ["adopt", "timeoutSeconds", "repairStatus"]);
     });
     this.namespace = requiredInput(scope, "namespace", args.namespace);
     const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);

@@ -33,6 +33,7 @@ export function controlledClaim(
       "existingBucketName",
       "protocols",
       "protectData",
+      "repairStatus",
     ]);
   });
   const existing = args.existingBucket?.bucketName ?? args.existingBucketName;
@@ -49,6 +50,7 @@ export function controlledClaim(
       ...controlledInputs(scope, args, namespace),
       spec: { ...source, protocols },
       protectData: args.protectData,
+      repairStatus: args.repairStatus,
     },
     controlledOptions(scope, NameGuard.__pulumiType, args.bucketClass ?? args.existingBucket),
   );
@@ -100,6 +102,7 @@ export function controlledAccess(
     {
       ...controlledInputs(scope, args, namespace),
       claimUid: claim.id,
+      repairStatus: claim.repairStatusInput,
       spec: {
         bucketClaimName: claim.name,
         bucketAccessClassName:

@@ -227,20 +227,23 @@ export class KubernetesClient {
   /**
    * Yields the current state of one object and then each change, with `undefined` while it does not exist. Ends when
    * the server closes or expires the watch, and throws after `timeoutMs`.
+   *
+   * @param since Yields the changes after this `resourceVersion` instead.
    */
   async *watch(
     kind: KubernetesKind,
     reference: ObjectReference,
     timeoutMs: number,
+    since?: string,
   ): AsyncIterable<KubernetesObject | undefined> {
     const fieldSelector = `metadata.name=${reference.name}`;
-    const list = await this.#listPage(kind, reference.namespace ?? undefined, { fieldSelector });
-    yield list && itemsOf(list).map(asObject)[0];
-    const query = {
-      fieldSelector,
-      watch: "true",
-      resourceVersion: stringAt(list, "metadata", "resourceVersion") ?? "",
-    };
+    let resourceVersion = since;
+    if (resourceVersion === undefined) {
+      const list = await this.#listPage(kind, reference.namespace ?? undefined, { fieldSelector });
+      yield list && itemsOf(list).map(asObject)[0];
+      resourceVersion = stringAt(list, "metadata", "resourceVersion") ?? "";
+    }
+    const query = { fieldSelector, watch: "true", resourceVersion };
     const path = listPath(kind, reference.namespace);
     for await (const event of this.#transport.stream(
       { method: "GET", path, query, about: { verb: "watch", kind, reference } },

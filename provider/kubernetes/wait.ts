@@ -12,6 +12,7 @@ const maxWatchMs = 60_000;
  *
  * @param done Receives `undefined` while the object does not exist.
  * @param deadline In milliseconds since the epoch.
+ * @param since A `resourceVersion` of the object. `done` then receives every later change, unless the watch breaks off.
  * @returns The last state of the object. After the deadline, it may not satisfy `done`.
  */
 export async function waitForObject(
@@ -20,15 +21,18 @@ export async function waitForObject(
   reference: ObjectReference,
   done: (object: KubernetesObject | undefined) => boolean,
   deadline: number,
+  since?: string,
 ): Promise<KubernetesObject | undefined> {
   let mayWatch = true;
-  for (;;) {
-    const current = await client.get(kind, reference);
-    const remaining = Math.ceil(deadline - Date.now());
-    if (done(current) || remaining <= 0) return current;
+  for (let version = since; ; version = undefined) {
+    if (version === undefined) {
+      const current = await client.get(kind, reference);
+      if (done(current) || Date.now() >= deadline) return current;
+    }
     if (mayWatch) {
+      const timeoutMs = Math.min(Math.max(1, Math.ceil(deadline - Date.now())), maxWatchMs);
       try {
-        for await (const object of client.watch(kind, reference, Math.min(remaining, maxWatchMs))) {
+        for await (const object of client.watch(kind, reference, timeoutMs, version)) {
           if (done(object)) return object;
         }
       } catch (error) {
@@ -37,6 +41,6 @@ export async function waitForObject(
         mayWatch = !error.forbidden;
       }
     }
-    await pause(Math.max(0, Math.min(retryMs, deadline - Date.now())));
+    if (version === undefined) await pause(Math.max(0, Math.min(retryMs, deadline - Date.now())));
   }
 }

@@ -19,6 +19,8 @@ export class ControllerObjects {
     string,
     { claimUid?: string; workloadSecretName?: string; credentials?: Credentials }
   >();
+  /** The ObjectBucketClaims that this run creates with an explicit bucket name, by cluster and that name. */
+  readonly requestedBuckets = new Map<string, readonly { holder: string; storageClassName: string }[]>();
   /** Checks that must pass before a replacement deletes an object or its accesses, by UID. */
   readonly preconditions = new Map<string, () => Promise<unknown>>();
 }

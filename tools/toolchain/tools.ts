@@ -207,6 +207,14 @@ export const tools = {
     release: noRelease,
     go: { module: "recording-driver", package: "./cmd/cosi-recorder-v0.1", ldflags: "-s -w", minutes: 1 },
   },
+  // The ObjectBucketClaim controller that Rook and NooBaa embed. The version is the date of its commit.
+  "bucket-operator": {
+    name: "bucket-operator",
+    version: "2022-11-22",
+    user: { kind: "own" },
+    release: noRelease,
+    go: { module: "bucket-operator", package: ".", ldflags: "-s -w", minutes: 3 },
+  },
 } as const satisfies Record<string, Tool>;
 
 /** The name of one of {@link tools}. */

@@ -13,12 +13,14 @@ import {
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { CosiError } from "../../util/errors";
-import { statusRace } from "./bucket-claim";
+import { ClaimRepair, isBucketReady, repairAdvice } from "./claim-repair";
 import { ifAllowed, type ControlledKind } from "./kind";
 import { controlledProvider } from "./lifecycle";
 import type { Provisioned } from "./state";
 
 const secretName = (access: KubernetesObject) => stringAt(access, "spec", "credentialsSecretName") ?? "";
+
+const isGranted = (access: KubernetesObject) => fieldAt(access, "status", "accessGranted") === true;
 
 const model: ControlledKind = {
   kind: bucketAccessKind,
@@ -29,7 +31,7 @@ const model: ControlledKind = {
   generated: (access) => [
     { kind: secretKind, namespace: access.metadata.namespace, name: secretName(access) },
   ],
-  isReady: (access) => fieldAt(access, "status", "accessGranted") === true,
+  isReady: isGranted,
 
   read: ({ object, generated: [secret] }) => ({
     ...parseBucketInfo(secretName(object), secret && decoded(secretFormat, secret)["BucketInfo"]),
@@ -38,7 +40,7 @@ const model: ControlledKind = {
     secretName: secretName(object),
   }),
 
-  async beforeCreate(client, access, accessClass) {
+  async beforeCreate({ client, warnings }, access, accessClass) {
     if (accessClass === undefined) return;
     const prefix = `${describe(bucketAccessKind, access.metadata)}: ${describe(bucketAccessClassKind, accessClass.metadata)}`;
     if (
@@ -48,7 +50,15 @@ const model: ControlledKind = {
       throw new CosiError("InvalidArgument", `${prefix} uses IAM authentication. Set serviceAccountName.`);
     }
     const name = stringAt(await getClaim(client, access), "status", "bucketName");
-    const bucket = name === null ? null : await ifAllowed(client.get(bucketKind, { name }));
+    const bucket = name === null ? undefined : await ifAllowed(client.get(bucketKind, { name }));
+    if (bucket === null) {
+      warnings.skipped({
+        check: `that ${describe(bucketAccessClassKind, accessClass.metadata)} has the bucket's driver`,
+        needs: ["get", bucketKind],
+        risk: "With another driver, the access fails only after timeoutSeconds.",
+        isGeneral: true,
+      });
+    }
     const bucketDriver = stringAt(bucket, "spec", "driverName");
     const classDriver = stringAt(accessClass, "driverName") ?? "";
     if (bucketDriver === null || sameDriverName(bucketDriver, classDriver)) return;
@@ -58,17 +68,24 @@ const model: ControlledKind = {
     );
   },
 
+  // The controller can overwrite the status of a claim that was already ready, and the sidecar then grants nothing.
+  repair(operation, access, { namespace, claimUid: uid = "", repairStatus }) {
+    if (repairStatus === false) return undefined;
+    const name = stringAt(access, "spec", "bucketClaimName") ?? "";
+    return new ClaimRepair(operation, { claim: { namespace, name, uid }, wasReady: true, isEnabled: true });
+  },
+
   async likelyCause({ object, generated: [secret] }, client) {
     const claim = await getClaim(client, object);
     if (claim === undefined) {
       return "the claim was deleted before its access. Revoke the account at the store, then remove the finalizers of the access and its Secret.";
     }
-    if (secret === undefined && model.isReady(object)) {
+    if (secret === undefined && isGranted(object)) {
       return `Secret ${secretName(object)} was deleted. The sidecar neither recreates it nor deletes the access without it. Create an empty Secret with that name, then replace or delete the access.`;
     }
     const action = object.metadata.deletionTimestamp === undefined ? "grant" : "revoke";
     // The claim was ready when the access was created.
-    if (action === "grant" && fieldAt(claim, "status", "bucketReady") !== true) return statusRace(claim);
+    if (action === "grant" && !isBucketReady(claim)) return repairAdvice(claim);
     return `the driver cannot ${action} the access, or its sidecar is not running.`;
   },
 };

@@ -1,30 +1,47 @@
-import { fieldAt, stringAt } from "../../kubernetes/fields";
+import { stringAt } from "../../kubernetes/fields";
 import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
 import {
   bucketAccessKind,
   bucketClaimKind,
   bucketClassKind,
   bucketKind,
+  finalizers,
 } from "../../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { observedPolicy } from "../../util/deletion-decision";
 import { CosiError } from "../../util/errors";
+import {
+  ClaimRepair,
+  hasControllerFinalizer,
+  hasUnfinishedRepair,
+  isBucketReady,
+  repairAdvice,
+  staticBucketName,
+} from "./claim-repair";
 import { ifAllowed, type ControlledKind } from "./kind";
 import { controlledProvider } from "./lifecycle";
 
-const isReady = (object: KubernetesObject | undefined) => fieldAt(object, "status", "bucketReady") === true;
 const bucketName = (claim: KubernetesObject) => stringAt(claim, "status", "bucketName");
 
 const model: ControlledKind = {
   kind: bucketClaimKind,
-  bucket: { kind: bucketKind, policyField: "deletionPolicy", name: bucketName, isReady },
+  bucket: {
+    kind: bucketKind,
+    name: bucketName,
+    isReady: isBucketReady,
+    // The class does not count: its policy may have changed since the Bucket was created.
+    policies: ({ bucket }) => [observedPolicy(stringAt(bucket, "spec", "deletionPolicy"))],
+  },
   generated: () => [],
-  isReady: (claim) => isReady(claim) && bucketName(claim) !== null,
+  // Deleting a claim without the finalizer leaks its bucket. An adopted claim is never deleted.
+  isReady: (claim, { ready, adopted }) =>
+    isBucketReady(claim) && bucketName(claim) !== null && (ready || adopted || hasControllerFinalizer(claim)),
 
-  source({ spec }) {
-    const name = stringAt(spec, "existingBucketName");
+  source(claim) {
+    const name = staticBucketName(claim);
     return name === null
-      ? { kind: bucketClassKind, name: stringAt(spec, "bucketClassName") ?? "" }
+      ? { kind: bucketClassKind, name: stringAt(claim, "spec", "bucketClassName") ?? "" }
       : { kind: bucketKind, name };
   },
 
@@ -38,8 +55,17 @@ const model: ControlledKind = {
   },
 
   // The controller rebinds any Bucket that a claim names, and later deletes it with that claim.
-  beforeCreate(_client, { metadata, spec }, bucket) {
-    if (bucket === undefined || stringAt(spec, "existingBucketName") === null) return;
+  beforeCreate({ warnings }, { metadata, spec }, bucket) {
+    const existing = stringAt(spec, "existingBucketName");
+    if (existing === null) return;
+    if (bucket === undefined) {
+      warnings.skipped({
+        check: `that Bucket ${existing} is unbound and has the policy Retain`,
+        needs: ["get", bucketKind],
+        risk: "The controller takes it from any other claim, and under the policy Delete deletes its data with this claim.",
+      });
+      return;
+    }
     const name = stringAt(bucket, "spec", "bucketClaim", "name");
     const bound =
       name === null
@@ -57,42 +83,67 @@ const model: ControlledKind = {
     }
   },
 
+  repair: (operation, { metadata: { name } }, { namespace, uid, ready, repairStatus }) =>
+    new ClaimRepair(operation, {
+      claim: { namespace, name, uid },
+      wasReady: ready,
+      isEnabled: repairStatus !== false,
+    }),
+
+  inspect: ({ object }) => (hasUnfinishedRepair(object) ? ["the repair of its status is unfinished"] : []),
+
   // Without the claim, the sidecar cannot revoke the remaining accesses.
-  async beforeDelete(client, { metadata }) {
+  async beforeDelete({ client, warnings }, { object }) {
+    const { metadata } = object;
     const accesses = await ifAllowed(
       client.list(bucketAccessKind, {
         namespace: metadata.namespace ?? "",
         fields: [["spec", "bucketClaimName"]],
       }),
     );
+    if (accesses === null) {
+      warnings.skipped({
+        check: "that no BucketAccess still uses a deleted claim",
+        needs: ["list", bucketAccessKind],
+        risk: "The key of such an access can no longer be revoked.",
+        isGeneral: true,
+      });
+    }
     const users = (accesses ?? []).filter(({ spec }) => stringAt(spec, "bucketClaimName") === metadata.name);
-    if (users.length === 0) return;
-    throw new CosiError(
-      "ObjectConflict",
-      `${describe(bucketClaimKind, metadata)} is still used by BucketAccess ${users.map((access) => access.metadata.name).join(", ")}. Delete these first.`,
-    );
+    if (users.length > 0) {
+      throw new CosiError(
+        "ObjectConflict",
+        `${describe(bucketClaimKind, metadata)} is still used by BucketAccess ${users.map((access) => access.metadata.name).join(", ")}. Delete these first.`,
+      );
+    }
+    const name = bucketName(object);
+    if (name !== null && !hasControllerFinalizer(object))
+      warnings.warn(`the claim lacks the controller's finalizer, so Bucket ${name} and its data remain.`);
+    return undefined;
   },
 
   likelyCause({ object, bucket }) {
-    if (object.metadata.deletionTimestamp !== undefined) {
+    const { namespace = "", name, deletionTimestamp } = object.metadata;
+    if (deletionTimestamp !== undefined) {
       return "the driver cannot delete the bucket (it may not be empty), or the controller or sidecar is not running.";
     }
     if (bucketName(object) === null)
       return "no COSI controller has processed the claim. Check that it is running and that the class exists.";
-    const race = statusRace(object);
-    if (isReady(bucket)) return `the Bucket is ready, but ${race}`;
+    if (isBucketReady(object) && !hasControllerFinalizer(object)) {
+      return (
+        "the controller has not added its finalizer, without which deleting the claim leaks the bucket. Add it with: " +
+        `kubectl patch bucketclaim ${name} -n ${namespace} --type=merge -p '{"metadata":{"finalizers":["${finalizers.claim}"]}}'`
+      );
+    }
+    if (hasUnfinishedRepair(object))
+      return "the controller overwrote the claim's status and has not processed the repair. Check that it is running.";
+    if (isBucketReady(bucket)) return `the Bucket is ready, but ${repairAdvice(object)}`;
     const failure = "the driver cannot create the bucket, or its sidecar is not running.";
-    return bucket === undefined ? `${failure} If an administrator finds the Bucket ready, ${race}` : failure;
+    return bucket === null
+      ? `${failure} You may not get buckets. If an administrator finds the Bucket ready, ${repairAdvice(object)}`
+      : failure;
   },
 };
-
-/** In v0.2.2 the controller races with the sidecar, and neither corrects the status later. */
-export function statusRace({ metadata: { namespace = "", name } }: KubernetesObject): string {
-  return (
-    "the controller overwrote the claim's status. Repair it with: " +
-    `kubectl patch bucketclaim ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"bucketReady":true}}'`
-  );
-}
 
 export function createProvider(ctx: RunContext) {
   return controlledProvider(ctx, model);

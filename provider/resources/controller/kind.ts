@@ -6,9 +6,11 @@ import {
   type KubernetesObject,
   type ObjectReference,
 } from "../../kubernetes/object";
+import type { RunContext } from "../../run/context";
+import type { ObservedPolicy } from "../../util/deletion-decision";
 import { CosiError } from "../../util/errors";
-import type { Logger } from "../../util/logger";
-import type { Provisioned } from "./state";
+import type { ControlledInputs, ControlledOutputs, Provisioned } from "./state";
+import type { Warnings } from "./warnings";
 
 export interface RelatedObject extends ObjectReference {
   readonly kind: KubernetesKind;
@@ -19,36 +21,81 @@ export interface Observation {
   readonly object: KubernetesObject;
   /** In the order of {@link ControlledKind.generated}. */
   readonly generated: readonly (KubernetesObject | undefined)[];
-  /** `undefined` if it is missing or may not be read. */
-  readonly bucket: KubernetesObject | undefined;
+  /** `undefined` if it is missing, `null` if it may not be read. */
+  readonly bucket: KubernetesObject | undefined | null;
+  /** Like `bucket`. Read only if {@link ControlledBucket.followsClass} is set. */
+  readonly source: KubernetesObject | undefined | null;
+}
+
+/** One operation on one object. */
+export interface Operation {
+  readonly ctx: RunContext;
+  readonly client: KubernetesClient;
+  readonly warnings: Warnings;
+  /** When all waits of the operation end, in milliseconds since the epoch. */
+  readonly deadline: number;
+}
+
+/** The cluster-scoped object that represents a claim's bucket. */
+export interface ControlledBucket {
+  readonly kind: KubernetesKind;
+  /** The class affects the bucket even after its creation. */
+  readonly followsClass?: true;
+  name(claim: KubernetesObject): string | null;
+  /** True if the controller has applied the claim's spec. */
+  isReady(bucket: KubernetesObject, claim: KubernetesObject): boolean;
+  /** The policies that decide whether the controller deletes the data. */
+  policies(observation: Observation): ObservedPolicy[];
+}
+
+/** Helps the controller while an operation waits for it. */
+export interface Repair {
+  /** Receives every observed version of the awaited object. */
+  notice(live: KubernetesObject): void;
+  /** Completes the repair after a successful wait. */
+  finish(): Promise<void>;
+  /** Ends all background work. */
+  stop(): Promise<void>;
 }
 
 /** The parts of controller mode that differ by kind. */
 export interface ControlledKind {
   readonly kind: KubernetesKind;
-  /** For a claim: the cluster-scoped object that represents its bucket. */
-  readonly bucket?: {
-    readonly kind: KubernetesKind;
-    readonly policyField: string;
-    name(claim: KubernetesObject): string | null;
-    isReady?(bucket: KubernetesObject): boolean;
-  };
+  /** Claims only. */
+  readonly bucket?: ControlledBucket;
   /** The class or static bucket that the object names. */
   source(object: KubernetesObject): RelatedObject;
   /** The Secret and ConfigMap that the controller creates. */
   generated(object: KubernetesObject): RelatedObject[];
-  isReady(object: KubernetesObject): boolean;
+  isReady(object: KubernetesObject, state: ControlledOutputs): boolean;
   read(observation: Observation): Provisioned;
   /** Explains why the object is not ready or, if it is terminating, not deleted. */
   likelyCause(observation: Observation, client: KubernetesClient): string | Promise<string>;
+  /** Warns about the inputs of a new object. Runs in previews, without a cluster. */
+  checkNew?(inputs: ControlledInputs, warnings: Warnings): void;
   /** @param source `undefined` if it may not be read. */
   beforeCreate(
-    client: KubernetesClient,
+    operation: Operation,
     object: KubernetesObject,
     source: KubernetesObject | undefined,
-    log: Logger,
   ): void | Promise<void>;
-  beforeDelete?(client: KubernetesClient, object: KubernetesObject): Promise<void>;
+  repair?(operation: Operation, object: KubernetesObject, state: ControlledOutputs): Repair | undefined;
+  /** Runs once an updated object is ready. Returns true if it must be observed again. */
+  afterUpdate?(operation: Operation, observation: Observation, olds: ControlledOutputs): Promise<boolean>;
+  /** Warns about the live objects after a create, update or refresh. Returns their drift. */
+  inspect?(observation: Observation, warnings: Warnings): string[];
+  /** @returns The only `resourceVersion` that is safe to delete, if it matters. */
+  beforeDelete?(
+    operation: Operation,
+    observation: Observation,
+    state: ControlledOutputs,
+  ): Promise<string | undefined>;
+}
+
+/** The Bucket or ObjectBucket of a claim, once its name is known. */
+export function bucketOf({ bucket }: ControlledKind, claim: KubernetesObject): RelatedObject | undefined {
+  const name = bucket?.name(claim) ?? null;
+  return bucket === undefined || name === null ? undefined : { kind: bucket.kind, name };
 }
 
 /** Returns the class or static bucket that an object names, or `undefined` if it may not be read. */

@@ -2,24 +2,12 @@ import type * as pulumi from "@pulumi/pulumi";
 import { addressOutput } from "../../contracts/credentials/masking";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
-import { fieldAt, stringAt, stringsAt } from "../../kubernetes/fields";
+import { fieldAt } from "../../kubernetes/fields";
 import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { KubernetesError } from "../../kubernetes/kubernetes-error";
-import {
-  changeMetadata,
-  changeObject,
-  requireNotTerminating,
-  requireUid,
-  type ObjectChange,
-} from "../../kubernetes/metadata";
-import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import {
-  belongsToOtherStack,
-  isOwnedByUid,
-  ownershipAnnotations,
-  resourceAnnotation,
-  stackIdOf,
-} from "../../kubernetes/ownership";
+import { changeMetadata, changeObject, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
+import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { belongsToOtherStack, isOwnedByUid, resourceAnnotation, stackIdOf } from "../../kubernetes/ownership";
 import { refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { targetOutput } from "../../kubernetes/target";
 import { waitForObject } from "../../kubernetes/wait";
@@ -27,18 +15,19 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
+import { controllerPolicy, decideDeletion, observedPolicy } from "../../util/deletion-decision";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
 import { split } from "../../util/select";
 import { canonical, secretOutput, digest } from "../../util/values";
 import { rotatedName } from "../bucket-access/rotation";
+import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
 import { requireSource, type ControlledKind, type Observation } from "./kind";
 import { Observer } from "./observe";
-import { accessKey, check, dataProtected, diff, survivesForcedReplacement } from "./plan";
+import { accessKey, check, deletionRejected, diff, survivesForcedReplacement } from "./plan";
 import { inputKeys, type ControlledInputs, type ControlledOutputs, type Provisioned } from "./state";
+import { Warnings } from "./warnings";
 
-/** Stored on the object too, so that an adoption survives a lost state. */
-const adoptedAnnotation = "pulumi-cosi/adopted";
 const garbageCollectionMs = 60_000;
 
 /** Builds the provider of one kind. It writes only the object's spec and metadata (OS1-082, OBC-108). */
@@ -69,10 +58,10 @@ class Lifecycle {
     if (inputs.claimUid !== undefined) ungranted.add(accessKey(inputs));
     const generation = generations.get(accessKey(inputs))?.generation ?? 0;
     const desired = desiredObject(inputs, generation);
-    const observer = await this.#observer(inputs);
+    const observer = await this.#observer({ ...inputs, objectName: desired.metadata.name });
     const object =
       (await this.#resumeOrAdopt(observer.client, inputs, desired)) ??
-      (await this.#createObject(observer.client, inputs, desired));
+      (await this.#createObject(observer, inputs, desired));
     const id = object.metadata.uid ?? "";
     const state = { ...inputs, ...identity(object), schemaVersion: stateFormat, generation, ready: false };
     return { id, outs: await this.#finish(observer, id, state, object) };
@@ -81,7 +70,7 @@ class Lifecycle {
   async update(id: string, olds: ControlledOutputs, news: ControlledInputs): Promise<ControlledOutputs> {
     const { kind } = this.model;
     if (news.claimUid !== undefined) this.ctx.controllerObjects.ungranted.add(accessKey(news));
-    const observer = await this.#observer(news);
+    const observer = await this.#observer({ ...news, objectName: olds.objectName });
     const desired = desiredObject({ ...news, adopt: olds.adopted || news.adopt === true }, olds.generation);
     const found = await requireNameAvailable(
       this.ctx.identity,
@@ -91,8 +80,7 @@ class Lifecycle {
       [news, olds],
       olds.uid,
     );
-    const object =
-      found && (await this.#apply(observer.client, found, desired, desiredObject(olds, olds.generation)));
+    const object = found && (await this.#apply(observer.client, found, desired, olds));
     if (object === undefined) {
       const alternative = olds.adopted
         ? "remove it from the program"
@@ -112,6 +100,7 @@ class Lifecycle {
       id,
       { ...outputs, ...news, ...identity(object), schemaVersion, generation, ready },
       object,
+      olds,
     );
   }
 
@@ -128,23 +117,25 @@ class Lifecycle {
       return refreshed(id, withSecrets({ ...state, lost: true, drift: ["the claim is missing"] }), inputKeys);
     }
     const observation = await observer.observe(object);
-    const isReady = this.model.isReady(object) && !observation.generated.includes(undefined);
+    const isReady = this.model.isReady(object, state) && !observation.generated.includes(undefined);
     const drift = [
       ...(isReady ? [] : ["the object or its Secret is not ready"]),
       ...(object.metadata.deletionTimestamp === undefined ? [] : ["the object is being deleted"]),
       ...(patchFor(object, desiredObject(state, state.generation))
         ? ["labels, annotations or additionalConfig were edited"]
         : []),
+      ...(this.model.inspect?.(observation, observer.warnings) ?? []),
     ];
     for (const message of drift) this.#warn(state, `${message}.`);
     const { uid = id } = object.metadata;
-    const outputs = { ...state, ...(isReady ? this.#provisioned(observation) : {}), uid, lost: false, drift };
+    const observed = isReady ? this.#provisioned(observation) : state.ready && this.#policy(observation);
+    const outputs = { ...state, ...observed, uid, lost: false, drift };
     return refreshed(uid, withSecrets(outputs), inputKeys);
   }
 
   async delete(state: ControlledOutputs): Promise<void> {
     const { model } = this;
-    const { inUse, preconditions, protectedClaims, ungranted } = this.ctx.controllerObjects;
+    const { inUse, preconditions, ungranted } = this.ctx.controllerObjects;
     const observer = await this.#observer(state);
     const { client } = observer;
     const object = await this.#findOwned(client, state);
@@ -173,20 +164,51 @@ class Lifecycle {
       );
     }
     if (object.metadata.deletionTimestamp === undefined) {
-      if (protectedClaims.has(state.uid) && (state.ready || model.isReady(object))) {
-        const policy = this.#policy(await observer.observe(object));
-        if (policy !== "Retain") throw dataProtected(model, state, policy, "the change");
-      }
       await preconditions.get(state.uid)?.();
       if (state.claimUid !== undefined) {
         await preconditions.get(state.claimUid)?.();
         await this.#requireSecretRotated(client, state);
         await this.#deleteAbandonedRotation(observer, state);
       }
-      await model.beforeDelete?.(client, object);
-      if (await client.delete(model.kind, object.metadata, { uid })) return;
+      const resourceVersion = await this.#requireDeletableClaim(observer, state, object);
+      if (await client.delete(model.kind, object.metadata, { uid, resourceVersion })) return;
     }
     await observer.untilDeleted(object);
+  }
+
+  /** DATA-011: the state can be stale, so the live objects decide. @returns See `ControlledKind.beforeDelete`. */
+  async #requireDeletableClaim(
+    observer: Observer,
+    state: ControlledOutputs,
+    object: KubernetesObject,
+  ): Promise<string | undefined> {
+    const { model } = this;
+    if (model.bucket === undefined) return undefined;
+    const observation = await observer.observe(object);
+    const live = model.bucket.policies(observation);
+    const hasBucket = state.ready || model.isReady(object, { ...state, ready: true });
+    const decision = decideDeletion({
+      byController: true,
+      state: observedPolicy(state.deletionPolicy),
+      live,
+      protectedReplacement: hasBucket && this.ctx.controllerObjects.protectedClaims.has(state.uid),
+    });
+    if (decision.action === "reject")
+      throw deletionRejected(model, state, decision.reason, controllerPolicy(live), "the change");
+    const version = await model.beforeDelete?.(observer, observation, state);
+    const unreadable =
+      observation.bucket === null
+        ? model.bucket.kind
+        : observation.source === null && model.source(object).kind;
+    if (hasBucket && decision.reason === "unknown" && unreadable) {
+      observer.warnings.skipped({
+        check: "of the deletion policy",
+        needs: ["get", unreadable],
+        risk: "If it is Delete, the controller deletes the data along with each claim.",
+        isGeneral: true,
+      });
+    }
+    return version;
   }
 
   /** `--target` can skip the workload's Secret. A destroy or a delete-first replacement has no current generation. */
@@ -258,11 +280,12 @@ class Lifecycle {
   }
 
   async #createObject(
-    client: KubernetesClient,
+    observer: Observer,
     inputs: ControlledInputs,
     desired: KubernetesObject,
   ): Promise<KubernetesObject> {
     const { model } = this;
+    const { client, warnings } = observer;
     const name = describe(model.kind, desired.metadata);
     if (inputs.adopt === true) {
       throw new CosiError(
@@ -270,7 +293,17 @@ class Lifecycle {
         `Cannot adopt ${name}: it does not exist. Correct the name or remove adopt.`,
       );
     }
-    await model.beforeCreate(client, desired, await requireSource(client, model, desired), this.ctx.log);
+    const source = await requireSource(client, model, desired);
+    const reference = model.source(desired);
+    if (source === undefined && reference.kind !== model.bucket?.kind) {
+      warnings.skipped({
+        check: `of ${describe(reference.kind, reference)}`,
+        needs: ["get", reference.kind],
+        risk: "A missing or unsuitable class fails only after timeoutSeconds.",
+        isGeneral: true,
+      });
+    }
+    await model.beforeCreate(observer, desired, source);
     await this.#requireFreeNames(client, desired);
     try {
       return await client.create(model.kind, desired);
@@ -315,7 +348,7 @@ class Lifecycle {
     client: KubernetesClient,
     found: KubernetesObject,
     desired: KubernetesObject,
-    previous?: KubernetesObject,
+    previous?: ControlledInputs,
   ): Promise<KubernetesObject | undefined> {
     const { kind } = this.model;
     const change = (live: KubernetesObject) => {
@@ -338,11 +371,18 @@ class Lifecycle {
     id: string,
     state: ControlledOutputs,
     object: KubernetesObject,
+    olds?: ControlledOutputs,
   ): Promise<ControlledOutputs> {
+    const { model } = this;
     const { current, inUse, ungranted } = this.ctx.controllerObjects;
     inUse.add(state.uid);
     try {
-      const provisioned = this.#provisioned(await observer.untilReady(object));
+      let observation = await observer.untilReady(object, state);
+      if (olds !== undefined && (await model.afterUpdate?.(observer, observation, olds)) === true)
+        observation = await observer.observe(observation.object);
+      model.inspect?.(observation, observer.warnings);
+      await this.#restoreLabels(observer, state, observation.object);
+      const provisioned = this.#provisioned(observation);
       ungranted.delete(accessKey(state));
       if (state.claimUid !== undefined) current.set(accessKey(state), { ...state, ...provisioned });
       return withSecrets({ ...state, ...provisioned, drift: [] });
@@ -356,20 +396,39 @@ class Lifecycle {
     }
   }
 
+  /** An operator overwrites labels with its own, such as NooBaa's `app`. The next refresh would report that as drift. */
+  async #restoreLabels(
+    observer: Observer,
+    state: ControlledOutputs,
+    object: KubernetesObject,
+  ): Promise<void> {
+    const change = (live: KubernetesObject) => {
+      const labels = mapPatch(live.metadata.labels ?? {}, state.labels ?? {}, {});
+      return live.metadata.uid === state.uid && labels ? { labels } : undefined;
+    };
+    const overwritten = Object.keys(change(object)?.labels ?? {});
+    if (overwritten.length === 0) return;
+    await changeMetadata(observer.client, this.model.kind, object.metadata, change, object);
+    observer.warnings.warn(
+      `the controller overwrote the label ${overwritten.join(", ")}. It was restored, but may be overwritten again. Use another key.`,
+    );
+  }
+
   #provisioned(observation: Observation): Provisioned & { ready: true } {
     const values = this.model.read(observation);
     this.#mask(values);
     return {
       ...values,
       ...(values.credentials && { checksum: digest(values.credentials) }),
-      ...(this.model.bucket && { deletionPolicy: this.#policy(observation) }),
+      ...this.#policy(observation),
       ready: true,
     };
   }
 
-  /** The class is no substitute for an unreadable bucket: its policy may have changed since the bucket was created. */
-  #policy({ bucket }: Observation): string | null {
-    return stringAt(bucket, "spec", this.model.bucket?.policyField ?? "");
+  #policy(observation: Observation): Provisioned {
+    if (this.model.bucket === undefined) return {};
+    const policy = controllerPolicy(this.model.bucket.policies(observation));
+    return { deletionPolicy: policy === "unknown" ? null : policy };
   }
 
   async #findOwned(
@@ -382,14 +441,10 @@ class Lifecycle {
     return undefined;
   }
 
-  async #observer(state: ControlledInputs & Provisioned): Promise<Observer> {
+  async #observer(state: ControlledInputs & Provisioned & { objectName: string }): Promise<Observer> {
     this.#mask(state);
-    return new Observer(
-      await this.ctx.clusters.connect(state.kubernetes ?? {}),
-      this.model,
-      this.ctx.log,
-      state.timeoutSeconds,
-    );
+    const client = await this.ctx.clusters.connect(state.kubernetes ?? {});
+    return new Observer(this.ctx, client, this.#warnings(state), this.model, state.timeoutSeconds);
   }
 
   #mask({ credentials }: Provisioned): void {
@@ -398,8 +453,12 @@ class Lifecycle {
     }
   }
 
-  #warn({ namespace, objectName: name }: ControlledOutputs, message: string): void {
-    this.ctx.log.warn(this.model.kind.kind, pathOf({ namespace, name }), message);
+  #warnings({ namespace, objectName: name }: { namespace: string; objectName: string }): Warnings {
+    return new Warnings(this.ctx.log, this.model.kind, { namespace, name });
+  }
+
+  #warn(state: ControlledOutputs, message: string): void {
+    this.#warnings(state).warn(message);
   }
 }
 
@@ -415,57 +474,4 @@ function withSecrets(outputs: ControlledOutputs): ControlledOutputs {
     ...(credentials && { credentials: secretOutput(credentials) }),
     ...(endpoint === undefined ? {} : { endpoint: addressOutput(endpoint) }),
   };
-}
-
-function ownAnnotations(inputs: ControlledInputs): Record<string, string> {
-  return {
-    ...ownershipAnnotations(inputs),
-    [resourceAnnotation]: inputs.resource,
-    ...(inputs.adopt === true ? { [adoptedAnnotation]: "true" } : {}),
-  };
-}
-
-/** The names depend only on the state, so an interrupted rotation finds its object again. */
-function desiredObject(inputs: ControlledInputs, generation: number): KubernetesObject {
-  const { namespace, name, labels = {}, annotations, spec } = inputs;
-  const secretName = stringAt(spec, "credentialsSecretName");
-  return {
-    metadata: {
-      namespace,
-      name: rotatedName(name, generation),
-      labels,
-      annotations: { ...annotations, ...ownAnnotations(inputs) },
-    },
-    spec:
-      secretName === null ? spec : { ...spec, credentialsSecretName: rotatedName(secretName, generation) },
-  };
-}
-
-/** A merge patch for the mutable fields, or `undefined` if they match. Keys that others added are kept (OBC-111). */
-function patchFor(
-  live: KubernetesObject,
-  desired: KubernetesObject,
-  previous?: KubernetesObject,
-): ObjectChange | undefined {
-  const at = (...path: string[]) =>
-    mapPatch(stringsAt(live, ...path), stringsAt(desired, ...path), stringsAt(previous, ...path));
-  const labels = at("metadata", "labels");
-  const annotations = at("metadata", "annotations");
-  const additionalConfig = at("spec", "additionalConfig");
-  if (!labels && !annotations && !additionalConfig) return undefined;
-  return {
-    metadata: { ...(labels && { labels }), ...(annotations && { annotations }) },
-    ...(additionalConfig && { spec: { additionalConfig } }),
-  };
-}
-
-type StringMap = Readonly<Record<string, string>>;
-
-function mapPatch(
-  live: StringMap,
-  desired: StringMap,
-  previous: StringMap,
-): Record<string, string | null> | undefined {
-  const keys = Object.keys({ ...previous, ...desired }).filter((key) => live[key] !== desired[key]);
-  return keys.length === 0 ? undefined : Object.fromEntries(keys.map((key) => [key, desired[key] ?? null]));
 }

@@ -1,20 +1,60 @@
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { stringAt, stringsAt } from "../../kubernetes/fields";
-import { configMapKind, describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { configMapKind, describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { waitForObject } from "../../kubernetes/wait";
 import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "../../models/objectbucket/kinds";
-import { readClaim, readObjectBucket } from "../../models/objectbucket/records";
+import { cephUserKey, readClaim, readObjectBucket } from "../../models/objectbucket/records";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { observedPolicy } from "../../util/deletion-decision";
 import { CosiError } from "../../util/errors";
-import { ifAllowed, type ControlledKind } from "./kind";
+import { isUnknown, sameValue } from "../../util/values";
+import { withoutEmptySettings } from "./desired-object";
+import type { ControlledKind, Observation } from "./kind";
 import { controlledProvider } from "./lifecycle";
+import {
+  foreignOwner,
+  isBrownfield,
+  objectBucketName,
+  requireFreeBucketName,
+  requireFreeObjectBucket,
+  requireOwnObjectBucket,
+  requireUnsharedBucket,
+} from "./object-bucket-conflicts";
+import { retainIncomplete, takeoverRisk } from "./object-bucket-risks";
+import type { Warnings } from "./warnings";
 
-const objectBucketName = ({ metadata: { namespace = "", name }, spec }: KubernetesObject) =>
-  stringAt(spec, "objectBucketName") ?? `obc-${namespace}-${name}`;
+/** How long to wait for a new key if the ObjectBucket cannot show that the operator has finished. */
+const keyChangeMs = 30_000;
+
+const boundName = (claim: KubernetesObject) =>
+  stringAt(claim, "spec", "objectBucketName") ?? objectBucketName(claim);
+
+const configOf = (claim: unknown) => stringsAt(claim, "spec", "additionalConfig");
+
+/** Rook copies `additionalConfig` to the ObjectBucket after it has applied it and written the Secret. */
+const isApplied = (bucket: KubernetesObject, claim: KubernetesObject) =>
+  sameValue(stringsAt(bucket, "spec", "endpoint", "additionalConfig"), configOf(claim));
+
+/** Other operators may never copy it. */
+const isRooks = (bucket: KubernetesObject) => cephUserKey in readObjectBucket(bucket).additionalState;
+
+const isCurrent = (bucket: KubernetesObject, claim: KubernetesObject) =>
+  !isRooks(bucket) || isApplied(bucket, claim);
 
 const model: ControlledKind = {
   kind: objectBucketClaimKind,
-  bucket: { kind: objectBucketKind, policyField: "reclaimPolicy", name: objectBucketName },
+  bucket: {
+    kind: objectBucketKind,
+    followsClass: true,
+    name: boundName,
+    isReady: isCurrent,
+    // Rook resets the ObjectBucket's policy from the class on every pass. It never deletes a brownfield bucket.
+    policies: ({ bucket, source }) =>
+      isBrownfield(source)
+        ? ["Retain"]
+        : [stringAt(bucket, "spec", "reclaimPolicy"), stringAt(source, "reclaimPolicy")].map(observedPolicy),
+  },
   source: (claim) => ({ kind: storageClassKind, name: readClaim(claim).storageClassName }),
   generated: ({ metadata: { namespace, name } }) =>
     [secretKind, configMapKind].map((kind) => ({ kind, namespace, name })),
@@ -29,7 +69,7 @@ const model: ControlledKind = {
     const value = (name: string) => stringAt(configMapData, name) ?? stringAt(configMapData, `S3_${name}`);
     return {
       bucketName: value("BUCKET_NAME") ?? missing(object, "BUCKET_NAME"),
-      objectBucketName: objectBucketName(object),
+      objectBucketName: boundName(object),
       configMapData,
       credentials: {
         protocol: "S3",
@@ -43,48 +83,90 @@ const model: ControlledKind = {
     };
   },
 
-  async beforeCreate(client, claim, storageClass, log) {
-    if (stringAt(storageClass, "parameters", "bucketName") !== null) return;
-    const name = describe(objectBucketClaimKind, claim.metadata);
-    const { bucketName, storageClassName } = readClaim(claim);
-    if (bucketName === "") {
-      if (storageClass === undefined || stringAt(claim, "spec", "generateBucketName") !== null) return;
-      throw new CosiError(
-        "InvalidArgument",
-        `${name}: the class names no bucket. Set bucketName or generateBucketName.`,
-      );
-    }
-    // OBC-113: Rook would transfer the bucket to the new claim.
-    const buckets = await ifAllowed(client.list(objectBucketKind));
-    if (buckets === null) {
-      log.warn(
-        objectBucketClaimKind.kind,
-        pathOf(claim.metadata),
-        `you may not list ObjectBuckets. Make sure that no other claim uses bucket "${bucketName}".`,
-      );
-    }
-    const other = buckets?.find((bucket) => {
-      const record = readObjectBucket(bucket);
-      return record.storageClassName === storageClassName && record.endpoint.bucketName === bucketName;
-    });
-    if (other === undefined) return;
+  checkNew(inputs, warnings) {
+    const risk = takeoverRisk(inputs, isUnknown);
+    if (risk !== undefined)
+      warnings.warn(`${risk}. Use generateBucketName, or make sure that the name is free.`);
+  },
+
+  async beforeCreate(operation, claim, storageClass) {
+    await requireFreeObjectBucket(operation, claim);
+    if (isBrownfield(storageClass)) return;
+    if (readClaim(claim).bucketName !== "") return requireFreeBucketName(operation, claim, storageClass);
+    if (storageClass === undefined || stringAt(claim, "spec", "generateBucketName") !== null) return;
     throw new CosiError(
-      "ForeignObject",
-      `${name}: bucket "${bucketName}" belongs to ${describe(objectBucketKind, other.metadata)}. Choose another bucketName.`,
+      "InvalidArgument",
+      `${describe(objectBucketClaimKind, claim.metadata)}: the class names no bucket. Set bucketName or generateBucketName.`,
     );
   },
 
-  likelyCause({ object }) {
+  async afterUpdate({ client, warnings, deadline }, { object, bucket, generated: [secret] }, olds) {
+    const [before, config] = [withoutEmptySettings(configOf(olds)), withoutEmptySettings(configOf(object))];
+    if (sameValue(before, config) || (bucket && isApplied(bucket, object))) return false;
+    const risk =
+      "It may have rejected the change, so check its log. If it changes the key, run `pulumi up --refresh`.";
+    if (bucket === null) {
+      const check = "that the operator applied additionalConfig";
+      warnings.skipped({ check, needs: ["get", objectBucketKind], risk });
+    } else warnings.warn(`the operator has not confirmed the new additionalConfig. ${risk}`);
+    // A new owner has another key, which is visible in the namespace.
+    if ([undefined, before["bucketOwner"]].includes(config["bucketOwner"]) || !secret) return false;
+    const hasNewKey = (live: KubernetesObject | undefined) =>
+      live === undefined ||
+      !Object.values(decoded(secretFormat, live)).includes(olds.credentials?.accessKeyId ?? "");
+    const end = Math.min(deadline, Date.now() + keyChangeMs);
+    await waitForObject(client, secretKind, secret.metadata, hasNewKey, end);
+    return true;
+  },
+
+  inspect(observation, warnings) {
+    const { object, bucket } = observation;
+    warnOfPartialRetain(observation, warnings);
+    return bucket && readClaim(object).phase === "Bound" && !isCurrent(bucket, object)
+      ? ["the operator has not applied additionalConfig"]
+      : [];
+  },
+
+  async beforeDelete(operation, observation, state) {
+    const version = requireOwnObjectBucket(operation, observation);
+    if (version !== undefined || isBrownfield(observation.source)) return version;
+    if (state.spec["bucketName"] !== undefined) await requireUnsharedBucket(operation, observation);
+    warnOfPartialRetain(observation, operation.warnings);
+    return undefined;
+  },
+
+  likelyCause({ object, bucket, generated }) {
     const { phase, deletionTimestamp } = readClaim(object);
     if (deletionTimestamp !== undefined)
       return "the StorageClass was deleted, the operator is not running, or it cannot delete the bucket.";
-    if (phase === "Bound")
-      return "the claim's Secret or ConfigMap was deleted. Restore it or restart the operator.";
+    const owner = bucket && foreignOwner(object, bucket);
+    if (owner)
+      return `${describe(objectBucketKind, bucket.metadata)} belongs to ${owner}. Choose another name.`;
+    if (phase === "Bound" && generated.includes(undefined))
+      return "the claim's Secret or ConfigMap was deleted. Restore it. Rook also recreates it when its operator restarts.";
+    if (phase === "Bound") {
+      return (
+        "the operator rejects additionalConfig or is not running. Rook reports this only in its log, " +
+        "and by default allows only maxObjects and maxSize."
+      );
+    }
     return phase === undefined
       ? "no operator has processed the claim. Check that one is running for the class's provisioner."
       : "the operator cannot provision the bucket. Check its log.";
   },
 };
+
+function warnOfPartialRetain({ object, bucket, source }: Observation, warnings: Warnings): void {
+  if (!bucket || !source || isBrownfield(source) || foreignOwner(object, bucket) !== undefined) return;
+  const [own, ofClass] = [readObjectBucket(bucket).reclaimPolicy, source["reclaimPolicy"]];
+  if (own === "Delete" && ofClass === "Retain") warnings.warn(retainIncomplete(bucket.metadata.name));
+  if (own === "Retain" && ofClass === "Delete") {
+    warnings.warn(
+      `its ObjectBucket has the policy Retain, but Rook resets it to the Delete of ${describe(storageClassKind, source.metadata)} ` +
+        "whenever it processes the claim. To keep the data, set the class's reclaimPolicy to Retain too.",
+    );
+  }
+}
 
 function missing({ metadata }: KubernetesObject, key: string): never {
   throw new CosiError(

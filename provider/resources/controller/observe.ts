@@ -3,9 +3,18 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
 import { waitForObject } from "../../kubernetes/wait";
+import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
-import type { Logger } from "../../util/logger";
-import { ifAllowed, type ControlledKind, type Observation, type RelatedObject } from "./kind";
+import {
+  bucketOf,
+  ifAllowed,
+  type ControlledKind,
+  type Observation,
+  type Operation,
+  type RelatedObject,
+} from "./kind";
+import type { ControlledOutputs } from "./state";
+import type { Warnings } from "./warnings";
 
 const eventKind: KubernetesKind = { apiVersion: "v1", kind: "Event", plural: "events" };
 const maxEvents = 5;
@@ -13,52 +22,75 @@ const maxEvents = 5;
 const explainAfterMs = 20_000;
 
 /** Follows the controller's work during one operation. All waits share one timeout. */
-export class Observer {
+export class Observer implements Operation {
   readonly #started = Date.now();
   readonly #progress: Progress;
 
   constructor(
+    readonly ctx: RunContext,
     readonly client: KubernetesClient,
+    readonly warnings: Warnings,
     private readonly model: ControlledKind,
-    private readonly log: Logger,
     private readonly timeoutSeconds = 600,
   ) {
-    this.#progress = new Progress(log);
+    this.#progress = new Progress(ctx.log);
+  }
+
+  get deadline(): number {
+    return this.#started + this.timeoutSeconds * 1000;
   }
 
   /** Reads the current state without waiting. */
   async observe(object: KubernetesObject): Promise<Observation> {
-    const reference = this.#bucket(object);
-    const [bucket, ...generated] = await Promise.all([
+    const reference = bucketOf(this.model, object);
+    const [bucket, source, ...generated] = await Promise.all([
       reference && ifAllowed(this.client.get(reference.kind, reference)),
+      this.#class(object),
       ...this.model.generated(object).map((related) => this.client.get(related.kind, related)),
     ]);
-    return { object, generated, bucket: bucket ?? undefined };
+    return { object, generated, bucket, source };
   }
 
   /** OS1-083, OBC-109. */
-  async untilReady(written: KubernetesObject): Promise<Observation> {
+  async untilReady(written: KubernetesObject, state: ControlledOutputs): Promise<Observation> {
     const { model } = this;
-    const self = { ...written.metadata, kind: model.kind };
-    const object = model.isReady(written)
-      ? written
-      : await this.#wait(written, self, "ready", (live) => live === undefined || model.isReady(live));
-    if (object === undefined || object.metadata.uid !== self.uid) {
-      throw new CosiError(
-        "ObjectMissing",
-        `${describe(model.kind, self)} was deleted before it became ready. Run \`pulumi up --refresh\`.`,
-      );
-    }
+    const object = await this.#untilObjectReady(written, state);
+    // The COSI sidecar writes the bucket ID after it marks the claim ready. Rook changes the Secret before the bucket.
+    const reference = bucketOf(this.model, object);
+    const isReady = (live: KubernetesObject | undefined) =>
+      live === undefined || model.bucket?.isReady(live, object) === true;
+    const bucket = reference && (await ifAllowed(this.#wait(object, reference, "ready", isReady)));
     const generated = [];
     for (const related of model.generated(object)) {
       generated.push(await this.#wait(object, related, "created", (live) => live !== undefined));
     }
-    // The COSI sidecar marks the claim ready before it writes the bucket ID.
-    const reference = this.#bucket(object);
-    const isReady = (live: KubernetesObject | undefined) =>
-      live === undefined || (model.bucket?.isReady?.(live) ?? true);
-    const bucket = reference && (await ifAllowed(this.#wait(object, reference, "ready", isReady)));
-    return { object, generated, bucket: bucket ?? undefined };
+    return { object, generated, bucket, source: await this.#class(object) };
+  }
+
+  async #untilObjectReady(written: KubernetesObject, state: ControlledOutputs): Promise<KubernetesObject> {
+    const { model } = this;
+    const self = { ...written.metadata, kind: model.kind };
+    const repair = model.repair?.(this, written, state);
+    const isDone = (live: KubernetesObject | undefined) => {
+      if (live !== undefined) repair?.notice(live);
+      return live === undefined || model.isReady(live, state);
+    };
+    try {
+      // The watch starts at the write, because a repair must see even a status that is overwritten at once.
+      const object = isDone(written)
+        ? written
+        : await this.#wait(written, self, "ready", isDone, self.resourceVersion);
+      if (object === undefined || object.metadata.uid !== self.uid) {
+        throw new CosiError(
+          "ObjectMissing",
+          `${describe(model.kind, self)} was deleted before it became ready. Run \`pulumi up --refresh\`.`,
+        );
+      }
+      await repair?.finish();
+      return object;
+    } finally {
+      await repair?.stop();
+    }
   }
 
   /** OS1-086, OBC-112: finalizers are never removed. */
@@ -72,6 +104,7 @@ export class Observer {
     target: RelatedObject,
     state: string,
     done: (live: KubernetesObject | undefined) => boolean,
+    since?: string,
   ): Promise<KubernetesObject | undefined> {
     const goal = `${describe(target.kind, target)} to be ${state}`;
     const timer = setInterval(() => {
@@ -82,18 +115,12 @@ export class Observer {
       );
     }, 1000);
     const explain = async () => {
-      this.log.info([`Still waiting for ${goal}.`, ...(await this.#diagnose(object))].join("\n  "));
+      this.ctx.log.info([`Still waiting for ${goal}.`, ...(await this.#diagnose(object))].join("\n  "));
     };
     // The wait itself reports API errors.
     const explanation = setTimeout(() => void explain().catch(() => undefined), explainAfterMs);
     try {
-      const live = await waitForObject(
-        this.client,
-        target.kind,
-        target,
-        done,
-        this.#started + this.timeoutSeconds * 1000,
-      );
+      const live = await waitForObject(this.client, target.kind, target, done, this.deadline, since);
       if (done(live)) return live;
     } finally {
       clearInterval(timer);
@@ -104,7 +131,7 @@ export class Observer {
       ...(await this.#diagnose(object)),
       "Run the command again to keep waiting, or raise timeoutSeconds.",
     ];
-    throw new CosiError("ControllerTimeout", this.log.secrets.apply(lines.join("\n")));
+    throw new CosiError("ControllerTimeout", this.ctx.log.secrets.apply(lines.join("\n")));
   }
 
   /** OS1-085, OBC-110. */
@@ -113,7 +140,7 @@ export class Observer {
     const object = (await client.get(model.kind, known.metadata)) ?? known;
     const { namespace = "default", uid = "", finalizers = [], deletionTimestamp } = object.metadata;
     const source = model.source(object);
-    const bucket = this.#bucket(object);
+    const bucket = bucketOf(this.model, object);
     const [observation, found, ...events] = await Promise.all([
       this.observe(object),
       ifAllowed(client.get(source.kind, source)),
@@ -165,9 +192,9 @@ export class Observer {
     return [...new Set(lines)].slice(-maxEvents);
   }
 
-  #bucket(claim: KubernetesObject): RelatedObject | undefined {
-    const { bucket } = this.model;
-    const name = bucket?.name(claim) ?? null;
-    return bucket === undefined || name === null ? undefined : { kind: bucket.kind, name };
+  async #class(claim: KubernetesObject): Promise<Observation["source"]> {
+    if (this.model.bucket?.followsClass === undefined) return undefined;
+    const source = this.model.source(claim);
+    return ifAllowed(this.client.get(source.kind, source));
   }
 }

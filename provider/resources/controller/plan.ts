@@ -9,11 +9,20 @@ import { keepTarget } from "../../kubernetes/target";
 import { bucketClaimKind } from "../../models/objectstorage-v1alpha1/kinds";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
+import {
+  decideDeletion,
+  observedPolicy,
+  type DeletionDecision,
+  type ObservedPolicy,
+} from "../../util/deletion-decision";
 import { CosiError } from "../../util/errors";
+import { isAppBucketUrn } from "../../util/type-token";
 import { canonical, containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
-import { requireSource, type ControlledKind } from "./kind";
+import { bucketOf, requireSource, type ControlledKind } from "./kind";
+import { retainIncomplete } from "./object-bucket-risks";
 import { inputKeys, type ControlledInputs, type ControlledOutputs } from "./state";
+import { Warnings } from "./warnings";
 
 export function check(
   ctx: RunContext,
@@ -30,6 +39,7 @@ export function check(
   const inputs = {
     ...keepNamed(named ?? {}, given),
     kubernetes: keepTarget(olds.kubernetes, given.kubernetes),
+    spec: keepDerivedPrefix(olds, given),
   };
   const { kubernetes, namespace, name, spec } = inputs;
   const failures = new CheckFailures();
@@ -39,7 +49,7 @@ export function check(
   failures.validate("timeoutSeconds", inputs.timeoutSeconds, (seconds) =>
     Number.isFinite(seconds) && seconds > 0 ? undefined : "must be a positive number.",
   );
-  for (const key of ["adopt", "protectData"] as const) {
+  for (const key of ["adopt", "protectData", "repairStatus"] as const) {
     failures.validate<unknown>(key, inputs[key], (value) =>
       typeof value === "boolean" ? undefined : "must be true or false.",
     );
@@ -58,16 +68,26 @@ export function check(
     }
     objects.push({ kind, name: own });
   }
-  for (const object of objects) {
-    const problem = ctx.objectWriters.problemOf({
-      ...object,
-      kubernetes,
-      namespace,
-      resource: given.resource,
-    });
+  // The claims `team/a-logs` and `team-a/logs` would share an ObjectBucket.
+  const bucket = containsUnknown([namespace, name])
+    ? undefined
+    : bucketOf(model, { metadata: { namespace, name } });
+  for (const object of [
+    ...objects.map((object) => ({ ...object, namespace })),
+    ...(bucket ? [bucket] : []),
+  ]) {
+    const problem = ctx.objectWriters.problemOf({ ...object, kubernetes, resource: given.resource });
     if (problem !== undefined) failures.add("", problem, "DuplicateName");
   }
+  if (olds.name === undefined) model.checkNew?.(inputs, new Warnings(ctx.log, model.kind, inputs));
   return failures.result(inputs);
+}
+
+/** An AppBucket derives `generateBucketName` from its own name. A rename with an alias must not replace the claim. */
+function keepDerivedPrefix(olds: Partial<ControlledInputs>, { resource, spec }: ControlledInputs) {
+  const generateBucketName = stringAt(olds.spec, "generateBucketName");
+  const isDerived = isAppBucketUrn(resource) && stringAt(spec, "generateBucketName") !== null;
+  return isDerived && generateBucketName !== null ? { ...spec, generateBucketName } : spec;
 }
 
 export function diff(
@@ -98,12 +118,16 @@ export function diff(
     if (isDeclared) {
       ctx.controllerObjects.inUse.add(olds.uid);
       if (olds.claimUid !== undefined) ctx.controllerObjects.current.set(accessKey(olds), olds);
+      if (olds.deletionPolicy === "Delete" && news.classPolicy === "Retain")
+        ctx.log.warn(model.kind.kind, pathOf(olds), retainIncomplete(olds.objectBucketName ?? ""));
     }
+    // The class's policy matters only if the state must stop promising Retain.
+    const losesRetain = olds.deletionPolicy === "Retain" && news.classPolicy === "Delete";
     return diffResult(
       olds,
       news,
       [],
-      inputKeys.some((key) => !sameValue(olds[key], news[key])),
+      losesRetain || inputKeys.some((key) => key !== "classPolicy" && !sameValue(olds[key], news[key])),
     );
   }
   if (olds.adopted || news.adopt === true) {
@@ -185,14 +209,18 @@ function planClaimReplacement(
   news: ControlledInputs,
   changed: readonly string[],
 ): void {
-  const policy = olds.deletionPolicy ?? null;
-  if (olds.protectData !== false || news.protectData !== false) {
-    if (olds.ready && policy !== "Retain")
-      throw dataProtected(model, olds, policy, `the change to ${changed.join(", ")}`);
-    // The state can be stale, so delete checks the live objects too.
-    ctx.controllerObjects.protectedClaims.add(olds.uid);
-  }
-  if (policy === "Retain") {
+  const policy = observedPolicy(olds.deletionPolicy);
+  const isProtected = olds.protectData !== false || news.protectData !== false;
+  const decision = decideDeletion({
+    byController: true,
+    state: policy,
+    protectedReplacement: isProtected && olds.ready,
+  });
+  if (decision.action === "reject")
+    throw deletionRejected(model, olds, decision.reason, policy, `the change to ${changed.join(", ")}`);
+  // The state can be stale, so delete decides again with the live objects.
+  if (isProtected) ctx.controllerObjects.protectedClaims.add(olds.uid);
+  if (decision.action === "retain") {
     ctx.log.warn(
       model.kind.kind,
       pathOf(olds),
@@ -201,17 +229,28 @@ function planClaimReplacement(
   }
 }
 
-export function dataProtected(
+/** @param policy The policy that the controller would apply. */
+export function deletionRejected(
   model: ControlledKind,
   claim: ControlledInputs,
-  policy: string | null,
+  reason: Extract<DeletionDecision, { action: "reject" }>["reason"],
+  policy: ObservedPolicy,
   change: string,
 ): CosiError {
-  const reason =
-    policy === null ? "Its policy cannot be read, which counts as Delete" : `Its policy is ${policy}`;
+  const name = describe(model.kind, claim);
+  const found =
+    policy === "unknown" ? "Its policy cannot be read, which counts as Delete" : `Its policy is ${policy}`;
+  if (reason === "liveDeletes") {
+    const objects = `its ${model.bucket?.kind.kind ?? ""}${model.bucket?.followsClass ? " and its class" : ""}`;
+    return new CosiError(
+      "DataProtected",
+      `Deleting ${name} would delete its bucket, although the state says Retain. ${found}. ` +
+        `To keep the data, set Retain on ${objects}. To delete it, first run \`pulumi refresh\`.`,
+    );
+  }
   return new CosiError(
     "DataProtected",
-    `Replacing ${describe(model.kind, claim)} would delete its bucket. ${reason}. ` +
+    `Replacing ${name} would delete its bucket. ${found}. ` +
       `Revert ${change}, or first apply protectData: false in a separate update.`,
   );
 }

@@ -23,6 +23,10 @@ export interface ControlledInputs {
   workloadConfigMapName?: string;
   /** Claims only. */
   protectData?: boolean;
+  /** COSI only. An access has the value of its claim. */
+  repairStatus?: boolean;
+  /** The `reclaimPolicy` of an ObjectBucketClaim's class, if the program declares the class. Used for warnings. */
+  classPolicy?: string;
   /** Accesses only. */
   claimUid?: string;
   rotation?: RotationSchedule;
@@ -44,6 +48,8 @@ export const inputKeys = [
   "workloadSecretName",
   "workloadConfigMapName",
   "protectData",
+  "repairStatus",
+  "classPolicy",
   "claimUid",
   "rotation",
 ] as const satisfies readonly (keyof ControlledInputs)[];
@@ -54,7 +60,7 @@ export interface Provisioned {
   bucketId?: string;
   objectBucketName?: string;
   driverName?: string | null;
-  /** `null` if it cannot be read, which counts as `Delete`. */
+  /** The policy that the controller applies. `null` if it cannot be read, which counts as `Delete`. */
   deletionPolicy?: string | null;
   accountId?: string;
   grantedAt?: string | null;

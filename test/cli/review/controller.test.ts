@@ -75,6 +75,23 @@ describe("review and graph in controller mode", () => {
     );
   });
 
+  it("warns that a new ObjectBucketClaim takes over an existing bucket of its name", () => {
+    const named = (more = {}, bucketName = "outside") => ({ ...photos, spec: { bucketName }, ...more });
+    const takeovers = (...steps: object[]) =>
+      findingsOf(...steps)
+        .filter(({ category }) => category === "protection-lowered")
+        .map(({ object, what }) => `${object}: ${what}`);
+    const created = (inputs: object) => takeovers(step("create", obc, "c", undefined, inputs));
+    const text =
+      'outside: if bucket "outside" already exists, Rook takes it over and will delete it with the claim';
+    assert.deepEqual(created(named({ classPolicy: "Delete" })), [text]);
+    assert.deepEqual(created(named()), [`${text}, unless the class has the policy Retain`]);
+    assert.match(created(named({}, "[secret]")).join(), /^c: if a bucket with this bucketName/);
+    for (const harmless of [photos, named({ classPolicy: "Retain" }), named({ adopt: true })])
+      assert.deepEqual(created(harmless), []);
+    assert.deepEqual(takeovers(step("update", obc, "c", named(), named(), bound("Delete"))), []);
+  });
+
   it("reports a rotation and a change of the access class", () => {
     const inputs = (bucketAccessClassName: string) => ({
       ...photos,

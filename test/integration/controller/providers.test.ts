@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { fieldAt, stringAt } from "../../../provider/kubernetes/fields";
-import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
+import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { waitForObject } from "../../../provider/kubernetes/wait";
 import { objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import {
   bucketAccessClassKind,
@@ -54,6 +56,8 @@ describe("controller mode with a stand-in controller", function () {
     kubeconfig = env.cluster.plane.kubeconfig;
     lines = [];
     await env.cluster.createNamespace(namespace);
+    env.controller.beforeFinalizer = () => Promise.resolve();
+    env.controller.drops = () => false;
     await env.controller.play("normal");
     nextRun();
   });
@@ -90,11 +94,11 @@ describe("controller mode with a stand-in controller", function () {
     return outputs;
   }
   /** Repeats an operation that times out until the controller's Event has arrived. */
-  async function timeoutWith(reason: string, operation: () => Promise<unknown>) {
+  async function timeoutWith(reason: RegExp, operation: () => Promise<unknown>) {
     for (;;) {
       const error = await failedResource(operation());
       assertCode(error, "ControllerTimeout");
-      if (error.message.includes(reason)) return error;
+      if (reason.test(error.message)) return error;
     }
   }
 
@@ -152,18 +156,28 @@ describe("controller mode with a stand-in controller", function () {
     await accesses.delete(account);
     await claims.delete(bucket);
     assert.deepEqual(calls(), ["create photos", "grant rw", "revoke rw"]);
+    assert.deepEqual(
+      lines.map((line) => /skipped the check (.*), because you may not (.*?)\./.exec(line)?.slice(1)),
+      [
+        ["of BucketClass safe", "get bucketclasses"],
+        ["of BucketAccessClass keys", "get bucketaccessclasses"],
+        ["of the deletion policy", "get buckets"],
+      ],
+    );
   });
 
   it("polls without the watch permission, and warns that ObjectBuckets are unreadable [OBC-007] [OBC-108] [OBC-113]", async () => {
     kubeconfig = await env.namespacedUser(namespace, ["get"]);
     await obcs.delete(await create(obcs, obc({}, { bucketName: "named-logs" })));
     assert.deepEqual(calls(), ["create logs", "delete logs"]);
-    assert.equal(lines.filter((line) => line.includes("named-logs")).length, 1);
+    assert.equal(lines.filter((line) => /skipped.*named-logs/.test(line)).length, 1);
   });
 
   it("explains a timeout and continues in the next update [OS1-085]", async () => {
     await env.controller.play("failing");
-    const error = await timeoutWith("FailedCreateBucket", () => claims.create(claim(brief)));
+    const error = await timeoutWith(/"bucketReady":false.*FailedCreateBucket/s, () =>
+      claims.create(claim(brief)),
+    );
     assertCode(
       error,
       "ControllerTimeout",
@@ -178,24 +192,143 @@ describe("controller mode with a stand-in controller", function () {
     assert.deepEqual([state["uid"], state["ready"], calls()], [error.id, true, ["create photos"]]);
   });
 
-  it("prints the repair for a claim whose status the controller overwrote", async () => {
-    await env.controller.play("racing");
-    const error = await timeoutWith("the Bucket is ready", () => claims.create(claim(brief)));
-    assertCode(
-      error,
-      "ControllerTimeout",
-      `kubectl patch bucketclaim photos -n ${namespace} --subresource=status`,
-    );
-    await env.controller.play("stuck");
-    await assert.rejects(
-      accesses.create(access(brief)),
-      errorWith("ControllerTimeout", "kubectl patch bucketclaim photos"),
-    );
+  describe("a claim whose status the controller overwrites", () => {
+    const annotation = "pulumi-cosi/repair";
+    const marks = (live: KubernetesObject | undefined) => [
+      stringAt(live, "metadata", "annotations", annotation),
+      stringAt(live, "spec", "existingBucketName"),
+    ];
+    const isMarked = (live: KubernetesObject | undefined) => marks(live)[0] !== null;
+    const until = async (done: (live: KubernetesObject | undefined) => boolean) => {
+      const reference = { namespace, name: "photos" };
+      assert.ok(done(await waitForObject(env.client, bucketClaimKind, reference, done, Date.now() + 30_000)));
+    };
+    const strand = () =>
+      env.client.patchStatus(bucketClaimKind, { namespace, name: "photos" }, { bucketReady: false });
+    async function assertRepaired(state: Properties): Promise<void> {
+      const live = await liveClaim();
+      assert.deepEqual([fieldAt(live, "status", "bucketReady"), ...marks(live)], [true, null, null]);
+      assert.deepEqual(live.metadata.finalizers, [finalizers.claim]);
+      assert.deepEqual((await claims.read(state)).outputs["drift"], []);
+    }
+    beforeEach(async () => {
+      kubeconfig = await env.namespacedUser(namespace);
+      await env.controller.play("racing");
+    });
+
+    for (const [className, deletes] of [
+      ["gold", ["delete photos"]],
+      ["safe", []],
+    ] as const) {
+      it(`is repaired with rights in one namespace, and its class ${className} still applies`, async () => {
+        const state = await create(claims, claim({}, className));
+        await assertRepaired(state);
+        await claims.delete(state);
+        assert.deepEqual(calls(), ["create photos", ...deletes]);
+        assert.equal(await env.client.get(bucketKind, { name: String(state["bucketName"]) }), undefined);
+      });
+    }
+
+    it("is not repaired if its bucket could not be created", async () => {
+      await env.controller.play("failing");
+      // Long enough for the first retry.
+      const error = await failedResource(claims.create(claim({ timeoutSeconds: 2.5 })));
+      assertCode(error, "ControllerTimeout", "cannot create the bucket", "may not get buckets");
+      assert.deepEqual(marks(await liveClaim()), [null, null]);
+    });
+
+    it("is repaired only once it has the finalizer, and again if the controller drops the change", async () => {
+      const seen: unknown[] = [];
+      env.controller.beforeFinalizer = async ({ metadata }) => {
+        if (metadata.finalizers !== undefined) return;
+        await until(isMarked);
+        await pause(100);
+        seen.push(marks(await liveClaim())[1]);
+      };
+      env.controller.drops = (live) => marks(live)[0]?.endsWith("/1") === true;
+      await assertRepaired(await create(claims, claim()));
+      assert.deepEqual(seen, [null]);
+    });
+
+    it("is not ready without the finalizer, unless an earlier run has accepted it", async () => {
+      const state = await create(claims, claim());
+      await env.client.patch(
+        bucketClaimKind,
+        { namespace, name: "photos" },
+        { metadata: { finalizers: null } },
+      );
+      assert.deepEqual((await claims.read(state)).outputs["drift"], []);
+      await assert.rejects(
+        claims.update({ ...state, ready: false }, claim({ ...brief, repairStatus: false })),
+        errorWith("ControllerTimeout", "leaks the bucket", finalizers.claim),
+      );
+      nextRun();
+      await claims.delete(state);
+      assert.match(lines.join(), /lacks the controller's finalizer/);
+    });
+
+    for (const [point, isReached] of Object.entries({
+      "has only recorded its proof": isMarked,
+      "has changed the spec": (live: KubernetesObject | undefined) => marks(live)[1] !== null,
+    })) {
+      it(`is repaired by the next run if the first one ends after it ${point}`, async () => {
+        const proxy = await ApiProxy.start(env.cluster.plane, env.store.folder);
+        const held = Promise.withResolvers<undefined>();
+        if (isReached === isMarked) env.controller.beforeFinalizer = () => held.promise;
+        else env.controller.drops = isReached;
+        // The first run loses the cluster for good, and its state is discarded.
+        const killed = claims.create(claim({ kubernetes: { kubeconfig: proxy.kubeconfig, stackId } }));
+        killed.catch(() => undefined);
+        await until(isReached);
+        await proxy.stop();
+        held.resolve(undefined);
+        const { resourceVersion } = (await liveClaim()).metadata;
+        env.controller.drops = (live) =>
+          isReached !== isMarked && live.metadata.resourceVersion === resourceVersion;
+        nextRun();
+        await assertRepaired(await create(claims, claim()));
+        assert.deepEqual(calls(), ["create photos"]);
+      });
+    }
+
+    it("is left alone with repairStatus: false, and later repaired with the printed proof", async () => {
+      const error = await failedResource(claims.create(claim({ timeoutSeconds: 1, repairStatus: false })));
+      await until((live) => live?.metadata.finalizers !== undefined);
+      await assert.rejects(
+        accesses.create(access({ timeoutSeconds: 0.2, claimUid: error.id, repairStatus: false })),
+        errorWith("ControllerTimeout", "kubectl annotate bucketclaim photos"),
+      );
+      nextRun();
+      // This run has not seen the claim ready, and may not read the Bucket.
+      const { message } = await failedResource(claims.update(wire(error.properties), claim(brief)));
+      assert.deepEqual(marks(await liveClaim()), [null, null]);
+      const [, proof = ""] = /kubectl annotate .* pulumi-cosi\/repair=(\S+)/.exec(message) ?? [];
+      const annotations = { [annotation]: proof };
+      await env.client.patch(bucketClaimKind, { namespace, name: "photos" }, { metadata: { annotations } });
+      await assertRepaired(await claims.update(wire(error.properties), claim()));
+    });
+
+    it("is repaired if a readable Bucket is ready", async () => {
+      kubeconfig = env.cluster.plane.kubeconfig;
+      const state = await create(claims, claim());
+      await strand();
+      await assertRepaired(await claims.update({ ...state, ready: false }, claim()));
+    });
+
+    it("is repaired by its access, or after a refresh, if it was ready before", async () => {
+      const state = await create(claims, claim());
+      await strand();
+      await create(accesses, access({ claimUid: state["uid"] }));
+      await assertWorks(await env.key(namespace, "creds"));
+      await assertRepaired(state);
+      await strand();
+      await assertRepaired(await claims.update((await claims.read(state)).outputs, claim()));
+    });
   });
 
   it("explains the timeout of an ObjectBucketClaim and continues [OBC-110]", async () => {
     await env.controller.play("failing");
-    const error = await timeoutWith("ProvisioningFailed", () => obcs.create(obc(brief)));
+    const error = await timeoutWith(/Pending.*ProvisioningFailed/s, () => obcs.create(obc(brief)));
     assertCode(error, "ControllerTimeout", "Pending", "rook-ceph.ceph.rook.io/bucket");
     await env.controller.play("normal");
     assert.equal((await obcs.update(wire(error.properties), obc()))["uid"], error.id);
@@ -352,7 +485,7 @@ describe("controller mode with a stand-in controller", function () {
       deleteBeforeReplace: false,
     });
     await env.controller.play("failing");
-    const error = await timeoutWith("FailedGrantAccess", () => accesses.create({ ...rotated, ...brief }));
+    const error = await timeoutWith(/FailedGrantAccess/, () => accesses.create({ ...rotated, ...brief }));
     await assert.rejects(accesses.delete(first), errorWith("ObjectConflict"));
     await env.controller.play("normal");
     nextRun();
@@ -486,13 +619,13 @@ describe("controller mode with a stand-in controller", function () {
 
   for (const keySet of ["seed", "rook"] as const) {
     it(`reads the ${keySet} keys of an ObjectBucketClaim [OBC-109]`, async () => {
-      env.controller.keySet = keySet;
+      env.standInOperator.keySet = keySet;
       const { bucketName, credentials } = await create(obcs, obc());
       const field = (name: string) => stringAt(credentials, name) ?? "";
       await assertWorks({
         bucket: String(bucketName),
         endpoint: field("endpoint"),
-        region: field("region"),
+        region: env.store.region,
         accessKeyId: field("accessKeyId"),
         secretAccessKey: field("accessSecretKey"),
       });
@@ -509,13 +642,23 @@ describe("controller mode with a stand-in controller", function () {
     const live = await env.cluster.get(objectBucketClaimKind, "logs", namespace);
     assert.deepEqual(
       [fieldAt(live, "spec", "additionalConfig"), live.metadata.labels],
-      [{ maxObjects: "5" }, { "bucket-provisioner": "stand-in" }],
+      [{ maxObjects: "5" }, { "bucket-provisioner": "rook-ceph.ceph.rook.io-bucket" }],
     );
     assert.equal((await obcs.diff((await obcs.read(state)).outputs, first)).changes, true);
     await assert.rejects(
       obcs.diff(state, obc({}, { generateBucketName: "other" })),
       errorWith("DataProtected"),
     );
+  });
+
+  it("keeps the prefix that an AppBucket derives from its name across a rename", async () => {
+    const prefixAfterRename = async (type: string) => {
+      nextRun();
+      const renamed = obc({ resource: `${type}::new` }, { generateBucketName: "new" });
+      return fieldAt((await obcs.check(obc(), renamed)).inputs, "spec", "generateBucketName");
+    };
+    assert.equal(await prefixAfterRename("cosi:index:AppBucket"), "logs");
+    assert.equal(await prefixAfterRename("cosi:objectbucket:ObjectBucketClaim"), "new");
   });
 
   it("rejects the bucket name of another ObjectBucketClaim [OBC-113]", async () => {

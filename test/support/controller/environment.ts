@@ -13,12 +13,22 @@ import { RunContext } from "../../../provider/run/context";
 import { startLocalStore, type StoreName } from "../../../tools/local/store";
 import { Cluster } from "../end-to-end/cluster";
 import { startStoreDriver } from "../stores/store-driver";
+import { FakeRookProvisioner } from "./fake-rook-provisioner";
+import { startRealOperator } from "./real-operator";
 import { StandInController } from "./stand-in-controller";
+import { operatorProvisioner, StandInOperator } from "./stand-in-operator";
 
 export type ControllerEnvironment = Awaited<ReturnType<typeof startControllerEnvironment>>;
 
+interface Options {
+  /** @default "seaweedfs" */
+  readonly storeName?: StoreName;
+  /** Who serves ObjectBucketClaims. The real controller needs Go. @default "stand-in" */
+  readonly operator?: "stand-in" | "real";
+}
+
 /** A real API server, store and driver with a stand-in controller, and the classes `gold` (Delete), `safe` (Retain) and `keys`. */
-export async function startControllerEnvironment(storeName: StoreName = "seaweedfs") {
+export async function startControllerEnvironment({ storeName = "seaweedfs", operator }: Options = {}) {
   const [cluster, store] = await Promise.all([
     Cluster.start({ controllerManager: false }),
     startLocalStore(storeName),
@@ -35,7 +45,7 @@ export async function startControllerEnvironment(storeName: StoreName = "seaweed
     await client.create(bucketClassKind, { metadata: { name }, driverName, deletionPolicy: policy });
     await client.create(storageClassKind, {
       metadata: { name },
-      provisioner: "rook-ceph.ceph.rook.io/bucket",
+      provisioner: operatorProvisioner,
       reclaimPolicy: policy,
     });
   }
@@ -44,7 +54,11 @@ export async function startControllerEnvironment(storeName: StoreName = "seaweed
     driverName,
     authenticationType: "Key",
   });
-  const controller = new StandInController(client, driver);
+  const provisioner = new FakeRookProvisioner(store, driver);
+  const standInOperator = new StandInOperator(client, provisioner);
+  const real =
+    operator === "real" ? await startRealOperator(kubeconfig, provisioner, store.folder) : undefined;
+  const controller = new StandInController(client, driver, real ? undefined : standInOperator);
   await controller.start(kubeconfig);
 
   return {
@@ -53,6 +67,8 @@ export async function startControllerEnvironment(storeName: StoreName = "seaweed
     store,
     driverName,
     controller,
+    provisioner,
+    standInOperator,
 
     /** The key in a Secret's BucketInfo. */
     async key(namespace: string, name: string) {
@@ -101,6 +117,7 @@ export async function startControllerEnvironment(storeName: StoreName = "seaweed
 
     async stop(): Promise<void> {
       await controller.play("stuck");
+      await real?.stop();
       await Promise.all([driver.stop(), store.stop(), cluster.stop()]);
     },
   };

@@ -1,19 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { fieldAt, stringAt } from "../../../provider/kubernetes/fields";
-import {
-  configMapKind,
-  secretKind,
-  type KubernetesKind,
-  type KubernetesObject,
-} from "../../../provider/kubernetes/object";
+import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { openTransport } from "../../../provider/kubernetes/transport";
-import {
-  finalizer,
-  objectBucketClaimKind,
-  objectBucketKind,
-  storageClassKind,
-} from "../../../provider/models/objectbucket/kinds";
+import { objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import {
   bucketAccessKind,
   bucketClaimKind,
@@ -25,32 +15,41 @@ import { errorText } from "../../../provider/util/error-text";
 import { KeyedLock } from "../../../provider/util/locks";
 import { Logger } from "../../../provider/util/logger";
 import type { StoreDriver } from "../stores/store-driver";
+import type { StandInOperator } from "./stand-in-operator";
 
 /**
  * `failing` reports every create and grant as failed. `stuck` does nothing, like a controller that is down.
- * `racing` leaves a claim unready although its Bucket is ready, as upstream sometimes does.
+ * `racing` lets the sidecar finish first, so that the controller overwrites its status, as upstream does in a burst.
  */
 export type Behavior = "normal" | "slow" | "failing" | "stuck" | "racing";
 
-const kinds = [bucketClaimKind, bucketAccessKind, objectBucketClaimKind];
 const eventKind = { apiVersion: "v1", kind: "Event", plural: "events" };
 const text = (object: unknown, ...path: string[]) => stringAt(object, ...path) ?? "";
+const isReady = (object: KubernetesObject) => fieldAt(object, "status", "bucketReady") === true;
 
 /**
- * A stand-in for the COSI controller with its sidecar, and for Rook's bucket operator. It calls a real driver. The COSI
- * objects match those of upstream v0.2.2. The operator part follows the requirement list and was not compared with Rook.
+ * A stand-in for the COSI controller with its sidecar. It calls a real driver. Its objects and faults are those of
+ * upstream v0.2.2. It also drives the stand-in for the bucket operator.
  */
 export class StandInController {
   /** Completed driver calls, such as `grant shop/photos-rw`. */
   readonly calls: string[] = [];
-  keySet: "rook" | "seed" = "rook";
+  /** Awaited before the controller adds its finalizer to a claim. */
+  beforeFinalizer: (claim: KubernetesObject) => Promise<unknown> = () => Promise.resolve();
+  /** Upstream drops a change that arrives during a pass. Versions of a claim that this accepts are ignored. */
+  drops: (claim: KubernetesObject) => boolean = () => false;
   #behavior: Behavior = "normal";
   readonly #locks = new KeyedLock();
+  readonly #kinds: readonly KubernetesKind[];
 
+  /** @param operator `undefined` leaves ObjectBucketClaims to a real operator. */
   constructor(
     private readonly client: KubernetesClient,
     private readonly driver: StoreDriver,
-  ) {}
+    private readonly operator: StandInOperator | undefined,
+  ) {
+    this.#kinds = [bucketClaimKind, bucketAccessKind, ...(operator ? [objectBucketClaimKind] : [])];
+  }
 
   /** Runs until the API server stops. */
   async start(kubeconfig: string): Promise<void> {
@@ -65,7 +64,7 @@ export class StandInController {
         void this.#reconcile(kind, fieldAt(event, "object") as KubernetesObject);
       }
     };
-    for (const kind of kinds) {
+    for (const kind of this.#kinds) {
       // The server rejects watches until a first request has filled the kind's cache.
       await transport.send({
         method: "GET",
@@ -81,7 +80,7 @@ export class StandInController {
   async play(behavior: Behavior): Promise<void> {
     const catchesUp = behavior === "normal" && this.#behavior !== "normal";
     this.#behavior = behavior;
-    for (const kind of catchesUp ? kinds : []) {
+    for (const kind of catchesUp ? this.#kinds : []) {
       await Promise.all((await this.client.list(kind)).map((object) => this.#reconcile(kind, object)));
     }
   }
@@ -98,7 +97,7 @@ export class StandInController {
         await (isDeleted ? this.#deleteClaim(object) : this.#provision(object, behavior));
       else if (kind === bucketAccessKind)
         await (isDeleted ? this.#revoke(object) : this.#grant(object, behavior));
-      else await (isDeleted ? this.#unbind(object) : this.#bind(object, behavior));
+      else await this.#operate(object, behavior);
       if (isDeleted) await this.#setFinalizers(kind, object);
     };
     return this.#locks
@@ -109,10 +108,11 @@ export class StandInController {
   }
 
   async #provision(claim: KubernetesObject, behavior: Behavior): Promise<void> {
-    if (fieldAt(claim, "status", "bucketReady") === true) return;
+    if (isReady(claim) || this.drops(claim)) return;
     const { client } = this;
     const { namespace, name, uid = "" } = claim.metadata;
-    const bucketName = stringAt(claim, "spec", "existingBucketName") ?? `bucket-${uid}`;
+    const existing = stringAt(claim, "spec", "existingBucketName");
+    const bucketName = existing ?? `bucket-${uid}`;
     const bucketClassName = text(claim, "spec", "bucketClassName");
     const binding = { bucketClaim: { namespace, name, uid }, protocols: fieldAt(claim, "spec", "protocols") };
     let bucket = await client.get(bucketKind, { name: bucketName });
@@ -123,14 +123,23 @@ export class StandInController {
         spec: { ...binding, bucketClassName, driverName, deletionPolicy },
       });
     } else await client.patch(bucketKind, bucket.metadata, { spec: binding });
-    await client.patchStatus(bucketClaimKind, claim.metadata, { bucketName, bucketReady: false });
+    if (behavior === "racing") await this.#createBucket(claim, bucket, behavior);
+    // A claim that names a Bucket becomes ready whether or not the bucket exists.
+    await client.patchStatus(bucketClaimKind, claim.metadata, { bucketName, bucketReady: existing !== null });
+    await this.beforeFinalizer(claim);
     await this.#setFinalizers(bucketClaimKind, claim, finalizers.claim);
+    if (behavior !== "racing") await this.#createBucket(claim, bucket, behavior);
+  }
+
+  /** The sidecar's part. It marks the claim ready only once. */
+  async #createBucket(claim: KubernetesObject, bucket: KubernetesObject, behavior: Behavior): Promise<void> {
+    if (isReady(bucket)) return;
     if (behavior === "failing") return this.#event(bucketKind, bucket, "FailedCreateBucket");
     const bucketID =
       stringAt(bucket, "spec", "existingBucketID") ??
-      (await this.#call("create", claim, this.driver.client.create(bucketName))).bucketId;
-    await client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: behavior !== "racing" });
-    await client.patchStatus(bucketKind, bucket.metadata, { bucketReady: true, bucketID });
+      (await this.#call("create", claim, this.driver.client.create(bucket.metadata.name))).bucketId;
+    await this.client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: true });
+    await this.client.patchStatus(bucketKind, bucket.metadata, { bucketReady: true, bucketID });
   }
 
   async #deleteClaim(claim: KubernetesObject): Promise<void> {
@@ -143,6 +152,11 @@ export class StandInController {
 
   async #grant(access: KubernetesObject, behavior: Behavior): Promise<void> {
     if (fieldAt(access, "status", "accessGranted") === true) return;
+    if (!isReady(await this.#claimOf(access))) {
+      // The sidecar retries until the claim is ready.
+      void pause(100, undefined, { ref: false }).then(() => this.#reconcile(bucketAccessKind, access));
+      return;
+    }
     if (behavior === "failing") return this.#event(bucketAccessKind, access, "FailedGrantAccess");
     const { namespace = "", uid = "" } = access.metadata;
     const bucket = await this.#bucketOf(access);
@@ -198,69 +212,21 @@ export class StandInController {
     await this.client.delete(secretKind, secret.metadata);
   }
 
-  async #bind(claim: KubernetesObject, behavior: Behavior): Promise<void> {
-    if (text(claim, "status", "phase") === "Bound") return;
-    const { client } = this;
-    await client.patchStatus(objectBucketClaimKind, claim.metadata, { phase: "Pending" });
-    if (behavior === "failing") return this.#event(objectBucketClaimKind, claim, "ProvisioningFailed");
-    const { namespace = "", name, uid = "" } = claim.metadata;
-    const storageClassName = text(claim, "spec", "storageClassName");
-    const { reclaimPolicy } = await this.#require(storageClassKind, storageClassName);
-    const bucketName =
-      stringAt(claim, "spec", "bucketName") ?? `${text(claim, "spec", "generateBucketName")}-${uid}`;
-    await this.#call("create", claim, this.driver.client.create(bucketName));
-    const key = await this.driver.grant(bucketName, `obc-${uid}`);
-    const { hostname, port } = new URL(key.endpoint);
-    const [aws, s3] = this.keySet === "rook" ? ["AWS_", ""] : ["", "S3_"];
-    const { apiVersion, kind } = objectBucketClaimKind;
-    const metadata = { namespace, name, ownerReferences: [{ apiVersion, kind, name, uid }] };
-    await client.create(secretKind, {
-      metadata,
-      stringData: {
-        [`${aws}ACCESS_KEY_ID`]: key.accessKeyId,
-        [`${aws}SECRET_ACCESS_KEY`]: key.secretAccessKey,
-      },
-    });
-    await client.create(configMapKind, {
-      metadata,
-      data: {
-        [`${s3}BUCKET_NAME`]: bucketName,
-        [`${s3}BUCKET_HOST`]: hostname,
-        [`${s3}BUCKET_PORT`]: port,
-        [`${s3}BUCKET_REGION`]: key.region,
-      },
-    });
-    const objectBucketName = `obc-${namespace}-${name}`;
-    await client.create(objectBucketKind, {
-      metadata: { name: objectBucketName },
-      spec: {
-        storageClassName,
-        reclaimPolicy,
-        endpoint: { bucketName },
-        additionalState: { account: key.accountId },
-      },
-    });
-    await client.patch(objectBucketClaimKind, metadata, {
-      metadata: { finalizers: [finalizer], labels: { "bucket-provisioner": "stand-in" } },
-      spec: { bucketName, objectBucketName },
-    });
-    await client.patchStatus(objectBucketClaimKind, metadata, { phase: "Bound" });
+  async #operate(claim: KubernetesObject, behavior: Behavior): Promise<void> {
+    if (claim.metadata.deletionTimestamp !== undefined) {
+      if (await this.operator?.unbind(claim)) this.#record("delete", claim);
+    } else if (behavior === "failing" && text(claim, "status", "phase") !== "Bound") {
+      await this.client.patchStatus(objectBucketClaimKind, claim.metadata, { phase: "Pending" });
+      await this.#event(objectBucketClaimKind, claim, "ProvisioningFailed");
+    } else if (await this.operator?.bind(claim)) this.#record("create", claim);
   }
 
-  async #unbind(claim: KubernetesObject): Promise<void> {
-    await this.#require(storageClassKind, text(claim, "spec", "storageClassName"));
-    const { metadata, spec } = await this.#require(objectBucketKind, text(claim, "spec", "objectBucketName"));
-    const bucketName = text(spec, "endpoint", "bucketName");
-    await this.driver.client.revoke(bucketName, text(spec, "additionalState", "account"));
-    if (text(spec, "reclaimPolicy") === "Delete")
-      await this.#call("delete", claim, this.driver.client.delete(bucketName));
-    await this.client.delete(objectBucketKind, metadata);
-    // The test cluster has no garbage collector.
-    for (const kind of [secretKind, configMapKind]) await this.client.delete(kind, claim.metadata);
+  #claimOf({ metadata, spec }: KubernetesObject): Promise<KubernetesObject> {
+    return this.#require(bucketClaimKind, text(spec, "bucketClaimName"), metadata.namespace);
   }
 
-  async #bucketOf({ metadata, spec }: KubernetesObject): Promise<KubernetesObject> {
-    const claim = await this.#require(bucketClaimKind, text(spec, "bucketClaimName"), metadata.namespace);
+  async #bucketOf(access: KubernetesObject): Promise<KubernetesObject> {
+    const claim = await this.#claimOf(access);
     return this.#locks.run(claim.metadata.uid ?? "", () =>
       this.#require(bucketKind, text(claim, "status", "bucketName")),
     );
@@ -272,10 +238,14 @@ export class StandInController {
     return found;
   }
 
-  async #call<T>(verb: string, { metadata }: KubernetesObject, call: Promise<T>): Promise<T> {
+  async #call<T>(verb: string, claim: KubernetesObject, call: Promise<T>): Promise<T> {
     const result = await call;
-    this.calls.push(`${verb} ${metadata.namespace ?? ""}/${metadata.name}`);
+    this.#record(verb, claim);
     return result;
+  }
+
+  #record(verb: string, { metadata }: KubernetesObject): void {
+    this.calls.push(`${verb} ${metadata.namespace ?? ""}/${metadata.name}`);
   }
 
   async #setFinalizers(

@@ -1,0 +1,3 @@
+import { describeOperator } from "../../support/controller/operator-suite";
+
+describeOperator("stand-in");
