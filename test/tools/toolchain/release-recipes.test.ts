@@ -70,6 +70,10 @@ cosi-recorder-v0.1 linux-x64: it is a program of this repository
 cosi-recorder-v0.1 linux-arm64: it is a program of this repository
 cosi-recorder-v0.1 darwin-x64: it is a program of this repository
 cosi-recorder-v0.1 darwin-arm64: it is a program of this repository
+bucket-operator linux-x64: it is a program of this repository
+bucket-operator linux-arm64: it is a program of this repository
+bucket-operator darwin-x64: it is a program of this repository
+bucket-operator darwin-arm64: it is a program of this repository
 `;
 
 describe("tool releases", () => {
