@@ -7,12 +7,13 @@ import { InputError, parsePulumiJson } from "../input";
 import { readState } from "../review/preview";
 import { grantsAtCreate, typeOfUrn } from "../review/resources";
 import { hiddenOrValue, isHidden, knownProperties, readable } from "../review/values";
+import { originOf } from "../../provider/contracts/origin";
 
 /** A resource that refers to a bucket or an account. */
 export interface StateResource {
   readonly urn: string;
-  /** The owner that the store must have recorded. Undefined for an adopted resource, or if the state hides it. */
-  readonly owner: string | undefined;
+  /** The store must have recorded one of these. Undefined for an adopted resource, or if the state hides them. */
+  readonly owners: readonly string[] | undefined;
 }
 
 /** The buckets, accounts and owners of the given states. */
@@ -61,7 +62,7 @@ export class States {
     const texts = (...paths: string[]) => paths.flatMap((path) => readable(at(path)) ?? []);
 
     // The Driver and the stack id outlive the buckets that were removed from the program.
-    const [stack = "", project = ""] = urn.slice("urn:pulumi:".length).split("::");
+    const { project = "", stack = "" } = originOf(urn);
     const [stackId] = texts("objects.kubernetes.stackId", "kubernetes.stackId", "stackId");
     const [seed] = texts("driver.ownerSeed", "driver.seed", "seed");
     const source = stackId ?? seed;
@@ -73,13 +74,16 @@ export class States {
       descriptor.controlled !== undefined ||
       at("adopted") === true ||
       [at("existingBucketId"), at("existingAccount")].some((value) => value !== undefined);
-    const entry = { urn, owner: isAdopted ? undefined : owner };
+    // A resource that was moved from another stack keeps that owner in the store.
+    const former: unknown[] = [at("__formerOwners")].flat();
+    const owners = owner === undefined ? undefined : [owner, ...former.flatMap((one) => readable(one) ?? [])];
+    const entry = { urn, owners: isAdopted ? undefined : owners };
     // The resource id of a bucket or an access is the name that was sent to the driver.
     const sent = descriptor.controlled === undefined ? (readable(state.id) ?? texts("name")[0]) : undefined;
     if (descriptor.manages === "data") {
       const name = texts("bucketId", "bucketName")[0] ?? sent;
       this.buckets.add(name, entry);
-      if (grantsAtCreate(state)) this.bucketAccounts.add(name, { urn, owner });
+      if (grantsAtCreate(state)) this.bucketAccounts.add(name, { urn, owners });
       return name !== undefined ? !isHidden(at("driver")) : !isHidden(at("bucketName"));
     }
     const [accountId] = texts("accountId");

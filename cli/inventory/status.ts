@@ -2,6 +2,7 @@ import { TAG } from "../../drivers/s3/core/tags";
 import { plainUserName } from "../../drivers/s3/core/user-names";
 import type { StateResource, States } from "./states";
 import type { StoredEntry } from "./store";
+import { type Origin, parseOrigin } from "../../provider/contracts/origin";
 
 /** In the order of the table. */
 export const statuses = ["orphaned", "other-stack", "foreign", "managed"] as const;
@@ -18,6 +19,8 @@ export interface InventoryEntry {
   readonly stack?: string | undefined;
   /** The owner id in its record. */
   readonly owner?: string | undefined;
+  /** Where it was declared when it was created. */
+  readonly origin?: Origin | undefined;
   /** The driver that created it. */
   readonly driver?: string | undefined;
   /** The bucket that an account was granted for. */
@@ -36,7 +39,7 @@ export function classifyAccount(account: StoredEntry, states: States): Inventory
   const resources = [
     ...states.users.get(plainUserName(name)),
     ...states.grants.get(record[TAG.account]),
-    ...states.bucketAccounts.get(bucket).filter(({ owner }) => owner === record[TAG.owner]),
+    ...states.bucketAccounts.get(bucket).filter(({ owners }) => owners?.includes(record[TAG.owner] ?? "")),
   ];
   return { ...classify(account, resources, states), bucket };
 }
@@ -50,9 +53,11 @@ function classify(
   const stack = owner === undefined ? undefined : states.owners.get(owner);
   const isOtherStack = owner !== undefined && stack === undefined;
   // If another stack owns it, the state created its namesake in another store, or has lost the bucket to that stack.
-  const candidates = resources.filter((resource) => !isOtherStack || resource.owner === undefined);
-  const resource = candidates.find((candidate) => candidate.owner !== undefined) ?? candidates[0];
+  const candidates = resources.filter(({ owners }) => !isOtherStack || (owners?.includes(owner) ?? true));
+  const resource = candidates.find(({ owners }) => owners !== undefined) ?? candidates[0];
   const unmanaged = isOtherStack ? "other-stack" : stack === undefined ? "foreign" : "orphaned";
+  const recorded = record[TAG.origin];
+  const origin = recorded === undefined ? undefined : parseOrigin(recorded);
   const status = resource === undefined ? unmanaged : "managed";
-  return { name, status, resource: resource?.urn, stack, owner, driver: record[TAG.driver], problem };
+  return { name, status, resource: resource?.urn, stack, owner, origin, driver: record[TAG.driver], problem };
 }

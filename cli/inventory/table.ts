@@ -1,3 +1,4 @@
+import { type Origin, originOf } from "../../provider/contracts/origin";
 import { oneLine, printable } from "../printable";
 import { type InventoryEntry, statuses } from "./status";
 
@@ -33,9 +34,12 @@ export function renderTable(noun: "bucket" | "account", entries: readonly Invent
   return `${lines.join("\n")}\n${total}: ${counts.join(", ")}\n`;
 }
 
-function detailsOf({ resource, stack, problem }: InventoryEntry): string | undefined {
+function detailsOf({ resource, origin, stack, problem }: InventoryEntry): string | undefined {
   if (problem !== undefined) return `record not readable: ${problem}`;
-  if (resource === undefined) return stack && `created by ${stack}`;
-  const [name = "", project = "", , ...logicalName] = resource.slice("urn:pulumi:".length).split("::");
-  return `${logicalName.join("::")} in ${project}/${name}`;
+  if (resource !== undefined) return describe(originOf(resource));
+  return origin === undefined ? stack && `created by ${stack}` : `created as ${describe(origin)}`;
+}
+
+function describe({ project = "?", stack = "?", namespace, name = "?" }: Origin): string {
+  return `${name} in ${project}/${stack}${namespace === undefined ? "" : `, namespace ${namespace}`}`;
 }

@@ -14,6 +14,7 @@ import type { RunContext } from "../run/context";
 import { withCode } from "../util/errors";
 import { decodeState } from "../pulumi/state-properties";
 import type { BucketInputs } from "../resources/bucket/state";
+import { originOf } from "../contracts/origin";
 
 /** Stored inputs use the program's names, and outputs the provider's. */
 export interface ResourceState {
@@ -53,7 +54,8 @@ export async function check(
   });
   const [before, after] = [inputsOf(kind, olds), plainProperties(given)];
   warnOfLostEnvironment(ctx, kind, name, before, after);
-  const result = await kind.provider(ctx).check(before, after);
+  const origin = kind.type === "Driver" ? {} : { origin: originOf(urn) };
+  const result = await kind.provider(ctx).check(before, { ...after, ...origin });
   const inputs = copyPropertySecrets(result.inputs ?? {}, given);
   return { inputs: kind.toProgram(inputs, news), failures: result.failures ?? [] };
 }

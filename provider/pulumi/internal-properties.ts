@@ -15,6 +15,7 @@ const internal: ReadonlySet<string> = new Set([
   "moves",
   "nameComputed",
   "objects",
+  "origin",
   "ownDeletionPolicy",
   "owner",
   "parent",

@@ -16,6 +16,7 @@ import { RevokePolicies } from "./revoke-policies";
 import { Rotations } from "./rotations";
 import { BucketRecords } from "./store-records";
 import { OwnershipIndex } from "./ownership";
+import { Origins } from "./origins";
 
 /**
  * The services and state that all resources share during one preview or update.
@@ -35,6 +36,7 @@ export class RunContext {
   readonly drivers = new Drivers();
   readonly driverNames = new DriverNames();
   readonly ownerSeeds = new OwnerSeeds();
+  readonly origins = new Origins();
   /** From the state of unchanged Driver resources, by seed. */
   readonly recordedCapabilities = new Map<string, readonly string[] | undefined>();
   /** From the drivers themselves, by connection. */

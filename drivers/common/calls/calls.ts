@@ -11,6 +11,7 @@ import { readCaller } from "./caller";
 import { OtherOwnerError, OwnerGuard } from "./owner-guard";
 import { STATUS_CODE } from "./status";
 import { type StoreGuard, WrongStoreError } from "./store-guard";
+import { withOrigin } from "./origin";
 
 /** How one RPC is served. */
 export interface UnaryCall<Request, Response> {
@@ -100,7 +101,9 @@ export class Calls {
     const formerStore = store && (await this.guard?.verify(store, owners));
     if (formerStore !== undefined) trailers.set(formerStoreMetadata, Buffer.from(formerStore));
     const ownerGuard = new OwnerGuard(owners);
-    const response = await ownerGuard.run(() => call.handle(request, owner, requestId));
+    const response = await ownerGuard.run(() =>
+      withOrigin(metadata, () => call.handle(request, owner, requestId)),
+    );
     // Without a bucket, the response would not show that the caller's resource is in this store.
     const wantsStore = (owner ?? store) !== undefined || (owners !== undefined && ownerGuard.hasSeenBucket);
     if (this.guard !== undefined && wantsStore) {

@@ -1,20 +1,26 @@
+import { originPart } from "../../../provider/contracts/origin";
 import { jsonObject } from "../core/settings/json-object";
-import type { Tags } from "../core/tags";
+import { type Tags, TAG, originTag, withoutTag } from "../core/tags";
 
 /** The record of a user that the driver did not create. It is not empty, so the user is never adopted. */
 export const FOREIGN: Tags = { foreign: "true" };
 
-/** Encodes an ownership record for stores without tags. The text is valid in names and ARNs. */
+const RECORD = new RegExp(String.raw`cosi_record/([\w-]+)((?:/${originPart.source})*)`);
+
+/** Encodes an ownership record for stores without tags. The origin stays readable. The text is valid in names and ARNs. */
 export function encodeRecord(record: Tags): string {
-  return `cosi_record/${Buffer.from(JSON.stringify(record)).toString("base64url")}`;
+  const encoded = Buffer.from(JSON.stringify(withoutTag(record, TAG.origin))).toString("base64url");
+  return ["cosi_record", encoded, record[TAG.origin] ?? []].flat().join("/");
 }
 
 /** Finds the record in a name or policy document. Returns {@link FOREIGN} if there is none. */
 export function decodeRecord(text: string): Tags {
   // Some JSON encoders escape slashes.
-  const [, encoded = ""] = /cosi_record\\?\/([\w-]+)/.exec(text) ?? [];
+  const [, encoded = "", origin = ""] = RECORD.exec(text.replaceAll("\\/", "/")) ?? [];
   const entries = Object.entries(jsonObject(Buffer.from(encoded, "base64url").toString()) ?? {});
-  return entries.length === 0
-    ? FOREIGN
-    : Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
+  if (entries.length === 0) return FOREIGN;
+  return {
+    ...Object.fromEntries(entries.map(([key, value]) => [key, String(value)])),
+    ...originTag(origin.slice(1)),
+  };
 }

@@ -11,8 +11,8 @@ import { DriverError } from "../../common/driver-error";
 import type { BucketStore } from "../core/backend";
 import type { RecentWrites } from "../core/recent-writes";
 import type { Store } from "../core/store";
-import { isOfOtherRegion, kindOf } from "../core/store-error";
-import { type Tags, fromTagEntries, toTagEntries } from "../core/tags";
+import { isOfOtherRegion, kindOf, rejectionReason } from "../core/store-error";
+import { type Tags, TAG, fromTagEntries, toTagEntries, withoutTag } from "../core/tags";
 
 /** Buckets that are managed through S3 and keep their record in bucket tags. */
 export class TaggedBuckets implements BucketStore {
@@ -63,9 +63,17 @@ export class TaggedBuckets implements BucketStore {
   }
 
   async setRecord(name: string, record: Tags): Promise<void> {
-    await this.store.s3.send(
-      new PutBucketTaggingCommand({ Bucket: name, Tagging: { TagSet: toTagEntries(record) } }),
-    );
+    const put = (tags: Tags) =>
+      this.store.s3.send(
+        new PutBucketTaggingCommand({ Bucket: name, Tagging: { TagSet: toTagEntries(tags) } }),
+      );
+    try {
+      await put(record);
+    } catch (error) {
+      // Stores limit the number of tags, and the origin must not take the place of a user's tag.
+      if (!(TAG.origin in record) || rejectionReason(error) === undefined) throw error;
+      await put(withoutTag(record, TAG.origin));
+    }
     this.recent?.note(`bucket ${name}`);
   }
 

@@ -17,7 +17,7 @@ import {
 } from "./parameters";
 import { rollBack } from "./roll-back";
 import { isRejection, toDriverError } from "./store-error";
-import { type Tags, TAG, hasTags, ownerTag, requireOwner } from "./tags";
+import { type Tags, TAG, hasTags, originTag, ownerTag, requireOwner } from "./tags";
 import { accountUserName, isDriversUserName } from "./user-names";
 
 /** A granted account and its only valid key. */
@@ -174,7 +174,7 @@ export class Accounts {
     wanted: Tags,
     owner: string | undefined,
   ): Promise<{ record: Tags; isNew: boolean }> {
-    const record = { ...wanted, ...ownerTag(owner) };
+    const record = { ...wanted, ...ownerTag(owner), ...originTag() };
     let state = await this.#stateOf(user, wanted, owner);
     if (state === "untagged") {
       await sleep(TAGGING_MS);
@@ -190,7 +190,10 @@ export class Accounts {
       state = await this.#stateOf(user, wanted, owner);
     }
     if (typeof state === "object")
-      return { record: { ...wanted, ...ownerTag(state[TAG.owner]) }, isNew: false };
+      return {
+        record: { ...wanted, ...ownerTag(state[TAG.owner]), ...originTag(state[TAG.origin] ?? "") },
+        isNew: false,
+      };
     throw new DriverError(
       "aborted",
       `user "${user}" was just created and has no ownership record yet; another driver process may be creating it; try again`,

@@ -25,6 +25,7 @@ import {
   hasTags,
   isOfOther,
   isUnclaimed,
+  originTag,
   ownerTag,
   requireOwner,
   userIn,
@@ -122,7 +123,7 @@ export class Buckets {
     const line = formatParameters(bucketIdentity(parameters));
     const settings = bucketSettings(parameters);
     const identityTags = { [TAG.driver]: this.driver, [TAG.parameters]: line };
-    const newRecord = { ...identityTags, ...ownerTag(owner) };
+    const newRecord = { ...identityTags, ...ownerTag(owner), ...originTag() };
     let tags = await this.backend.buckets.recordBeforeCreate(name);
     if (tags === undefined) {
       this.#requireRegion(parameters, false);

@@ -1,4 +1,5 @@
 import { isReservedTag } from "../../../provider/contracts/extension/fields";
+import { currentOrigin } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
 
 /** Tags of a bucket or an IAM user, by key. */
@@ -18,6 +19,8 @@ export const TAG = {
   parameters: "cosi-parameters",
   /** The owner, if the caller sent one. */
   owner: "cosi-owner",
+  /** Where it was declared when it was created. No decision depends on it. */
+  origin: "cosi-origin",
   /** On buckets: the user that has full access to it as `bucketOwner`, see {@link withUser}. */
   user: "cosi-user",
   /** On buckets: overrides the parameter `emptyOnDelete`. */
@@ -44,6 +47,16 @@ export function isUnclaimed(tags: Tags): boolean {
 /** The owner as a tag, where there is one. */
 export function ownerTag(owner: string | undefined): Tags {
   return owner === undefined ? {} : { [TAG.owner]: owner };
+}
+
+/** The origin as a tag, where there is one. @param origin - by default, that of the running call. */
+export function originTag(origin = currentOrigin()): Tags {
+  return origin === "" ? {} : { [TAG.origin]: origin };
+}
+
+/** The tags without one key. */
+export function withoutTag(tags: Tags, key: string): Tags {
+  return Object.fromEntries(Object.entries(tags).filter(([other]) => other !== key));
 }
 
 /**

@@ -20,6 +20,7 @@ import { readRejection } from "./rejections";
 import type { StoreScope } from "./store-scope";
 import { traceCall } from "./trace";
 import type { Logger } from "../../util/logger";
+import { originMetadata } from "../../contracts/origin";
 
 export interface AttemptSettings {
   readonly channel: Channel;
@@ -106,6 +107,7 @@ function metadataOf({ owner, request, store }: AttemptSettings): Readonly<Record
   const binary = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64");
   return {
     ...(owner === undefined ? {} : { [ownerMetadata]: owner }),
+    ...(owner !== undefined && store?.origin ? { [originMetadata]: store.origin } : {}),
     ...(request === undefined ? {} : { [requestMetadata]: request }),
     ...(store === undefined ? {} : { [expectedOwnersMetadata]: binary(store.owners) }),
     ...(store?.expected === undefined ? {} : { [storeMetadata]: binary(store.expected) }),

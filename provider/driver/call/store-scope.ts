@@ -13,6 +13,8 @@ export interface StoreScope {
   readonly owners: ExpectedOwners;
   /** False if the stack may have had another id when it created the resource. */
   readonly ownersAreComplete: boolean;
+  /** Where the resource is declared. A create or grant sends it. */
+  readonly origin?: string | undefined;
   /** The identity that the last successful call reported. */
   reported?: string;
   /** The recorded address, if the user has accepted a store that has no record of the resource. */

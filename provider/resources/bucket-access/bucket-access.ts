@@ -15,6 +15,7 @@ import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
 import { type BucketSecretOptions, hasSecretOptions } from "./secret-data";
+import { originInput } from "../../pulumi/origin";
 
 /**
  * When to rotate credentials. One `up` grants a new account, updates all dependent resources and then revokes the old
@@ -167,6 +168,8 @@ export interface BucketAccessArgs extends BucketSecretOptions {
    * @default the driver grants an account
    */
   existingAccount?: ExistingBucketAccount;
+  /** The namespace that the bundled driver records for people. @internal */
+  originNamespace?: pulumi.Input<string>;
   /** Kubernetes objects of an API model that describe this access; set by the components. @internal */
   objects?: pulumi.Input<AccessObjects>;
 }
@@ -226,7 +229,15 @@ export class BucketAccess extends DynamicResource {
       endpoint: ["defaultEndpoint"],
       region: ["defaultRegion"],
     });
-    const { bucket, driver = bucket.driverResource(), endpoint, region, existingAccount, ...inputs } = args;
+    const {
+      bucket,
+      driver = bucket.driverResource(),
+      endpoint,
+      region,
+      existingAccount,
+      originNamespace,
+      ...inputs
+    } = args;
     const additionalBuckets = Array.isArray(args.additionalBuckets)
       ? args.additionalBuckets.map((entry) => ({
           bucketName: entry.bucket.id,
@@ -267,6 +278,7 @@ export class BucketAccess extends DynamicResource {
       secretParameters: isSecretInput(args.parameters),
       nameIsSecret: isSecretInput(args.name),
       logicalName: name,
+      origin: originInput(name, originNamespace),
       parent: parentUrn(opts),
     };
     super(

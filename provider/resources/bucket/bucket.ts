@@ -15,6 +15,7 @@ import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { BucketSettings } from "../../contracts/extension/settings";
+import { originInput } from "../../pulumi/origin";
 
 /** The inputs of a {@link Bucket}. */
 export interface BucketArgs {
@@ -119,6 +120,8 @@ export interface BucketArgs {
   parametersChange?: ParametersChange;
   /** The policy was not copied from the class, so it can change in place. @internal */
   ownDeletionPolicy?: boolean;
+  /** The namespace that the bundled driver records for people. @internal */
+  originNamespace?: pulumi.Input<string>;
   /** The Kubernetes objects that describe the bucket. @internal */
   objects?: pulumi.Input<BucketObjects>;
 }
@@ -173,7 +176,7 @@ export class Bucket extends DynamicResource {
       credentials: undefined,
       checksum: undefined,
     };
-    const { driver, ...inputs } = args;
+    const { driver, originNamespace, ...inputs } = args;
     const props = {
       ...outputs,
       name: undefined,
@@ -184,6 +187,7 @@ export class Bucket extends DynamicResource {
       secretParameters: isSecretInput(args.parameters),
       nameIsSecret: isSecretInput([args.name, args.existingBucketId]),
       logicalName: name,
+      origin: originInput(name, originNamespace),
       parent: parentUrn(opts),
     };
     super(

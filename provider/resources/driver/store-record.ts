@@ -16,6 +16,8 @@ import { connect, driverNameOf } from "./driver-reference";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
 import type { Ownership } from "../../run/store-records";
+import type { Origin } from "../../contracts/origin";
+import type { OriginInputs } from "../../run/origins";
 
 /** The inputs from which a resource's owner is derived. */
 interface OwnedResource {
@@ -55,7 +57,7 @@ export interface Expectation {
  *
  * @param expect Receives no `olds` on create, and no `news` on read and delete.
  */
-export function withStoreRecord<Inputs extends OwnedResource, Outputs extends StoredResource>(
+export function withStoreRecord<Inputs extends OwnedResource & OriginInputs, Outputs extends StoredResource>(
   ctx: RunContext,
   provider: CompleteProvider<Inputs, Outputs>,
   expect: (olds: Outputs | undefined, news: Inputs | undefined) => Expectation,
@@ -65,7 +67,7 @@ export function withStoreRecord<Inputs extends OwnedResource, Outputs extends St
     news: Inputs | undefined,
     operation: (scope: StoreScope) => Promise<Result>,
   ): Promise<Result> {
-    const scope = scopeOf(expect(olds, news));
+    const scope: StoreScope = { ...scopeOf(expect(olds, news)), origin: news && ctx.origins.get(news) };
     const record = <T extends object>(outputs: T): T => ({
       ...outputs,
       ...recordOutputs(olds, news, scope.reported),
@@ -82,6 +84,11 @@ export function withStoreRecord<Inputs extends OwnedResource, Outputs extends St
   }
   return {
     ...provider,
+    async check(olds, { origin, ...news }: Inputs & { origin?: Origin }) {
+      const result = await provider.check(olds, news as Inputs);
+      if (result.inputs !== undefined) ctx.origins.set(result.inputs, origin);
+      return result;
+    },
     create: (inputs) => recording(undefined, inputs, () => provider.create(inputs)),
     update: (id, olds, news) =>
       recording(olds, news, async (scope) => {

@@ -14,7 +14,7 @@ import { bucketAccessProvider, bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { declarationsOf, inventoryReport, runInventory } from "../../support/stores/inventory";
-import { inventory } from "../../support/stores/probes";
+import { assertWorks, inventory } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
 
@@ -115,6 +115,74 @@ for (const storeName of STORE_NAMES) {
       );
       assert.deepEqual(writes, []);
     });
+
+    it("shows where a bucket and an account were declared, also after the grant is repeated", async () => {
+      const origin = {
+        project: "p".repeat(100),
+        stack: "pr:1*",
+        namespace: "n".repeat(63),
+        name: `fotos/ü ${"x".repeat(80)}`,
+      };
+      const expected = {
+        ...origin,
+        project: "p".repeat(50),
+        stack: "pr_1_",
+        name: `fotos___${"x".repeat(55)}`,
+      };
+      await createBucket("labelled", { origin });
+      const inputs = {
+        driver: driver(),
+        logicalName: "web",
+        name: "web",
+        bucketId: "labelled",
+        bucketName: "labelled",
+      };
+      await access.create({ ...inputs, origin });
+      beginRun();
+      const { outputs } = await access.create({ ...inputs, origin: { name: "renamed" } });
+      const key = {
+        accessKeyId: String(outputs["accessKeyId"]),
+        secretAccessKey: String(outputs["accessSecretKey"]),
+      };
+      await assertWorks({ ...store, ...key, bucket: "labelled" });
+
+      const { buckets, accounts } = await inventoryReport(environment);
+      assert.deepEqual(buckets.find(({ name }) => name === "labelled")?.origin, expected);
+      assert.deepEqual(accounts.find(({ bucket }) => bucket === "labelled")?.origin, expected);
+    });
+
+    if (storeName !== "garage") {
+      it("keeps the origin out of settings.tags, and gives it up for the last tag that the store allows", async () => {
+        const program = (count: number) => {
+          const tags = Object.fromEntries(Array.from({ length: count }, (_, index) => [`tag-${index}`, "x"]));
+          return {
+            driver: driver(),
+            logicalName: "tagged",
+            name: "tagged",
+            origin: { project: "shop" },
+            settings: { tags },
+          };
+        };
+        const keys = async () =>
+          ((await s3Client(store).getBucketTagging({ Bucket: "tagged" })).TagSet ?? []).map(({ Key }) => Key);
+        const { outputs } = await bucket.create(program(1));
+        assert.ok((await keys()).includes("cosi-origin"));
+        assert.deepEqual((await bucket.read(outputs)).outputs, outputs);
+
+        // With these two, the record has its largest size.
+        const TagSet = [
+          { Key: "cosi-user", Value: "x" },
+          { Key: "cosi-empty-on-delete", Value: "false" },
+        ];
+        TagSet.push(
+          ...((await s3Client(store).getBucketTagging({ Bucket: "tagged" })).TagSet as typeof TagSet),
+        );
+        await s3Client(store).putBucketTagging({ Bucket: "tagged", Tagging: { TagSet } });
+        const limit = storeName === "seaweedfs-4.18" ? 10 : 50;
+        await bucket.update(outputs, program(limit - 5));
+        assert.equal((await keys()).filter((key) => key !== "cosi-origin").length, limit);
+      });
+    }
 
     it("fails instead of reporting a bucket as foreign when its record cannot be read", async () => {
       await createBucket("flaky");
