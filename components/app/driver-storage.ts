@@ -27,6 +27,7 @@ export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driv
     scope.logicalName,
     {
       driver,
+      originNamespace: scope.namespace,
       ...(bucketName === undefined ? {} : { name: bucketName }),
       ...select(args, ["existingBucketId", "deletionPolicy", "protectData", "settings", "parameters"]),
     },
@@ -53,6 +54,7 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
     {
       bucket,
       protocol: "S3",
+      originNamespace: scope.namespace,
       ...accessParameters(scope, args),
       ...(additionalBuckets.length === 0 ? {} : { additionalBuckets }),
       // `verifyCredentials` connects as the workload does.

@@ -11,6 +11,11 @@ export function unknownIfNull<T>(output: pulumi.Output<T>): pulumi.Output<NonNul
   return output.apply<NonNullable<T>>((value) => value ?? (unknown as never));
 }
 
+/** The value of an output, or `undefined` if it is unknown. A resource that takes the promise gets no dependency. */
+export function valueWithoutDependencies<T>(output: pulumi.Output<T>): Promise<T | undefined> {
+  return (output as unknown as { promise(): Promise<T | undefined> }).promise();
+}
+
 /** The type token of a resource. The SDK has no public accessor. */
 export function typeToken(resource: pulumi.Resource): string {
   const type: unknown = Reflect.get(resource, "__pulumiType");
