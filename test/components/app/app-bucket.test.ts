@@ -62,6 +62,18 @@ const standardData = {
 };
 
 describe("AppBucket", () => {
+  it("passes its origin to the bucket and the access, without a secret namespace", async () => {
+    const originsWith = async (given: pulumi.Input<string>) => {
+      const all = await declare(
+        () => new cosi.AppBucket("photos", { namespace: given, driver: newDriver() }),
+      );
+      return ["Bucket", "BucketAccess"].map((kind) => only(all, kind).inputs["origin"]);
+    };
+    const origin = { project: "shop", stack: "test", name: "photos" };
+    assert.deepEqual(await originsWith(pulumi.output("web")), Array(2).fill({ ...origin, namespace: "web" }));
+    assert.deepEqual(await originsWith(pulumi.secret("web")), [origin, origin]);
+  });
+
   for (const [name, source] of Object.entries(sources)) {
     it(`writes the standard Secret under its own name with ${name}`, async () => {
       const registered = await declare(() => new cosi.AppBucket("photos", { namespace, ...source() }));
