@@ -3,19 +3,27 @@ import type { LineStatus, Report, ReportLine } from "./report";
 import { recommendationSection } from "./requirements/requirement";
 import { testedContract, type TestedContract } from "./tested-contract";
 
-const groups: readonly { readonly status: LineStatus; readonly heading: string }[] = [
+type Group = LineStatus | "partial";
+
+const groups: readonly { readonly status: Group; readonly heading: string }[] = [
   { status: "pass", heading: "PASS" },
+  { status: "partial", heading: "PARTIAL" },
   { status: "skipped", heading: "SKIPPED" },
   { status: "warning", heading: "WARNING" },
   { status: "fail", heading: "FAIL" },
 ];
+
+/** A passed requirement has a reason if a part of it was not verified. */
+const groupOf = ({ status, reason }: ReportLine): Group =>
+  status === "pass" && reason !== null ? "partial" : status;
+
 const indent = "            ";
 
 /** Formats the report for a terminal, with failures last. */
 export function reportText(report: Report): string {
   const contract = testedContract(report.contract);
   const blocks = groups.flatMap(({ status, heading }) => {
-    const lines = report.lines.filter((line) => line.status === status);
+    const lines = report.lines.filter((line) => groupOf(line) === status);
     return lines.length === 0
       ? []
       : [[`${heading} (${lines.length})`, ...lines.map((line) => lineText(line, contract))].join("\n")];
@@ -73,7 +81,7 @@ export function leftoverText(leftovers: readonly Leftover[], { object, backend }
 }
 
 function verdictText({ lines, compliant, incomplete }: Report): string {
-  const count = (status: LineStatus): number => lines.filter((line) => line.status === status).length;
+  const count = (status: Group): number => lines.filter((line) => groupOf(line) === status).length;
   const counts = groups.map(({ status, heading }) => `${count(status)} ${heading.toLowerCase()}`).join(", ");
   const failed = lines.filter(({ status }) => status === "fail").map(({ id }) => id);
   if (failed.length > 0) return `${counts}\nNot compliant: ${failed.join(", ")}`;

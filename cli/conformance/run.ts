@@ -3,6 +3,7 @@ import { errorText } from "../../provider/util/error-text";
 import { givenSecrets } from "../../provider/util/secrets/given-secrets";
 import type { Check, Finding, Need, Verdict } from "./check";
 import { checks, requirements } from "./checks";
+import { missingBucketObject } from "./checks/removal";
 import { cleanUpResources, listLeftovers, type Leftover } from "./cleanup";
 import { Context } from "./context";
 import { DriverControl, DriverStartError, isServed } from "./driver-control";
@@ -133,7 +134,7 @@ async function runChecks(context: Context, hooks: RunHooks): Promise<Report> {
   );
   const leftovers = await removeAll(context);
   const interrupted = hooks.signal?.aborted === true ? "the run was interrupted" : null;
-  const incomplete = interrupted ?? limits ?? gaps(findings);
+  const incomplete = interrupted ?? limits ?? missingBucketObject(context) ?? gaps(findings);
   return {
     contract: context.contract.name,
     target: targetOf(context.options),

@@ -35,7 +35,7 @@ describe("the causes in a conformance report [GRPC-129]", function () {
   ] as const) {
     it(`reports a failing ${verb} once and creates nothing more [GRPC-130]`, async () => {
       tested = await TestedDriver.start([], (path) =>
-        path === paths[verb] ? new Refusal(status.INTERNAL, "failed to get bucket") : undefined,
+        path === paths[verb] ? new Refusal(status.INTERNAL, "the backend is read-only") : undefined,
       );
       const report = await tested.run();
       assert.deepEqual(idsWith(report, "fail"), [id]);
@@ -44,6 +44,32 @@ describe("the causes in a conformance report [GRPC-129]", function () {
       assert.match(line(report, "GRPC-019").reason ?? "", /^not run: .* no more resources are created/);
     });
   }
+
+  for (const message of ["failed to get bucket", 'buckets.objectstorage.k8s.io "b" not found']) {
+    it(`gives no verdict on a driver that needs a Bucket object: ${message}`, async () => {
+      tested = await TestedDriver.start([], (path) =>
+        path === paths.delete || path === paths.revoke ? new Refusal(status.INTERNAL, message) : undefined,
+      );
+      const report = await tested.run();
+      assert.deepEqual([idsWith(report, "fail"), report.compliant, report.leftovers.length], [[], false, 2]);
+      assert.match(reportText(report), /\nNo verdict: DriverRevokeBucketAccess .* Kubernetes Bucket object/);
+    });
+  }
+
+  it("labels a partly verified requirement, and revokes the accounts of accepted oversized grants [GRPC-130]", async () => {
+    tested = await TestedDriver.start(["over-limit maps", "NOT_FOUND on a revoke without its bucket"]);
+    const report = await tested.run();
+    assert.ok(idsWith(report, "fail").includes("GRPC-043"));
+    assert.deepEqual([report.leftovers, tested.driver.state.accounts.size], [[], 0]);
+    const blocks = reportText(report).split("\n\n");
+    const block = (heading: string) =>
+      blocks.find((text) => text.startsWith(heading)) ?? assert.fail(heading);
+    assert.match(
+      block("PARTIAL"),
+      /GRPC-077 .*\n +delete of a bucket with objects: needs --check-credentials/,
+    );
+    assert.doesNotMatch(block("PASS"), /\n {12}/);
+  });
 
   it("stops creating buckets when deletes begin to fail during the run [GRPC-130]", async () => {
     tested = await TestedDriver.start();

@@ -24,6 +24,7 @@ interface Oversized {
 async function oversizedCalls(context: Context): Promise<Oversized[]> {
   const { objectIdNames } = context.contract;
   const { bucketId } = await context.bucket();
+  const unused = await context.bucket();
   const access = context.accessFields(bucketId);
   const bucket = context.bucketFields();
   const long = (): string => context.names.next().padEnd(maximumStringBytes + 1, "x");
@@ -69,7 +70,8 @@ async function oversizedCalls(context: Context): Promise<Oversized[]> {
       words: ["delete_context", key],
       skippable: true,
       size: map,
-      call: () => context.delete({ bucketId, deleteContext: large(bucket.parameters) }),
+      // Not the first bucket: a driver may accept this, and could then no longer revoke that bucket's accounts.
+      call: () => context.delete({ bucketId: unused.bucketId, deleteContext: large(bucket.parameters) }),
     },
   ];
 }

@@ -29,6 +29,7 @@ export type Fault =
   | "empty message"
   | "status details"
   | "over-limit ids"
+  | "over-limit maps"
   | "an id for each create"
   | "unknown parameters are taken"
   | "no name"
@@ -290,6 +291,7 @@ export class MemoryDriver {
 
   #checkMap(field: string, map: ReadonlyMap<string, string>): void {
     const bytes = [...map].reduce((sum, entry) => sum + Buffer.byteLength(entry.join("")), 0);
+    if (bytes > 4096 && this.#has("over-limit maps")) return;
     if (bytes > 4096) throw tooLarge(field);
     if (this.#has("unknown parameters are taken")) return;
     for (const key of map.keys()) {
