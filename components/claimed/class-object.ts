@@ -7,6 +7,7 @@ import {
   guardedResource,
   guardName,
   stableName,
+  type GuardArgs,
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
@@ -62,7 +63,15 @@ export function writeBucketClass(
     deletionPolicy,
   );
   const warnings = policy.apply((): string[] => []);
-  const className = writeClass(scope, args, kind, common, { deletionPolicy: policy }, warnings);
+  const changeWarning = policy.apply((value) => ({
+    field: "deletionPolicy",
+    value,
+    text:
+      `the policy ${value} applies only to new claims. For an existing one, set spec.deletionPolicy on its Bucket, ` +
+      "then run `pulumi refresh` in its stack.",
+  }));
+  const notices = { warnings, ...(scope.installation.mode === "controller" && { changeWarning }) };
+  const className = writeClass(scope, args, kind, common, { deletionPolicy: policy }, notices);
   return { ...common, className, deletionPolicy: policy };
 }
 
@@ -78,7 +87,7 @@ export function writeAccessClass(
   );
   const type = checked.apply(({ value }) => value);
   const warnings = checked.apply((known) => known.warnings);
-  const className = writeClass(scope, args, kind, common, { authenticationType: type }, warnings);
+  const className = writeClass(scope, args, kind, common, { authenticationType: type }, { warnings });
   return { ...common, className, authenticationType: type };
 }
 
@@ -108,9 +117,9 @@ function writeClass(
   { kind }: ClassKind,
   { driverName }: Pick<ClassValues, "driverName">,
   fields: Record<string, pulumi.Input<unknown>>,
-  warnings: pulumi.Output<string[]>,
+  notices: Pick<GuardArgs, "warnings" | "changeWarning">,
 ): pulumi.Output<string> {
-  const guard = guardName(scope, kind, { warnings, remembered: { driverName } });
+  const guard = guardName(scope, kind, { ...notices, remembered: { driverName } });
   guardedResource(scope, guard, {
     fields: { driverName: guard.remembered["driverName"], ...fields, parameters: args.parameters },
   });

@@ -56,7 +56,7 @@ export interface ObjectScope extends NamedComponent {
 
 export interface GuardArgs extends Pick<
   NameGuardArgs,
-  "namespace" | "copied" | "conflictingSidecar" | "programPolicy"
+  "namespace" | "copied" | "conflictingSidecar" | "programPolicy" | "changeWarning"
 > {
   /** @default the scope's `objectName` */
   readonly name?: pulumi.Input<string>;

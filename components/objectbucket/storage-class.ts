@@ -145,6 +145,13 @@ export class StorageClass extends ComponentResource {
     const guard = guardName(scope, storageClassKind, {
       warnings: this.provisioner.apply(provisionerWarnings),
       remembered: { provisioner: this.provisioner },
+      ...(args.driver === undefined && {
+        changeWarning: this.reclaimPolicy.apply((value) => ({
+          field: "reclaimPolicy",
+          value,
+          text: policyChanges[value],
+        })),
+      }),
     });
     this.className = stableName(guard, args);
     const fields = {
@@ -177,6 +184,16 @@ export class StorageClass extends ComponentResource {
     };
   }
 }
+
+/** What a new policy means for the claims that an operator has already bound. */
+const policyChanges: Readonly<Record<ReclaimPolicy, string>> = {
+  Retain:
+    "existing claims keep the policy Delete. To keep their data, also set spec.reclaimPolicy to Retain on each " +
+    "of their ObjectBuckets, then run `pulumi refresh` in their stacks.",
+  Delete:
+    "Rook applies the policy Delete to existing claims too, whenever one changes or the operator restarts. " +
+    "To keep their data, use a new class for Delete.",
+};
 
 const operatorNamespaceDefault = "rook-ceph";
 

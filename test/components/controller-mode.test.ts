@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import * as cosi from "../../index";
 import { stringAt } from "../../provider/kubernetes/fields";
 import { createProvider, parseBucketInfo } from "../../provider/resources/controller/bucket-access";
+import { createProvider as guardProvider } from "../../provider/resources/kubernetes/name-guard";
 import { RunContext } from "../../provider/run/context";
 import { assertCode, errorWith } from "../support/errors";
-import { Lifecycle } from "../support/lifecycle";
+import { Lifecycle, printed } from "../support/lifecycle";
 import { only, run, type Answer } from "./objectstorage/mocks";
 
 const { Bucket, BucketAccess, BucketAccessClass, BucketClaim, BucketClass } = cosi.objectstorage;
@@ -100,6 +101,43 @@ describe("components in controller mode", () => {
       [configMap["name"], stringAt(configMap, "data", "BUCKET_HOST")],
       ["logs-app", "s3.example.com"],
     );
+  });
+
+  for (const [kind, declareClass, advice] of [
+    [
+      "StorageClass",
+      (reclaimPolicy: string) => new StorageClass("rook", { mode, reclaimPolicy }),
+      /ObjectBuckets/,
+    ],
+    [
+      "BucketClass",
+      (deletionPolicy: string) =>
+        new BucketClass("gold", { mode, driverName: "s3.example.com", deletionPolicy }),
+      /on its Bucket/,
+    ],
+  ] as const) {
+    it(`say what else to set when the policy of a ${kind} changes`, async () => {
+      const inputsWith = async (policy: string) =>
+        only(await declare(() => declareClass(policy)), "NameGuard").inputs;
+      const [deleting, retaining] = [await inputsWith("Delete"), await inputsWith("Retain")];
+      const guard = new Lifecycle(guardProvider(new RunContext()));
+      assert.deepEqual(await printed(() => guard.check({}, retaining)), []);
+      assert.deepEqual(await printed(() => guard.check(retaining, retaining)), []);
+      assert.match((await printed(() => guard.check(deleting, retaining))).join(), advice);
+    });
+  }
+
+  it("pass repairStatus to a claim's accesses, and a declared class's policy to its claims", async () => {
+    const declared = await declare(() => access({}, claim({ repairStatus: false })));
+    const controlled = declared.filter(({ type }) => type.includes("controller:"));
+    assert.deepEqual(
+      controlled.map(({ inputs }) => inputs["repairStatus"]),
+      [false, false],
+    );
+    const withClass = await declare(() =>
+      obc({ storageClassName: undefined, storageClass: new StorageClass("rook", { mode }) }),
+    );
+    assert.equal(withClass.find(({ type }) => type.includes("controller:"))?.inputs["classPolicy"], "Retain");
   });
 
   const unsupported: [string, () => unknown][] = [

@@ -5,6 +5,7 @@ import { isRecord, isUnknown, sameValue, secretValues } from "../../util/values"
 import { stateFormat } from "../../pulumi/state-format";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { requireNoController } from "../../kubernetes/controller-conflict";
+import { stringAt } from "../../kubernetes/fields";
 import { recordedUidOf, requireNameAvailable, describeOwner } from "../../kubernetes/foreign-object";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
@@ -35,6 +36,8 @@ export interface NameGuardArgs {
   conflictingSidecar?: pulumi.Input<string> | undefined;
   /** Shown in the run that sets or changes them. */
   warnings?: pulumi.Input<string[]> | undefined;
+  /** Warns in the run that changes a field of an existing object. It causes no diff. */
+  changeWarning?: pulumi.Input<ChangeWarning> | undefined;
   /**
    * Values copied from a class. They are preserved while the key is unchanged, so editing the class does not
    * affect the object.
@@ -44,6 +47,13 @@ export interface NameGuardArgs {
   told?: DeepInput<Record<string, string>> | undefined;
   /** For a claim: the program's policy for its bucket. `check` records it for this run; it is not stored. */
   programPolicy?: pulumi.Input<string> | undefined;
+}
+
+export interface ChangeWarning {
+  /** A top-level field of the object. */
+  field: string;
+  value: string;
+  text: string;
 }
 
 /** Copied values and the key of their source. */
@@ -65,6 +75,7 @@ interface NameGuardInputs {
   conflictingDeployment?: string;
   conflictingSidecar?: string;
   warnings?: string[];
+  changeWarning?: ChangeWarning;
   copied?: Copied | null;
   told?: Record<string, string> | null;
   programPolicy?: string;
@@ -111,6 +122,7 @@ const inputKeys = [
   "conflictingDeployment",
   "conflictingSidecar",
   "warnings",
+  "changeWarning",
   "copied",
   "told",
 ] as const satisfies readonly (keyof NameGuardInputs)[];
@@ -138,6 +150,9 @@ export function createProvider(ctx: RunContext) {
           if (!isUnknown(text)) ctx.log.warn(news.kind.kind, displayName(news), text);
         }
       }
+      const [before, after] = [olds.changeWarning, news.changeWarning];
+      if (isRecord(before) && isRecord(after) && before.value !== after.value)
+        ctx.log.warn(news.kind.kind, displayName(news), after.text);
       const kept = isRecord(olds.copied) && isRecord(news.copied) && olds.copied.key === news.copied.key;
       const copied = withSecretValue((kept ? olds.copied : news.copied) ?? null);
       return { ...news, copied, told: fillUnknownFields(olds.told, news.told) };
@@ -192,7 +207,10 @@ export function createProvider(ctx: RunContext) {
       // Another stack may take the name before the object is recreated, so the next update looks again.
       if (found === undefined) drift.push("the object does not exist");
       const uid = (isOwned ? found?.metadata.uid : undefined) ?? props.uid ?? null;
-      return outputsOf({ ...props, uid, drift });
+      // Without a diff, the stored value is that of the create.
+      const { changeWarning: stored } = props;
+      const changeWarning = stored && { ...stored, value: stringAt(found, stored.field) ?? stored.value };
+      return outputsOf({ ...props, uid, drift, ...(changeWarning && { changeWarning }) });
     },
   });
 }
