@@ -48,6 +48,9 @@ export interface ExpectedOwners {
   readonly keepsObjects?: boolean | undefined;
 }
 
+/** Trailer with one warning for the user, from a call that succeeded. It can be repeated. */
+export const warningMetadata = "pulumi-cosi-warning-bin";
+
 /** A deployment counts as a bucket. */
 export type OwnedKind = "bucket" | "account";
 

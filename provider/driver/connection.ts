@@ -7,6 +7,7 @@ import type {
   DriverIdentity,
   UnaryMethod,
 } from "../contracts/contract";
+import { warningMetadata } from "../contracts/metadata";
 import { contractOf, identifyMethod } from "../contracts/registry";
 import { attemptCall } from "./call/attempt";
 import { recoveryOf, rpcName } from "./call/codes";
@@ -160,6 +161,10 @@ export class Connection implements Caller {
         attempt: retries.begin(),
         owner: target.owner,
         request: target.request,
+        onTrailers: (trailers) => {
+          for (const warning of trailers.get(warningMetadata))
+            this.pool.log.warn(this.#contract.terms.object, target.bucket, warning.toString());
+        },
         store: storeScope.getStore(),
         timeoutMilliseconds: this.#deadlineOf(target, retries),
       },

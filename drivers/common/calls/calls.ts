@@ -3,10 +3,12 @@ import {
   formerStoreMetadata,
   otherOwnerMetadata,
   storeMetadata,
+  warningMetadata,
   wrongStoreMetadata,
 } from "../../../provider/contracts/metadata";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
+import { collectWarnings } from "./call-warnings";
 import { readCaller } from "./caller";
 import { OtherOwnerError, OwnerGuard } from "./owner-guard";
 import { STATUS_CODE } from "./status";
@@ -101,9 +103,14 @@ export class Calls {
     const formerStore = store && (await this.guard?.verify(store, owners));
     if (formerStore !== undefined) trailers.set(formerStoreMetadata, Buffer.from(formerStore));
     const ownerGuard = new OwnerGuard(owners);
-    const response = await ownerGuard.run(() =>
-      withOrigin(metadata, () => call.handle(request, owner, requestId)),
+    const warnings: string[] = [];
+    const response = await collectWarnings(warnings, () =>
+      ownerGuard.run(() => withOrigin(metadata, () => call.handle(request, owner, requestId))),
     );
+    for (const warning of warnings) {
+      this.log.info("warning", { rpc: call.rpc, ...call.subject(request), warning });
+      trailers.add(warningMetadata, Buffer.from(warning));
+    }
     // Without a bucket, the response would not show that the caller's resource is in this store.
     const wantsStore = (owner ?? store) !== undefined || (owners !== undefined && ownerGuard.hasSeenBucket);
     if (this.guard !== undefined && wantsStore) {

@@ -24,6 +24,11 @@ export function statementsOf(policy: string): Statement[] {
   return isRecord(document) ? [document["Statement"]].flat().filter(isRecord) : [];
 }
 
+/** True if a normalized statement has the principal `*`. */
+export function isForEveryone({ Principal }: Statement): boolean {
+  return isRecord(Principal) && [Principal["AWS"]].flat().includes("*");
+}
+
 /** True unless the new policy repeats every Deny statement of the old one. */
 export function losesDeny(before: string, after: string): boolean {
   const kept = new Set(statementsOf(after).map(unordered));

@@ -220,6 +220,44 @@ for (const storeName of STORE_NAMES) {
       });
     }
 
+    for (const route of storeName === "garage" ? [] : ["setting", "parameter"]) {
+      it(`warns of a Deny in the policy ${route} unless the store applies it to keys [DATA-012]`, async () => {
+        const denial = { ...publicRead, Effect: "Deny", Action: "s3:DeleteObject" };
+        const policy = JSON.stringify({ Version: "2012-10-17", Statement: [denial] }).replace(
+          "${bucket}",
+          name,
+        );
+        if (route === "parameter") inputs["parameters"] = { bucketPolicy: policy };
+        const warnings = await printed(() => create(route === "setting" ? { policy } : undefined));
+        const s3 = s3Client(await server.grant(name, name));
+        const object = { Bucket: name, Key: "seed" };
+        await s3.putObject({ ...object, Body: "data" });
+        const isDeleted = await s3.deleteObject(object).then(Boolean, () => false);
+        assert.equal(isDeleted, storeName === "minio");
+        assert.equal(
+          /^warning: bucket bucket-\d+: MinIO .*not to keys.*Deny/.test(warnings.join()),
+          isDeleted,
+        );
+      });
+    }
+
+    if (storeName === "garage" || storeName === "minio") {
+      it("warns of a cleanup action in bucketLifecycle that the store ignores, and applies the others", async () => {
+        inputs["parameters"] = lifecycle({
+          Filter: {},
+          AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 },
+          NoncurrentVersionExpiration: { NoncurrentDays: 1 },
+        });
+        const ignored =
+          storeName === "minio" ? "AbortIncompleteMultipartUpload" : "NoncurrentVersionExpiration";
+        assert.match(
+          (await printed(() => create())).join(),
+          new RegExp(`${ignored} in bucketLifecycle has no effect`),
+        );
+        assert.equal((await storedRules())[0]?.Expiration?.Days, 1);
+      });
+    }
+
     if (storeName === "garage" || storeName === "ceph") {
       it("enforces a quota that is set, raised, lowered below the usage and removed [CASE-P14]", async () => {
         const limit = (maxObjects: number) => ({ quota: { maxObjects } });

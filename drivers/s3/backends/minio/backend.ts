@@ -34,6 +34,7 @@ export function minioBackend({ driver, store }: BackendContext, api: AdminApi): 
     unsupported: {
       owner: "bucket owners are not supported on MinIO",
       maxObjects: "MinIO has no object quota",
+      policyForKeys: "MinIO applies a bucket policy only to anonymous requests, not to keys",
       corsRules: "MinIO configures CORS only for the whole server",
       abortIncompleteMultipartUploadDays: "MinIO ignores this lifecycle action",
     },

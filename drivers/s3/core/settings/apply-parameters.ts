@@ -1,5 +1,6 @@
 import { BucketSettings as WireSettings } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { type SettingField, settingFields } from "../../../../provider/contracts/extension/fields";
+import { warnCaller } from "../../../common/calls/call-warnings";
 import type { Backend } from "../backend";
 import type { BucketSettings } from "./bucket-settings";
 import type { Rule } from "./lifecycle-rules";
@@ -9,14 +10,13 @@ import { invalidSetting } from "./setting-refusal";
 /**
  * Applies the settings in the parameters of a create, except the owner.
  *
- * @returns warnings.
  * @throws DriverError `invalid-argument` with the key of the parameter that the store cannot enforce.
  */
 export async function applyParameters(
   backend: Backend,
   bucket: string,
   { versioning, policy, lifecycle, quota, maxObjects }: BucketSettings & { readonly versioning?: boolean },
-): Promise<string[]> {
+): Promise<void> {
   const given: Partial<Record<SettingField, readonly [key: string, value: unknown]>> = {
     ...(versioning === true && { versioning: ["versioning", versioning] }),
     ...(lifecycle !== undefined && { lifecycleRules: ["bucketLifecycle", lifecycle] }),
@@ -28,7 +28,7 @@ export async function applyParameters(
   const fields = settingFields.filter(
     (field) => field in given && (Boolean(given[field]?.[1]) || backend.unsupported[field] === undefined),
   );
-  if (fields.length === 0) return [];
+  if (fields.length === 0) return;
   const { rules, warnings } = withoutIdleActions(lifecycle ?? [], backend.unsupported);
   const limits = { maxSize: Number(quota?.bytes ?? 0), maxObjects: Number(maxObjects ?? 0) };
   const wanted = {
@@ -42,7 +42,7 @@ export async function applyParameters(
   const more = await backend.buckets.withClient(bucket, (s3) =>
     applySettings({ s3, backend, Bucket: bucket }, { fields, wanted, invalid, mayBeUnreadable }),
   );
-  return [...warnings, ...more];
+  warnCaller(...warnings, ...more);
 }
 
 /**

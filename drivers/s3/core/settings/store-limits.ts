@@ -1,4 +1,5 @@
 import type { SettingField } from "../../../../provider/contracts/extension/fields";
+import { isForEveryone, statementsOf } from "../../../../provider/contracts/extension/policy";
 import type { Backend, Feature } from "../backend";
 import type { StoreSettings } from "./accessors";
 import { type Rule, filterOf, sameRules } from "./lifecycle-rules";
@@ -35,6 +36,18 @@ export async function settingWarnings(
   wanted: StoreSettings,
   previous: StoreSettings,
 ): Promise<string[]> {
+  const { policyForKeys } = backend.unsupported;
+  if (field === "policy" && policyForKeys !== undefined) {
+    const statements = statementsOf(wanted.policy);
+    const ignored = [
+      statements.some(({ Effect }) => Effect === "Deny") && "Its Deny statements do not restrict any key.",
+      statements.some((statement) => statement["Effect"] !== "Deny" && !isForEveryone(statement)) &&
+        "Its statements for named principals allow nothing.",
+    ].filter(Boolean);
+    return ignored.length === 0
+      ? []
+      : [`${policyForKeys}. ${ignored.join(" ")} Set a key's permissions on its access.`];
+  }
   const { rules } = previous.lifecycleRules;
   const changesExpiry =
     field === "lifecycleRules" &&
