@@ -114,7 +114,9 @@ function redactMessage(
     const value = result[field.jsonName];
     if (value === undefined) continue;
     if (isSecret(registry, field)) {
-      collectStrings(value, secrets);
+      // A message under `debug_redact` only may hold secrets. Masking all its strings would garble other output.
+      const isMixed = field.fieldKind === "message" && field.proto.options?.debugRedact === true;
+      if (!isMixed) collectStrings(value, secrets);
       result[field.jsonName] = "[secret]";
     } else {
       result[field.jsonName] = redactField(registry, field, value, secrets);

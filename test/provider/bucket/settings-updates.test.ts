@@ -6,8 +6,9 @@ import {
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { capabilities } from "../../../provider/contracts/extension/fields";
 import type { Settings } from "../../../provider/contracts/extension/settings";
+import { withEnvironment } from "../../support/environment";
 import { errorWith } from "../../support/errors";
-import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
+import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -100,6 +101,20 @@ describe("updates of bucket settings, with a fake driver", () => {
     assert.equal((await bucket.diff(state, inputs)).changes, true);
     assert.equal((await bucket.diff(await bucket.update(state, program({})), inputs)).changes, false);
     assert.equal(stored.versioning, false);
+  });
+
+  it("traces the names of the settings but not their values [DATA-006]", async () => {
+    const Condition = { StringEquals: { "aws:Referer": "a-token" } };
+    const settings = { policy: JSON.stringify({ Statement: [{ Condition }] }), tags: { token: "a-token" } };
+    const lines = await withEnvironment({ PULUMI_COSI_TRACE: "1" }, () =>
+      printed(async () => bucket.read(await create(settings))),
+    );
+    assert.equal(stored.policy, settings.policy);
+    assert.match(
+      lines.join(),
+      /UpdateBucketSettings .*\["policy"\].*GetBucketSettings .*"settings":"\[secret\]"/,
+    );
+    assert.doesNotMatch(lines.join(), /a-token/);
   });
 
   it("does not resend overridden parameters", async () => {
