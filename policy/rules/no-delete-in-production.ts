@@ -1,5 +1,6 @@
+import { deletesData, observedPolicy } from "../../provider/util/deletion-decision";
 import { matchesAny } from "../globs";
-import { deletionPolicies, describePolicy, expiryFields } from "../resources/deletion";
+import { deletionPolicies, describePolicy, expiryFields, mayDelete } from "../resources/deletion";
 import { describe, type InspectedResource } from "../resources/inspected-resource";
 import { itemPaths, read, textAt, valueAt } from "../resources/properties";
 import { resourcePolicy, stringListSetting } from "../rule";
@@ -64,7 +65,7 @@ export const noDeleteInProduction = resourcePolicy<Required<NoDeleteInProduction
     const settings = deletionPolicies(resource);
     if (reason === undefined || settings === undefined) return undefined;
     const problems = settings
-      .filter(({ policy }) => policy === "Delete")
+      .filter((setting) => mayDelete(resource, setting))
       .map((setting) => [describePolicy(setting), `Set ${setting.field} to "Retain"`] as const);
     return [...problems, ...riskySettings(resource, config.minExpirationDays)].map(
       ([problem, remedy]) =>
@@ -74,7 +75,8 @@ export const noDeleteInProduction = resourcePolicy<Required<NoDeleteInProduction
   validateControlled: (claim, config) => {
     const reason = productionReason(claim, config);
     const policy = textAt(claim.properties, "deletionPolicy");
-    if (reason === undefined || policy === "Retain" || valueAt(claim.properties, "adopted") === true)
+    const adopted = valueAt(claim.properties, "adopted") === true;
+    if (reason === undefined || !deletesData({ state: observedPolicy(policy), adopted, byController: true }))
       return [];
     const problem = policy === undefined ? 'cannot be read and counts as "Delete"' : `is "${policy}"`;
     return [

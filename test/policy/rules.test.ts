@@ -76,6 +76,14 @@ describe("the rule cosi-no-delete-in-production", () => {
         inProduction(bucket),
         /deletionPolicy is "Delete" in production stack prod \(matched by name\)/,
       ],
+      "a policy that is not known yet": [
+        inProduction(bucket, { deletionPolicy: unknownText }),
+        /deletionPolicy is not known yet, which counts as "Delete", in production/,
+      ],
+      "a spec that is not known yet": [inProduction(objectOf("Bucket"), { spec: unknownObject })],
+      "a StorageClass whose policy is not known yet": [
+        inProduction(storageClass, { provisioner, reclaimPolicy: unknownText }),
+      ],
       "the bucket of objectbucket.ObjectBucketClaim": [
         { ...inProduction(bucket), parents: ["cosi:objectbucket:ObjectBucketClaim"] },
         /Set reclaimPolicy to "Retain"/,
@@ -164,12 +172,10 @@ describe("the rule cosi-no-delete-in-production", () => {
     passed: {
       "a bucket that is kept": inProduction(bucket, { deletionPolicy: "Retain" }),
       "a bucket without a policy": inProduction(bucket, {}),
-      "a policy that is not known yet": inProduction(bucket, { deletionPolicy: unknownText }),
-      "a spec that is not known yet": inProduction(objectOf("Bucket"), { spec: unknownObject }),
-      "a StorageClass whose policy is not known yet": inProduction(storageClass, {
-        provisioner,
-        reclaimPolicy: unknownText,
-      }),
+      "a claim's copy of its class, which is not known yet": {
+        ...inProduction(bucket, { deletionPolicy: unknownText }),
+        parents: ["cosi:objectstorage:BucketClaim"],
+      },
       "a patch that says nothing of the policy": inProduction(`${storageClass}Patch`, { provisioner }),
     },
     notAbout: {
