@@ -61,6 +61,7 @@ const sharedResources: ModelDescriptor["resources"] = {
   "cosi/kubernetes:CustomResourceDefinitions": {},
   "cosi/kubernetes:DeletionGuard": {},
   "cosi/kubernetes:Lookup": {},
+  "cosi:RetainNotice": {},
   "cosi/kubernetes:NameGuard": {},
 };
 

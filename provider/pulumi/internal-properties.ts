@@ -19,6 +19,7 @@ const internal: ReadonlySet<string> = new Set([
   "ownDeletionPolicy",
   "owner",
   "parent",
+  "plainEndpoint",
   "resource",
   "rotationSince",
   "schemaVersion",

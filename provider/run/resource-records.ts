@@ -102,6 +102,11 @@ export class ResourceRecords {
     return uid === "" || isUnknown(uid) ? {} : this.#at(`uid ${uid}`);
   }
 
+  /** The record of the buckets with this name, for a run in which the engine checks none. */
+  ofBackendName(name: string | undefined): ResourceRecord {
+    return this.#at(`backend ${name ?? ""}`);
+  }
+
   /** The record of the claim component with this URN. */
   ofComponent(urn = ""): ResourceRecord | undefined {
     return this.#records.get(belowStack(urn));
@@ -124,7 +129,7 @@ export class ResourceRecords {
     const { objects, parent: resource = "" } = bucket;
     const own = this.ofState(bucket).policy;
     const claim = objects && this.ofClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource });
-    const policy = own === "Retain" ? own : (claim?.policy ?? own);
+    const policy = own === "Retain" ? own : (claim?.policy ?? own ?? this.ofBackendName(bucket.name).policy);
     if (policy !== undefined) return policy;
     // After an alias, `--replace` checks the new name without the state and then deletes the old name. Removed
     // resources are deleted after all creates, so an unrecognized delete before a create may be such a replacement.

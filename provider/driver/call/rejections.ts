@@ -36,6 +36,7 @@ export function readRejection(
   }
   const gone = "The one that this stack created no longer exists, and nothing was changed.";
   if (verb === (kind === "account" ? "revoke" : "delete")) {
+    scope.foundOtherOwner = true;
     return { ...failure, reading: { code, done: withCode("OtherOwner", `${reason}. ${gone}`) } };
   }
   const hint = `${gone} Remove it from the program, or give it another name.`;

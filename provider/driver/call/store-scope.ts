@@ -19,6 +19,8 @@ export interface StoreScope {
   reported?: string;
   /** The recorded address, if the user has accepted a store that has no record of the resource. */
   formerStore?: string;
+  /** A delete or revoke found another owner's bucket or account, and changed nothing. */
+  foundOtherOwner?: boolean;
 }
 
 /** Covers every call of one resource operation, so that no contract or API model can omit the check. */

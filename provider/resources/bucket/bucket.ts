@@ -13,6 +13,8 @@ import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
+import { announceRetain } from "./retain-notice";
+import { hasPlainEndpoint } from "./store-name";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { BucketSettings } from "../../contracts/extension/settings";
 import { originInput } from "../../pulumi/origin";
@@ -186,6 +188,7 @@ export class Bucket extends DynamicResource {
       driver: driver.reference(),
       secretParameters: isSecretInput(args.parameters),
       nameIsSecret: isSecretInput([args.name, args.existingBucketId]),
+      plainEndpoint: hasPlainEndpoint(driver.reference()),
       logicalName: name,
       origin: originInput(name, originNamespace),
       parent: parentUrn(opts),
@@ -200,6 +203,9 @@ export class Bucket extends DynamicResource {
     );
     this.driverName = driver.driverName;
     this.#driver = driver;
+    // `check` keeps the policy of a named class, whatever the program says.
+    if (args.bucketClassName === undefined || args.objects !== undefined)
+      announceRetain(name, this, args, opts);
   }
 
   /** @internal */

@@ -28,6 +28,8 @@ import {
   type CheckedInputs,
   type KnownBucket,
 } from "./state";
+import { storeScope } from "../../driver/call/store-scope";
+import { describeStore } from "./store-name";
 import { targetOf, type Retrying } from "./target";
 
 /**
@@ -255,7 +257,7 @@ export async function deleteBucket(
     inProgressTimeoutSeconds: deleteTimeoutSeconds,
   };
   await withBucketMirror(ctx, { ...outputs, bucketId }, () =>
-    deleteAtDriver(ctx, driver, name, request, target),
+    deleteAtDriver(ctx, driver, name, request, target, outputs.plainEndpoint),
   );
   ctx.buckets.forget(ownedBucket(outputs, bucketId));
 }
@@ -267,13 +269,15 @@ export async function deleteAtDriver(
   name: string,
   request: DeleteBucketRequest,
   options: Omit<CallTarget, "bucket" | "driverName">,
+  plainEndpoint = false,
 ): Promise<void> {
+  const { object } = contractTerms(driver);
   const target = { ...options, bucket: request.bucketId, driverName: driverNameOf(ctx, driver) };
   try {
     await connect(ctx, driver).client.deleteBucket(request, target);
+    if (storeScope.getStore()?.foundOtherOwner === true) return;
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) {
-      const { object } = contractTerms(driver);
       ctx.log.warn(
         object,
         name,
@@ -283,6 +287,7 @@ export async function deleteAtDriver(
       throw error;
     }
   }
+  ctx.log.info(`Deleted ${object} ${request.bucketId} at ${describeStore({ driver, plainEndpoint })}.`);
 }
 
 /** Store credentials that are passed to the driver with a call. */

@@ -11,9 +11,10 @@ import { describeResource } from "../../util/type-token";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
 import { deleteBucket, recoverBucket } from "./calls";
 import { lifecycleOf } from "./lifecycle";
-import { deletionFacts, warnOfRetainInProgram } from "./retention";
+import { deletionFacts, policyInput, warnOfRetainInProgram } from "./retention";
 import { syncEmptyOnDelete } from "./settings";
 import { ownedBucket, storedFacts, type BucketOutputs } from "./state";
+import { describeStore } from "./store-name";
 
 /** Deletes or retains the bucket, then releases the Kubernetes objects. */
 export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<void> {
@@ -51,6 +52,18 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
     throw error;
   }
   await lifecycle?.deleted(plan);
+  if (decision.action !== "retain" || decision.reason === "inUse" || bucketId === null) return;
+  const why = retentionReason(decision.reason, policyInput(outputs));
+  ctx.log.info(`Retained ${contractTerms(driver).object} ${bucketId} at ${describeStore(outputs)}: ${why}.`);
+}
+
+function retentionReason(
+  reason: "adopted" | "state" | "program" | "live" | "unknown",
+  policy: string,
+): string {
+  if (reason === "adopted") return "it existed before";
+  if (reason === "unknown") return `its ${policy} could not be determined`;
+  return `${policy} is "Retain" in the ${reason === "live" ? "cluster" : reason}`;
 }
 
 /**

@@ -42,6 +42,8 @@ export interface BucketInputs {
   secretParameters?: boolean;
   /** The program marked the name or id as secret. Not stored. */
   nameIsSecret?: boolean;
+  /** The Driver's `s3.endpoint` is not secret, so messages may show it. Never compared. */
+  plainEndpoint?: boolean;
   /** @default a change replaces the bucket */
   parametersChange?: ParametersChange;
   settings?: Settings;

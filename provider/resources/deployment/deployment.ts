@@ -3,6 +3,7 @@ import type { DeletionPolicy } from "../bucket/state";
 import type { BucketInfo } from "../../contracts/contract";
 import type { Driver } from "../driver/driver";
 import { rejectDeletedWith, replaceWithInput, ignoringInputs } from "../../pulumi/resource-options";
+import { announceRetain } from "../bucket/retain-notice";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
@@ -160,6 +161,9 @@ export class Deployment extends DynamicResource {
     );
     this.driverName = driver.driverName;
     this.#driver = driver;
+    // `check` keeps the policy of a named class, whatever the program says.
+    if (args.deploymentClassName === undefined || args.objects !== undefined)
+      announceRetain(name, this, args, opts);
   }
 
   /** @internal */

@@ -7,7 +7,7 @@ const { EDIT } = process.env;
 const policy = (edit: string) => (EDIT === edit ? "Retain" : "Delete");
 const common = { driver, protectData: false, deletionPolicy: "Delete" };
 const leader = new cosi.Bucket("leader", { ...common, parameters: { tier: EDIT ? "2" : "1" } });
-const follower = new cosi.Bucket("follower", { driver, deletionPolicy: policy("follower") }, { replaceWith: [leader] });
+const follower = new cosi.Bucket("follower", { ...common, deletionPolicy: policy("follower") }, { replaceWith: [leader] });
 
 const claim = (name: string, deletionPolicy: string, aliases = []) => new cosi.objectstorage.BucketClaim(
   name, { namespace, bucketClass: gold, protocols: ["S3"], protectData: false, deletionPolicy }, { aliases },

@@ -62,7 +62,7 @@ describe("policy changes with the Pulumi CLI", function () {
     claimArgs,
     id = "bucketId",
   } of models) {
-    const program = (edited: boolean): string => `
+    const program = (edited: boolean, late = "Delete"): string => `
 const edited = ${edited};
 const classOf = (name: string, policy: string, tier: string) => new cosi.${classType}(name, {
   driver, name: name + "-" + namespace, ${policy}: policy, parameters: { tier }, ${classArgs}
@@ -76,6 +76,7 @@ export const switched = claim("switched", deleting, { ${policy}: "Retain" });
 export const replaced = claim("replaced", deleting, { ${policy}: "Retain", name: "replacement" });
 export const untouched = claim("untouched", changing, {});
 export const lowered = claim("lowered", changing, { ${policy}: "Delete" });
+export const late = claim("late", deleting, { ${policy}: "${late}" });
 `;
 
     it(`deletes only the ${claimType} whose ${policy} is Delete, as the preview reports`, async () => {
@@ -110,10 +111,19 @@ export const lowered = claim("lowered", changing, { ${policy}: "Delete" });
         const after = await stack.outputs();
         assert.deepEqual({ ...after, replaced: before["replaced"] }, before);
         await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
-        await stack.destroy();
+        // Only the program of the destroy retains the last claim.
+        stack.write(flow.programHead() + program(true, "Retain"));
+        const destroyed = await stack.succeed(["destroy", "--yes", "--skip-preview", "--run-program"]);
+        assert.match(destroyed, new RegExp(`Deleted \\w+ ${String(before["lowered"])} at `));
+        assert.match(
+          destroyed,
+          new RegExp(`Retained \\w+ ${String(before["late"])} at .*"Retain" in the program`),
+        );
         assert.deepEqual(
           [...flow.driver.buckets.keys()].sort(),
-          [before["switched"], before["replaced"], before["untouched"], after["replaced"]].map(String).sort(),
+          [before["switched"], before["replaced"], before["untouched"], before["late"], after["replaced"]]
+            .map(String)
+            .sort(),
         );
       } finally {
         await flow.stop();

@@ -6,6 +6,7 @@ import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
 import { bucketProvider as provider } from "../../support/providers";
+import { createProvider as noticeProvider } from "../../../provider/resources/bucket/retain-notice";
 import { followAlias } from "../../../provider/plugin/resource-calls";
 
 describe("data retention of a Bucket", () => {
@@ -129,6 +130,57 @@ describe("data retention of a Bucket", () => {
       });
     }
   }
+
+  it("rejects replaceWith under protectData before the engine deletes anything [DATA-005]", async () => {
+    const olds = await deployed({ protectData: true });
+    await assert.rejects(
+      bucket.diff(olds, { ...olds, onDelete: pulumi.runtime.unknownValue }),
+      /\[DataProtected\].*because of replaceWith/,
+    );
+  });
+
+  it("keeps the bucket that a notice names, when the engine checks nothing", async () => {
+    const [kept, other] = [await deployed(), await deployed({ logicalName: "logs" })];
+    await noticeProvider(ctx).read(String(kept["name"]), {});
+    const text = await warnings(() => Promise.all([bucket.delete(kept), bucket.delete(other)]));
+    assert.match(text, /"Retain" wins/);
+    assert.deepEqual([...fake.buckets.keys()], [kept["bucketId"]]);
+  });
+
+  describe("names the bucket and its store", () => {
+    const address = "https://s3.example.org";
+    const removal = async (changes: Properties, driver: Properties = {}, stored: Properties = {}) => {
+      const olds = await deployed({ name: "photos", ...changes });
+      const located = { driver: { ...(olds["driver"] as Properties), ...driver }, ...stored };
+      const lines: string[] = [];
+      ctx.log.redirect((line) => lines.push(line));
+      await bucket.delete({ ...olds, __store: JSON.stringify({ address }), ...located });
+      return lines;
+    };
+    const store = `${address} (driver fake.example.com)`;
+    const retain = { deletionPolicy: "Retain" };
+
+    it("when it deletes it", async () => {
+      assert.deepEqual(await removal({}), [`Deleted bucket photos at ${store}.`]);
+    });
+
+    it("when it retains it, with the reason", async () => {
+      assert.deepEqual(await removal(retain), [
+        `Retained bucket photos at ${store}: deletionPolicy is "Retain" in the state.`,
+      ]);
+      assert.deepEqual(await removal({ ...retain, name: undefined, existingBucketId: "old" }), [
+        `Retained bucket old at ${store}: it existed before.`,
+      ]);
+    });
+
+    it("without an address that may be secret [DATA-006]", async () => {
+      const s3 = { endpoint: address };
+      for (const driver of [{ s3 }, { environment: { ENDPOINT: address } }, { secretCommand: true }]) {
+        assert.match((await removal(retain, driver)).join(), /^Retained bucket photos at driver fake\S+: /);
+      }
+      assert.ok((await removal(retain, { s3 }, { plainEndpoint: true })).join().includes(store));
+    });
+  });
 
   it("warns of a replacement under Retain, but not of adopting the same bucket", async () => {
     fake.bucketIdOf = () => "eu/photos";
