@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { type Environment, optional } from "../../drivers/common/environment";
-import { DEFAULT_DRIVER_NAME } from "../../drivers/s3/config";
+import { bundledDriverName } from "../../provider/contracts/driver-name";
 import { s3Variables } from "../../provider/driver/s3-settings";
 import { isRecord } from "../../provider/util/values";
 import type { AdoptedSettings } from "./adopted-settings";
@@ -51,7 +51,7 @@ export function driverArguments({ config, driverName }: OpenStore, env: Environm
       ? { profile: given("profile") ?? (config.s3Endpoint && "default") }
       : { credentialsFromEnv: prefix }),
   };
-  return { s3, environment: driverName === DEFAULT_DRIVER_NAME ? undefined : { S3_DRIVER_NAME: driverName } };
+  return { s3, environment: driverName === bundledDriverName ? undefined : { S3_DRIVER_NAME: driverName } };
 }
 
 /** A TypeScript literal. Escapes every character that could end a comment or hide code from a reader. */

@@ -73,7 +73,8 @@ export class States {
     const isAdopted =
       descriptor.controlled !== undefined ||
       at("adopted") === true ||
-      [at("existingBucketId"), at("existingAccount")].some((value) => value !== undefined);
+      at("existingAccount") !== undefined ||
+      (at("existingBucketId") !== undefined && at("takeOwnershipFrom") === undefined);
     // A resource that was moved from another stack keeps that owner in the store.
     const former: unknown[] = [at("__formerOwners")].flat();
     const owners = owner === undefined ? undefined : [owner, ...former.flatMap((one) => readable(one) ?? [])];

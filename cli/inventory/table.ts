@@ -12,7 +12,9 @@ export function renderTable(noun: "bucket" | "account", entries: readonly Invent
   const columns: Record<string, (entry: InventoryEntry) => string | undefined> = {
     [noun.toUpperCase()]: ({ name }) => name,
     STATUS: ({ status }) => status,
-    ...(noun === "account" ? { BUCKET: ({ bucket }) => bucket } : { OWNER: ({ owner }) => owner }),
+    ...(noun === "account"
+      ? { BUCKET: ({ bucket }) => bucket }
+      : { OWNER: ({ owner, driver }) => owner ?? driver }),
     DETAILS: detailsOf,
   };
   const rows = groups

@@ -40,7 +40,8 @@ function factsOf(properties: Properties): DeletionFacts {
   const isGiven = (existing ?? "") !== "" && !isUnknown(existing);
   return {
     state: observedPolicy(properties["deletionPolicy"]),
-    adopted: isGiven || properties["adopted"] === true,
+    adopted:
+      (isGiven && (properties["takeOwnershipFrom"] ?? null) === null) || properties["adopted"] === true,
   };
 }
 

@@ -2,6 +2,7 @@ import { normalizeSteps, takeoverFindings } from "./controller";
 import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
 import { categories, type Finding } from "./finding";
+import { transferFindings } from "./ownership-transfer";
 import { parameterFindings } from "./parameters";
 import { PreviewError, type PlannedStep } from "./preview";
 import { protectionFindings } from "./protection";
@@ -25,6 +26,7 @@ export function review(planned: readonly PlannedStep[]): Review {
     ...dataFindings(steps),
     ...protectionFindings(steps),
     ...takeoverFindings(steps),
+    ...transferFindings(steps),
     ...wideningFindings(steps),
     ...parameterFindings(steps),
     ...settingsFindings(steps),

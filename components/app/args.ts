@@ -98,11 +98,18 @@ export interface AppBucketArgs extends AppAccessArgs {
    */
   bucketName?: pulumi.Input<string>;
   /**
-   * With `driver`: adopts an existing bucket, which is never deleted.
+   * With `driver`: adopts an existing bucket. Without `takeOwnershipFrom`, it is never deleted.
    *
    * @default the driver creates a bucket
    */
   existingBucketId?: pulumi.Input<string>;
+  /**
+   * With `existingBucketId`: makes this stack the bucket's owner, so that its policy can be `Delete`. The value is the
+   * current owner, as `pulumi-cosi inventory` shows it, or `"none"` if no other stack owns the bucket.
+   *
+   * @default the bucket keeps its owner
+   */
+  takeOwnershipFrom?: pulumi.Input<string>;
   /**
    * With `driver`: whether deleting the component deletes the bucket. With a class, the class decides.
    *

@@ -29,7 +29,14 @@ export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driv
       driver,
       originNamespace: scope.namespace,
       ...(bucketName === undefined ? {} : { name: bucketName }),
-      ...select(args, ["existingBucketId", "deletionPolicy", "protectData", "settings", "parameters"]),
+      ...select(args, [
+        "existingBucketId",
+        "takeOwnershipFrom",
+        "deletionPolicy",
+        "protectData",
+        "settings",
+        "parameters",
+      ]),
     },
     {
       parent: scope.component,

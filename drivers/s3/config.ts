@@ -1,3 +1,4 @@
+import { bundledDriverName } from "../../provider/contracts/driver-name";
 import {
   type Environment,
   certificateAuthorities,
@@ -64,9 +65,6 @@ export interface Config {
 /** Where the driver listens (specification: Environment Variables). */
 const ENDPOINT_VARIABLE = "COSI_ENDPOINT";
 
-/** The name without `S3_DRIVER_NAME`. */
-export const DEFAULT_DRIVER_NAME = "s3.pulumi-cosi.dev";
-
 /** Variables that point the AWS SDK to credentials outside the environment. */
 const CREDENTIAL_SOURCES = [
   "AWS_PROFILE",
@@ -100,7 +98,7 @@ export function readConfig(env: Environment): Config {
 /** Like {@link readConfig}, for a command that uses the store without serving it. */
 export function readDriverConfig(env: Environment): Omit<Config, "socket"> {
   return {
-    driverName: driverName(env, "S3_DRIVER_NAME", DEFAULT_DRIVER_NAME),
+    driverName: driverName(env, "S3_DRIVER_NAME", bundledDriverName),
     logLevel: choice(env, "S3_DRIVER_LOG_LEVEL", LOG_LEVELS, "info"),
     store: readStoreConfig(env),
   };

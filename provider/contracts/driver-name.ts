@@ -42,3 +42,6 @@ export const anyNaming: DriverNaming = {
   problem: (name) => (name === "" ? `is empty. Set it to ${anyNaming.format}` : undefined),
   ownName: (recorded) => recorded,
 };
+
+/** The name of `cosi-driver-s3`, unless `S3_DRIVER_NAME` changes it. */
+export const bundledDriverName = "s3.pulumi-cosi.dev";

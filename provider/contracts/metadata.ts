@@ -6,6 +6,9 @@ import { createHash } from "node:crypto";
  */
 export const ownerMetadata = "pulumi-cosi-owner";
 
+/** The value of `takeOwnershipFrom` for a bucket that has no other owner. */
+export const noOwner = "none";
+
 /**
  * Idempotency key of a grant, for contracts that do not name accounts. `cosi-driver-s3` returns the same account
  * for the same key. Other drivers ignore it.

@@ -39,6 +39,8 @@ export class RunContext {
   readonly origins = new Origins();
   /** From the state of unchanged Driver resources, by seed. */
   readonly recordedCapabilities = new Map<string, readonly string[] | undefined>();
+  /** The seeds of the Drivers that have reported the extension, in this run or an earlier one. */
+  readonly extensionDrivers = new Set<string>();
   /** From the drivers themselves, by connection. */
   readonly reportedCapabilities = new Map<object, Promise<readonly string[]>>();
 

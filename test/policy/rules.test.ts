@@ -356,6 +356,14 @@ describe("the rule cosi-brownfield-needs-retain", () => {
         { type: bucket, props: existing },
         /deletionPolicy is "Delete", but existingBucketId "archive"/,
       ],
+      "a bucket that the stack takes ownership of": [
+        { type: bucket, props: { ...existing, takeOwnershipFrom: "none" } },
+        /deletionPolicy is "Delete", but existingBucketId "archive"/,
+      ],
+      "a retained bucket that is taken from another owner": [
+        { type: bucket, props: { ...existing, deletionPolicy: "Retain", takeOwnershipFrom: "00d8f32a" } },
+        /takeOwnershipFrom takes existingBucketId "archive" from another owner/,
+      ],
       "a bucket whose id is not known yet": [
         { type: bucket, props: { ...existing, existingBucketId: unknownText } },
       ],

@@ -77,6 +77,10 @@ export class TaggedBuckets implements BucketStore {
     this.recent?.note(`bucket ${name}`);
   }
 
+  adopt(name: string, record: Tags): Promise<void> {
+    return this.setRecord(name, record);
+  }
+
   async delete(name: string): Promise<void> {
     this.recent?.forget(`bucket ${name}`);
     await this.store.s3.send(new DeleteBucketCommand({ Bucket: name }));

@@ -5,6 +5,7 @@ import {
   ExtensionServiceService,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { type SettingField, settingFields } from "../../../provider/contracts/extension/fields";
+import { ownerMetadata } from "../../../provider/contracts/metadata";
 import type { Calls } from "../../common/calls/calls";
 import { checkRequired } from "../../common/calls/fields";
 import { DriverError } from "../../common/driver-error";
@@ -44,6 +45,18 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       handle: async ({ bucketId, fields, settings = BucketSettings.create() }) => {
         checkRequired("bucket_id", bucketId);
         return { warnings: await driver.settings.update(bucketId, parseFields(fields), settings) };
+      },
+    }),
+
+    takeBucketOwnership: calls.unary({
+      rpc: "TakeBucketOwnership",
+      attempt: ({ bucketId }) => `transfer bucket ${quote(bucketId)}`,
+      subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
+      handle: async ({ bucketId, previousOwner }, owner = "") => {
+        checkRequired("bucket_id", bucketId);
+        checkRequired(`the metadata ${ownerMetadata}`, owner);
+        await driver.buckets.transfer(bucketId, owner, previousOwner);
+        return {};
       },
     }),
 

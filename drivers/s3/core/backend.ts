@@ -43,6 +43,8 @@ export interface BucketStore {
   /** Creates the bucket after its intent was written. Never retries: that would hide who created it. */
   create(name: string, objectLock: boolean): Promise<void>;
   setRecord(name: string, record: Tags): Promise<void>;
+  /** Like {@link setRecord}, for a bucket that may have been created without the driver. */
+  adopt(name: string, record: Tags): Promise<void>;
   delete(name: string): Promise<void>;
   /** Runs a task with a client that has full access to one of the driver's buckets, or with `allowForeign` to any bucket. */
   withClient<T>(

@@ -8,6 +8,7 @@ import type { Log } from "../../common/log";
 import type { Emptying, Emptyings } from "./emptyings";
 import type { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket, checkBucketName } from "./names";
+import { transferredRecord } from "./ownership-transfer";
 import {
   type Parameters,
   bucketIdentity,
@@ -96,6 +97,20 @@ export class Buckets {
   async beginDelete(id: string, owner?: string): Promise<Emptying | undefined> {
     if (!canBeBucket(id)) return undefined;
     return this.inOrder(id, async () => this.emptyings.find(id) ?? (await this.#delete(id, owner)));
+  }
+
+  /**
+   * Makes an existing bucket the caller's, as if the driver had created it for that owner.
+   *
+   * @throws DriverError `not-found` if the bucket does not exist; see also {@link transferredRecord}.
+   */
+  async transfer(id: string, owner: string, previousOwner: string): Promise<void> {
+    const { backend, driver } = this;
+    await this.whileExists(id, async (record) => {
+      await backend.buckets.adopt(id, transferredRecord(record, { driver, owner, previousOwner }));
+      if ((await backend.buckets.recordOf(id))?.[TAG.owner] === owner) return;
+      throw new DriverError("unavailable", "the store does not return the new owner yet; try again");
+    });
   }
 
   /**

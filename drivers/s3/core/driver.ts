@@ -25,7 +25,7 @@ export interface Driver {
   readonly region: string;
   /** URL of the S3 API that clients use. */
   readonly endpoint: string;
-  readonly buckets: Pick<Buckets, "create" | "delete" | "beginDelete">;
+  readonly buckets: Pick<Buckets, "create" | "delete" | "beginDelete" | "transfer">;
   readonly accounts: Pick<
     Accounts,
     "grant" | "requireGrantable" | "revoke" | "requireOf" | "setAdditionalBuckets"
@@ -82,6 +82,7 @@ export function createDriver(
       buckets: {
         create: async (...args) => (await connect()).buckets.create(...args),
         delete: async (...args) => (await connect()).buckets.delete(...args),
+        transfer: async (...args) => (await connect()).buckets.transfer(...args),
         beginDelete: async (...args) => (await connect()).buckets.beginDelete(...args),
       },
       accounts: {

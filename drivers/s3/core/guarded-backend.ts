@@ -31,6 +31,7 @@ export function guardedBackend(backend: Backend): Backend {
     recordBeforeCreate: (name) => buckets.recordBeforeCreate(name),
     create: (...args) => buckets.create(...args),
     setRecord: (name, record) => requireBucket(name).then(() => buckets.setRecord(name, record)),
+    adopt: (name, record) => requireBucket(name).then(() => buckets.adopt(name, record)),
     delete: (name) => requireBucket(name).then(() => buckets.delete(name)),
     withClient: (name, ...rest) => requireBucket(name).then(() => buckets.withClient(name, ...rest)),
   };

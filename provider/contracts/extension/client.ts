@@ -1,6 +1,7 @@
 import {
   ExtensionServiceService as service,
   type GetBucketSettingsRequest,
+  type TakeBucketOwnershipRequest,
   type UpdateBucketAccessRequest,
   type UpdateBucketSettingsRequest,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
@@ -16,6 +17,7 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     getBucketSettings: (request: GetBucketSettingsRequest) => call(service.getBucketSettings, request),
     updateBucketSettings: (request: UpdateBucketSettingsRequest) =>
       call(service.updateBucketSettings, request),
+    takeBucketOwnership: (request: TakeBucketOwnershipRequest) => call(service.takeBucketOwnership, request),
     updateBucketAccess: (request: UpdateBucketAccessRequest) => call(service.updateBucketAccess, request),
   };
 }

@@ -45,7 +45,7 @@ const defaultHints = (
       status.ALREADY_EXISTS,
       {
         create:
-          "The name is in use with different settings. Revert the arguments, " +
+          "The name is in use, by another owner or with different settings. Revert the arguments, " +
           `${advice?.nameTaken ?? `choose another name, or adopt the ${object} with ${existingId(properties)}`}.`,
         grant:
           "The name is in use with different settings. Revert the arguments, " +

@@ -15,7 +15,8 @@ export function createModel(): Model {
       policyInput: "reclaimPolicy",
       existingId: "parameters.bucketName of the StorageClass",
       nameTaken:
-        "choose another bucketName, or use the existing bucket through a StorageClass that names it in parameters.bucketName",
+        'choose another bucketName, set onExistingBucket to "adopt", ' +
+        "or use the existing bucket through a StorageClass that names it in parameters.bucketName",
     },
     crds,
     finalizers: [finalizer],

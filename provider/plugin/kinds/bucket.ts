@@ -56,7 +56,8 @@ function storageKind(
     reference: (outputs: Properties) =>
       select<Record<string, unknown>, string>(outputs, ["name", id, info, "driver"]),
     describeDeleted: (outputs) => {
-      const adopted = (outputs[existing] ?? null) !== null || outputs["adopted"] === true;
+      const isGiven = (name: string) => (outputs[name] ?? null) !== null;
+      const adopted = (isGiven(existing) && !isGiven("takeOwnershipFrom")) || outputs["adopted"] === true;
       if (deletesData({ state: observedPolicy(outputs["deletionPolicy"]), adopted }))
         return `the old ${type.toLowerCase()}`;
       return (outputs["issued"] ?? null) === null ? undefined : "the old account";

@@ -69,12 +69,20 @@ export interface BucketArgs {
    */
   deleteTimeoutSeconds?: pulumi.Input<number>;
   /**
-   * Adopts an existing (brownfield) bucket. It is never deleted, so the policy must be `Retain`. With
-   * `cosi-2020-02`, the resource also grants an account, and revokes it on deletion.
+   * Adopts an existing (brownfield) bucket. Without `takeOwnershipFrom`, it is never deleted, so the policy must be
+   * `Retain`. With `cosi-2020-02`, the resource also grants an account, and revokes it on deletion.
    *
    * @default the driver creates a bucket
    */
   existingBucketId?: pulumi.Input<string>;
+  /**
+   * Makes this stack the owner of the bucket in `existingBucketId`, so that its policy can be `Delete`. The value is
+   * the current owner, as `pulumi-cosi inventory` shows it, or `"none"` if no other stack owns the bucket. The previous
+   * owner can then no longer change or delete it. Needs `cosi-driver-s3`.
+   *
+   * @default the bucket keeps its owner
+   */
+  takeOwnershipFrom?: pulumi.Input<string>;
   /**
    * More details of an existing bucket. Only for `cosi-2020-02`. The keys are `region`, `endpoint`, `accessKeyId`,
    * `userName` and `signatureVersion` for S3, `projectId` and `serviceAccount` for GCS, and `storageAccountName` for

@@ -31,6 +31,8 @@ import {
 import { storeScope } from "../../driver/call/store-scope";
 import { describeStore } from "./store-name";
 import { targetOf, type Retrying } from "./target";
+import { isAppBucketUrn } from "../../util/type-token";
+import { servesExtension } from "../driver/capabilities";
 
 /**
  * Creates the bucket.
@@ -149,7 +151,7 @@ function handleAlreadyExists(
     : "";
   const conflict = new CosiError(
     "BucketAlreadyExists",
-    `${errorDetail(error)} ${origin}${adoptionAdvice(inputs, isUnique)}`.trimEnd(),
+    `${errorDetail(error)} ${origin}${adoptionAdvice(ctx, inputs, isUnique)}`.trimEnd(),
     { cause: error },
   );
   throw unknown ? failedBucket(inputs, null, conflict.message, error) : conflict;
@@ -184,8 +186,15 @@ function lostCredentialsError(inputs: CheckedInputs, unknown: boolean, error: Er
 }
 
 /** Components have no `nameAsId` input. */
-function adoptionAdvice({ nameAsId = false, objects }: CheckedInputs, isUnique: boolean): string {
+function adoptionAdvice(
+  ctx: RunContext,
+  { nameAsId = false, objects, parent, driver }: CheckedInputs,
+  isUnique: boolean,
+): string {
   if (objects !== undefined) return "";
+  if (!nameAsId && servesExtension(ctx, driver))
+    return "To own an adopted bucket, also set takeOwnershipFrom.";
+  if (isAppBucketUrn(parent)) return "";
   if (isUnique) return "If an interrupted update created it, set nameAsId to true.";
   return nameAsId
     ? `nameAsId adopts it only with deletionPolicy "Retain", because it may belong to someone else.`

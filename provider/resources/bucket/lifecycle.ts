@@ -13,6 +13,7 @@ import { errorText } from "../../util/error-text";
 import { describeResource } from "../../util/type-token";
 import { bucketLifecycle } from "../model-registry";
 import { grantForBucket } from "./account-calls";
+import { requireExisting, takeOwnership } from "./adoption";
 import { createBucket, type Secrets } from "./calls";
 import { parametersChanged } from "../shared-plan";
 import { warnOfSharedId } from "./retention";
@@ -57,6 +58,8 @@ export async function update(
   ctx.buckets.keep(ownedBucket(known, bucketId));
   ctx.objectUsage.use(known.objects);
   keepAccount(ctx, known, created);
+  if (known.takeOwnershipFrom !== undefined && known.takeOwnershipFrom !== olds.takeOwnershipFrom)
+    await takeOwnership(ctx, known, bucketId, known.takeOwnershipFrom);
   if ((olds.anonymousAccess ?? "private") !== (known.anonymousAccess ?? "private")) {
     ctx.log.warn(
       contractTerms(known.driver).object,
@@ -149,6 +152,13 @@ function keepAccount(ctx: RunContext, inputs: CheckedInputs, created: KnownBucke
 
 /** Creates the bucket and updates its Kubernetes objects. @param retried The state records an earlier attempt. */
 async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
+  const { existingBucketId, takeOwnershipFrom } = inputs;
+  // With its own account, the grant verifies the bucket.
+  if (existingBucketId !== undefined && !hasAccount(inputs)) {
+    await (takeOwnershipFrom === undefined
+      ? requireExisting(ctx, inputs, existingBucketId)
+      : takeOwnership(ctx, inputs, existingBucketId, takeOwnershipFrom));
+  }
   const lifecycle = lifecycleOf(ctx, inputs, true);
   const before = await lifecycle?.beforeCreate();
   if (before?.blocked !== undefined) {

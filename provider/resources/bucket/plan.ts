@@ -1,9 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { keepNameFromUid } from "../../kubernetes/identity";
+import { validateTakeOwnership } from "./adoption";
 import { computeBucketName } from "./naming";
 import {
   deletionPolicies,
   inputKeys,
+  isOwned,
   ownedBucket,
   storedFacts,
   type BucketInputs,
@@ -95,10 +97,14 @@ export function check(
     if (value === "") {
       return `is empty. Use the id of an existing ${object}, or omit it to create one.`;
     }
-    return inputs.deletionPolicy === "Delete"
-      ? `requires deletionPolicy "Retain", because an adopted ${object} is never deleted.`
-      : undefined;
+    if (inputs.deletionPolicy !== "Delete" || isOwned(inputs)) return undefined;
+    const canOwn = object === "bucket" && objects === undefined && !withAccount;
+    return (
+      `requires deletionPolicy "Retain", because an adopted ${object} is never deleted.` +
+      (canOwn ? " To own it, set takeOwnershipFrom." : "")
+    );
   });
+  validateTakeOwnership(failures, inputs);
   validateAccount(failures, inputs);
   // A component always passes the name that a new bucket would get.
   if (inputs.existingBucketId !== undefined && news.name !== undefined && objects === undefined) {
@@ -125,11 +131,14 @@ export function check(
   inputs.onDelete = onDelete(inputs);
   const kept = describeResource(inputs.logicalName, inputs.parent);
   recordStateName(ctx, inputs.driver, resource, olds.name === undefined ? undefined : kept);
+  const { driver, name } = inputs;
+  // Two resources with one name would own the same bucket.
+  const problem = isOwned(inputs)
+    ? duplicateNameProblem(ctx.buckets, object, { driver, name, resource: news })
+    : undefined;
+  if (problem !== undefined)
+    failures.add(inputs.existingBucketId === undefined ? nameInput : existingId, problem, "DuplicateName");
   if (inputs.existingBucketId === undefined) {
-    const { driver, name } = inputs;
-    // Two resources with one name would get the same bucket.
-    const problem = duplicateNameProblem(ctx.buckets, object, { driver, name, resource: news });
-    if (problem !== undefined) failures.add(nameInput, problem, "DuplicateName");
     // The stored logical name survives an alias until the resource is replaced.
     ctx.buckets.declare(ownedBucket({ ...inputs, name }, null), resource, kept);
   } else {

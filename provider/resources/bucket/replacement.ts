@@ -34,7 +34,9 @@ export function planReplacement(
     !replaces.includes("driver");
   if (decision.action === "reject")
     throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, isSameName));
-  const losesData = mayExist && mayLoseData(decision) && news.existingBucketId !== olds.bucketId;
+  // The new inputs can only adopt the bucket if they are checked before it is deleted.
+  const losesData =
+    mayExist && mayLoseData(decision) && !(isChecked && news.existingBucketId === olds.bucketId);
   if (decision.reason === "program") warnOfRetainInProgram(ctx, olds);
   if (mayExist && !losesData) {
     if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, replaces));

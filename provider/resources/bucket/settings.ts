@@ -23,7 +23,14 @@ import { recordedUnsupported, requireCapabilities } from "../driver/capabilities
 import { connect } from "../driver/driver-reference";
 import { parametersChanged } from "../shared-plan";
 import { reportOverwritten, withOverwritten, type Overwritten } from "./overwritten-settings";
-import { checked, inputKeys, type BucketInputs, type BucketOutputs, type CheckedInputs } from "./state";
+import {
+  checked,
+  inputKeys,
+  isOwned,
+  type BucketInputs,
+  type BucketOutputs,
+  type CheckedInputs,
+} from "./state";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
 
@@ -82,8 +89,13 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
       ) {
         throw irreversibleLock(olds);
       }
+      // A transfer turns emptyOnDelete off.
       const isCurrent =
-        !resends && !isIncomplete(olds) && !lostSetting(ctx, olds) && sameValue(olds.settings, news.settings);
+        olds.takeOwnershipFrom === news.takeOwnershipFrom &&
+        !resends &&
+        !isIncomplete(olds) &&
+        !lostSetting(ctx, olds) &&
+        sameValue(olds.settings, news.settings);
       return isCurrent ? update() : applyAfter(ctx, olds, inputs, update);
     },
 
@@ -328,10 +340,10 @@ function settingOf({ driver, name, bucketId }: BucketOutputs, field: string): Bu
 
 /** On an adopted bucket, `emptyOnDelete` would change what its owner's delete does. */
 function appliesTo(bucket: Origin, field: SettingField): boolean {
-  return field !== "emptyOnDelete" || !isAdopted(bucket);
+  return field !== "emptyOnDelete" || isOwned(bucket);
 }
 
-type Origin = Pick<BucketOutputs, "adopted" | "existingBucketId">;
+type Origin = Pick<BucketOutputs, "adopted" | "existingBucketId" | "takeOwnershipFrom">;
 
 function isAdopted({ adopted, existingBucketId }: Origin): boolean {
   return adopted || existingBucketId !== undefined;

@@ -57,6 +57,8 @@ export interface BucketInputs {
   waitUntilReady?: boolean;
   readyTimeoutSeconds?: number;
   existingBucketId?: string;
+  /** In the state, the store has confirmed the transfer. */
+  takeOwnershipFrom?: string;
   bucketIdentifier?: Record<string, string>;
   revokeNotFound?: RevokeNotFound;
   nameAsId?: boolean;
@@ -118,6 +120,7 @@ export const inputKeys = [
   "waitUntilReady",
   "readyTimeoutSeconds",
   "existingBucketId",
+  "takeOwnershipFrom",
   "bucketIdentifier",
   "revokeNotFound",
   "nameAsId",
@@ -135,12 +138,20 @@ export type KnownBucket = CreateOutcome & { bucketId: string };
 export function storedFacts({
   deletionPolicy,
   existingBucketId,
+  takeOwnershipFrom,
   adopted,
-}: Partial<Pick<BucketOutputs, "deletionPolicy" | "existingBucketId" | "adopted">>): DeletionFacts {
+}: Partial<
+  Pick<BucketOutputs, "deletionPolicy" | "existingBucketId" | "takeOwnershipFrom" | "adopted">
+>): DeletionFacts {
   return {
     state: observedPolicy(deletionPolicy ?? "Retain"),
-    adopted: existingBucketId !== undefined || adopted,
+    adopted: (existingBucketId !== undefined && takeOwnershipFrom === undefined) || adopted,
   };
+}
+
+/** True if the stack created the bucket or took ownership of it. */
+export function isOwned(bucket: Parameters<typeof storedFacts>[0]): boolean {
+  return storedFacts(bucket).adopted !== true;
 }
 
 /** The inputs by which a driver distinguishes buckets of the same name. */

@@ -7,7 +7,7 @@ import { select } from "../../util/select";
 import { plain } from "../../util/values";
 import { ownershipOf, storeOf, withStoreRecord, type Expectation } from "../driver/store-record";
 import { hasUniqueName } from "./naming";
-import { inputKeys, type BucketInputs, type BucketOutputs } from "./state";
+import { inputKeys, isOwned, type BucketInputs, type BucketOutputs } from "./state";
 
 type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
 
@@ -41,12 +41,17 @@ export function withBucketRecord(ctx: RunContext, operations: Provider): Provide
 
 function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undefined): Expectation {
   // With cosi-2020-02, the resource also has an account, even if it adopts its bucket.
-  const account = ownershipOf(olds, news, (bucket) => !isCreated(bucket) || hasUniqueName(bucket));
+  const account = ownershipOf(olds, news, (bucket) => !isOwned(bucket) || hasUniqueName(bucket));
   const bucketId = olds?.bucketId ?? null;
+  // The transfer itself names the owner that it expects.
+  const isTransfer =
+    news?.takeOwnershipFrom !== undefined && news.takeOwnershipFrom !== olds?.takeOwnershipFrom;
   return {
     store: olds && storeOf(olds),
     buckets:
-      olds === undefined || bucketId === null ? [] : [[bucketId, isCreated(olds) ? account : undefined]],
+      olds === undefined || bucketId === null
+        ? []
+        : [[bucketId, isOwned(olds) && !isTransfer ? account : undefined]],
     account,
     ...(olds !== undefined && news === undefined && { keepsObjects: !emptiesOnDelete(olds) }),
   };
@@ -64,8 +69,4 @@ function afterMove(olds: BucketOutputs): BucketOutputs {
     );
   }
   return { ...olds, bucketMissing: true };
-}
-
-function isCreated({ existingBucketId, adopted }: BucketOutputs): boolean {
-  return existingBucketId === undefined && !adopted;
 }

@@ -1,9 +1,16 @@
-import type { CallTarget } from "../../contracts/contract";
+import type { CallTarget, InputAdvice } from "../../contracts/contract";
 import { contractTerms } from "../../contracts/registry";
 import { driverNameOf } from "../driver/driver-reference";
 import { modelNamed } from "../model-registry";
 import type { CheckedInputs } from "./state";
 import type { RunContext } from "../../run/context";
+import { isAppBucketUrn } from "../../util/type-token";
+
+const appBucketAdvice: InputAdvice = {
+  policyInput: "deletionPolicy",
+  existingId: "existingBucketId",
+  nameTaken: "choose another bucketName, or adopt the bucket with existingBucketId instead",
+};
 
 /** Receives the masked reason for each retry. */
 export type Retrying = (what: string) => void;
@@ -11,7 +18,7 @@ export type Retrying = (what: string) => void;
 /** @param bucket The bucket's id, or its name while the id is unknown. */
 export function targetOf(
   ctx: RunContext,
-  { name, driver, objects }: CheckedInputs,
+  { name, driver, objects, parent }: CheckedInputs,
   bucket: string,
   retrying?: Retrying,
 ): CallTarget {
@@ -22,6 +29,7 @@ export function targetOf(
     bucket,
     subject: `${contractTerms(driver).object} ${name}${claimSuffix}`,
     driverName: driverNameOf(ctx, driver),
+    ...(isAppBucketUrn(parent) ? { advice: appBucketAdvice } : {}),
     ...(objects === undefined ? {} : { advice: modelNamed(objects.model).advice }),
     retrying,
   };

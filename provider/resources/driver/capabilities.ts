@@ -11,6 +11,7 @@ import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { connect } from "./driver-reference";
 import type { DriverInputs, DriverOutputs } from "./state";
+import { bundledDriverName } from "../../contracts/driver-name";
 
 const recheckVariable = "PULUMI_COSI_RECHECK_CAPABILITIES";
 
@@ -31,6 +32,7 @@ export function withCapabilities(
   ): Promise<Result> {
     const settings = connectionSettingsOf({ ...inputs, clusterUid: result.outs?.clusterUid ?? null });
     const identity = await connectionTo(ctx.connections, settings).identity();
+    if (identity?.capabilities && result.outs !== undefined) ctx.extensionDrivers.add(result.outs.seed);
     if (identity === null || identity.capabilities === "unknown") return result;
     return { ...result, outs: { ...result.outs, __capabilities: identity.capabilities ?? "" } };
   }
@@ -41,6 +43,7 @@ export function withCapabilities(
     async diff(id, olds, news) {
       const result = await provider.diff(id, olds, news);
       const changes = result.changes === true || process.env[recheckVariable] === "1";
+      if (olds.__capabilities) ctx.extensionDrivers.add(olds.seed);
       ctx.recordedCapabilities.set(
         olds.seed,
         changes ? undefined : olds.__capabilities?.split(",").filter(Boolean),
@@ -48,6 +51,11 @@ export function withCapabilities(
       return { ...result, changes };
     },
   };
+}
+
+/** True if the driver is known to serve the extension. Makes no call. */
+export function servesExtension(ctx: RunContext, { seed, s3, driverName }: DriverReference): boolean {
+  return s3 !== undefined || driverName === bundledDriverName || ctx.extensionDrivers.has(seed);
 }
 
 /** Explains which capabilities the Driver's record lacks. Makes no call, and returns `undefined` without a record. */

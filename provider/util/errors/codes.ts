@@ -75,6 +75,10 @@ interface BucketCodes {
   UnsupportedBySource: never;
   /** An adopted bucket is never deleted. Set its deletion policy to `Retain`. */
   AdoptedBucket: never;
+  /** The bucket to adopt does not exist. Correct its id. `pulumi-cosi inventory` lists the buckets of a store. */
+  BucketNotFound: never;
+  /** `takeOwnershipFrom` does not name the bucket's owner, or the driver cannot transfer buckets. Nothing was changed. Name the owner that the message gives, or remove the input. */
+  OwnershipNotTaken: never;
   /** COSI cannot change the parameters of a bucket. Revert the change and use `settings`, or set `configChange: "resend"` on the claim. */
   ImmutableParameters: never;
   /** The driver reported success, but its response is unusable. The bucket may exist. Fix the driver and run `pulumi up` again. */

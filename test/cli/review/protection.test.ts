@@ -37,6 +37,22 @@ for (const [language, typeOf] of Object.entries(languages)) {
       });
     }
 
+    it("is reported when the stack takes ownership of a bucket, whose deletion then loses data", () => {
+      const owned = { ...deletes, existingBucketId: "b", takeOwnershipFrom: "00d8f32a" };
+      const [finding] = findingsOf(step("create", bucket, "b", undefined, owned));
+      assert.deepEqual(
+        [finding?.category, finding?.what],
+        [
+          "protection-lowered",
+          "this stack takes ownership of bucket b from owner 00d8f32a, and will delete it with its resource",
+        ],
+      );
+      const adopted = { ...keeps, existingBucketId: "b" };
+      assert.deepEqual(found(step("update", bucket, "b", adopted, { ...owned, ...keeps })), lowered);
+      assert.deepEqual(found(step("update", bucket, "b", owned, owned)), []);
+      assert.deepEqual(found(step("delete", bucket, "b", owned, undefined)), ["data-loss Bucket b"]);
+    });
+
     it("names the removed option", () => {
       const [finding] = findingsOf(
         withStates(step("same", bucket, "b", deletes, deletes), { before: { retainOnDelete: true } }),

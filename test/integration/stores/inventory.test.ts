@@ -9,7 +9,8 @@ import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
 import type { StoreRequest } from "../../drivers/s3/support/fake-store";
 import { startFaultProxy, type FaultProxy } from "../../drivers/s3/support/fault-proxy";
-import { Lifecycle, type Properties } from "../../support/lifecycle";
+import { errorWith } from "../../support/errors";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { bucketAccessProvider, bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -233,6 +234,31 @@ for (const storeName of STORE_NAMES) {
         writes.filter((write) => !/^POST \/v2\/(Create|AllowBucket|Delete)Key/.test(write)),
         [],
       );
+    });
+
+    it("takes ownership of a foreign bucket and of another stack's, and then deletes them", async () => {
+      const admin = administratorOf(store);
+      const before = await inventory(admin);
+      await admin.createBucket("by-hand");
+      const theirs = await createBucket("taken", { driver: driver("theirs"), deletionPolicy: "Delete" });
+      const listed = (await inventoryReport(environment)).buckets;
+      const states: Properties[] = [];
+      for (const name of ["by-hand", "taken"]) {
+        beginRun();
+        const takeOwnershipFrom = listed.find((entry) => entry.name === name)?.owner ?? "none";
+        const inputs = { existingBucketId: name, takeOwnershipFrom, deletionPolicy: "Delete" };
+        states.push((await bucket.create({ driver: driver(), logicalName: name, ...inputs })).outputs);
+      }
+      beginRun();
+      await printed(() => bucket.delete(theirs.outputs));
+      assert.ok((await admin.buckets()).includes("taken"));
+      for (const state of states) await bucket.delete(state);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("does not adopt a bucket that does not exist", async () => {
+      const adoption = bucket.create({ driver: driver(), logicalName: "legacy", existingBucketId: "legcy" });
+      await assert.rejects(adoption, errorWith("BucketNotFound", "legcy", "existingBucketId"));
     });
 
     it("writes nothing if a bucket does not exist", async () => {

@@ -49,6 +49,14 @@ export class GarageBuckets implements BucketStore, CreateIntents {
     if (!isDeepStrictEqual(key.record, record)) await this.api.setRecord(key, record);
   }
 
+  async adopt(name: string, record: Tags): Promise<void> {
+    if ((await this.#attachedKey(name)) !== undefined) return this.setRecord(name, record);
+    // A key of an interrupted attempt stays without access until the bucket is deleted.
+    const { id: accessKeyId } = await this.api.createKey(label(name), record);
+    const { id: bucketId } = await this.api.bucket(name);
+    await this.api.post("AllowBucketKey", {}, { bucketId, accessKeyId, permissions: FULL_ACCESS });
+  }
+
   async delete(name: string): Promise<void> {
     const { id } = await this.api.bucket(name);
     await this.api.post("DeleteBucket", { id });

@@ -32,6 +32,9 @@ export class Settings {
   }
 
   get(id: string, fields: readonly SettingField[]): Promise<BucketSettings> {
+    // On Garage, opening a foreign bucket creates a key.
+    if (fields.length === 0)
+      return this.buckets.whileExists(id, () => Promise.resolve(BucketSettings.create()));
     return this.#open(id, fields, (bucket) => readAll(bucket, fields));
   }
 

@@ -1,0 +1,98 @@
+import { status } from "@grpc/grpc-js";
+import { extensionClient } from "../../contracts/extension/client";
+import { noOwner, ownerOf } from "../../contracts/metadata";
+import { knownContract } from "../../contracts/registry";
+import { hasCode } from "../../driver/call/outcome";
+import type { CheckFailures } from "../../pulumi/check-failures";
+import type { RunContext } from "../../run/context";
+import { errorText } from "../../util/error-text";
+import { CosiError } from "../../util/errors";
+import { servesExtension } from "../driver/capabilities";
+import { connect } from "../driver/driver-reference";
+import { modelNamed } from "../model-registry";
+import type { BucketInputs, CheckedInputs } from "./state";
+import { targetOf } from "./target";
+
+/** An adoption needs no store, so it does not wait long for one. */
+const lookupLimitSeconds = 20;
+
+export function validateTakeOwnership(failures: CheckFailures, inputs: BucketInputs): void {
+  if (inputs.takeOwnershipFrom === undefined) return;
+  const { contract } = inputs.driver;
+  if (inputs.existingBucketId === undefined) {
+    failures.add(
+      "takeOwnershipFrom",
+      "requires existingBucketId. Name the bucket there, or remove takeOwnershipFrom.",
+    );
+  } else if (knownContract(contract)?.grantsAtCreate === true) {
+    failures.add("takeOwnershipFrom", `is not supported by the contract ${contract}. Remove it.`);
+  }
+  failures.validate("takeOwnershipFrom", inputs.takeOwnershipFrom, (owner) =>
+    /^[\w.-]{1,64}$/.test(owner)
+      ? undefined
+      : `must be "${noOwner}" or the owner that pulumi-cosi inventory shows for the bucket.`,
+  );
+}
+
+/** Verifies that a bucket exists before it is adopted, if its driver can tell. @throws CosiError `BucketNotFound` */
+export async function requireExisting(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  bucketId: string,
+): Promise<void> {
+  if (!servesExtension(ctx, inputs.driver)) return;
+  const target = { ...targetOf(ctx, inputs, bucketId), limitSeconds: lookupLimitSeconds };
+  try {
+    await extensionClient(connect(ctx, inputs.driver), target).getBucketSettings({ bucketId, fields: [] });
+  } catch (error) {
+    if (hasCode(error, status.UNIMPLEMENTED)) return;
+    if (!hasCode(error, status.NOT_FOUND)) {
+      // For example, the driver may not read the tags of another account's bucket.
+      ctx.log.warn("bucket", bucketId, `it is adopted without verifying that it exists. ${errorText(error)}`);
+    } else if (!ctx.records.all().some(({ nextName }) => nextName === bucketId)) {
+      // Otherwise another resource of the program is about to create it.
+      throw notFound(inputs, bucketId, error);
+    }
+  }
+}
+
+/** Records this stack as the bucket's owner in the store. The state says so only after this has succeeded. */
+export async function takeOwnership(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  bucketId: string,
+  from: string,
+): Promise<void> {
+  const { driver } = inputs;
+  const target = { ...targetOf(ctx, inputs, bucketId), owner: ownerOf(driver) };
+  const request = { bucketId, previousOwner: from === noOwner ? "" : from };
+  const rejected = (reason: string, cause: unknown) =>
+    new CosiError("OwnershipNotTaken", `Driver ${driver.driverName} ${reason}`, { cause });
+  try {
+    await extensionClient(connect(ctx, driver), target).takeBucketOwnership(request);
+  } catch (error) {
+    if (hasCode(error, status.NOT_FOUND)) throw notFound(inputs, bucketId, error);
+    if (hasCode(error, status.UNIMPLEMENTED)) {
+      throw rejected(
+        `cannot transfer bucket ${bucketId}. Remove takeOwnershipFrom, and use deletionPolicy "Retain".`,
+        error,
+      );
+    }
+    if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
+    throw rejected(
+      `${error.details.reason}, but takeOwnershipFrom is ${JSON.stringify(from)}. Nothing was changed. To take the bucket, ` +
+        "set takeOwnershipFrom to its owner. That owner can then no longer change or delete it.",
+      error,
+    );
+  }
+}
+
+function notFound({ driver, objects }: CheckedInputs, bucketId: string, cause: unknown): CosiError {
+  const input = objects === undefined ? "existingBucketId" : modelNamed(objects.model).advice.existingId;
+  return new CosiError(
+    "BucketNotFound",
+    `Bucket ${bucketId} cannot be adopted, because it does not exist at driver ${driver.driverName}. Correct ${input}. ` +
+      "pulumi-cosi inventory lists the buckets of a store.",
+    { cause },
+  );
+}
