@@ -56,6 +56,35 @@ export function findPreviousOwners(steps: readonly PlannedStep[]): PreviousOwner
   };
 }
 
+/** The resources that manage one bucket before and after a change. */
+export interface BucketUsers {
+  readonly before: readonly PlannedStep[];
+  readonly after: readonly PlannedStep[];
+}
+
+/** Finds all resources of the bucket that a step has before or after the change, including the step itself. */
+export function findBucketUsers(
+  steps: readonly PlannedStep[],
+): (step: PlannedStep, side: keyof BucketUsers) => BucketUsers {
+  const current = currentDrivers(steps);
+  const keys = (step: PlannedStep, side: keyof BucketUsers): string[] =>
+    (side === "before" ? [ownedBy(step.before)] : [keptBy(step), requestedBy(step)]).flatMap((objects) =>
+      keysOf(step, objects, current),
+    );
+  const index = (side: keyof BucketUsers) =>
+    Map.groupBy(
+      steps.filter(isData).flatMap((step) => keys(step, side).map((key) => ({ key, step }))),
+      ({ key }) => key,
+    );
+  const [before, after] = [index("before"), index("after")];
+  return (step, side) => {
+    const find = (users: typeof before) => [
+      ...new Set(keys(step, side).flatMap((key) => (users.get(key) ?? []).map((user) => user.step))),
+    ];
+    return { before: find(before), after: find(after) };
+  };
+}
+
 interface Owner {
   readonly key: string;
   readonly urn: string;

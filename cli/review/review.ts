@@ -6,6 +6,7 @@ import { transferFindings } from "./ownership-transfer";
 import { parameterFindings } from "./parameters";
 import { PreviewError, type PlannedStep } from "./preview";
 import { protectionFindings } from "./protection";
+import { releasedSettingsFindings } from "./released-settings";
 import { describeStep, isAccess, isData, isUnknownType } from "./resources";
 import { settingsFindings } from "./settings";
 import { wideningFindings } from "./widening";
@@ -30,6 +31,7 @@ export function review(planned: readonly PlannedStep[]): Review {
     ...wideningFindings(steps),
     ...parameterFindings(steps),
     ...settingsFindings(steps),
+    ...releasedSettingsFindings(steps),
     ...credentialFindings(steps),
   ];
   const counts = Map.groupBy(

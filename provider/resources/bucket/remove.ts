@@ -12,7 +12,7 @@ import { recoverAccount, revokeBucketAccount } from "./account-calls";
 import { deleteBucket, recoverBucket } from "./calls";
 import { lifecycleOf } from "./lifecycle";
 import { deletionFacts, policyInput, warnOfRetainInProgram } from "./retention";
-import { syncEmptyOnDelete } from "./settings";
+import { syncEmptyOnDelete, warnOfReleasedSettings } from "./settings";
 import { ownedBucket, storedFacts, type BucketOutputs } from "./state";
 import { describeStore } from "./store-name";
 
@@ -27,7 +27,10 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
   if (reason === "program" || reason === "unknown") warnOfRetainInProgram(ctx, outputs, reason === "program");
   // Even if another resource uses the bucket now, this one must revoke its account and remove its finalizers.
   const entry = describeResource(outputs.logicalName, outputs.parent);
-  if (reason === "inUse" && !hasAccount(outputs) && ctx.objectUsage.isUsed(objects, entry)) return;
+  if (reason === "inUse" && !hasAccount(outputs) && ctx.objectUsage.isUsed(objects, entry)) {
+    warnOfReleasedSettings(ctx, outputs);
+    return;
+  }
   const lifecycle = lifecycleOf(ctx, outputs);
   const mayExist = outputs.nothingMade !== true;
   // OS1-072: the objects are deleted under Retain too, and another owner's access may need them.
@@ -52,6 +55,7 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
     throw error;
   }
   await lifecycle?.deleted(plan);
+  if (decision.action !== "delete" || plan?.backend === false) warnOfReleasedSettings(ctx, outputs);
   if (decision.action !== "retain" || decision.reason === "inUse" || bucketId === null) return;
   const why = retentionReason(decision.reason, policyInput(outputs));
   ctx.log.info(`Retained ${contractTerms(driver).object} ${bucketId} at ${describeStore(outputs)}: ${why}.`);

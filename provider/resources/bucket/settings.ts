@@ -8,6 +8,7 @@ import {
   type SettingField,
   type WireSettings,
 } from "../../contracts/extension/fields";
+import { describeRelease, settingsInForce } from "../../contracts/extension/in-force";
 import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
@@ -124,6 +125,9 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs) {
   const id = existingBucketId ?? name;
   if (id === undefined || containsUnknown([id, settings, parent])) return [];
   const failures = new CheckFailures();
+  // After a rename, the bucket's parameters are still declared.
+  for (const { field } of settingsInForce({}, existingBucketId === undefined ? inputs.parameters : {}))
+    ctx.settingWriters.declare({ driver, ids: [id], field }, resourceOf(inputs));
   for (const field of declaredFields(settings)) {
     if (!appliesTo({ ...inputs, adopted: false }, field)) continue;
     const setting = { driver, ids: [id], field };
@@ -220,6 +224,22 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
     }
   }
   return { ...result, outs: withOverwritten(outs, olds, overwritten) };
+}
+
+/** Names the settings that stay in force in a bucket whose resource is removed, unless another resource declares them. */
+export function warnOfReleasedSettings(ctx: RunContext, olds: BucketOutputs): void {
+  if (olds.bucketId === null) return;
+  const unwritten: readonly string[] = settingFields.filter((field) => !managedFields(olds).includes(field));
+  const lasting = settingsInForce(
+    olds.settings,
+    olds.existingBucketId === undefined ? olds.parameters : {},
+  ).filter(
+    ({ field }) =>
+      !unwritten.includes(field) && ctx.settingWriters.declaredBy(settingOf(olds, field)) === undefined,
+  );
+  if (lasting.length === 0) return;
+  const { stays, remedy } = describeRelease(lasting);
+  ctx.log.warn("bucket", olds.bucketId, `is released and ${stays}. ${remedy}.`);
 }
 
 /** Call before a delete: after a failed update, the store may still have `emptyOnDelete` on. */

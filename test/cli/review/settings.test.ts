@@ -56,6 +56,37 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(created({ settings: policy("*") })), ["access-widening Bucket b"]);
     });
 
+    it("names the settings that stay in a released bucket, and how to remove them [DATA-013]", () => {
+      const adopted = (existingBucketId: string) => ({
+        existingBucketId,
+        settings: { ...expiry(1), ...policy("*") },
+      });
+      const released = (...steps: object[]) =>
+        findingsOf(...steps)
+          .filter(({ what }) => what.includes(" keeps "))
+          .map(({ category, what }) => `${category}: ${what}`)
+          .join("\n");
+      assert.match(
+        released(step("replace", bucket, "b", adopted("uploads"), adopted("uploads-tmp"))),
+        /^orphaned-data: bucket uploads keeps settings.lifecycleRules, settings.policy: .*lifecycleRules: \[\], policy: "" \}$/,
+      );
+      const removed = step("delete", bucket, "b", adopted("uploads"));
+      const heir = step("create", bucket, "c", undefined, {
+        existingBucketId: "uploads",
+        settings: expiry(1),
+      });
+      assert.match(released(removed, heir), /keeps settings.policy: /);
+      assert.equal(released(step("replace", bucket, "b", adopted("uploads"), adopted("uploads"))), "");
+      const created = (deletionPolicy: string) =>
+        step("delete", bucket, "b", { name: "logs", deletionPolicy, parameters: { bucketLifecycle: "{}" } });
+      assert.match(released(created("Retain")), /bucket logs keeps parameters.bucketLifecycle/);
+      assert.equal(released(created("Delete")), "");
+      assert.match(
+        released(step("delete", bucket, "b", { existingBucketId: "a", settings: "[secret]" })),
+        /secret/,
+      );
+    });
+
     it("reports that emptyOnDelete deletes the objects", () => {
       const [finding] = findingsOf(
         step("delete", bucket, "b", { deletionPolicy: "Delete", settings: { emptyOnDelete: true } }),

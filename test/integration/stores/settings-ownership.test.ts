@@ -232,4 +232,54 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
       await assertKeepsObjects(() => bucket.delete(refreshed));
     });
   });
+
+  describe("a released bucket", () => {
+    const lifecycleRules = [{ id: "all", expirationDays: 1 }];
+    const Statement = [
+      { Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: "arn:aws:s3:::${bucket}/*" },
+    ];
+    const policy = JSON.stringify({ Version: "2012-10-17", Statement });
+    const release = async (state: Properties) => (await printed(() => bucket.delete(state))).join("\n");
+
+    it("is named with the settings that stay after its id is corrected, and the advice removes them [DATA-013]", async () => {
+      await s3.createBucket({ Bucket });
+      await s3.putObject({ Bucket, Key: "photo", Body: "data" });
+      const anonymousRead = async () => (await fetch(`${store.endpoint}/${Bucket}/photo`)).status;
+      const settings = { lifecycleRules, policy, tags: {} };
+      const [wrong] = await apply(undefined, adopter(settings));
+      beginRun();
+      await bucket.check(wrong, adopter(settings, { existingBucketId: `${Bucket}-tmp` }));
+      const warning = await release(wrong);
+      assert.match(
+        warning,
+        new RegExp(`bucket ${Bucket}: .*keeps settings.lifecycleRules, settings.policy: `),
+      );
+      assert.match(warning, /existingBucketId and settings: \{ lifecycleRules: \[\], policy: "" \}/);
+      assert.equal(await anonymousRead(), 200);
+      assert.equal((await s3.getBucketLifecycleConfiguration({ Bucket })).Rules?.length, 1);
+
+      beginRun();
+      const [cleaned] = await apply(undefined, adopter({ lifecycleRules: [], policy: "" }));
+      assert.equal(await anonymousRead(), 403);
+      await assert.rejects(s3.getBucketLifecycleConfiguration({ Bucket }), /does not exist/);
+      beginRun();
+      assert.equal(await release(cleaned), "");
+    });
+
+    it("is named with its parameters if it is retained, but not with what another resource declares", async () => {
+      const parameters = { bucketPolicy: policy.replace("${bucket}", Bucket) };
+      const [state] = await apply(undefined, owner({ lifecycleRules, versioning: true }, { parameters }));
+      beginRun();
+      await apply(undefined, adopter({ lifecycleRules }));
+      assert.match(await release(state), /keeps settings.versioning, parameters.bucketPolicy: its policy/);
+      assert.match((await s3.getBucketPolicy({ Bucket })).Policy ?? "", /GetObject/);
+    });
+
+    it("is not named if it is deleted", async () => {
+      const [state] = await apply(undefined, owner({ lifecycleRules }, { deletionPolicy: "Delete" }));
+      beginRun();
+      assert.equal(await release(state), "");
+      await assert.rejects(s3.headBucket({ Bucket }), { name: "NotFound" });
+    });
+  });
 });
