@@ -42,7 +42,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration/cosi-2020-07", "examples failures many resource-name"),
     ...within("integration/deployment", "bare by-hand examples static"),
     "integration/driver-pod/example",
-    ...within("integration/driver-config", "rejected-create two-stores"),
+    ...within("integration/driver-config", "guarded-program rejected-create two-stores"),
     ...within("integration/kubernetes", "components list-growth objectbucket/storage-class"),
     ...within("integration/objectbucket", "adopted-program examples import-claims"),
     ...within("integration/stores", "access bench conformance inventory pulumi settings-program"),

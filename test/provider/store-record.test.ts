@@ -39,6 +39,12 @@ describe("the store and owner that a resource records, on fake stores", function
     assert.ok(home.store.buckets.has("photos"));
   });
 
+  it("keeps the record through a refresh", async () => {
+    const { outputs } = await bucket.create(photos());
+    assert.ok("__store" in outputs && "__ownership" in outputs);
+    assert.deepEqual((await bucket.read(outputs)).outputs, outputs);
+  });
+
   describe("for a claim, whose owner follows from the stack id", () => {
     /** The bucket's driver calls, without its Kubernetes objects. */
     const claim = new Lifecycle(

@@ -14,6 +14,7 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
+import { bucketRecordInput } from "../driver/record-input";
 import { type BucketSecretOptions, hasSecretOptions } from "./secret-data";
 import { originInput } from "../../pulumi/origin";
 
@@ -274,6 +275,7 @@ export class BucketAccess extends DynamicResource {
       bucketName: bucket.id,
       bucketId: bucket.bucketId,
       bucketInfo: bucket.bucketInfo,
+      bucketRecord: bucketRecordInput(bucket, driver),
       ...(additionalBuckets === undefined ? {} : { additionalBuckets }),
       secretParameters: isSecretInput(args.parameters),
       nameIsSecret: isSecretInput(args.name),

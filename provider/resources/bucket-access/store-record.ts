@@ -2,7 +2,9 @@ import type { ExpectedStore } from "../../contracts/metadata";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { describeResource } from "../../util/type-token";
+import { containsUnknown } from "../../util/values";
 import { ownershipOf, storeOf, withStoreRecord } from "../driver/store-record";
+import type { BucketRecordInput } from "../driver/record-input";
 import { retainedAccount } from "./existing-account";
 import { storeSetting } from "./store-address";
 import type { AccessInputs } from "./inputs";
@@ -12,7 +14,7 @@ type Provider = CompleteProvider<AccessInputs, AccessOutputs>;
 
 /** Guards the calls of an access with its own record and with those of its buckets. */
 export function withAccessRecord(ctx: RunContext, operations: Provider): Provider {
-  return withStoreRecord(ctx, operations, (olds, news) => ({
+  const provider = withStoreRecord(ctx, operations, (olds, news) => ({
     store: olds === undefined ? news && storeOfGrant(ctx, news) : storeOfAccess(ctx, olds, news),
     // A delete expects nothing of the buckets: the account must be revoked whoever has them now.
     buckets:
@@ -23,6 +25,24 @@ export function withAccessRecord(ctx: RunContext, operations: Provider): Provide
           ),
     account: ownershipOf(olds, news, hasUniqueName),
   }));
+  return {
+    ...provider,
+    async check(olds, { bucketRecord, ...news }: AccessInputs & { bucketRecord?: BucketRecordInput }) {
+      const result = await provider.check(olds, news);
+      if (bucketRecord !== undefined && !containsUnknown(bucketRecord))
+        publishHidden(ctx, news, bucketRecord);
+      return result;
+    },
+  };
+}
+
+/** Publishes the record of a bucket that the provider has not seen in this run. */
+function publishHidden(ctx: RunContext, access: AccessInputs, { store, ownership }: BucketRecordInput): void {
+  const { driver, bucketId, bucketName: name } = access;
+  if (typeof store !== "string" || containsUnknown([driver.seed, bucketId])) return;
+  if (ctx.bucketRecords.get(driver, bucketId) !== undefined) return;
+  const record = { store: storeOf({ ...access, name, __store: store }), ownership: ownership ?? undefined };
+  ctx.bucketRecords.set(driver, bucketId, record);
 }
 
 function storeOfAccess(

@@ -17,6 +17,7 @@ import { announceRetain } from "./retain-notice";
 import { hasPlainEndpoint } from "./store-name";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { BucketSettings } from "../../contracts/extension/settings";
+import { recordOutputs } from "../driver/record-input";
 import { originInput } from "../../pulumi/origin";
 
 /** The inputs of a {@link Bucket}. */
@@ -180,6 +181,7 @@ export class Bucket extends DynamicResource {
     requireArguments("Bucket", name, args);
     rejectDeletedWith("Bucket", name, opts);
     const outputs = {
+      ...recordOutputs,
       bucketId: undefined,
       bucketInfo: undefined,
       issued: undefined,

@@ -2,6 +2,7 @@ import { storeScope } from "../../driver/call/store-scope";
 import { emptiesOnDelete } from "../../contracts/extension/declared";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
+import type { StoreRecord } from "../../run/store-records";
 import { CosiError } from "../../util/errors";
 import { select } from "../../util/select";
 import { plain } from "../../util/values";
@@ -18,13 +19,17 @@ export function withBucketRecord(ctx: RunContext, operations: Provider): Provide
     { ...operations, update: (id, olds, news) => operations.update(id, afterMove(olds), news) },
     expectation,
   );
-  function publish(bucket: BucketOutputs, { driver }: BucketInputs): void {
+  function publish(bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
     const { store, buckets } = expectation(bucket, undefined);
-    for (const [id, ownership] of buckets) ctx.bucketRecords.set(driver, id, { store, ownership });
+    const record = { store, ownership: buckets[0]?.[1] };
+    if (bucket.bucketId !== null) ctx.bucketRecords.set(driver, bucket.bucketId, record);
+    return record;
   }
   function published<Result extends { outs?: BucketOutputs }>(result: Result, news: BucketInputs): Result {
-    if (result.outs !== undefined) publish(plain(result.outs) as BucketOutputs, news);
-    return result;
+    if (result.outs === undefined) return result;
+    const { store, ownership } = publish(plain(result.outs) as BucketOutputs, news);
+    // See `bucketRecordInput`. A driver that reports no store records no owner either.
+    return store && ownership ? { ...result, outs: { ...result.outs, __ownership: ownership } } : result;
   }
   return {
     ...provider,

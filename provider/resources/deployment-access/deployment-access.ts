@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { BucketAccessRotation } from "../bucket-access/bucket-access";
 import type { AuthenticationType } from "../../contracts/contract";
 import type { Deployment } from "../deployment/deployment";
+import { bucketRecordInput } from "../driver/record-input";
 import type { Driver } from "../driver/driver";
 import { rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
@@ -132,6 +133,7 @@ export class DeploymentAccess extends DynamicResource {
       deploymentName: deployment.id,
       deploymentId: deployment.deploymentId,
       deploymentInfo: deployment.deploymentInfo,
+      bucketRecord: bucketRecordInput(deployment, driver),
       secretParameters: isSecretInput(args.parameters),
       logicalName: name,
       parent: parentUrn(opts),

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { DeletionPolicy } from "../bucket/state";
 import type { BucketInfo } from "../../contracts/contract";
+import { recordOutputs } from "../driver/record-input";
 import type { Driver } from "../driver/driver";
 import { rejectDeletedWith, replaceWithInput, ignoringInputs } from "../../pulumi/resource-options";
 import { announceRetain } from "../bucket/retain-notice";
@@ -136,6 +137,7 @@ export class Deployment extends DynamicResource {
     rejectBoth(name, "parameters", args.parameters, "deploymentContext", deploymentContext);
     const parameters = args.parameters ?? deploymentContext;
     const outputs = {
+      ...recordOutputs,
       deploymentId: undefined,
       deploymentInfo: undefined,
     };
