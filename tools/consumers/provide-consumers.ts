@@ -5,6 +5,7 @@ import { contentHash } from "../setup/content-hash.mjs";
 import { withLock } from "../setup/lock.mjs";
 import { lastLines, runChild } from "../setup/run-child.mjs";
 import { cacheFolder } from "../toolchain/cache-folder";
+import { mayInstall } from "../toolchain/inside-tests";
 
 /** The runtimes and package managers that users' projects may use. */
 export interface Consumers {
@@ -25,6 +26,7 @@ export interface Consumers {
  * @throws Error with npm's output.
  */
 export async function provideConsumers(): Promise<Consumers> {
+  const mayDownload = mayInstall("package-managers");
   const root = join(__dirname, "..", "..");
   const own = ["package.json", "package-lock.json"];
   const hash = await contentHash(__dirname, own, [process.platform, process.arch]);
@@ -33,6 +35,7 @@ export async function provideConsumers(): Promise<Consumers> {
   const modules = join(folder, "node_modules");
   await withLock(join(cache, "install.lock"), async () => {
     if (await isInstalled(folder)) return;
+    if (!mayDownload) throw new Error("The package managers are not in the cache. Run `npm run test:full`.");
     const partial = `${folder}.partial`;
     await rm(partial, { recursive: true, force: true });
     await mkdir(partial, { recursive: true });

@@ -1,6 +1,8 @@
 import { buildPackage } from "./build-package";
+import { chooseDemoStore } from "./demo-store";
 import { step } from "./progress.mjs";
-import { provideTools, toolsOfBench, toolsOfDemo } from "./provide-tools";
+import { provideTools } from "./provide-tools";
+import { toolsOfBench, toolsOfDemo, toolsOfSoak } from "./required-tools";
 import { runChild } from "./run-child.mjs";
 import { runTests } from "./test-command";
 
@@ -24,15 +26,9 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "test:full":
       return runTests(root, command, args);
     case "demo":
-      // The demo itself provides a store that is selected with --store.
-      await provideTools(
-        toolsOfDemo(process.env).filter(
-          (tool) => tool !== "weed" || !args.some((arg) => arg.startsWith("--store")),
-        ),
-      );
-      return runScript("tools/demo/main.ts", args, root);
+      return runDemo(args, root);
     case "soak":
-      await provideTools(toolsOfDemo(process.env));
+      await provideTools(toolsOfSoak(process.env));
       return runScript("tools/soak/main.ts", args, root);
     case "bench":
       await provideTools(toolsOfBench(process.env));
@@ -50,6 +46,12 @@ export async function runCommand(command: string, args: readonly string[], root:
     default:
       throw new Error(`There is no command "${command}".`);
   }
+}
+
+async function runDemo(args: readonly string[], root: string): Promise<number> {
+  const store = await chooseDemoStore(args, process.env);
+  await provideTools([...toolsOfDemo(process.env), ...store.tools]);
+  return runScript("tools/demo/main.ts", [...args, ...store.args], root);
 }
 
 /** Runs a script in a process of its own. */

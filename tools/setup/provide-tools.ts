@@ -1,60 +1,68 @@
-import type { Tier } from "../../test/tiers";
-import { provideTool, type ToolName } from "../toolchain/toolchain";
+import { provideConsumers } from "../consumers/provide-consumers";
+import { provideCeph } from "../local/stores/ceph-programs";
+import type { Tool } from "../toolchain/tool";
+import type { Report } from "../toolchain/tool-source";
+import { provideTool, ToolUnavailableError } from "../toolchain/toolchain";
+import { tools } from "../toolchain/tools";
 import { step } from "./progress.mjs";
+import type { Requirement } from "./required-tools";
 
 /**
- * Installs the tools up front, so that no later step waits for a build.
+ * Installs tools before a command starts. Downloads come first, so that the time of all builds is known in advance.
  *
- * @throws ToolUnavailableError for the first tool that cannot be installed.
+ * @param optional - Tools whose absence is only reported.
+ * @throws ToolUnavailableError for the first other tool that cannot be installed.
  */
-export async function provideTools(names: readonly ToolName[]): Promise<void> {
-  for (const name of names) {
+export async function provideTools(
+  names: readonly Requirement[],
+  optional: readonly Requirement[] = [],
+): Promise<void> {
+  const missing: Requirement[] = [];
+  for (const name of names) if (!(await providePrebuilt(name))) missing.push(name);
+  const notice = buildNotice(missing);
+  if (notice !== undefined) console.log(`\n${notice}\n`);
+  for (const name of missing.filter((each) => !optional.includes(each))) {
     await step("tools", async ({ note, detail }) => {
       detail(name);
-      const tool = await provideTool(name, { report: note });
-      detail(`${name} ${tool.version} (${tool.source})`);
+      detail(await provide(name, note, true));
     });
   }
 }
 
-/** The tools that a test tier needs in this environment. Only `test:full` needs tools that have no release. */
-export function toolsOfTests(environment: Readonly<NodeJS.ProcessEnv>, tier: Tier): readonly ToolName[] {
-  if (tier === "test:unit") return [];
-  if (tier === "test") return toolsOfDemo(environment);
-  return [
-    ...toolsOfDemo(environment),
-    "pulumi-language-yaml",
-    "actionlint",
-    "cosi-recorder",
-    "cosi-recorder-v0.1",
-  ];
+/** Installs a tool unless it would have to be built. @returns Whether it is available now. */
+export function providePrebuilt(name: Requirement): Promise<boolean> {
+  return step("tools", async ({ note, detail }) => {
+    detail(name);
+    try {
+      detail(await provide(name, note, false));
+      return true;
+    } catch (error) {
+      if (!(error instanceof ToolUnavailableError)) throw error;
+      if (buildMinutes(name) === undefined) note(error.message);
+      detail(`${name} is not available prebuilt`);
+      return false;
+    }
+  });
 }
 
-/**
- * The tools that the demo needs in this environment. A cluster or store that the user supplies (see tools/local)
- * needs none.
- */
-export function toolsOfDemo(environment: Readonly<NodeJS.ProcessEnv>): readonly ToolName[] {
-  const clusterGiven = isSet(environment["PULUMI_COSI_TEST_KUBECONFIG"]);
-  const storeGiven = isSet(environment["PULUMI_COSI_TEST_S3_ENDPOINT"]);
-  return [
-    ...toolsOfBench(environment),
-    ...(clusterGiven ? [] : (["kube-controller-manager"] as const)),
-    ...(storeGiven ? [] : (["weed"] as const)),
-  ];
+/** Announces the builds among the tools that could not be downloaded. */
+export function buildNotice(missing: readonly Requirement[]): string | undefined {
+  const built = missing.filter((name) => buildMinutes(name) !== undefined);
+  if (built.length === 0) return undefined;
+  const minutes = built.reduce((sum, name) => sum + (buildMinutes(name) ?? 0), 0);
+  return `Building ${built.join(", ")} with Go. This takes about ${minutes} min on two cores, and is cached.`;
 }
 
-/** The tools that the benchmark needs. It uses neither a store nor the garbage collector. */
-export function toolsOfBench(environment: Readonly<NodeJS.ProcessEnv>): readonly ToolName[] {
-  const clusterGiven = isSet(environment["PULUMI_COSI_TEST_KUBECONFIG"]);
-  return [
-    "pulumi",
-    "pulumi-language-nodejs",
-    "pulumi-resource-kubernetes",
-    ...(clusterGiven ? [] : (["etcd", "kube-apiserver"] as const)),
-  ];
+function buildMinutes(name: Requirement): number | undefined {
+  const known: Partial<Record<Requirement, Tool>> = tools;
+  return known[name]?.go?.minutes;
 }
 
-function isSet(value: string | undefined): boolean {
-  return value !== undefined && value !== "";
+/** @returns The name, version and source, for the progress line. */
+async function provide(name: Requirement, report: Report, build: boolean): Promise<string> {
+  if (name === "package-managers") return provideConsumers().then(() => "pnpm, Yarn and Node.js 24");
+  const { version, source } = await (name === "ceph"
+    ? provideCeph(report)
+    : provideTool(name, { report, build }));
+  return `${name} ${version} (${source})`;
 }

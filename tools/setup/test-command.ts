@@ -3,11 +3,13 @@ import { availableParallelism } from "node:os";
 import { join, relative } from "node:path";
 
 import { testFiles, tierOf, type Tier } from "../../test/tiers";
+import { providedToolsVariable } from "../toolchain/inside-tests";
 import { contractFolders } from "./build-package";
 import { runMocha } from "./mocha-run";
 import { sumOf, type Outcome } from "./outcome";
 import { step } from "./progress.mjs";
-import { provideTools, toolsOfTests } from "./provide-tools";
+import { provideTools } from "./provide-tools";
+import { optionalTools, toolsOfTests } from "./required-tools";
 import { lastLines, runChild } from "./run-child.mjs";
 
 interface Check {
@@ -40,24 +42,31 @@ export async function runTests(root: string, tier: Tier, args: readonly string[]
 
 /** What failed, and the counts. */
 export function lastLinesOf({ passed, failed, failures }: Outcome): string {
-  const told = failures.map((failure) => `✗ ${failure.replaceAll("\n", "\n  ")}\n`);
+  const lines = failures.map((failure) => `✗ ${failure.replaceAll("\n", "\n  ")}\n`);
   return [
-    ...(told.length > 0 ? ["", "What failed:", ""] : []),
-    ...told,
+    ...(lines.length > 0 ? ["", "What failed:", ""] : []),
+    ...lines,
     `${passed} passed, ${failed} failed`,
   ].join("\n");
+}
+
+/** Installs the tools of the tiers, and restricts the tests to them. */
+async function provideForTests(tiers: readonly Tier[]): Promise<void> {
+  const names = [...new Set(tiers.flatMap((tier) => toolsOfTests(tier)))];
+  await provideTools(names, process.env["CI"] === "true" ? [] : optionalTools);
+  process.env[providedToolsVariable] = names.join(",");
 }
 
 async function runNamed(root: string, files: readonly string[]): Promise<Outcome> {
   const needed = files
     .filter((file) => file.includes("integration"))
     .map((file) => tierOf(relative(root, file)));
-  await provideTools([...new Set(needed.flatMap((tier) => toolsOfTests(process.env, tier)))]);
+  await provideForTests(needed);
   return runMocha(root, { title: "tests (mocha)", files });
 }
 
 async function runTier(root: string, tier: Tier): Promise<Outcome> {
-  await provideTools(toolsOfTests(process.env, tier));
+  await provideForTests([tier]);
   const times = join(root, ".setup", "test-times.tsv");
   await writeFile(times, "");
   const steps = [
@@ -94,7 +103,7 @@ export function batchesOf(all: readonly string[]): { title: string; files: strin
 /** Runs steps in order and adds up their outcomes. A step that throws is reported and counts as one failure. */
 export async function collect(
   steps: Iterable<() => Promise<Outcome>>,
-  tell: (message: string) => void = console.error,
+  report: (message: string) => void = console.error,
 ): Promise<Outcome> {
   const outcomes: Outcome[] = [];
   for (const run of steps) {
@@ -102,7 +111,7 @@ export async function collect(
       outcomes.push(await run());
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
-      tell(`\n${message}\n`);
+      report(`\n${message}\n`);
       outcomes.push({ passed: 0, failed: 1, failures: [message] });
     }
   }

@@ -1,38 +1,88 @@
 import assert from "node:assert/strict";
 
-import { toolsOfDemo, toolsOfTests } from "../../../tools/setup/provide-tools";
+import { provideConsumers } from "../../../tools/consumers/provide-consumers";
+import { provideCeph } from "../../../tools/local/stores/ceph-programs";
+import { chooseDemoStore } from "../../../tools/setup/demo-store";
+import { buildNotice } from "../../../tools/setup/provide-tools";
+import { optionalTools, toolsOfDemo, toolsOfTests } from "../../../tools/setup/required-tools";
+import { mayInstall, providedToolsVariable } from "../../../tools/toolchain/inside-tests";
+import { provideTool, ToolUnavailableError } from "../../../tools/toolchain/toolchain";
 import { tools } from "../../../tools/toolchain/tools";
 
-describe("the tools prepared before the tests", () => {
-  it("include all tools if the user provides none", () => {
-    assert.deepEqual(toolsOfTests({}, "test:full"), [
-      "pulumi",
-      "pulumi-language-nodejs",
-      "pulumi-resource-kubernetes",
-      "etcd",
-      "kube-apiserver",
-      "kube-controller-manager",
-      "weed",
-      "pulumi-language-yaml",
-      "actionlint",
-      "cosi-recorder",
-      "cosi-recorder-v0.1",
-    ]);
+describe("the tools installed before the tests", () => {
+  it("include every tool and store for test:full", () => {
+    assert.deepEqual(
+      toolsOfTests("test:full").toSorted(),
+      [...Object.keys(tools), "ceph", "package-managers"].sort(),
+    );
   });
 
   it("are none for test:unit, and need no Go build for npm test", () => {
-    assert.deepEqual(toolsOfTests({}, "test:unit"), []);
+    assert.deepEqual(toolsOfTests("test:unit"), []);
+    const withoutRelease = Object.values(tools)
+      .filter((tool) => "absent" in tool.release("linux-x64"))
+      .map(({ name }) => name);
     assert.deepEqual(
-      toolsOfTests({}, "test").filter((name) => "absent" in tools[name].release("linux-x64")),
+      withoutRelease.filter((name) => toolsOfTests("test").includes(name) && !optionalTools.includes(name)),
       [],
     );
   });
 
-  it("exclude a user-provided control plane and store for the demo", () => {
+  it("announce the total time of the builds", () => {
+    assert.match(buildNotice(["pulumi", "minio", "weed"]) ?? "", /^Building pulumi, weed with Go\b.* 13 min/);
+    assert.equal(buildNotice(["minio", "ceph"]), undefined);
+  });
+});
+
+describe("a tool that a test asks for", () => {
+  const provided = process.env[providedToolsVariable];
+  after(() => {
+    process.env[providedToolsVariable] = provided;
+  });
+
+  it("is never installed", () => {
+    assert.notEqual(provided, undefined);
+    assert.equal(mayInstall("etcd", { [providedToolsVariable]: "weed,etcd" }), false);
+    assert.equal(mayInstall("etcd", {}), true);
+  });
+
+  it("fails the test, cached or not, unless the tier lists it", async () => {
+    process.env[providedToolsVariable] = "weed";
+    for (const provide of [() => provideTool("etcd"), provideCeph, provideConsumers]) {
+      await assert.rejects(provide(), (error: Error) => {
+        // That class would skip the test.
+        assert.ok(!(error instanceof ToolUnavailableError));
+        return error.message.includes("required-tools.ts");
+      });
+    }
+  });
+});
+
+describe("the demo", () => {
+  const choose = (args: string[], prebuilt: string[], environment = {}) =>
+    chooseDemoStore(args, environment, (name) => Promise.resolve(prebuilt.includes(name)));
+
+  it("prefers a prebuilt store, and builds SeaweedFS only if there is none", async () => {
+    assert.deepEqual(await choose([], ["weed", "minio"]), { args: ["--store", "seaweedfs"], tools: [] });
+    assert.deepEqual(await choose(["--keep"], ["minio"]), { args: ["--store", "minio"], tools: [] });
+    assert.deepEqual(await choose([], []), { args: ["--store", "seaweedfs"], tools: ["weed"] });
+  });
+
+  it("installs the store that the user selects", async () => {
+    for (const args of [
+      ["--store", "ceph"],
+      ["--keep", "--store=ceph"],
+    ]) {
+      assert.deepEqual(await choose(args, ["minio"]), { args: [], tools: ["ceph"] });
+    }
+  });
+
+  it("installs no server that the user supplies", async () => {
     const given = {
       PULUMI_COSI_TEST_KUBECONFIG: "kubeconfig",
       PULUMI_COSI_TEST_S3_ENDPOINT: "http://127.0.0.1:1",
     };
     assert.deepEqual(toolsOfDemo(given), ["pulumi", "pulumi-language-nodejs", "pulumi-resource-kubernetes"]);
+    assert.deepEqual(await choose([], ["minio"], given), { args: [], tools: [] });
   });
 });

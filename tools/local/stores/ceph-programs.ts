@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { lastLines, runChild } from "../../setup/run-child.mjs";
 import { addEntry } from "../../toolchain/cache-entry";
 import { cacheFolder } from "../../toolchain/cache-folder";
+import { mayInstall } from "../../toolchain/inside-tests";
 import { ToolUnavailableError } from "../../toolchain/provide-tool";
 import type { Report } from "../../toolchain/tool-source";
 
@@ -30,6 +31,7 @@ export interface CephPrograms {
  * @throws ToolUnavailableError when none of these works.
  */
 export async function provideCeph(report: Report = () => undefined): Promise<CephPrograms> {
+  const mayDownload = mayInstall("ceph");
   const entry = join(cacheFolder(), "tools", "ceph", machine());
   const installed = { env: { PATH: process.env["PATH"] }, settings: {} };
   const unpacked = unpackedIn(entry);
@@ -40,6 +42,7 @@ export async function provideCeph(report: Report = () => undefined): Promise<Cep
     const version = await versionOf(programs.env).catch(() => undefined);
     if (version !== undefined) return { ...programs, source, version };
   }
+  if (!mayDownload) throw new ToolUnavailableError("Ceph is neither on PATH nor in the cache.");
   try {
     await addEntry(entry, {
       find: () =>
