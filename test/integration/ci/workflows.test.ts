@@ -23,11 +23,15 @@ import { TlsFront } from "../../support/tls-front";
 describe("the workflow templates", function () {
   this.timeout(600_000);
 
-  it("pass the linter, which rejects an invalid workflow", async () => {
+  it("pass the linter, as does the project's own workflow, and the linter rejects an invalid workflow", async () => {
     const { path: actionlint } = await provideTool("actionlint");
     const files = workflowFiles();
     assert.equal(files.length, 4);
-    execFileSync(actionlint, ["-no-color", ...files]);
+    execFileSync(actionlint, [
+      "-no-color",
+      ...files,
+      path.join(__dirname, "../../../.github/workflows/test.yml"),
+    ]);
     const text = fs.readFileSync(files[0] ?? "", "utf8").replace("runs-on", "runs-in");
     assert.throws(() =>
       execFileSync(actionlint, ["-"], { input: text, stdio: ["pipe", "ignore", "ignore"] }),

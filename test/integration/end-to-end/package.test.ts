@@ -54,7 +54,7 @@ describe("the package, installed from its tarball in a folder of its own", funct
 
   it("contains only its runtime files, compiled from the current sources", () => {
     const documents =
-      /^(README|CHANGELOG|LICENSE|package)(\.md|\.json)?$|^(drivers\/\w+|docs|docs\/reference)\/.*\.md$|^docs\/images\/.*\.svg$/;
+      /^(README|CHANGELOG|SECURITY|LICENSE|package)(\.md|\.json)?$|^(drivers\/\w+|docs|docs\/reference)\/.*\.md$|^docs\/images\/.*\.svg$/;
     const generated =
       /^proto\/[\w.-]+\/.*\.(proto|yaml)$|^dist\/gen\/[\w.-]+\/image\.binpb$|^dist\/provider\/plugin\/schema\.json$|^dist\/(provider\/pulumi\/inputs|components\/\w+)\/argument-types\.json$/;
     const bundled = /^dist\/gen\/kubeconfig\/(index\.js|index\.d\.ts|LICENSES\.txt)$/;
