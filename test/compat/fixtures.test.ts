@@ -12,9 +12,11 @@ for (const fixtures of Fixtures.all()) {
       assert.ok(types.filter((type) => /^cosi:(?!index:)/.test(type)).length >= 21);
     });
 
-    it("expect empty previews of the complete stack", () => {
-      const { preview, previewAfterRefresh } = fixtures.read("complete").expected;
-      assert.deepEqual([...preview, ...previewAfterRefresh], []);
+    it("expect empty previews of the stacks that were not interrupted", () => {
+      for (const name of fixtures.settledStacks()) {
+        const { preview, previewAfterRefresh } = fixtures.read(name).expected;
+        assert.deepEqual([...preview, ...previewAfterRefresh], [], name);
+      }
     });
 
     it("include a failed create, a failed grant and an account that awaits its revocation", () => {
@@ -25,7 +27,7 @@ for (const fixtures of Fixtures.all()) {
     });
 
     it("contain no path of the recording machine", () => {
-      for (const name of ["complete", "interrupted", "drivers"] as const) {
+      for (const name of [...fixtures.settledStacks(), "interrupted", "drivers"] as const) {
         const text = JSON.stringify(fixtures.read(name));
         assert.deepEqual(
           text.match(/(\/(tmp|home|root|Users|var\/folders|node_modules|dist)\/|file:\/\/)[^"]*/g),
@@ -35,3 +37,20 @@ for (const fixtures of Fixtures.all()) {
     });
   });
 }
+
+describe("the fixtures of release 0.2.0", () => {
+  const fixtures = new Fixtures("0.2.0");
+
+  it("cover all of its 27 providers", () => {
+    assert.equal(fixtures.providers().length, 27);
+  });
+
+  for (const name of ["minio", "garage", "ceph"] as const) {
+    it(`include the ownership records and settings on ${name}`, () => {
+      const { users, settings } = fixtures.read(name).store;
+      assert.ok(Object.keys(users).length >= 2);
+      for (const user of Object.entries(users)) assert.match(JSON.stringify(user), /cosi_record/);
+      assert.equal(settings?.["logs"]?.rules?.[0]?.Expiration?.Days, 30);
+    });
+  }
+});

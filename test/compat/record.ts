@@ -5,7 +5,9 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { configMapKind, namespaceKind, secretKind } from "../../provider/kubernetes/object";
 import type * as crds from "../../provider/resources/kubernetes/custom-resource-definitions";
-import { modelName, objectBucketClaimKind, objectBucketKind } from "../../provider/models/objectbucket/kinds";
+import * as objectbucket from "../../provider/models/objectbucket/kinds";
+import * as objectstorage from "../../provider/models/objectstorage-v1alpha1/kinds";
+import type { StoreName } from "../../tools/local/store";
 import { startFaultProxy } from "../drivers/s3/support/fault-proxy";
 import { configMapOf, obcOf, obOf, rookClaim, secretOf } from "../support/objectbucket/rook-claim";
 import { query } from "../support/postgres/query";
@@ -21,10 +23,24 @@ import { Sandbox } from "./support/sandbox";
 const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => Promise<void> | void>> = {
   async complete(release, fixtures) {
     const sandbox = await startSandbox(release, "complete");
-    await createExistingResources(release, sandbox);
+    await createClasses(release, sandbox, { platform: "Delete" }, "platform");
+    await createExistingResources(sandbox);
     await sandbox.stack.up();
     fixtures.write("complete", await recordStack(release, sandbox));
   },
+
+  async controller(release, fixtures) {
+    const sandbox = await startSandbox(release, "controller");
+    await createClasses(release, sandbox, { gold: "Delete", safe: "Retain" }, "keys");
+    await sandbox.startController();
+    await sandbox.stack.up();
+    fixtures.write("controller", await recordStack(release, sandbox));
+  },
+
+  minio: (release, fixtures) => recordProgram(release, fixtures, "minio"),
+  garage: (release, fixtures) => recordProgram(release, fixtures, "garage"),
+  ceph: (release, fixtures) => recordProgram(release, fixtures, "ceph"),
+  plugin: (release, fixtures) => recordProgram(release, fixtures, "plugin"),
 
   async interrupted(release, fixtures) {
     const sandbox = await startSandbox(release, "interrupted");
@@ -85,19 +101,58 @@ function isRevoke({ action }: { action: string | undefined }): boolean {
   return action === "DeleteAccessKey" || action === "DeleteUserPolicy";
 }
 
-async function startSandbox(release: Checkout, program: string): Promise<Sandbox> {
+async function recordProgram(
+  release: Checkout,
+  fixtures: Fixtures,
+  name: "minio" | "garage" | "ceph" | "plugin",
+): Promise<void> {
+  const sandbox = await (name === "plugin"
+    ? startSandbox(release, name, "minio")
+    : startSandbox(release, "store", name));
+  await sandbox.stack.up();
+  fixtures.write(name, await recordStack(release, sandbox));
+}
+
+async function startSandbox(release: Checkout, program: string, store?: StoreName): Promise<Sandbox> {
   const source = fs.readFileSync(path.join(__dirname, "programs", `${program}.cjs`), "utf8");
-  const sandbox = await Sandbox.start(release, source);
+  const sandbox = await Sandbox.start(release, source, store);
   const client = await sandbox.cluster.client();
   for (const name of ["shop", "stores"]) await client.create(namespaceKind, { metadata: { name } });
   return sandbox;
 }
 
-/** Creates what the program adopts: two buckets, a database, a Secret, and a claim as Rook writes it. */
-async function createExistingResources(
+/** Installs the CRDs and the classes that a program refers to by name. */
+async function createClasses(
   release: Checkout,
-  { cluster, store, databases }: Sandbox,
+  { cluster }: Sandbox,
+  policies: Readonly<Record<string, string>>,
+  accessClass: string,
 ): Promise<void> {
+  const module = release.resolve("pulumi-cosi/provider/kubernetes/custom-resource-definitions");
+  const { provider } = (await import(module)) as typeof crds;
+  const { kubeconfig } = cluster.plane;
+  for (const model of [objectbucket.modelName, objectstorage.modelName]) {
+    await provider.create({ kubernetes: { kubeconfig }, model, owner: "organization/base/test" });
+  }
+  const client = await cluster.client();
+  const driverName = "s3.pulumi-cosi.dev";
+  const provisioner = "rook-ceph.ceph.rook.io/bucket";
+  for (const [name, policy] of Object.entries(policies)) {
+    const metadata = { name };
+    await client.create(objectstorage.bucketClassKind, { metadata, driverName, deletionPolicy: policy });
+    await client.create(objectbucket.storageClassKind, { metadata, provisioner, reclaimPolicy: policy });
+  }
+  const metadata = { name: accessClass };
+  await client.create(objectstorage.bucketAccessClassKind, {
+    metadata,
+    driverName,
+    authenticationType: "Key",
+  });
+}
+
+/** Creates what the program adopts: two buckets, a database, a Secret, and a claim as Rook writes it. */
+async function createExistingResources({ cluster, store, databases }: Sandbox): Promise<void> {
+  const { objectBucketClaimKind, objectBucketKind } = objectbucket;
   for (const Bucket of ["archive", "from-rook"]) await store.s3.createBucket({ Bucket });
   await query(databases.server, "CREATE DATABASE legacy");
   const client = await cluster.client();
@@ -105,10 +160,6 @@ async function createExistingResources(
     metadata: { namespace: "stores", name: "archive" },
     stringData: { AWS_ACCESS_KEY_ID: "TESTARCHIVEKEY", AWS_SECRET_ACCESS_KEY: "test-archive-secret" },
   });
-  const module = release.resolve("pulumi-cosi/provider/kubernetes/custom-resource-definitions");
-  const { provider } = (await import(module)) as typeof crds;
-  const { kubeconfig } = cluster.plane;
-  await provider.create({ kubernetes: { kubeconfig }, model: modelName, owner: "organization/base/test" });
   const unbound = { ...rookClaim, bucketName: "from-rook", uid: "" };
   const { metadata } = await client.create(objectBucketClaimKind, obcOf(unbound));
   const claim = { ...unbound, uid: metadata.uid ?? "" };
@@ -139,16 +190,18 @@ async function recordStack(release: Checkout, sandbox: Sandbox): Promise<StackFi
   return { ...snapshot, expected: { preview, previewAfterRefresh, afterUp, afterDestroy } };
 }
 
-async function main([folder, ...selected]: readonly string[]): Promise<void> {
-  if (folder === undefined || selected.some((name) => !(name in parts))) {
-    throw new Error(`Usage: record.ts <built checkout of a release> [${Object.keys(parts).join("|")} ...]`);
+async function main([folder, version = "", ...selected]: readonly string[]): Promise<void> {
+  if (folder === undefined || !/^\d+\.\d+\.\d+$/.test(version) || selected.some((name) => !(name in parts))) {
+    throw new Error(
+      `Usage: npm run generate:fixtures -- <built checkout> <version> [${Object.keys(parts).join("|")} ...]`,
+    );
   }
   const release = new Checkout(folder);
   const git = (...args: string[]): string =>
     execFileSync("git", ["--no-optional-locks", ...args], { cwd: release.root, encoding: "utf8" });
   if (git("status", "--porcelain") !== "")
     throw new Error(`${folder} has uncommitted changes. Use a clean checkout.`);
-  const fixtures = new Fixtures(release.manifest.version);
+  const fixtures = new Fixtures(version);
   const [commitFile, commit] = [path.join(fixtures.folder, "commit"), git("rev-parse", "HEAD")];
   if (fs.existsSync(commitFile) && fs.readFileSync(commitFile, "utf8") !== commit) {
     throw new Error(

@@ -1,23 +1,27 @@
 import assert from "node:assert/strict";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { Checkout } from "../support/checkout";
 import { Fixtures } from "../support/fixtures";
 import { Sandbox, type State } from "../support/sandbox";
 
 for (const fixtures of Fixtures.all()) {
-  for (const name of ["complete", "interrupted"] as const) {
+  for (const name of [...fixtures.settledStacks(), "interrupted"] as const) {
     describe(`the ${name} stack of release ${fixtures.version}`, function () {
       this.timeout(300_000);
       const fixture = fixtures.read(name);
       const { expected } = fixture;
       let sandbox: Sandbox;
 
-      before(async () => {
-        sandbox = await Sandbox.restore(Checkout.current, fixture);
+      let stop = () => Promise.resolve();
+
+      before(async function () {
+        sandbox = await skipIfUnavailable(this, name, Sandbox.restore(Checkout.current, fixture));
+        stop = () => sandbox.stop();
       });
-      after(() => sandbox.stop());
+      after(() => stop());
 
       it(
-        name === "complete" ? "has an empty preview [DATA-010]" : "plans only the unfinished steps",
+        name === "interrupted" ? "plans only the unfinished steps" : "has an empty preview [DATA-010]",
         async () => {
           assert.deepEqual(await sandbox.preview(), expected.preview);
         },
@@ -28,7 +32,7 @@ for (const fixtures of Fixtures.all()) {
         await sandbox.refresh();
         const refreshed = new Set(storedValues(await sandbox.exportState()));
         assert.deepEqual(
-          storedValues(fixture.state).filter((value) => !refreshed.has(value)),
+          storedValues(sandbox.stateOf(fixture)).filter((value) => !refreshed.has(value)),
           [],
         );
         assert.deepEqual(await sandbox.cluster.capture(), objects);
@@ -36,7 +40,7 @@ for (const fixtures of Fixtures.all()) {
       });
 
       it("is destroyed without an update, and retains exactly what the release retains", async () => {
-        await sandbox.importState(fixture.state);
+        await sandbox.importState(sandbox.stateOf(fixture));
         await sandbox.stack.destroy();
         assert.deepEqual(await sandbox.inventory(), expected.afterDestroy);
         assert.deepEqual((await sandbox.stack.state()).resources, []);
@@ -53,6 +57,37 @@ for (const fixtures of Fixtures.all()) {
       }
     });
   }
+}
+
+for (const fixtures of Fixtures.all().filter((each) => each.has("plugin"))) {
+  describe(`a stack that requests the plugin version of release ${fixtures.version}`, function () {
+    this.timeout(300_000);
+
+    it("moves to the current version with the same bucket and key", async function () {
+      const fixture = fixtures.read("plugin");
+      const sandbox = await skipIfUnavailable(this, "minio", Sandbox.restore(Checkout.current, fixture));
+      try {
+        const isResource = (text: string) => !text.includes("pulumi:providers:cosi");
+        assert.deepEqual((await sandbox.preview()).filter(isResource), []);
+        await sandbox.stack.up();
+        const state = await sandbox.exportState();
+        assert.deepEqual(
+          state.deployment.resources
+            .filter(({ type }) => !isResource(type))
+            .map(({ inputs }) => inputs?.["version"]),
+          [Checkout.current.manifest.version],
+        );
+        const [recorded, updated] = [sandbox.stateOf(fixture), state].map((each) =>
+          storedValues(each).filter(isResource).sort(),
+        );
+        assert.deepEqual(updated, recorded);
+        await sandbox.stack.destroy();
+        assert.deepEqual(await sandbox.inventory(), fixture.expected.afterDestroy);
+      } finally {
+        await sandbox.stop();
+      }
+    });
+  });
 }
 
 /** Lists the outputs of the package's resources as `path = value`. The path of a secret contains `plaintext`. */

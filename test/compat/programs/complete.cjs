@@ -28,7 +28,8 @@ function plugin() {
       ...args,
       reference: undefined,
     }).reference;
-  const bucket = create("Bucket", { driver: create("Driver", s3Args), deletionPolicy });
+  const settings = { versioning: true };
+  const bucket = create("Bucket", { driver: create("Driver", s3Args), deletionPolicy, settings });
   create("BucketAccess", { bucket, rotation });
   const deployment = create("Deployment", { driver: create("Driver", postgresArgs), deletionPolicy });
   create("DeploymentAccess", { deployment });
@@ -54,6 +55,21 @@ function objectstorage(model, driver) {
   new model.BucketClaim("invoices", { namespace, bucketClass, protocols, deletionPolicy: "Retain" });
   const existingBucket = new model.Bucket("archive", { bucketClass, existingBucketId: "archive", protocols });
   new model.BucketClaim("archived", { namespace, existingBucket, protocols });
+  const byName = new model.BucketClaim("by-name", {
+    namespace,
+    driver,
+    bucketClassName: "platform",
+    protocols,
+    settings: { versioning: true, lifecycleRules: [{ id: "old", prefix: "tmp/", expirationDays: 30 }] },
+  });
+  new model.BucketAccess("by-name", {
+    namespace,
+    bucketClaim: byName,
+    bucketAccessClassName: "platform",
+    credentialsSecretName: "by-name",
+    additionalBucketClaims: [{ bucketClaim, accessMode: "ro" }],
+    secretLayouts: ["rclone"],
+  });
   const mirror = new model.BucketMirror("logs", { driver, name: "logs" });
   new cosi.Bucket("logs", { ...mirror.greenfield, deletionPolicy });
 }

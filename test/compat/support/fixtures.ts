@@ -15,9 +15,10 @@ export interface StackFixture extends StackSnapshot {
   };
 }
 
-interface Contents {
-  readonly complete: StackFixture;
-  readonly interrupted: StackFixture;
+/** The stacks that have nothing left to do. Older releases lack some of them. */
+const settledStacks = ["complete", "controller", "minio", "garage", "ceph"] as const;
+
+interface Contents extends Record<(typeof settledStacks)[number] | "interrupted" | "plugin", StackFixture> {
   readonly drivers: { readonly store: StoreSnapshot; readonly databases: DatabaseSnapshot };
 }
 
@@ -48,11 +49,19 @@ export class Fixtures {
     fs.writeFileSync(this.#file(name), gzipSync(text, { level: 9 }));
   }
 
+  has(name: keyof Contents): boolean {
+    return fs.existsSync(this.#file(name));
+  }
+
+  settledStacks(): (typeof settledStacks)[number][] {
+    return settledStacks.filter((name) => this.has(name));
+  }
+
   /** The modules that Pulumi loads to refresh or delete the recorded dynamic resources. */
   providers(): string[] {
-    const specifiers = this.read("complete").state.deployment.resources.flatMap(
-      ({ outputs }) => /require\("(.+)"\)/.exec(String(outputs?.["__provider"]))?.[1] ?? [],
-    );
+    const specifiers = this.settledStacks()
+      .flatMap((name) => this.read(name).state.deployment.resources)
+      .flatMap(({ outputs }) => /require\("(.+)"\)/.exec(String(outputs?.["__provider"]))?.[1] ?? []);
     return [...new Set(specifiers)].sort();
   }
 

@@ -1,6 +1,9 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Stack, type ExportedResource } from "../../../tools/local/stack";
+import type { StoreName } from "../../../tools/local/store";
+import { StandInController } from "../../support/controller/stand-in-controller";
+import { startStoreDriver } from "../../support/stores/store-driver";
 import type { Checkout } from "./checkout";
 import { Cluster, type ClusterSnapshot } from "./cluster";
 import { DatabaseServer, type DatabaseSnapshot } from "./database-server";
@@ -18,6 +21,7 @@ export interface StackSnapshot {
   readonly cluster: ClusterSnapshot;
   readonly store: StoreSnapshot;
   readonly databases: DatabaseSnapshot;
+  readonly hasController?: boolean;
 }
 
 const project = `name: program
@@ -35,10 +39,12 @@ export class Sandbox {
     readonly databases: DatabaseServer,
   ) {}
 
-  static async start(checkout: Checkout, program: string): Promise<Sandbox> {
+  #stopController: (() => Promise<void>) | undefined;
+
+  static async start(checkout: Checkout, program: string, storeName?: StoreName): Promise<Sandbox> {
     const [cluster, store, databases] = await Promise.all([
       Cluster.start(),
-      ObjectStore.start(),
+      ObjectStore.start(storeName),
       DatabaseServer.start(),
     ]);
     const stack = await Stack.create(
@@ -67,14 +73,31 @@ export class Sandbox {
   }
 
   static async restore(checkout: Checkout, snapshot: StackSnapshot): Promise<Sandbox> {
-    const sandbox = await Sandbox.start(checkout, snapshot.program);
+    const sandbox = await Sandbox.start(checkout, snapshot.program, snapshot.store.name);
     await Promise.all([
       sandbox.cluster.restore(snapshot.cluster),
       sandbox.store.restore(snapshot.store),
       sandbox.databases.restore(snapshot.databases),
-      sandbox.importState(snapshot.state),
+      sandbox.importState(sandbox.stateOf(snapshot)),
     ]);
+    if (snapshot.hasController) await sandbox.startController();
     return sandbox;
+  }
+
+  /** The recorded state, with the address and administrator of this sandbox's store. */
+  stateOf(snapshot: StackSnapshot): State {
+    return this.store.relocate(snapshot.state, snapshot.store);
+  }
+
+  /** Starts the stand-in for COSI's controller and Rook. The CRDs must exist. */
+  async startController(): Promise<void> {
+    const driver = await startStoreDriver(this.store.server, { env: this.store.environment });
+    const controller = new StandInController(await this.cluster.client(), driver);
+    await controller.start(this.cluster.plane.kubeconfig);
+    this.#stopController = async () => {
+      await controller.play("stuck");
+      await driver.stop();
+    };
   }
 
   async capture(): Promise<StackSnapshot> {
@@ -84,6 +107,7 @@ export class Sandbox {
       cluster: await this.cluster.capture(),
       store: await this.store.capture(),
       databases: await this.databases.capture(),
+      hasController: this.#stopController !== undefined,
     };
   }
 
@@ -120,6 +144,7 @@ export class Sandbox {
   }
 
   async stop(): Promise<void> {
+    await this.#stopController?.();
     await Promise.all([this.stack.remove(), this.cluster.stop(), this.store.stop(), this.databases.stop()]);
   }
 }

@@ -1,0 +1,27 @@
+// Controller mode. The classes exist, and a stand-in controller provisions.
+const cosi = require("pulumi-cosi");
+
+const { BucketAccess, BucketClaim, BucketClass } = cosi.objectstorage;
+const { ObjectBucketClaim } = cosi.objectbucket;
+const common = { mode: "controller", namespace: "shop" };
+const protocols = ["S3"];
+
+const photos = new BucketClaim("photos", { ...common, bucketClassName: "gold", protocols });
+const access = { namespace: "shop", bucketClaim: photos, bucketAccessClassName: "keys" };
+new BucketAccess("plain", { ...access, credentialsSecretName: "plain" });
+new BucketAccess("rotated", {
+  ...access,
+  credentialsSecretName: "rotated",
+  extraKeys: ["aws-environment"],
+  rotation: { trigger: "first" },
+});
+const bucketClass = new BucketClass("silver", { mode: "controller", driverName: "s3.pulumi-cosi.dev" });
+new BucketClaim("invoices", { ...common, bucketClass, protocols });
+
+new ObjectBucketClaim("logs", {
+  ...common,
+  storageClassName: "gold",
+  generateBucketName: "logs",
+  secretLayouts: ["rclone"],
+});
+new ObjectBucketClaim("archive", { ...common, storageClassName: "safe", bucketName: "archive" });

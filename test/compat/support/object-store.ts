@@ -1,0 +1,174 @@
+import { createHash } from "node:crypto";
+import type { IAM, Tag } from "@aws-sdk/client-iam";
+import type { BucketVersioningStatus, LifecycleRule, S3 } from "@aws-sdk/client-s3";
+import { startLocalStore, type StoreName } from "../../../tools/local/store";
+import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
+import { administratorOf, type Administrator } from "../../../tools/local/stores/administrator";
+import { iamClient, s3Client } from "../../../tools/local/stores/clients";
+import { cephRecords, garageRecords, minioRecords } from "./admin-records";
+import { iamRecords } from "./iam-records";
+
+interface User {
+  readonly tags: Tag[];
+  readonly displayName?: string;
+  readonly policies: Record<string, string>;
+  readonly keys: number;
+}
+
+interface Settings {
+  readonly versioning?: BucketVersioningStatus | undefined;
+  readonly rules?: LifecycleRule[] | undefined;
+  /** In the format of the store's admin API. */
+  readonly quota?: string | undefined;
+}
+
+/** Buckets and users, with the tags, names and policies that are the S3 driver's records. */
+export interface StoreSnapshot {
+  /** @default "seaweedfs" */
+  readonly name?: StoreName;
+  /** The values of {@link ObjectStore.identity} on the recorded server. */
+  readonly identity?: Readonly<Record<string, string>>;
+  readonly buckets: Record<string, Tag[]>;
+  readonly settings?: Record<string, Settings>;
+  readonly users: Record<string, User>;
+}
+
+/** Reads and writes the driver's records on one kind of store, without the driver. */
+export interface StoreRecords {
+  readTags(bucket: string): Promise<Tag[]>;
+  writeTags(bucket: string, tags: Tag[]): Promise<void>;
+  readUser(name: string): Promise<User>;
+  /** The user gets new access keys. */
+  createUser(name: string, user: User): Promise<void>;
+  readonly quota?: {
+    read(bucket: string): Promise<string>;
+    write(bucket: string, quota: string): Promise<unknown>;
+  };
+  /** A client for a bucket's settings, if the store has no S3 administrator. */
+  clientOf?(bucket: string): Promise<S3>;
+}
+
+/** A private store whose buckets and users can be saved and restored. */
+export class ObjectStore {
+  readonly s3: S3;
+  readonly iam: IAM;
+  readonly #admin: Administrator;
+  readonly #records: StoreRecords;
+  #builtInUsers: readonly string[] = [];
+
+  private constructor(
+    private readonly name: StoreName,
+    readonly server: LocalStore,
+  ) {
+    this.s3 = s3Client(server);
+    this.iam = iamClient(server);
+    this.#admin = administratorOf(server);
+    this.#records =
+      server.admin !== undefined
+        ? garageRecords(server, server.admin)
+        : server.backend === "iam"
+          ? iamRecords(server)
+          : (server.backend === "minio" ? minioRecords : cephRecords)(server);
+  }
+
+  static async start(name: StoreName = "seaweedfs"): Promise<ObjectStore> {
+    const store = new ObjectStore(name, await startLocalStore(name));
+    store.#builtInUsers = await store.#users();
+    return store;
+  }
+
+  /** Configures `cosi-driver-s3`. The client endpoint is fixed because states and Secrets store it. */
+  get environment(): Record<string, string> {
+    return { ...driverEnvironment(this.server), S3_DRIVER_CLIENT_ENDPOINT: "https://s3.example.com" };
+  }
+
+  /** The texts that differ for each server and that a state can contain. */
+  get identity(): Record<string, string> {
+    const { endpoint, accessKeyId, secretAccessKey, admin } = this.server;
+    const principal = createHash("sha256").update(accessKeyId).digest("hex").slice(0, 8);
+    return {
+      endpoint,
+      ...(admin === undefined
+        ? { accessKeyId, secretAccessKey, principal }
+        : { adminEndpoint: admin.endpoint, token: admin.token }),
+    };
+  }
+
+  /** Rewrites a recorded state as if the release had run against this server. */
+  relocate<T>(state: T, { identity: recorded = {} }: StoreSnapshot): T {
+    const current = new Map(Object.entries(recorded).map(([key, text]) => [text, this.identity[key] ?? ""]));
+    if (current.size === 0) return state;
+    const pattern = new RegExp([...current.keys()].join("|"), "g");
+    return JSON.parse(JSON.stringify(state).replace(pattern, (text) => current.get(text) ?? text)) as T;
+  }
+
+  async capture(): Promise<StoreSnapshot> {
+    const snapshot: Required<StoreSnapshot> = {
+      name: this.name,
+      identity: this.identity,
+      buckets: {},
+      settings: {},
+      users: {},
+    };
+    for (const bucket of await this.#admin.buckets()) {
+      snapshot.buckets[bucket] = await this.#records.readTags(bucket);
+      snapshot.settings[bucket] = await this.#readSettings(bucket);
+    }
+    for (const name of await this.#users()) snapshot.users[name] = await this.#records.readUser(name);
+    return snapshot;
+  }
+
+  async restore({ buckets, settings = {}, users }: StoreSnapshot): Promise<void> {
+    for (const [bucket, tags] of Object.entries(buckets)) {
+      await this.#admin.createBucket(bucket);
+      await this.#records.writeTags(bucket, tags);
+    }
+    for (const [name, user] of Object.entries(users)) await this.#records.createUser(name, user);
+    for (const [Bucket, { versioning: Status, rules: Rules, quota }] of Object.entries(settings)) {
+      const s3 = await this.#clientOf(Bucket);
+      if (Status) await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status } });
+      if (Rules) await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } });
+      if (quota) await this.#records.quota?.write(Bucket, quota);
+    }
+  }
+
+  async inventory(): Promise<string[]> {
+    const { buckets, users } = await this.capture();
+    return [
+      ...Object.keys(buckets).map((name) => `bucket ${name}`),
+      ...Object.entries(users).map(
+        ([name, { keys, policies }]) =>
+          `user ${name} (keys: ${keys}, policies: ${Object.keys(policies).length})`,
+      ),
+    ].sort();
+  }
+
+  stop(): Promise<void> {
+    this.s3.destroy();
+    this.iam.destroy();
+    return this.server.stop();
+  }
+
+  async #readSettings(Bucket: string): Promise<Settings> {
+    const s3 = await this.#clientOf(Bucket);
+    const lifecycle = await s3.getBucketLifecycleConfiguration({ Bucket }).catch((error: unknown) => {
+      // Garage sends no error code.
+      if (error instanceof Error && ["NoSuchLifecycleConfiguration", "NotFound"].includes(error.name))
+        return undefined;
+      throw error;
+    });
+    return {
+      versioning: (await s3.getBucketVersioning({ Bucket })).Status,
+      rules: lifecycle?.Rules,
+      quota: await this.#records.quota?.read(Bucket),
+    };
+  }
+
+  async #clientOf(bucket: string): Promise<S3> {
+    return (await this.#records.clientOf?.(bucket)) ?? this.s3;
+  }
+
+  async #users(): Promise<string[]> {
+    return (await this.#admin.users()).filter((name) => !this.#builtInUsers.includes(name));
+  }
+}
