@@ -38,6 +38,7 @@ export function toolsOfTests(tier: Tier): readonly Requirement[] {
     "actionlint",
     "cosi-recorder",
     "cosi-recorder-v0.1",
+    "bucket-operator",
   ];
 }
 

@@ -2,7 +2,9 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { Stack, type ExportedResource } from "../../../tools/local/stack";
 import type { StoreName } from "../../../tools/local/store";
+import { FakeRookProvisioner } from "../../support/controller/fake-rook-provisioner";
 import { StandInController } from "../../support/controller/stand-in-controller";
+import { StandInOperator } from "../../support/controller/stand-in-operator";
 import { startStoreDriver } from "../../support/stores/store-driver";
 import type { Checkout } from "./checkout";
 import { Cluster, type ClusterSnapshot } from "./cluster";
@@ -92,7 +94,10 @@ export class Sandbox {
   /** Starts the stand-in for COSI's controller and Rook. The CRDs must exist. */
   async startController(): Promise<void> {
     const driver = await startStoreDriver(this.store.server, { env: this.store.environment });
-    const controller = new StandInController(await this.cluster.client(), driver);
+    const client = await this.cluster.client();
+    const operator = new StandInOperator(client, new FakeRookProvisioner(this.store.server, driver));
+    await operator.resume();
+    const controller = new StandInController(client, driver, operator);
     await controller.start(this.cluster.plane.kubeconfig);
     this.#stopController = async () => {
       await controller.play("stuck");

@@ -1,3 +1,5 @@
+import { hash } from "node:crypto";
+import { accountUserName } from "../../../drivers/s3/core/user-names";
 import { billionthsOf } from "../../../provider/util/quantity";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
@@ -51,7 +53,7 @@ export class FakeRookProvisioner {
     const { bucketName, parameters = {}, additionalConfig = {} } = request;
     const cephUser = userOf(request);
     const id = `${bucketName}/${cephUser}`;
-    const key = this.#keys.get(id) ?? (await this.driver.grant(bucketName, `obc-${crypto.randomUUID()}`));
+    const key = this.#keys.get(id) ?? (await this.driver.grant(bucketName, accountOf(id)));
     this.#keys.set(id, key);
     this.applied.set(bucketName, additionalConfig);
     const { hostname, port } = new URL(key.endpoint);
@@ -65,8 +67,8 @@ export class FakeRookProvisioner {
 
   async revoke({ bucketName, userId }: ProvisionerRequest): Promise<void> {
     const id = `${bucketName}/${userId}`;
-    const key = this.#keys.get(id);
-    if (key !== undefined) await this.driver.client.revoke(bucketName, key.accountId);
+    const { name } = await this.driver.client.getInfo();
+    await this.driver.client.revoke(bucketName, accountUserName(name, accountOf(id)));
     this.#keys.delete(id);
   }
 
@@ -79,6 +81,10 @@ export class FakeRookProvisioner {
       await s3.deleteObject({ Bucket, Key });
     await s3.deleteBucket({ Bucket });
   }
+}
+
+function accountOf(id: string): string {
+  return `obc-${hash("sha256", id).slice(0, 16)}`;
 }
 
 /** @throws if any key is invalid, which rejects the whole configuration. */

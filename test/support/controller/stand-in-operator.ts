@@ -37,6 +37,12 @@ export class StandInOperator {
     private readonly provisioner: FakeRookProvisioner,
   ) {}
 
+  /** Continues with the claims of a restored cluster, whose keys the provisioner does not know. */
+  async resume(): Promise<void> {
+    for (const claim of await this.client.list(objectBucketClaimKind))
+      this.#handled.set(claim.metadata.uid ?? "", canonical(stringsAt(claim, "spec", "additionalConfig")));
+  }
+
   /** @returns True if the claim was bound for the first time. */
   async bind(claim: KubernetesObject): Promise<boolean> {
     const { client } = this;
