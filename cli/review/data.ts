@@ -60,8 +60,10 @@ function dataFinding(
   }
   if (outcome === "kept") return [finding("orphaned-data", `${subject} is retained but no longer managed`)];
   const verb = outcome === "deleted" ? "is" : "may be";
-  const emptied =
-    hiddenOrValue(knownProperties(before), "settings.emptyOnDelete") === true ? " with all its objects" : "";
+  const [setting, parameter] = ["settings", "parameters"].map((input) =>
+    hiddenOrValue(knownProperties(before), `${input}.emptyOnDelete`),
+  );
+  const emptied = (setting ?? parameter === "true") === true ? " with all its objects" : "";
   const replaced = step.op === "replace" ? " and replaced" : "";
   const what = `${subject} ${verb} deleted${emptied}${replaced}${uncertainty(outcome)}`;
   return [finding("data-loss", what)];

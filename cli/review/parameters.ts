@@ -3,6 +3,7 @@ import { isWiderPolicy } from "../../policy/resources/wider-policy";
 import { canonical, isRecord } from "../../provider/util/values";
 import { isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
 import type { Finding } from "./finding";
+import { findPreviousOwners } from "./ownership";
 import type { PlannedStep } from "./preview";
 import { dataId, describeStep, driverOf } from "./resources";
 import { isHidden, isUnknown, knownProperties } from "./values";
@@ -42,22 +43,27 @@ const riskyParameters: readonly RiskyParameter[] = [
 
 /** Reports parameters resent by `parametersChange` or `configChange`. Hidden values count as the worst case. */
 export function parameterFindings(steps: readonly PlannedStep[]): Finding[] {
-  return steps
-    .filter((step) => step.op === "update" && sendsCreate(step) && !isFailedCreate(step.before))
-    .flatMap((step) => {
-      const isOpened = moreAnonymousAccess(step, steps) !== undefined;
-      return riskyParameters.flatMap((parameter) =>
-        // Already reported as anonymous access.
-        parameter.key === "bucketPolicy" && isOpened ? [] : findingOf(step, parameter),
-      );
-    });
+  const previousOwners = findPreviousOwners(steps);
+  return steps.filter(sendsCreate).flatMap((step) => {
+    // A renamed resource sends its parameters to the bucket of the old one.
+    const { before } = step.op === "create" ? (previousOwners(step)[0] ?? step) : step;
+    if (step.op === "replace" || before === undefined || isFailedCreate(before)) return [];
+    const isOpened = moreAnonymousAccess(step, steps) !== undefined;
+    return riskyParameters.flatMap((parameter) =>
+      // Already reported as anonymous access.
+      parameter.key === "bucketPolicy" && isOpened ? [] : findingOf({ ...step, before }, parameter),
+    );
+  });
 }
 
 function findingOf(step: PlannedStep, { key, category, what, isRisky }: RiskyParameter): Finding[] {
   const before = step.before === undefined ? undefined : knownProperties(step.before)["parameters"];
   const after = step.after?.inputs["parameters"];
   const value = textIn(after, key);
-  if (value !== undefined && !isRisky(textIn(before, key) ?? "", value)) return [];
+  // A hidden policy may have had Deny statements. Invalid JSON counts as the worst case.
+  const previous =
+    textIn(before, key) ?? (key === "bucketPolicy" && isRecord(after) && key in after ? "?" : "");
+  if (value !== undefined && !isRisky(previous, value)) return [];
   if (value === undefined && isUnknown(after)) return [];
   const object = dataId(step);
   const field = isHidden(after) ? "parameters" : `parameters.${key}`;

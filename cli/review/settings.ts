@@ -6,8 +6,8 @@ import type { Settings } from "../../provider/contracts/extension/settings";
 import { isRecord } from "../../provider/util/values";
 import { moreAnonymousAccess } from "./anonymous";
 import type { Category, Finding } from "./finding";
-import { findPreviousOwners } from "./ownership";
-import type { PlannedStep } from "./preview";
+import { findBucketUsers } from "./ownership";
+import type { PlannedState, PlannedStep } from "./preview";
 import { appliesSettings, dataId, describeStep, driverOf } from "./resources";
 import { containsHidden, hiddenOrValue, isHidden, knownProperties, readable } from "./values";
 
@@ -56,43 +56,102 @@ const riskySettings: readonly RiskySetting[] = [
   },
 ];
 
+/** Stands for a value in the store that neither the state nor the program shows. */
+const unseen = "[unknown]";
+
 /** Reports risky changes to the `settings` of existing buckets, including adopted and renamed ones. */
 export function settingsFindings(steps: readonly PlannedStep[]): Finding[] {
-  const previousOwners = findPreviousOwners(steps);
+  const usersOf = findBucketUsers(steps);
   return steps.filter(appliesSettings).flatMap((step) => {
-    const { op, after } = step;
-    const owner = previousOwners(step).find((other) => op === "update" || other !== step)?.before;
-    const isExisting = (after?.inputs["existingBucketId"] ?? null) !== null;
-    if (owner === undefined && !isExisting) return [];
-    const object = dataId({ before: owner ?? after, name: step.name });
+    const { op, before, after } = step;
+    const users = usersOf(step, "after");
+    const earlier = [...new Set([...(op === "update" ? [step] : []), ...users.before])].flatMap(
+      (user) => user.before ?? [],
+    );
+    const isAdopted = mayAdopt(after?.inputs ?? {});
+    if (earlier.length === 0 && !isAdopted) return [];
+    const owner = earlier[0] ?? after;
+    const object = dataId({ before: owner, name: step.name });
     return riskySettings.flatMap(({ key, category, what, isRisky }): Finding[] => {
       const path = `settings.${key}`;
-      const [previous, next] = [owner && knownProperties(owner), after?.inputs].map((state) =>
-        hiddenOrValue(state, path),
-      );
-      // A new resource leaves the settings that it does not declare alone.
-      if ((op !== "update" && next === undefined) || !isRisky(previous, next)) return [];
+      const declared = hiddenOrValue(after?.inputs, path);
+      // Only an update removes a setting, and only one that no other resource declares.
+      const isRemoved =
+        op === "update" &&
+        mayHaveWritten(before, key) &&
+        users.after.every((other) => hiddenOrValue(other.after?.inputs, path) === undefined);
+      if (declared === undefined && !isRemoved) return [];
+      const previous = storedValue(key, earlier.map(knownProperties), isAdopted);
+      const next = declared ?? (key === "emptyOnDelete" ? parameterValue(key, after?.inputs) : undefined);
+      if (!isRisky(previous, next)) return [];
       if (key === "policy" && moreAnonymousAccess(step, steps) !== undefined) return [];
-      const why = containsHidden([previous, next]) ? `the preview does not show ${path}` : `${path} changed`;
       return [
         {
           category,
           resource: describeStep(step),
           urn: step.urn,
-          driver: driverOf(owner ?? after),
+          driver: driverOf(owner),
           object,
           what: what(`bucket ${object}`),
-          why,
+          why: reasonFor(path, previous, next),
         },
       ];
     });
   });
 }
 
+function reasonFor(path: string, previous: unknown, next: unknown): string {
+  if (containsHidden(next) || (previous !== unseen && containsHidden(previous)))
+    return `the preview does not show ${path}`;
+  return previous === unseen
+    ? `${path} overwrites a value that the preview does not show`
+    : `${path} changed`;
+}
+
+/** `nameAsId` adopts an existing bucket of the requested name. */
+function mayAdopt({ existingBucketId, nameAsId, nameComputed }: Properties): boolean {
+  return (existingBucketId ?? null) !== null || (mayBeTrue(nameAsId) && nameComputed !== true);
+}
+
+function mayHaveWritten(state: PlannedState | undefined, key: keyof Settings): boolean {
+  const properties = state === undefined ? {} : knownProperties(state);
+  const written = properties["__managedSettings"];
+  return Array.isArray(written)
+    ? written.includes(key)
+    : hiddenOrValue(properties, `settings.${key}`) !== undefined;
+}
+
+/** The value in the store, according to the states of the bucket's resources. */
+function storedValue(key: keyof Settings, states: readonly Properties[], isAdopted: boolean): unknown {
+  // After a failed update, the state has the new settings, and the store may have any.
+  if (states.some((state) => state["__managedSettings"] !== undefined || state["bucketMissing"] === true))
+    return unseen;
+  const declared = states
+    .map((state) => hiddenOrValue(state, `settings.${key}`))
+    .find((value) => value !== undefined);
+  if (declared !== undefined) return declared;
+  const creator = states.find(
+    (state) => (state["existingBucketId"] ?? null) === null && state["adopted"] !== true,
+  );
+  if (creator !== undefined) return parameterValue(key, creator);
+  return isAdopted ? unseen : undefined;
+}
+
+/** The value that a setting has through the parameters. */
+function parameterValue(key: keyof Settings, properties: Properties | undefined): unknown {
+  if (key === "policy") return hiddenOrValue(properties, "parameters.bucketPolicy");
+  if (key !== "emptyOnDelete") return undefined;
+  const value = hiddenOrValue(properties, "parameters.emptyOnDelete");
+  return isHidden(value) ? value : value === "true";
+}
+
 /** True unless an old rule already expired the same objects at least as early as each new rule does. */
 function expiresSooner(previous: unknown, next: unknown): boolean {
   if (containsHidden(next)) return true;
-  const oldRules = enabledRules(previous).filter((rule) => !containsHidden(rule));
+  // A refresh sets `hasOtherFields` for a rule with conditions that the state does not show.
+  const oldRules = enabledRules(previous).filter(
+    (rule) => !containsHidden(rule) && rule["hasOtherFields"] !== true,
+  );
   const prefix = (rule: Properties): string => readable(rule["prefix"]) ?? "";
   return enabledRules(next).some((rule) =>
     expiryFields.some((field) => {

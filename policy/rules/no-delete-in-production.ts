@@ -1,8 +1,9 @@
 import { deletesData, observedPolicy } from "../../provider/util/deletion-decision";
 import { matchesAny } from "../globs";
-import { deletionPolicies, describePolicy, expiryFields, mayDelete } from "../resources/deletion";
+import { deletingSettings } from "../resources/deleting-settings";
+import { deletionPolicies, describePolicy, mayDelete } from "../resources/deletion";
 import { describe, type InspectedResource } from "../resources/inspected-resource";
-import { itemPaths, read, textAt, valueAt } from "../resources/properties";
+import { textAt, valueAt } from "../resources/properties";
 import { resourcePolicy, stringListSetting } from "../rule";
 
 /** Settings of `cosi-no-delete-in-production`. */
@@ -20,7 +21,7 @@ export interface NoDeleteInProductionConfig {
    */
   readonly productionTags: Readonly<Record<string, string>>;
   /**
-   * Shortest expiry that `settings.lifecycleRules` may have in production.
+   * Shortest expiry that `settings.lifecycleRules` and the parameter `bucketLifecycle` may have in production.
    *
    * @default 30
    */
@@ -63,11 +64,12 @@ export const noDeleteInProduction = resourcePolicy<Required<NoDeleteInProduction
   validate: (resource, config) => {
     const reason = productionReason(resource, config);
     const settings = deletionPolicies(resource);
-    if (reason === undefined || settings === undefined) return undefined;
-    const problems = settings
+    const deleting = deletingSettings(resource, config.minExpirationDays);
+    if (reason === undefined || (settings ?? deleting) === undefined) return undefined;
+    const problems = (settings ?? [])
       .filter((setting) => mayDelete(resource, setting))
       .map((setting) => [describePolicy(setting), `Set ${setting.field} to "Retain"`] as const);
-    return [...problems, ...riskySettings(resource, config.minExpirationDays)].map(
+    return [...problems, ...(deleting ?? [])].map(
       ([problem, remedy]) =>
         `${describe(resource)}: ${problem} in production stack ${resource.stack} (${reason}). ${remedy}.`,
     );
@@ -94,30 +96,4 @@ function productionReason(
   if (matchesAny(stack, productionStacks)) return "matched by name";
   const tag = Object.entries(productionTags).find(([name, value]) => stackTags.get(name) === value);
   return tag === undefined ? undefined : `matched by tag ${tag.join(": ")}`;
-}
-
-/** Settings that delete objects. A policy only sees the new inputs, so expiry is compared with a minimum. */
-function riskySettings(
-  { fields, properties }: InspectedResource,
-  minDays: number,
-): [problem: string, remedy: string][] {
-  const found: [string, string][] = [];
-  for (const settings of fields.settings ?? []) {
-    if (valueAt(properties, `${settings}.emptyOnDelete`) === true)
-      found.push([`${settings}.emptyOnDelete is true`, "Set it to false"]);
-    for (const rule of itemPaths(properties, `${settings}.lifecycleRules`)) {
-      const enabled = read(properties, `${rule}.enabled`);
-      if (enabled.is === "unknown" || (enabled.is === "known" && enabled.value === false)) continue;
-      for (const field of expiryFields) {
-        const days = valueAt(properties, `${rule}.${field}`);
-        if (typeof days === "number" && days < minDays) {
-          found.push([
-            `${rule}.${field} is below ${minDays}`,
-            "Use a longer expiry, or lower minExpirationDays",
-          ]);
-        }
-      }
-    }
-  }
-  return found;
 }

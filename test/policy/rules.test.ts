@@ -669,19 +669,54 @@ describe("bucket settings in production", () => {
     config,
   });
   const expiring = (rule: object, config = {}): Given =>
-    withSettings({ lifecycleRules: [unknownObject, { id: "old", ...rule }] }, config);
+    withSettings(
+      {
+        lifecycleRules: [
+          { id: "a", expirationDays: 99 },
+          { id: "old", ...rule },
+        ],
+      },
+      config,
+    );
+  const lifecycle = (rule: object) => JSON.stringify({ Rules: [{ Status: "Enabled", Filter: {}, ...rule }] });
+  const oneDay = lifecycle({ Expiration: { Days: 1 } });
+  const withParameter = (bucketLifecycle: unknown, settings = {}): Given => ({
+    ...withSettings(settings),
+    props: { settings, parameters: { bucketLifecycle } },
+  });
   verdicts(noDeleteInProduction, {
     refused: {
       emptyOnDelete: [withSettings({ emptyOnDelete: true }), /settings\.emptyOnDelete/],
       "a short expiry": [expiring({ expirationDays: 29 }), /lifecycleRules\.1\.expirationDays is below 30/],
       "a short expiry of versions": [expiring({ noncurrentVersionExpirationDays: 1 })],
+      "a short expiry in the parameters": [withParameter(oneDay), /parameters\.bucketLifecycle can expire/],
+      "a short expiry of versions in the parameters": [
+        withParameter(lifecycle({ NoncurrentVersionExpiration: { NoncurrentDays: 1 } })),
+      ],
+      "an expiry date": [withParameter(lifecycle({ Expiration: { Date: "2100-01-01T00:00:00Z" } }))],
+      "an action of one store": [withParameter(lifecycle({ DelMarkerExpiration: { Days: 99 } }))],
+      "an ambiguous document": [withParameter('{"Rules":[],"rules":[]}'), /ambiguous/],
+      "a short expiry in a claim's additionalConfig": [
+        {
+          type: "pulumi-nodejs:dynamic/cosi/objectbucket:Claim",
+          stack: "prod",
+          props: { additionalConfig: { bucketLifecycle: oneDay } },
+        },
+      ],
+      "an unknown document": [withParameter(unknownText), /not known yet/],
+      "an unknown expiry": [expiring({ expirationDays: unknownText }), /expirationDays is not known yet/],
+      "a short expiry that may be enabled": [expiring({ expirationDays: 1, enabled: unknownText })],
+      "an unknown rule": [withSettings({ lifecycleRules: [unknownObject] })],
+      "unknown settings": [withSettings(unknownObject), /settings is not known yet/],
     },
     passed: {
       "the minimum expiry": expiring({ expirationDays: 30 }),
       "a configured minimum": expiring({ expirationDays: 7 }, { minExpirationDays: 7 }),
       "a disabled rule": expiring({ expirationDays: 1, enabled: false }),
       "the cleanup of uploads": expiring({ abortIncompleteMultipartUploadDays: 1 }),
-      "unknown settings": withSettings(unknownObject),
+      "the minimum expiry in the parameters": withParameter(lifecycle({ Expiration: { Days: 30 } })),
+      "a parameter that a setting overrides": withParameter(oneDay, { lifecycleRules: [] }),
+      "a removed parameter": withParameter(""),
     },
     notAbout: { "other stacks": { ...withSettings({ emptyOnDelete: true }), stack: "dev" } },
   });

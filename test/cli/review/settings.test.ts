@@ -10,6 +10,7 @@ const policy = (Principal: unknown, path = "*", Effect = "Allow") => ({
   }),
 });
 const lock = (mode: string, days: number) => ({ objectLock: { mode, days } });
+const lowered = ["protection-lowered Bucket b"];
 const user = { AWS: "1" };
 
 const changes: readonly (readonly [title: string, previous: object, next: object, category?: string])[] = [
@@ -19,6 +20,7 @@ const changes: readonly (readonly [title: string, previous: object, next: object
   ["an enabled rule", expiry(7, { enabled: false }), expiry(7), "data-loss"],
   ["an expiry of versions", expiry(7), expiry(7, { noncurrentVersionExpirationDays: 30 }), "data-loss"],
   ["an unknown expiry", expiry(7), expiry(unknownText), "data-loss"],
+  ["a filter that only the store had", expiry(7, { hasOtherFields: true }), expiry(7), "data-loss"],
   ["a longer expiry", expiry(7), expiry(30)],
   ["a renamed rule with a narrower prefix", expiry(7), expiry(7, { id: "new", prefix: "tmp/" })],
   ["a removed expiry", expiry(7), {}],
@@ -54,6 +56,67 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(old(30), created({ name: "logs" })), ["data-loss Bucket b"]);
       assert.deepEqual(found(old(7), created({ name: "logs" })), []);
       assert.deepEqual(found(created({ settings: policy("*") })), ["access-widening Bucket b"]);
+    });
+
+    it("reports that a removed emptyOnDelete: false lets the parameter apply", () => {
+      const removed = (emptyOnDelete: string) => {
+        const parameters = { emptyOnDelete };
+        return found(
+          step("update", bucket, "b", { parameters, settings: { emptyOnDelete: false } }, { parameters }),
+        );
+      };
+      assert.deepEqual(["true", "[secret]", "false"].map(removed), [lowered, lowered, []]);
+    });
+
+    it("assumes the worst of the values that settings overwrite in an adopted bucket [DATA-013]", () => {
+      const settings = { ...lock("GOVERNANCE", 1), ...policy(user, "*", "Deny") };
+      const worst = [...lowered, "access-widening Bucket b"];
+      const existing = { existingBucketId: "logs" };
+      const adopted = { ...existing, settings };
+      assert.deepEqual(found(step("create", bucket, "b", undefined, adopted)), worst);
+      assert.deepEqual(
+        found(step("create", bucket, "b", undefined, { name: "a", nameAsId: true, settings })),
+        worst,
+      );
+      assert.deepEqual(found(step("update", bucket, "b", existing, adopted)), worst);
+      assert.deepEqual(found(step("update", bucket, "b", adopted, adopted)), []);
+      const failed = { outputs: { __managedSettings: [] } };
+      assert.deepEqual(found(step("update", bucket, "b", adopted, adopted, failed)), worst);
+      assert.deepEqual(found(step("update", bucket, "b", { name: "logs" }, { name: "logs", settings })), []);
+    });
+
+    it("reports a Deny of the parameters that a policy drops, even if it is secret", () => {
+      for (const bucketPolicy of [policy(user, "*", "Deny").policy, "[secret]"]) {
+        const old = { parameters: { bucketPolicy }, parametersChange: "resend" };
+        for (const change of [{ settings: { policy: "" } }, { parameters: { bucketPolicy: "" } }])
+          assert.ok(
+            found(step("update", bucket, "b", old, { ...old, ...change })).includes(
+              "access-widening Bucket b",
+            ),
+          );
+      }
+    });
+
+    it("reports an expiry in the parameters of a renamed bucket", () => {
+      const bucketLifecycle = '{"Rules":[{"Status":"Enabled","Filter":{},"Expiration":{"Days":1}}]}';
+      const renamed = step("create", bucket, "b", undefined, {
+        name: "logs",
+        parameters: { bucketLifecycle },
+      });
+      assert.deepEqual(found(step("delete", bucket, "old", { name: "logs" }), renamed), [
+        "data-loss Bucket b",
+      ]);
+      assert.deepEqual(found(renamed), []);
+    });
+
+    it("reports nothing for settings that move to another resource of the bucket", () => {
+      const settings = { versioning: true, ...expiry(7), ...lock("COMPLIANCE", 7) };
+      const [owner, adopter] = [{ name: "logs" }, { existingBucketId: "logs" }];
+      const steps = [
+        step("update", bucket, "a", { ...owner, settings }, owner),
+        step("update", bucket, "b", adopter, { ...adopter, settings }),
+      ];
+      assert.deepEqual(found(...steps), []);
     });
 
     it("names the settings that stay in a released bucket, and how to remove them [DATA-013]", () => {

@@ -1,0 +1,92 @@
+import { isRecord } from "../../provider/util/values";
+import { expiryFields } from "./deletion";
+import type { InspectedResource } from "./inspected-resource";
+import { parseStrictJson, toList } from "./policy-document";
+import { isGiven, itemPaths, parentPath, read, valueAt, type Properties } from "./properties";
+
+export type Problem = readonly [problem: string, remedy: string];
+
+const longerExpiry = "Use a longer expiry, or lower minExpirationDays";
+
+/**
+ * The settings and parameters that delete objects, or may do so because they are unknown. A policy only sees the new
+ * inputs, so expiry is compared with a minimum. `undefined` if the resource's type has neither.
+ */
+export function deletingSettings(
+  { fields, properties, component }: InspectedResource,
+  minDays: number,
+): Problem[] | undefined {
+  const parameterMaps = fields.bucketPolicy?.filter((path) => path.endsWith(".bucketPolicy")).map(parentPath);
+  if (parameterMaps === undefined) return undefined;
+  // A claim's settings are unknown until its class has been read. They are checked in the update.
+  const settings = (fields.settings ?? []).filter(
+    (path) => component === undefined || read(properties, path).is !== "unknown",
+  );
+  const isOverridden = (name: string) => settings.some((path) => isGiven(properties, `${path}.${name}`));
+  return [
+    ...settings.flatMap((path) => inSettings(properties, path, minDays)),
+    ...(isOverridden("lifecycleRules") ? [] : parameterMaps).flatMap((map) =>
+      inDocument(properties, `${map}.bucketLifecycle`, minDays),
+    ),
+  ];
+}
+
+function inSettings(properties: Properties, settings: string, minDays: number): Problem[] {
+  const unknown = (path: string) =>
+    read(properties, path).is === "unknown" ? [unknownValue(path)] : undefined;
+  const inRule = (rule: string): Problem[] =>
+    valueAt(properties, `${rule}.enabled`) === false
+      ? []
+      : expiryFields.flatMap((field) => {
+          const path = `${rule}.${field}`;
+          const days = valueAt(properties, path);
+          const isShort = typeof days === "number" && days < minDays;
+          return unknown(path) ?? (isShort ? [[`${path} is below ${minDays}`, longerExpiry] as const] : []);
+        });
+  const [empties, rules] = [`${settings}.emptyOnDelete`, `${settings}.lifecycleRules`];
+  return (
+    unknown(settings) ?? [
+      ...(unknown(empties) ?? []),
+      ...(valueAt(properties, empties) === true ? [[`${empties} is true`, "Set it to false"] as const] : []),
+      ...(unknown(rules) ?? itemPaths(properties, rules).flatMap((rule) => unknown(rule) ?? inRule(rule))),
+    ]
+  );
+}
+
+/** Source: Amazon S3 API, PutBucketLifecycleConfiguration. The document may be secret, so it is never quoted. */
+function inDocument(properties: Properties, path: string, minDays: number): Problem[] {
+  // Parameters that are unknown as a whole come from a class, and are checked in the update.
+  if (!isGiven(properties, path)) return [];
+  const text = valueAt(properties, path);
+  if (text === undefined) return [unknownValue(path)];
+  const document = typeof text === "string" ? parseStrictJson(text) : undefined;
+  const rules = isRecord(document) && Object.keys(document).length === 1 ? document["Rules"] : undefined;
+  if (!Array.isArray(rules))
+    return [[`${path} is invalid or ambiguous`, 'Use a JSON object with a list "Rules"']];
+  return toList(rules).some((rule) => expiresEarly(rule, minDays))
+    ? [[`${path} can expire objects that are less than ${minDays} days old`, longerExpiry]]
+    : [];
+}
+
+/** The members of a rule that never delete objects. */
+const harmless =
+  /^(ID|Status|Prefix|Filter|Transitions|NoncurrentVersionTransitions|AbortIncompleteMultipartUpload)$/;
+
+/** After a `Date`, objects expire at any age. An unknown member counts as the same. */
+function expiresEarly(rule: unknown, minDays: number): boolean {
+  if (!isRecord(rule)) return true;
+  if (rule["Status"] === "Disabled" || minDays === 0) return false;
+  return Object.entries(rule).some(([action, members]) => {
+    if (harmless.test(action)) return false;
+    if (!/^(NoncurrentVersion)?Expiration$/.test(action) || !isRecord(members)) return true;
+    const { Days, NoncurrentDays, ...others } = members;
+    const days = Days ?? NoncurrentDays ?? (action === "Expiration" ? minDays : 0);
+    const isKnown = (name: string) =>
+      name === "ExpiredObjectDeleteMarker" || name === "NewerNoncurrentVersions";
+    return !(typeof days === "number" && days >= minDays && Object.keys(others).every(isKnown));
+  });
+}
+
+function unknownValue(path: string): Problem {
+  return [`${path} is not known yet and may delete objects`, "Use a value that the preview knows"];
+}
