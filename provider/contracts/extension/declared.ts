@@ -37,7 +37,7 @@ const rookKeys: Partial<Record<SettingField, string>> = {
   maxObjects: "bucketMaxObjects",
 };
 
-/** Omits the parameters with which a repeated create call would overwrite the settings. */
+/** Omits the parameters that settings override, which would otherwise be in force between the two calls. */
 export function withoutOverridden(
   parameters: Readonly<Record<string, string>>,
   settings: Settings | undefined,

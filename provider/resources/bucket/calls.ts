@@ -5,6 +5,7 @@ import type {
   DeleteBucketRequest,
   IssuedCredential,
 } from "../../contracts/contract";
+import { withoutOverridden } from "../../contracts/extension/declared";
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
 import { hasCode, outcomeIsUnknown, provesNothingCreated, succeededEarlier } from "../../driver/call/outcome";
@@ -102,7 +103,12 @@ async function sendCreate(
   };
   // Some stores can enable object lock only at creation.
   const lock = inputs.settings?.objectLock && { objectLock: "true" };
-  const request = { name, parameters: { ...parameters, ...lock }, ...terms, secrets };
+  const request = {
+    name,
+    parameters: { ...withoutOverridden(parameters, inputs.settings), ...lock },
+    ...terms,
+    secrets,
+  };
   try {
     const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.createBucket(request, target);
     if (repeatedAfterUnknown && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);

@@ -1,6 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { ContractTerms } from "../../contracts/contract";
-import { withoutOverridden } from "../../contracts/extension/declared";
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { isFinalFailure, isAlreadyExists } from "../../driver/call/outcome";
 import { warnOfBucketId } from "../../driver/issued-fields";
@@ -101,10 +100,9 @@ async function resend(
 ): Promise<void> {
   const { name, existingBucketId } = inputs;
   if (existingBucketId !== undefined) return;
-  const parameters = withoutOverridden(inputs.parameters ?? {}, inputs.settings);
   let returnedId: string;
   try {
-    returnedId = (await createBucket(ctx, { ...inputs, parameters }, false)).bucketId;
+    returnedId = (await createBucket(ctx, inputs, false)).bucketId;
   } catch (error) {
     const text = "The new parameters may not have been applied. Run pulumi up to send them again.";
     const outputs = markUnconfirmed({ ...outputsOf(withParametersOf(olds, inputs), olds) });

@@ -55,7 +55,7 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
     throw error;
   }
   await lifecycle?.deleted(plan);
-  if (decision.action !== "delete" || plan?.backend === false) warnOfReleasedSettings(ctx, outputs);
+  if (decision.action !== "delete") warnOfReleasedSettings(ctx, outputs);
   if (decision.action !== "retain" || decision.reason === "inUse" || bucketId === null) return;
   const why = retentionReason(decision.reason, policyInput(outputs));
   ctx.log.info(`Retained ${contractTerms(driver).object} ${bucketId} at ${describeStore(outputs)}: ${why}.`);

@@ -117,6 +117,13 @@ describe("updates of bucket settings, with a fake driver", () => {
     assert.doesNotMatch(lines.join(), /a-token/);
   });
 
+  it("never puts an overridden lifecycle parameter in force [DATA-012]", async () => {
+    const parameters = { bucketLifecycle: "{}", bucketPolicy: "" };
+    await bucket.create({ ...program({ lifecycleRules: [] }), parameters });
+    const sent = Buffer.from(driver.fake.bodies("DriverCreateBucket").join(), "hex").toString();
+    assert.deepEqual(sent.match(/bucket(Lifecycle|Policy)/g), ["bucketPolicy"]);
+  });
+
   it("does not resend overridden parameters", async () => {
     const inputs = { ...program({ lifecycleRules: [], versioning: true }), parametersChange: "resend" };
     const kept = { versioning: "true", bucketPolicy: "" };
