@@ -1,6 +1,6 @@
 import { isRecord } from "../util/values";
 import type { KubernetesObject } from "../kubernetes/object";
-import type { CreateRequest, DeletePlan } from "./model";
+import type { CreateRequest } from "./model";
 import type { RunContext } from "../run/context";
 import { decideDeletion, observedPolicy, type DeletionFacts } from "../util/deletion-decision";
 
@@ -18,28 +18,26 @@ export class LivePolicy {
   ) {}
 
   /** Completes the decision with the object's policy. Warns if only that policy retains the data. */
-  decide(
-    facts: DeletionFacts,
-    object: KubernetesObject | undefined,
-  ): Required<Pick<DeletePlan, "backend" | "live">> & { isOverridden: boolean } {
+  decide(facts: DeletionFacts, object: KubernetesObject | undefined) {
     const live = object === undefined ? [] : [observedPolicy(this.#valueOf(object))];
     const { action, reason } = decideDeletion({ ...facts, live });
-    if (reason === "live") {
+    if (object !== undefined && reason === "live") {
+      const text = `spec.${this.field} is "Retain" in the cluster and "Delete" in the state. "Retain" wins`;
       this.ctx.log.warn(
         this.kind,
-        object?.metadata.name ?? "",
-        `spec.${this.field} is "Retain" in the cluster and "Delete" in the state. "Retain" wins: the data is not deleted ` +
-          "with the resource.",
+        object.metadata.name,
+        `${text}: the data is not deleted with the resource.`,
       );
     }
-    return { backend: action === "delete", live, isOverridden: reason === "live" };
+    return { backend: action === "delete", live, reason };
   }
 
   /** True if the object has `Retain` and the state has `Delete`. Warns in that case. */
   retains(object: KubernetesObject | undefined): boolean {
-    const { deletionPolicy, overwritesPolicy = false } = this.state;
-    if (deletionPolicy === undefined || overwritesPolicy) return false;
-    return this.decide({ state: observedPolicy(deletionPolicy) }, object).isOverridden;
+    const { deletionPolicy = "Retain", overwritesPolicy = false } = this.state;
+    return (
+      !overwritesPolicy && this.decide({ state: observedPolicy(deletionPolicy) }, object).reason === "live"
+    );
   }
 
   /** The patch of `spec` that restores the policy, or `undefined` if none is needed. */

@@ -1,9 +1,10 @@
-import type { OwnedObject, OwnershipIndex, PossibleUser } from "./ownership";
+import type { OwnedObject, OwnershipIndex } from "./ownership";
 import { describeDriver } from "../driver/settings";
 import type { RunContext } from "./context";
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../driver/call/outcome";
 import type { RevokeNotFound } from "./revoke-policies";
+import { decideDeletion, type DeletionFacts } from "../util/deletion-decision";
 import { CosiError, errorDetail } from "../util/errors";
 import { describeResource } from "../util/type-token";
 
@@ -19,7 +20,7 @@ interface DeletedResource {
 /**
  * Warns and returns true if another resource uses the backend object. The caller then removes only the state.
  *
- * @throws CosiError if that cannot be determined, which keeps the resource in the state.
+ * @throws CosiError if that cannot be determined and `facts` would delete the object, which keeps the resource in the state.
  */
 export function isUsedByAnotherResource(
   ctx: RunContext,
@@ -27,23 +28,18 @@ export function isUsedByAnotherResource(
   object: OwnedObject,
   { name, logicalName, parent, nothingMade = false }: DeletedResource,
   { kind, action }: { readonly kind: string; readonly action: "deleted" | "revoked" },
+  facts: DeletionFacts = { state: "Delete" },
 ): boolean {
   const usage = ownership.usageOf(object, describeResource(logicalName, parent));
   if (usage === "kept") {
     ctx.log.warn(kind, name, "another resource now uses it, so it is only removed from the state");
   }
   if (usage === "kept" || usage === undefined || nothingMade) return usage === "kept";
-  throw ownershipUnclear(usage, { ...object, name }, kind, action);
-}
-
-export function ownershipUnclear(
-  { resource, elsewhere }: PossibleUser,
-  { driver, name }: Pick<OwnedObject, "driver"> & { readonly name: string },
-  kind: string,
-  action: "deleted" | "revoked",
-): CosiError {
+  if (decideDeletion({ ...facts, inUse: "unknown" }).action !== "reject") return false;
+  const { resource, elsewhere } = usage;
+  const { driver } = object;
   const what = `The ${kind} ${name} of driver ${driver.driverName} was not ${action}`;
-  return new CosiError(
+  throw new CosiError(
     "OwnershipUnclear",
     elsewhere === undefined
       ? `${what}: ${resource} requested the same name in this run and failed. Fix that error and run \`pulumi ` +

@@ -1,6 +1,6 @@
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { modelNamed } from "../model-registry";
-import type { BucketOutputs } from "./state";
+import type { BucketOutputs, StoredBucket } from "./state";
 import { policyInput } from "./retention";
 
 /** The cause of a replacement that bypasses `diff`. */
@@ -14,11 +14,8 @@ export function parametersMessage({ name, driver: { driverName }, adopted }: Buc
   return `The parameters of bucket ${name} of driver ${driverName} changed, but COSI cannot update a bucket. ${fix}`;
 }
 
-type Replaced = Pick<BucketOutputs, "name" | "driver" | "bucketId"> &
-  Partial<Pick<BucketOutputs, "objects" | "bucketClassName" | "lostClaim">>;
-
 /** GRPC-016: for the name of a retained bucket, a driver returns that bucket or an error. */
-export function nameInUseMessage(olds: Replaced, replaces: readonly string[]): string {
+export function nameInUseMessage(olds: StoredBucket, replaces: readonly string[]): string {
   const { driver, bucketId } = olds;
   const { object } = contractTerms(driver);
   const existingId = propertyName(driver, "existingBucketId");
@@ -32,7 +29,7 @@ export function nameInUseMessage(olds: Replaced, replaces: readonly string[]): s
   );
 }
 
-function replacement({ name, driver, bucketId }: Replaced, replaces: readonly string[]): string {
+function replacement({ name, driver, bucketId }: StoredBucket, replaces: readonly string[]): string {
   const doubt = bucketId === null ? ", which may exist after an unconfirmed create," : "";
   return (
     `The ${contractTerms(driver).object} ${name} of driver ${driver.driverName}${doubt} would be replaced because of ` +
@@ -41,7 +38,7 @@ function replacement({ name, driver, bucketId }: Replaced, replaces: readonly st
 }
 
 export function dataProtectedMessage(
-  olds: Replaced,
+  olds: StoredBucket,
   replaces: readonly string[],
   isSameName: boolean,
 ): string {
@@ -58,7 +55,7 @@ export function dataProtectedMessage(
 }
 
 function retentionAdvice(
-  { driver, objects, bucketClassName, lostClaim = null }: Replaced,
+  { driver, objects, bucketClassName, lostClaim = null }: StoredBucket,
   isSameName: boolean,
 ): string {
   const { object } = contractTerms(driver);
@@ -70,7 +67,7 @@ function retentionAdvice(
     : `To keep the data, copy it out of the ${object} first (editing the class ${bucketClassName} changes no existing ${object})`;
 }
 
-export function lateRetainMessage(name: string, { driver }: Pick<Replaced, "driver">): string {
+export function lateRetainMessage(name: string, { driver }: Pick<StoredBucket, "driver">): string {
   return (
     `is "Retain", but the ${contractTerms(driver).object} ${name} is replaced along with a resource that it depends on, and would be ` +
     'deleted under its previous policy "Delete". Run pulumi up with only the policy change, then make the other change.'

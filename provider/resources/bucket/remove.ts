@@ -4,7 +4,7 @@ import { hasAccount, rememberAccount } from "../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
 import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
-import { ownershipUnclear } from "../../run/deletion";
+import { isUsedByAnotherResource } from "../../run/deletion";
 import { decideDeletion, deletesData, type DeletionFacts } from "../../util/deletion-decision";
 import { errorText } from "../../util/error-text";
 import { describeResource } from "../../util/type-token";
@@ -19,6 +19,7 @@ import { describeStore } from "./store-name";
 /** Deletes or retains the bucket, then releases the Kubernetes objects. */
 export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<void> {
   const { name, bucketId, driver, objects } = outputs;
+  const { driverName } = driver;
   ctx.records.ofState(outputs).deletedFirst = undefined;
   maskParameters(ctx, outputs);
   rememberAccount(ctx, outputs);
@@ -34,13 +35,7 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
   const lifecycle = lifecycleOf(ctx, outputs);
   const mayExist = outputs.nothingMade !== true;
   // OS1-072: the objects are deleted under Retain too, and another owner's access may need them.
-  const plan = await lifecycle?.beforeDelete({
-    name,
-    bucketId,
-    driverName: driver.driverName,
-    mayExist,
-    facts,
-  });
+  const plan = await lifecycle?.beforeDelete({ name, bucketId, driverName, mayExist, facts });
   const decision = decideDeletion({ ...facts, live: plan?.live });
   const earlierAttempt = plan?.earlierAttempt === true;
   try {
@@ -70,24 +65,13 @@ function retentionReason(
   return `${policy} is "Retain" in the ${reason === "live" ? "cluster" : reason}`;
 }
 
-/**
- * Adds whether another resource of this run uses or declares the bucket.
- *
- * @throws CosiError if that is unclear and the data would be deleted, which keeps the resource in the state.
- */
+/** Adds whether another resource of this run uses or declares the bucket. Throws if that is unclear. */
 function currentFacts(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): DeletionFacts {
   const facts = deletionFacts(ctx, outputs);
   if (!deletesData(storedFacts(outputs))) return facts;
-  const { object } = contractTerms(outputs.driver);
-  const entry = describeResource(outputs.logicalName, outputs.parent);
-  const usage = ctx.buckets.usageOf(ownedBucket(outputs, bucketId), entry);
-  if (usage === "kept") {
-    ctx.log.warn(object, outputs.name, "another resource now uses it, so it is only removed from the state");
-    return { ...facts, inUse: true };
-  }
-  if (usage === undefined || outputs.nothingMade === true) return facts;
-  if (decideDeletion({ ...facts, inUse: "unknown" }).action !== "reject") return facts;
-  throw ownershipUnclear(usage, outputs, object, "deleted");
+  const terms = { kind: contractTerms(outputs.driver).object, action: "deleted" } as const;
+  const bucket = ownedBucket(outputs, bucketId);
+  return { ...facts, inUse: isUsedByAnotherResource(ctx, ctx.buckets, bucket, outputs, terms, facts) };
 }
 
 async function deleteInBackend(

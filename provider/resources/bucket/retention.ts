@@ -1,9 +1,9 @@
 import {
   storedFacts,
   type BucketInputs,
-  type BucketOutputs,
   type CheckedInputs,
   type CreateOutcome,
+  type StoredBucket,
 } from "./state";
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { isUnknown } from "../../util/values";
@@ -49,16 +49,14 @@ export function warnOfClassPolicy(
 }
 
 /** The facts of the state and the program. */
-export function deletionFacts(ctx: RunContext, olds: BucketOutputs): DeletionFacts {
+export function deletionFacts(ctx: RunContext, olds: StoredBucket): DeletionFacts {
   // A create that failed without effect left no data to retain.
-  return {
-    ...storedFacts(olds),
-    program: olds.nothingMade === true ? undefined : ctx.records.programPolicy(olds),
-  };
+  const program = olds.nothingMade === true ? undefined : ctx.records.programPolicy(olds);
+  return { ...storedFacts(olds), program };
 }
 
 /** Warns that the program overrides the state. @param isCertain False if the resource may have been renamed. */
-export function warnOfRetainInProgram(ctx: RunContext, olds: BucketOutputs, isCertain = true): void {
+export function warnOfRetainInProgram(ctx: RunContext, olds: StoredBucket, isCertain = true): void {
   const where = isCertain ? "the program" : "a resource of the program that may be its replacement";
   ctx.log.warn(
     contractTerms(olds.driver).object,
@@ -70,12 +68,12 @@ export function warnOfRetainInProgram(ctx: RunContext, olds: BucketOutputs, isCe
 /** Warns that a replacement moves workloads away from the data in a retained bucket. */
 export function warnOfEmptyReplacement(
   ctx: RunContext,
-  olds: Pick<BucketOutputs, "name" | "driver" | "existingBucketId"> & { readonly bucketId?: string },
+  olds: StoredBucket & { readonly bucketId: string },
   news: BucketInputs,
 ): void {
   const existing = isUnknown(news.existingBucketId) ? olds.existingBucketId : news.existingBucketId;
   if (existing !== undefined) return;
-  const { name, bucketId = name } = olds;
+  const { name, bucketId } = olds;
   const { object } = contractTerms(olds.driver);
   // The new inputs of a replaced claim are not available yet.
   const unless = news.objects === undefined ? "" : `, unless the program names an existing ${object}`;

@@ -132,6 +132,9 @@ export const inputKeys = [
 
 export type CreateOutcome = Pick<BucketOutputs, "bucketId" | "bucketInfo" | "adopted"> & BucketAccount;
 
+/** A bucket in the state. `check` receives only its inputs. */
+export type StoredBucket = BucketInputs & Partial<BucketOutputs> & Pick<BucketOutputs, "name" | "bucketId">;
+
 export type KnownBucket = CreateOutcome & { bucketId: string };
 
 /** What a bucket's own inputs and outputs contribute to the deletion decision. */
@@ -140,9 +143,7 @@ export function storedFacts({
   existingBucketId,
   takeOwnershipFrom,
   adopted,
-}: Partial<
-  Pick<BucketOutputs, "deletionPolicy" | "existingBucketId" | "takeOwnershipFrom" | "adopted">
->): DeletionFacts {
+}: Partial<BucketOutputs>): DeletionFacts {
   return {
     state: observedPolicy(deletionPolicy ?? "Retain"),
     adopted: (existingBucketId !== undefined && takeOwnershipFrom === undefined) || adopted,
