@@ -1,6 +1,7 @@
 import * as sdk from "@aws-sdk/client-s3";
 import type { Backend } from "../../drivers/s3/core/backend";
-import { ACCESSORS, type OpenBucket } from "../../drivers/s3/core/settings/accessors";
+import { type OpenBucket, fromWireSettings, toWireSettings } from "../../drivers/s3/core/settings/accessors";
+import { read } from "../../drivers/s3/core/settings/pipeline";
 import { kindOf, reasonOf, rejectionReason } from "../../drivers/s3/core/store-error";
 import { toWire, withStoredValue } from "../../provider/contracts/extension/convert";
 import { requiredCapabilities } from "../../provider/contracts/extension/declared";
@@ -27,14 +28,14 @@ export function readAdoptedSettings(
   unsupported: Backend["unsupported"],
   Bucket: string,
 ): Promise<AdoptedSettings> {
-  const read = async (s3: sdk.S3Client): Promise<AdoptedSettings> => {
+  const readAll = async (s3: sdk.S3Client): Promise<AdoptedSettings> => {
     const empty = toWire({}, Bucket);
     let settings: Settings = {};
     const omitted: string[] = [];
     for (const field of settingFields.filter((name) => unsupported[name] === undefined)) {
-      const stored = { ...empty };
+      let stored = empty;
       try {
-        Object.assign(stored, { [field]: await ACCESSORS[field].read({ s3, backend, Bucket }) });
+        stored = toWireSettings(await read({ s3, backend, Bucket }, field, fromWireSettings(empty)));
       } catch (error) {
         if (kindOf(error) === "permission-denied") omitted.push(`${field}: ${reasonOf(error)}`);
         else if (rejectionReason(error) === undefined) throw error;
@@ -47,7 +48,7 @@ export function readAdoptedSettings(
     }
     return { settings, omitted: [...omitted, ...(await otherConfiguration({ s3, backend, Bucket }))] };
   };
-  return backend.buckets.withClient(Bucket, read, { allowForeign: true });
+  return backend.buckets.withClient(Bucket, readAll, { allowForeign: true });
 }
 
 /** Explains why an update with `declared` would fail or change the bucket. */
