@@ -1,12 +1,19 @@
 import { storeScope } from "../../driver/call/store-scope";
 import { emptiesOnDelete } from "../../contracts/extension/declared";
+import { hasAccount } from "../../lifecycle/bucket-account";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import type { StoreRecord } from "../../run/store-records";
 import { CosiError } from "../../util/errors";
 import { select } from "../../util/select";
 import { plain } from "../../util/values";
-import { ownershipOf, storeOf, withStoreRecord, type Expectation } from "../driver/store-record";
+import {
+  isReconfigured,
+  ownershipOf,
+  storeOf,
+  withStoreRecord,
+  type Expectation,
+} from "../driver/store-record";
 import { hasUniqueName } from "./naming";
 import { inputKeys, isOwned, type BucketInputs, type BucketOutputs } from "./state";
 
@@ -16,7 +23,7 @@ type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
 export function withBucketRecord(ctx: RunContext, operations: Provider): Provider {
   const provider = withStoreRecord(
     ctx,
-    { ...operations, update: (id, olds, news) => operations.update(id, afterMove(olds), news) },
+    { ...operations, update: (id, olds, news) => operations.update(id, afterMove(olds, news), news) },
     expectation,
   );
   function publish(bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
@@ -52,7 +59,7 @@ function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undef
   const isTransfer =
     news?.takeOwnershipFrom !== undefined && news.takeOwnershipFrom !== olds?.takeOwnershipFrom;
   return {
-    store: olds && storeOf(olds),
+    store: olds === undefined || followsDriver(olds, news) ? undefined : storeOf(olds),
     buckets:
       olds === undefined || bucketId === null
         ? []
@@ -62,8 +69,16 @@ function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undef
   };
 }
 
+/** An adopted bucket cannot prove a move. If the update writes nothing to it, it follows its Driver's new settings. */
+function followsDriver(olds: BucketOutputs, news: BucketInputs | undefined): boolean {
+  if (news === undefined || storeOf(olds) === undefined || isOwned(olds) || hasAccount(olds)) return false;
+  const writes = olds.settings ?? olds.__managedSettings ?? news.settings ?? news.takeOwnershipFrom;
+  return writes === undefined && isReconfigured(olds.driver, news.driver);
+}
+
 /** In another store, a bucket is treated like a restored one: it must exist, and all its settings are written. */
-function afterMove(olds: BucketOutputs): BucketOutputs {
+function afterMove(olds: BucketOutputs, news: BucketInputs): BucketOutputs {
+  if (followsDriver(olds, news)) return { ...olds, bucketMissing: true };
   const { expected, reported, formerStore } = storeScope.getStore() ?? {};
   if (expected === undefined || reported === undefined || reported === expected.identity) return olds;
   if (formerStore !== undefined && expected.accountId !== undefined) {

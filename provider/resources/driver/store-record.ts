@@ -182,14 +182,18 @@ export function ownershipOf<Outputs extends StoredResource>(
   return isComplete || !isUnique(olds) ? { owners: [...ownersOf(olds), ...next], isComplete } : undefined;
 }
 
+/** True if the program has changed the store settings of a driver. */
+export function isReconfigured(before: DriverReference, after: DriverReference): boolean {
+  return !sameValue([before.s3, before.environment], [after.s3, after.environment]);
+}
+
 /**
  * Checks changed store settings before they replace the working ones in the resource's state. The driver checks the
  * store on every call, so the cheapest one is sent.
  */
 async function verifyStore(ctx: RunContext, olds: StoredResource, driver: DriverReference): Promise<void> {
-  const [before, after] = [olds.driver, driver].map(({ s3, environment }) => [s3, environment]);
   // The driver's variables may have changed outside the program.
-  if (sameValue(before, after) && process.env[acceptStoreVariable] === undefined) return;
+  if (!isReconfigured(olds.driver, driver) && process.env[acceptStoreVariable] === undefined) return;
   const connection = connect(ctx, driver);
   const target = {
     bucket: olds.bucketId ?? olds.name,

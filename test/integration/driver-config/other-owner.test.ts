@@ -102,10 +102,7 @@ describe("a name that another stack has taken after an administrator freed it", 
         await giveToProduction(state);
         const before = await users();
 
-        await assert.rejects(
-          bucket.update(staging, { ...program, settings: expiry }),
-          /BucketMissing|OtherOwner/,
-        );
+        await assert.rejects(bucket.update(staging, { ...program, settings: expiry }), otherOwner);
         await keep(bucket, staging, program);
         await assert.rejects(access.create(accessOf("staging", state, { logicalName: "new" })), otherOwner);
         assert.deepEqual(await users(), before);
@@ -129,7 +126,7 @@ describe("a name that another stack has taken after an administrator freed it", 
       let refreshed: Properties = {};
       await printed(async () => (refreshed = (await bucket.read(outputs)).outputs));
       assert.equal(refreshed["bucketMissing"], true);
-      await assert.rejects(bucket.update(refreshed, program), /BucketMissing|OtherOwner/);
+      await assert.rejects(bucket.update(refreshed, program), otherOwner);
       await assertUntouched("drift");
     });
 

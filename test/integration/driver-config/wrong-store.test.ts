@@ -151,6 +151,21 @@ describe("the store of a resource", function () {
       assert.equal((await s3Client(other).getBucketVersioning({ Bucket: "adopted" })).Status, undefined);
     });
 
+    it("lets an adopted bucket without settings follow a changed endpoint, and grants there", () =>
+      run({}, async () => {
+        await administratorOf(home).createBucket("follows");
+        const adopt = (store: LocalStore) => ({
+          logicalName: "follows",
+          driver: typed(store),
+          existingBucketId: "follows",
+        });
+        const outputs = await create(adopt(home));
+        beginRun();
+        const updated = await bucket.update(outputs, adopt(moved));
+        assert.ok(String(updated["__store"]).includes(moved.endpoint));
+        await assertWorks(keyOf((await access.create(accessInputs("follows", typed(moved)))).outputs));
+      }));
+
     it("treats a missing bucket as deleted only at the recorded address, or when the user accepts the store", async () => {
       const outputs = await at(home, () => create(bucketInputs("gone", ambient)));
       const remove = () => bucket.delete(outputs);
