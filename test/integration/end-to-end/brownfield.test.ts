@@ -107,8 +107,8 @@ describe("buckets that outlive their stack, on a real store and a real API serve
     });
 
     it("has granted access to each bucket, and created only the one that did not exist", () => {
-      assert.deepEqual(callsAbout(existing, up), ["DriverGrantBucketAccess"]);
-      assert.deepEqual(callsAbout(existingStatic, up), ["DriverGrantBucketAccess"]);
+      assert.deepEqual(callsAbout(existing, up), ["GetBucketSettings", "DriverGrantBucketAccess"]);
+      assert.deepEqual(callsAbout(existingStatic, up), ["GetBucketSettings", "DriverGrantBucketAccess"]);
       assert.deepEqual(callsAbout(fresh, up), ["DriverCreateBucket", "DriverGrantBucketAccess"]);
     });
 

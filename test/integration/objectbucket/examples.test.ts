@@ -268,7 +268,7 @@ describe("the examples of object bucket claims, on a real store and a real API s
     it("creates one account and no bucket, and binds as greenfield does [OBC-002]", async () => {
       assert.deepEqual(
         tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo"),
-        ["DriverGrantBucketAccess"],
+        ["GetBucketSettings", "DriverGrantBucketAccess"],
       );
       assert.doesNotMatch(diagnostics(up), /warning/);
       assert.equal((await stack.outputs())["bucket"], bucket);
