@@ -64,7 +64,7 @@ function problemOf(
     .filter((rule) => rule.hasOtherFields)
     .map(({ id }) => JSON.stringify(id));
   if (partial.length > 0)
-    return `rule ${partial.join(", ")} has a tag or size filter, a date, a transition or a version count`;
+    return `rule ${partial.join(", ")} has a date, a transition or another member that settings cannot express`;
   // Pulumi drops this key when it serializes an object.
   if (Object.hasOwn(stored.tags, "__proto__")) return 'Pulumi cannot pass the key "__proto__"';
   const failures = new CheckFailures();

@@ -152,15 +152,37 @@ function expiresSooner(previous: unknown, next: unknown): boolean {
   const oldRules = enabledRules(previous).filter(
     (rule) => !containsHidden(rule) && rule["hasOtherFields"] !== true,
   );
-  const prefix = (rule: Properties): string => readable(rule["prefix"]) ?? "";
   return enabledRules(next).some((rule) =>
     expiryFields.some((field) => {
       const days = rule[field];
       const covers = (old: Properties): boolean =>
-        prefix(rule).startsWith(prefix(old)) && Number(old[field] ?? Infinity) <= Number(days);
+        isWithin(rule, old) &&
+        Number(old[field] ?? Infinity) <= Number(days) &&
+        (field === "expirationDays" ||
+          Number(old["newerNoncurrentVersions"] ?? 0) <= Number(rule["newerNoncurrentVersions"] ?? 0));
       return typeof days === "number" && !oldRules.some(covers);
     }),
   );
+}
+
+/** True if every object that matches a rule also matches the wider one. */
+function isWithin(rule: Properties, wider: Properties): boolean {
+  const [inner, outer] = [filterOf(rule), filterOf(wider)];
+  return (
+    inner.prefix.startsWith(outer.prefix) &&
+    Object.entries(outer.tags).every(([key, value]) => inner.tags[key] === value) &&
+    inner.above >= outer.above &&
+    inner.below <= outer.below
+  );
+}
+
+function filterOf({ prefix, tags, objectSizeGreaterThan, objectSizeLessThan }: Properties) {
+  return {
+    prefix: readable(prefix) ?? "",
+    tags: isRecord(tags) ? tags : {},
+    above: Number(objectSizeGreaterThan ?? -1),
+    below: Number(objectSizeLessThan ?? Infinity),
+  };
 }
 
 function enabledRules(rules: unknown): Properties[] {

@@ -29,7 +29,7 @@ export interface Backend {
 }
 
 /** A bucket feature that not every store has. */
-export type Feature = Capability | "owner" | "lifecycleTags" | "transitions" | "policyForKeys";
+export type Feature = Capability | "owner" | "transitions" | "policyForKeys";
 
 /** The limits of a bucket. At least one is given. */
 export type Limits = Pick<BucketSettings, "quota" | "maxObjects">;

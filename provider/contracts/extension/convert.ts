@@ -64,6 +64,8 @@ function withMember<T extends object>(object: T, key: keyof T, value: unknown): 
 
 function withoutDefaults(message: object): object {
   return Object.fromEntries(
-    Object.entries(message).filter(([, value]) => (Array.isArray(value) ? value.length > 0 : Boolean(value))),
+    Object.entries(message).filter(([, value]) =>
+      typeof value === "object" ? Object.keys(value as object).length > 0 : Boolean(value),
+    ),
   );
 }

@@ -17,6 +17,9 @@ export function requiredCapabilities(settings: Settings | undefined): Capability
   for (const rule of settings?.lifecycleRules ?? []) {
     if (rule.noncurrentVersionExpirationDays || rule.expiredObjectDeleteMarker) needed.add("versioning");
     if (rule.abortIncompleteMultipartUploadDays) needed.add("abortIncompleteMultipartUploadDays");
+    if (Object.keys(rule.tags ?? {}).length > 0) needed.add("lifecycleTags");
+    if (rule.objectSizeGreaterThan || rule.objectSizeLessThan) needed.add("lifecycleSizes");
+    if (rule.newerNoncurrentVersions) needed.add("newerNoncurrentVersions");
   }
   return [...needed];
 }

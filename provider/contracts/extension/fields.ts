@@ -25,6 +25,9 @@ export type SettingField = (typeof settingFields)[number];
 export const capabilities = [
   ...settingFields,
   "abortIncompleteMultipartUploadDays",
+  "lifecycleTags",
+  "lifecycleSizes",
+  "newerNoncurrentVersions",
   "additionalBuckets",
 ] as const;
 

@@ -33,10 +33,18 @@ export interface LifecycleRule {
   enabled?: pulumi.Input<boolean>;
   /** Limits the rule to keys with this prefix. @default all objects */
   prefix?: pulumi.Input<string>;
+  /** Limits the rule to objects that have all of these tags. */
+  tags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /** Limits the rule to objects of more than this many bytes. */
+  objectSizeGreaterThan?: pulumi.Input<number>;
+  /** Limits the rule to objects of fewer than this many bytes. */
+  objectSizeLessThan?: pulumi.Input<number>;
   /** Expires objects this many days after their creation. */
   expirationDays?: pulumi.Input<number>;
   /** Deletes versions this many days after they became noncurrent. */
   noncurrentVersionExpirationDays?: pulumi.Input<number>;
+  /** Exempts this many of an object's newest noncurrent versions from `noncurrentVersionExpirationDays`. */
+  newerNoncurrentVersions?: pulumi.Input<number>;
   /** Aborts multipart uploads this many days after their start. */
   abortIncompleteMultipartUploadDays?: pulumi.Input<number>;
   /** Removes delete markers that have no versions left. Cannot be combined with `expirationDays`. */

@@ -55,6 +55,37 @@ export function validateSettings(failures: CheckFailures, settings: Settings): v
       (on) => !on || !rule.expirationDays,
       "not be combined with expirationDays",
     );
+    const {
+      tags: filter,
+      objectSizeGreaterThan: above,
+      objectSizeLessThan: below,
+      newerNoncurrentVersions: kept,
+    } = rule;
+    expect(`${path}.tags`, filter, hasValidTags, tagLengths);
+    integer(`${path}.objectSizeGreaterThan`, above, 1, Number.MAX_SAFE_INTEGER);
+    integer(`${path}.objectSizeLessThan`, below, 1, Number.MAX_SAFE_INTEGER);
+    expect(
+      `${path}.objectSizeLessThan`,
+      below,
+      (size) => !above || isUnknown(above) || size > above,
+      "exceed objectSizeGreaterThan",
+    );
+    integer(`${path}.newerNoncurrentVersions`, kept, 1, 100);
+    expect(
+      `${path}.newerNoncurrentVersions`,
+      kept,
+      () => Boolean(rule.noncurrentVersionExpirationDays),
+      "be combined with noncurrentVersionExpirationDays",
+    );
+    // Source: Amazon S3, lifecycle configuration elements. Uploads and delete markers have no tags or size.
+    for (const key of ["abortIncompleteMultipartUploadDays", "expiredObjectDeleteMarker"] as const) {
+      expect(
+        `${path}.${key}`,
+        [rule[key], filter, above, below] as const,
+        ([action]) => !action || (Object.keys(filter ?? {}).length === 0 && !above && !below),
+        "not be combined with a tag or size filter. Use a separate rule",
+      );
+    }
   }
 
   for (const [path, rule] of knownItems("corsRules", corsRules)) {
@@ -89,13 +120,7 @@ export function validateSettings(failures: CheckFailures, settings: Settings): v
     (all) => !Object.keys(all).some(isReservedTag),
     'not use the reserved prefixes "cosi-" and "aws:"',
   );
-  expect(
-    "tags",
-    tags,
-    (all) =>
-      Object.entries(all).every(([key, value]) => key !== "" && key.length <= 128 && value.length <= 256),
-    "have keys of 1 to 128 characters and values of at most 256",
-  );
+  expect("tags", tags, hasValidTags, tagLengths);
   // S3 allows 50 tags, and the driver's record needs up to five.
   expect("tags", tags, (all) => Object.keys(all).length <= 45, "have at most 45 entries");
   expect("policy", policy, (text) => text === "" || isPolicy(text), 'be a JSON object with a "Statement"');
@@ -117,6 +142,12 @@ export function validateSettings(failures: CheckFailures, settings: Settings): v
     () => encryption?.algorithm !== "AES256",
     'be used with the algorithm "aws:kms"',
   );
+}
+
+const tagLengths = "have keys of 1 to 128 characters and values of at most 256";
+
+function hasValidTags(tags: Readonly<Record<string, string>>): boolean {
+  return Object.entries(tags).every(([key, value]) => key !== "" && key.length <= 128 && value.length <= 256);
 }
 
 function knownItems<T>(path: string, list: readonly T[] | undefined): (readonly [string, T])[] {

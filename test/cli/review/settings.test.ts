@@ -4,6 +4,8 @@ import { findingsOf, found, languages, step, unknownText } from "./steps";
 const expiry = (expirationDays: unknown, more = {}) => ({
   lifecycleRules: [{ id: "old", expirationDays, ...more }],
 });
+const versions = (newerNoncurrentVersions: number) =>
+  expiry(undefined, { noncurrentVersionExpirationDays: 1, newerNoncurrentVersions });
 const policy = (Principal: unknown, path = "*", Effect = "Allow") => ({
   policy: JSON.stringify({
     Statement: [{ Effect, Principal, Action: "s3:GetObject", Resource: `arn:aws:s3:::\${bucket}/${path}` }],
@@ -21,6 +23,26 @@ const changes: readonly (readonly [title: string, previous: object, next: object
   ["an expiry of versions", expiry(7), expiry(7, { noncurrentVersionExpirationDays: 30 }), "data-loss"],
   ["an unknown expiry", expiry(7), expiry(unknownText), "data-loss"],
   ["a filter that only the store had", expiry(7, { hasOtherFields: true }), expiry(7), "data-loss"],
+  [
+    "a removed tag filter",
+    expiry(7, { tags: { a: "1", b: "2" } }),
+    expiry(7, { tags: { a: "1" } }),
+    "data-loss",
+  ],
+  [
+    "a lower minimum size",
+    expiry(7, { objectSizeGreaterThan: 9 }),
+    expiry(7, { objectSizeGreaterThan: 8 }),
+    "data-loss",
+  ],
+  ["a removed maximum size", expiry(7, { objectSizeLessThan: 9 }), expiry(7), "data-loss"],
+  ["fewer kept versions", versions(5), versions(4), "data-loss"],
+  ["more kept versions", versions(4), versions(5)],
+  [
+    "added filters",
+    expiry(7),
+    expiry(7, { tags: { a: "1" }, objectSizeGreaterThan: 1, objectSizeLessThan: 9 }),
+  ],
   ["a longer expiry", expiry(7), expiry(30)],
   ["a renamed rule with a narrower prefix", expiry(7), expiry(7, { id: "new", prefix: "tmp/" })],
   ["a removed expiry", expiry(7), {}],

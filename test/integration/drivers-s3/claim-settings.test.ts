@@ -143,7 +143,8 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
 
     it("fail with a retryable error while the rollback cannot complete [CASE-P10]", async () => {
       const params = { bucketLifecycle: NOT_SERVED };
-      setting.proxy.fateOf = ({ method }) => (method === "DELETE" ? "refuse" : "pass");
+      setting.proxy.fateOf = ({ method, url }) =>
+        method === "DELETE" && !url.includes("?") ? "refuse" : "pass";
       const { details } = await refusal(client.create(bucket, params), status.UNAVAILABLE);
       assert.match(details, /501 NotImplemented.*was created, and the driver cannot delete it: .*injected/);
       setting.proxy.fateOf = () => "pass";

@@ -289,12 +289,23 @@ for (const storeName of STORE_NAMES) {
         const rule = { Status: "Enabled", Expiration: { Days: 1 } } as const;
         const Rules = [
           { ...rule, ID: "plain", Filter: { Prefix: "tmp/" } },
-          { ...rule, ID: "tagged", Filter: { Tag: { Key: "temporary", Value: "yes" } } },
+          { ...rule, ID: "dated", Filter: { Prefix: "old/" }, Expiration: { Date: new Date("2100-01-01") } },
         ];
         await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } });
         const { buckets, err } = await adopt(Bucket);
         assert.deepEqual(buckets[Bucket]?.["settings"], { tags: { cost: "42" } });
-        assert.match(err, /bucket filtered: .*lifecycleRules: rule "tagged" has a tag/);
+        assert.match(err, /bucket filtered: .*lifecycleRules: rule "dated" has a date/);
+      });
+
+      it("declares the tag filter of a lifecycle rule", async () => {
+        const [s3, Bucket] = [s3Client(store), "tagged"];
+        await s3.createBucket({ Bucket });
+        const Filter = { Tag: { Key: "temporary", Value: "yes" } };
+        const Rules = [{ ID: "a", Status: "Enabled", Filter, Expiration: { Days: 1 } } as const];
+        await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } });
+        assert.deepEqual((await adopt(Bucket)).buckets[Bucket]?.["settings"], {
+          lifecycleRules: [{ id: "a", tags: { temporary: "yes" }, expirationDays: 1 }],
+        });
       });
     }
   });

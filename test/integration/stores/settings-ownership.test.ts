@@ -106,7 +106,7 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
       ID: "drafts",
       Status: "Enabled",
       Filter: { Tag: { Key: "keep", Value: "no" } },
-      Expiration: { Days: 9 },
+      Expiration: { Date: new Date("2100-01-01") },
     } as const;
     const deny = (Action: string) => ({
       Effect: "Deny",
@@ -140,7 +140,7 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
         /overwrite its lifecycleRules.*"Key":"keep".*\n.*overwrite its tags.*\{"cost":"42"\}$/,
       );
       assert.deepEqual((await s3.getBucketTagging({ Bucket })).TagSet, [{ Key: "team", Value: "shop" }]);
-      const expected = { lifecycleRules: { Rules: [rule] }, tags: { cost: "42" } };
+      const expected = { lifecycleRules: { Rules: [wire(rule)] }, tags: { cost: "42" } };
       assert.deepEqual(kept(created), expected);
 
       beginRun();

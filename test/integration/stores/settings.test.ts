@@ -46,6 +46,16 @@ const features: [string, Settings, StoreName[]][] = [
     ["minio"],
   ],
   [
+    "lifecycleTags",
+    {
+      lifecycleRules: [
+        { id: "one", tags: { keep: "no" }, expirationDays: 1 },
+        { id: "several", prefix: "a/", tags: { z: "1", keep: "no" }, expirationDays: 2 },
+      ],
+    },
+    ["garage"],
+  ],
+  [
     "corsRules",
     {
       corsRules: [
@@ -217,6 +227,31 @@ for (const storeName of STORE_NAMES) {
           tried.map((body) => /<Status>(\w+)/.exec(body)?.[1]),
           storeName === "garage" ? [] : ["Disabled"],
         );
+      });
+    }
+
+    for (const [member, rule, lacking] of [
+      [
+        "ObjectSizeLessThan",
+        { prefix: "a/", objectSizeGreaterThan: 5, objectSizeLessThan: 9, expirationDays: 1 },
+        [],
+      ],
+      [
+        "NewerNoncurrentVersions",
+        { noncurrentVersionExpirationDays: 1, newerNoncurrentVersions: 9 },
+        ["garage"],
+      ],
+    ] as const) {
+      it(`stores ${member} from lifecycleRules, or leaves the bucket without the rule [DATA-012]`, async () => {
+        const creating = create({ lifecycleRules: [{ id: "narrow", ...rule }] });
+        if (lacking.some((other) => other === storeName))
+          return assert.rejects(creating, errorWith("UnsupportedFeature", "newerNoncurrentVersions"));
+        if (storeName === "ceph") {
+          await assert.rejects(creating, errorWith("SettingRejected", "dropped", member));
+          return assert.rejects(storedRules(), { name: "NoSuchLifecycleConfiguration" });
+        }
+        await assertNoDrift(await creating);
+        assert.match(JSON.stringify(await storedRules()), new RegExp(`"${member}":9`));
       });
     }
 
@@ -395,7 +430,24 @@ for (const storeName of STORE_NAMES) {
       assert.equal((await s3.getBucketLifecycleConfiguration({ Bucket: name })).Rules?.[0]?.ID, "own");
     });
 
-    it("detects a lifecycle filter that settings cannot express", async () => {
+    it("schedules the expiry of only the objects that match a rule's tag and size", async () => {
+      await create({
+        lifecycleRules: [{ id: "a", tags: { keep: "no" }, objectSizeGreaterThan: 3, expirationDays: 1 }],
+      });
+      const s3 = s3Client(store);
+      const expires = async (Body: string, Tagging: string) => {
+        await s3.putObject({ Bucket: name, Key: "a", Body, Tagging });
+        return (await s3.headObject({ Bucket: name, Key: "a" })).Expiration !== undefined;
+      };
+      const results = [
+        await expires("large", "keep=no"),
+        await expires("large", "keep=yes"),
+        await expires("s", "keep=no"),
+      ];
+      assert.deepEqual(results, [true, false, false]);
+    });
+
+    it("detects a lifecycle filter that the program does not declare", async () => {
       const created = await create(expiry(7));
       const rule = {
         ID: "old",

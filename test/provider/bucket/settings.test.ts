@@ -41,6 +41,12 @@ describe("the settings of a Bucket", () => {
     "lifecycleRules[1].id": { lifecycleRules: [rule, rule] },
     "lifecycleRules[0].expirationDays": { lifecycleRules: [{ ...rule, expirationDays: 0 }] },
     expiredObjectDeleteMarker: { lifecycleRules: [{ ...rule, expiredObjectDeleteMarker: true }] },
+    "lifecycleRules[0].tags": { lifecycleRules: [{ ...rule, tags: { "": "a" } }] },
+    objectSizeLessThan: { lifecycleRules: [{ ...rule, objectSizeGreaterThan: 9, objectSizeLessThan: 9 }] },
+    newerNoncurrentVersions: { lifecycleRules: [{ ...rule, newerNoncurrentVersions: 1 }] },
+    "tag or size filter": {
+      lifecycleRules: [{ ...rule, tags: { a: "b" }, abortIncompleteMultipartUploadDays: 1 }],
+    },
     "allowedMethods[0]": { corsRules: [{ ...cors, allowedMethods: ["PATCH"] }] },
     "allowedOrigins[0]": { corsRules: [{ ...cors, allowedOrigins: ["https://example.org/"] }] },
     "quota.maxSize": { quota: { maxSize: "10GB" } },

@@ -19,6 +19,7 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
     listing: garageListing(admin),
     unsupported: {
       versioning: "Garage has no versioning",
+      newerNoncurrentVersions: "Garage has no versioning",
       policy: "Garage has no bucket policies",
       owner: "bucket owners are not supported on Garage",
       tags: "Garage has no bucket tags",

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as sdk from "@aws-sdk/client-s3";
 import type { LifecycleRule as WireRule } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { fromTagEntries, toTagEntries } from "../tags";
 import { isObject } from "./json-object";
 
 /** A lifecycle rule of the S3 API. */
@@ -21,20 +22,48 @@ export function toS3Rule(rule: WireRule): Rule {
   return {
     ID: rule.id,
     Status: rule.disabled ? "Disabled" : "Enabled",
-    Filter: { Prefix: rule.prefix },
+    Filter: toS3Filter(rule),
     ...(rule.expiredObjectDeleteMarker && { Expiration: { ExpiredObjectDeleteMarker: true } }),
     ...(Days > 0 && { Expiration: { Days } }),
-    ...(NoncurrentDays > 0 && { NoncurrentVersionExpiration: { NoncurrentDays } }),
+    ...(NoncurrentDays > 0 && {
+      NoncurrentVersionExpiration: {
+        NoncurrentDays,
+        NewerNoncurrentVersions: rule.newerNoncurrentVersions || undefined,
+      },
+    }),
     ...(DaysAfterInitiation > 0 && { AbortIncompleteMultipartUpload: { DaysAfterInitiation } }),
   };
 }
 
+/** S3 takes one condition directly, and several inside `And`. */
+function toS3Filter({
+  prefix,
+  tags,
+  objectSizeGreaterThan,
+  objectSizeLessThan,
+}: WireRule): sdk.LifecycleRuleFilter {
+  const Tags = toTagEntries(tags);
+  const others = {
+    ...(prefix !== "" && { Prefix: prefix }),
+    ...(objectSizeGreaterThan > 0 && { ObjectSizeGreaterThan: objectSizeGreaterThan }),
+    ...(objectSizeLessThan > 0 && { ObjectSizeLessThan: objectSizeLessThan }),
+  };
+  const conditions = Object.keys(others).length + Tags.length;
+  if (conditions > 1) return { And: { ...others, Tags } };
+  return conditions === 0 ? { Prefix: "" } : { ...others, Tag: Tags[0] };
+}
+
 /** Converts a stored rule. Anything that the conversion loses sets `hasOtherFields`. */
 export function fromS3Rule(rule: Rule): WireRule {
+  const filter = filterOf(rule);
   const converted = {
     id: rule.ID ?? "",
     disabled: rule.Status !== "Enabled",
-    prefix: filterOf(rule).Prefix ?? "",
+    prefix: filter.Prefix ?? "",
+    tags: fromTagEntries(filter.Tags ?? []),
+    objectSizeGreaterThan: filter.ObjectSizeGreaterThan ?? 0,
+    objectSizeLessThan: filter.ObjectSizeLessThan ?? 0,
+    newerNoncurrentVersions: rule.NoncurrentVersionExpiration?.NewerNoncurrentVersions ?? 0,
     expirationDays: rule.Expiration?.Days ?? 0,
     noncurrentVersionExpirationDays: rule.NoncurrentVersionExpiration?.NoncurrentDays ?? 0,
     abortIncompleteMultipartUploadDays: rule.AbortIncompleteMultipartUpload?.DaysAfterInitiation ?? 0,

@@ -89,7 +89,8 @@ async function replace(
     try {
       await explained(field, invalid, ACCESSORS[field].write(bucket, value));
     } catch (error) {
-      if (written.length > 1 && isRejection(error)) await restore(bucket, field, previous, reasonOf(error));
+      if (written.length > 1 && isRejection(error))
+        await restore(bucket, field, previous, "the store rejected the value");
       throw error;
     }
     // A removed setting can fall back to a default.
