@@ -29,7 +29,8 @@ export interface Backend {
 }
 
 /** A bucket feature that not every store has. */
-export type Feature = Capability | "owner" | "transitions" | "policyForKeys";
+export type Feature =
+  Capability | "owner" | "transitions" | "policyForKeys" | "corsOriginLists" | "corsOriginPatterns";
 
 /** The limits of a bucket. At least one is given. */
 export type Limits = Pick<BucketSettings, "quota" | "maxObjects">;

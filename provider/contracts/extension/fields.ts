@@ -46,6 +46,13 @@ export function sameSetting(field: SettingField, a: WireSettings, b: WireSetting
   return unordered(comparable(field, a)) === unordered(comparable(field, b));
 }
 
+/** Splits CORS rules without changing their meaning. */
+export function oneRulePerOrigin(rules: WireSettings["corsRules"]): WireSettings["corsRules"] {
+  return rules.flatMap((rule) =>
+    [...new Set(rule.allowedOrigins)].sort().map((origin) => ({ ...rule, allowedOrigins: [origin] })),
+  );
+}
+
 function comparable(field: SettingField, settings: WireSettings): unknown {
   if (field === "maxSize") return Math.ceil(settings.maxSize / 1024);
   if (field === "policy") return normalizedPolicy(settings.policy);
@@ -55,7 +62,7 @@ function comparable(field: SettingField, settings: WireSettings): unknown {
   }
   if (field !== "corsRules") return settings[field];
   // The first matching rule applies, so the order of the rules matters.
-  return settings.corsRules.map((rule, position) => ({
+  return oneRulePerOrigin(settings.corsRules).map((rule, position) => ({
     ...rule,
     position,
     allowedHeaders: rule.allowedHeaders.map((header) => header.toLowerCase()),

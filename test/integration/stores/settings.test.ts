@@ -313,17 +313,29 @@ for (const storeName of STORE_NAMES) {
     }
 
     if (storeName !== "minio") {
-      it("answers a browser's preflight request only for the allowed origin", async () => {
-        await update(await create(), { corsRules: [{ allowedMethods: ["PUT"], allowedOrigins: [origin] }] });
-        const allowed = async (from: string) => {
-          const headers = { origin: from, "access-control-request-method": "PUT" };
-          const response = await fetch(`${store.endpoint}/${name}/upload`, { method: "OPTIONS", headers });
-          return response.ok && response.headers.get("access-control-allow-origin");
-        };
+      const cors = (...allowedOrigins: string[]) => ({
+        corsRules: [{ allowedMethods: ["PUT"], allowedOrigins }],
+      });
+      const allowed = async (from: string) => {
+        const headers = { origin: from, "access-control-request-method": "PUT" };
+        const response = await fetch(`${store.endpoint}/${name}/upload`, { method: "OPTIONS", headers });
+        return response.ok && response.headers.get("access-control-allow-origin");
+      };
+
+      it("answers a browser's preflight request with its own origin, and only for the allowed ones", async () => {
+        const local = "http://localhost:5173";
+        await assertNoDrift(await update(await create(), cors(origin, local)));
         assert.deepEqual(
-          [await allowed(origin), await allowed("https://other.example.org")],
-          [origin, false],
+          [await allowed(origin), await allowed(local), await allowed("https://other.example.org")],
+          [origin, local, false],
         );
+      });
+
+      it("matches an origin pattern in a preflight request, or rejects the pattern", async () => {
+        const creating = create(cors("https://*.example.org"));
+        if (storeName === "garage") await assert.rejects(creating, errorWith("SettingRejected", "patterns"));
+        else await creating;
+        assert.equal(await allowed(origin), storeName !== "garage" && origin);
       });
     }
 

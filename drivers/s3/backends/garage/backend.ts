@@ -20,6 +20,9 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
     unsupported: {
       versioning: "Garage has no versioning",
       newerNoncurrentVersions: "Garage has no versioning",
+      corsOriginLists: "Garage returns all origins of a rule in one header, which browsers reject",
+      corsOriginPatterns:
+        'Garage matches only whole CORS origins and "*", not patterns such as https://*.example.org',
       policy: "Garage has no bucket policies",
       owner: "bucket owners are not supported on Garage",
       tags: "Garage has no bucket tags",

@@ -3,6 +3,7 @@ import {
   type SettingField,
   type WireSettings,
   isReservedTag,
+  oneRulePerOrigin,
 } from "../../../../provider/contracts/extension/fields";
 import { DriverError } from "../../../common/driver-error";
 import type { Backend } from "../backend";
@@ -118,9 +119,10 @@ export const ACCESSORS: { readonly [Field in SettingField]: Accessor<StoreSettin
         maxAgeSeconds: rule.MaxAgeSeconds,
       }));
     },
-    write({ s3, Bucket }, { corsRules }) {
+    write({ s3, backend, Bucket }, { corsRules }) {
       if (corsRules.length === 0) return s3.send(new sdk.DeleteBucketCorsCommand({ Bucket }));
-      const CORSRules = corsRules.map((rule) => ({
+      const rules = backend.unsupported.corsOriginLists ? oneRulePerOrigin(corsRules) : corsRules;
+      const CORSRules = rules.map((rule) => ({
         AllowedMethods: rule.allowedMethods,
         AllowedOrigins: rule.allowedOrigins,
         AllowedHeaders: rule.allowedHeaders,

@@ -26,6 +26,8 @@ export function settingProblem(
 ): string | undefined {
   const rules = field === "lifecycleRules" ? wanted.lifecycleRules.rules : [];
   const needed = RULE_FEATURES.filter(([, isUsed]) => rules.some(isUsed)).map(([feature]) => feature);
+  const origins = field === "corsRules" ? wanted.corsRules.flatMap((rule) => rule.allowedOrigins) : [];
+  if (origins.some((origin) => origin !== "*" && origin.includes("*"))) needed.push("corsOriginPatterns");
   return [field, ...needed].map((feature) => unsupported[feature]).find(Boolean);
 }
 
