@@ -86,6 +86,12 @@ export interface AppBucketArgs extends AppAccessArgs {
    */
   bucketAccessClassName?: pulumi.Input<string>;
   /**
+   * With `bucketClassName`: repairs a claim that COSI v0.2.2 leaves unready although its bucket exists.
+   *
+   * @default true
+   */
+  repairStatus?: boolean;
+  /**
    * Source: an operator such as Rook provisions an ObjectBucketClaim of this class.
    *
    * @default none

@@ -28,6 +28,7 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
       ...controlledInputs(objectScope(scope, objectstorage), args, scope.namespace),
       spec: { bucketClassName, protocols: ["S3"] },
       protectData: args.protectData,
+      repairStatus: args.repairStatus,
     },
     { ...childOptions(scope, "protectData"), aliases: otherSources("bucketClassName") },
   );
@@ -51,6 +52,7 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
       {
         ...controlledInputs(objects, access, namespace),
         claimUid: claim.id,
+        repairStatus: args.repairStatus,
         spec: {
           bucketClaimName: claim.name,
           bucketAccessClassName: objectNameInput(workload, "bucketAccessClassName", bucketAccessClassName),

@@ -8,7 +8,7 @@ import {
 } from "../../provider/resources/bucket-access/bucket-access";
 import { Bucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
-import { select } from "../../provider/util/select";
+import { select, split } from "../../provider/util/select";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { protectKubeconfig } from "../kubernetes/providers";
 import { bothSet, oneOf, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
@@ -41,6 +41,7 @@ export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driv
     {
       parent: scope.component,
       aliases: otherSources("driver"),
+      transformations: [onlyOutputs<Bucket>("bucketId", "bucketInfo")],
       ...ignoreChangesFor(scope, sameNames("deletionPolicy", "protectData", "settings")),
     },
   );
@@ -67,7 +68,11 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
       // `verifyCredentials` connects as the workload does.
       ...select(args, ["rotation", "region", "endpointOverride", "caBundle", "pathStyle"]),
     },
-    { parent: scope.component, ...ignoreChangesFor(scope, sameNames("rotation")) },
+    {
+      parent: scope.component,
+      transformations: [onlyOutputs<BucketAccess>("endpoint", "region", "accessKeyId", "accessSecretKey")],
+      ...ignoreChangesFor(scope, sameNames("rotation")),
+    },
   );
   const { kubeconfig, context } = scope.cluster;
   const { endpoint, region, accessKeyId, accessSecretKey } = access;
@@ -79,6 +84,17 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
     region,
     accessKeyId,
     accessSecretKey,
+  };
+}
+
+/**
+ * Leaves out the outputs that the component does not read. The SDK spends four stack traces on each, which is most of
+ * a program's time and memory. The inputs and the state are the same.
+ */
+function onlyOutputs<Child>(...read: (keyof Child & string)[]): pulumi.ResourceTransformation {
+  return ({ props, opts }) => {
+    const [kept] = split(props, (key, value) => value !== undefined || read.some((name) => name === key));
+    return { props: kept, opts };
   };
 }
 

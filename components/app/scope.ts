@@ -70,6 +70,7 @@ const limits: Readonly<Partial<Record<keyof AppBucketArgs | keyof AppBucketAcces
   bucketName: { sources: ["driver", "storageClassName"], reason: "the COSI controller chooses the name" },
   rotation: { sources: ["driver", "bucketClassName"], reason: "the operator issues one key per claim" },
   bucketAccessClassName: { sources: ["bucketClassName"], reason: "only the COSI controller reads it" },
+  repairStatus: { sources: ["bucketClassName"], reason: "only COSI claims need it" },
   timeoutSeconds: { sources: ["bucketClassName", "storageClassName"], reason: "no controller is involved" },
 };
 

@@ -18,6 +18,7 @@ export function isAddressKey(key: string): boolean {
     .filter((word) => word !== "")
     .at(-1);
   return (
+    key.startsWith("BUCKET_NAME_") ||
     locationWord.test((last ?? "").toLowerCase()) ||
     addressKey.test(key.toLowerCase().replaceAll(/[^a-z0-9]/g, ""))
   );

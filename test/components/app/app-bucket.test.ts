@@ -142,6 +142,26 @@ describe("AppBucket", () => {
     });
   });
 
+  it("passes ignoreChanges to the child that has the input", async () => {
+    const ignored: Record<string, unknown> = {};
+    await declare(() => {
+      const record: pulumi.ResourceTransformation = ({ type, opts }) => {
+        ignored[type.replace(/.*:/, "")] = opts.ignoreChanges;
+        return undefined;
+      };
+      const ignoreChanges = ["settings.tags", "rotation", "secretLabels"];
+      new cosi.AppBucket(
+        "photos",
+        { namespace, driver: newDriver() },
+        { ignoreChanges, transformations: [record] },
+      );
+    });
+    assert.deepEqual(
+      [ignored["Bucket"], ignored["BucketAccess"], ignored["Secret"]],
+      [["settings.tags"], ["rotation"], ["labels"]],
+    );
+  });
+
   const setByClass = { accessMode: "ro", deletionPolicy: "Retain", settings: {}, existingBucketId: "old" };
   const unsupported = {
     driver: { bucketAccessClassName: "keys", timeoutSeconds: 5 },

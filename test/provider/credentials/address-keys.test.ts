@@ -6,6 +6,7 @@ describe("isAddressKey", () => {
     for (const key of [
       "bucketName",
       "AWS_ENDPOINT_URL_S3",
+      "BUCKET_NAME_LOGS",
       "PGHOST",
       "PGPORT",
       "PGDATABASE",
