@@ -32,7 +32,10 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "integration/stores/interruptions",
     // They run the Pulumi CLI or a package manager many times.
     ...within("cases/integration", "interrupt upgrade wrong-endpoint"),
-    ...within("integration", "bench ci demo end-to-end graph kills plugin policy previews published"),
+    ...within(
+      "integration",
+      "app-bucket bench ci demo end-to-end graph kills plugin policy previews published",
+    ),
     ...within(
       "integration",
       "pulumi-environment resource-options review root-project soak story two-proposals",

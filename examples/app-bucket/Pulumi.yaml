@@ -1,0 +1,3 @@
+name: app-bucket
+runtime: nodejs
+description: A Deployment with its own bucket
