@@ -1,40 +1,40 @@
-/** Compares the package with a baseline of plain resources. docs/performance.md describes the method. */
+/** Compares AppBuckets with claims and with Pulumi's own cost. docs/performance.md describes the method. */
 import * as fs from "node:fs";
+import * as os from "node:os";
 import * as path from "node:path";
+import { version as sdkVersion } from "@pulumi/pulumi/version";
 import { errorText } from "../provider/util/error-text";
 import { Cluster } from "../test/support/end-to-end/cluster";
 import { benchArguments, usage, type BenchArguments } from "./arguments";
-import { measure } from "./measure/command";
-import { commands, type Parts } from "./measure/cycle";
-import { shapeOf, type Shape } from "./measure/shape";
-import { createStack, measurePair, type Sample } from "./measure/size";
+import { measureScenario, type Sample } from "./measure/scenario";
+import type { Parts } from "./measure/step";
 import { ApiReader } from "./parts/api-reader";
 import { DriverProcess } from "./parts/driver-process";
 import { profileOf } from "./profile/profile";
 import { tableOf } from "./report/table";
 
-async function main(options: BenchArguments): Promise<void> {
-  if (options.profile) {
-    for (const n of options.sizes) console.log(`\n${await withServers((parts) => profileOf(parts, n))}`);
+async function main({ n, large, repeats, results, profile }: BenchArguments): Promise<void> {
+  if (profile) {
+    console.log(`\n${await withServers((parts) => profileOf(parts, n))}`);
     return;
   }
-  fs.mkdirSync(path.dirname(options.results), { recursive: true });
-  const shape = await withServers(claimShape);
+  fs.mkdirSync(path.dirname(results), { recursive: true });
   const samples: Sample[] = [];
-  for (const n of options.sizes) {
-    for (const variant of options.variants(n)) {
-      for (let run = 0; run < options.repeats(n); run++) {
-        console.log(`${n} claims, ${variant}`);
-        samples.push(
-          ...(await withServers((parts) =>
-            measurePair(parts, { n, variant }, shape, options.upOnly ? ["up"] : commands),
-          )),
-        );
-        fs.writeFileSync(options.results, JSON.stringify(samples));
-      }
+  for (const [scenario, size] of [
+    ["plain", n],
+    ["checkpoints", n],
+    ["large", large],
+  ] as const) {
+    for (let run = 0; run < repeats; run++) {
+      console.log(`${size} buckets, ${scenario}`);
+      samples.push(...(await withServers((parts) => measureScenario(parts, scenario, size))));
+      fs.writeFileSync(results, JSON.stringify(samples));
     }
   }
-  console.log(`\n${tableOf(samples)}\n\nRaw measurements: ${options.results}`);
+  const machine = `${os.availableParallelism()} cores (${os.cpus()[0]?.model ?? os.arch()})`;
+  const runs = repeats === 1 ? "Single runs" : `Medians of ${repeats} runs`;
+  console.log(`Raw measurements: ${results}\n\n${tableOf(samples)}\n`);
+  console.log(`${runs} on ${machine}, with Node.js ${process.versions.node} and Pulumi SDK ${sdkVersion}.`);
 }
 
 /** Runs an action against a new API server and a new driver. */
@@ -42,28 +42,13 @@ async function withServers<Result>(action: (parts: Parts) => Promise<Result>): P
   const cluster = await Cluster.start({ controllerManager: false });
   const driver = await DriverProcess.start();
   try {
-    const namespace = "bench";
     await cluster.installDefinitions();
-    await cluster.createNamespace(namespace);
+    await cluster.createNamespace("bench");
     const { kubeconfig } = cluster.plane;
-    return await action({ kubeconfig, api: new ApiReader(kubeconfig), driver, namespace });
+    return await action({ kubeconfig, api: new ApiReader(kubeconfig), driver });
   } finally {
     await driver.stop();
     await cluster.stop();
-  }
-}
-
-/** Counts the resources that one more claim adds, so that the baseline can declare as many. */
-async function claimShape(parts: Parts): Promise<Shape> {
-  const stack = await createStack("claims", parts);
-  const resources = async (n: number) => {
-    await measure(stack, ["up", "--yes", "--skip-preview"], { BENCH_CLAIMS: String(n) });
-    return (await stack.state()).resources;
-  };
-  try {
-    return shapeOf(await resources(1), await resources(2));
-  } finally {
-    await stack.remove();
   }
 }
 

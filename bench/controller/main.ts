@@ -6,7 +6,7 @@ import {
 } from "../../test/support/controller/environment";
 import { ApiProxy } from "../../test/support/faults/api-proxy";
 import { SecretWatch } from "../measure/secret-watch";
-import { precompiledStack, withoutCheckpoints } from "../measure/size";
+import { precompiledStack, withoutCheckpoints } from "../measure/stack";
 import { ApiReader } from "../parts/api-reader";
 
 const program = (namespace: string, claims: number) => `

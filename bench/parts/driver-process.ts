@@ -3,13 +3,13 @@ import * as path from "node:path";
 import { onShutdown } from "../../tools/setup/shutdown.mjs";
 
 /** A control message for the driver process. */
-export type DriverRequest = { readonly ask: "calls" } | { readonly ask: "forget"; readonly failing: number };
+export interface DriverRequest {
+  readonly ask: "calls" | "forget";
+}
 
 export interface DriverCalls {
   /** Number of calls, by RPC. */
   readonly counts: Readonly<Record<string, number>>;
-  /** When the first call arrived. */
-  readonly firstAt: number | null;
 }
 
 /** Runs the driver in a separate process, so that its resource usage is not measured. */
@@ -44,13 +44,9 @@ export class DriverProcess {
     return this.#ask<DriverCalls>({ ask: "calls" });
   }
 
-  /**
-   * Clears the recorded calls.
-   *
-   * @param failing The fraction of calls whose first attempt returns UNAVAILABLE, such as 0.1.
-   */
-  async forget(failing = 0): Promise<void> {
-    await this.#ask({ ask: "forget", failing });
+  /** Clears the recorded calls. */
+  async forget(): Promise<void> {
+    await this.#ask({ ask: "forget" });
   }
 
   #ask<Answer>(request: DriverRequest): Promise<Answer> {

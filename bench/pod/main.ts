@@ -4,7 +4,7 @@ import { parseArgs } from "node:util";
 import { Cluster } from "../../test/support/end-to-end/cluster";
 import { FakeKubelet } from "../../test/support/fake-kubelet";
 import { measure } from "../measure/command";
-import { precompiledStack, withoutCheckpoints } from "../measure/size";
+import { precompiledStack, withoutCheckpoints } from "../measure/stack";
 import { DriverProcess } from "../parts/driver-process";
 import { sourceOf } from "../programs";
 import { median } from "../report/median";
@@ -35,7 +35,7 @@ async function secondsForUp(transport: "socket" | "pod", claims: number): Promis
     const stack = await precompiledStack(source, {
       ...cluster.variables,
       ...withoutCheckpoints,
-      BENCH_CLAIMS: String(claims),
+      BENCH_SIZE: String(claims),
     });
     cleanups.push(() => stack.remove());
     const { wallSeconds } = await measure(stack, ["up", "--yes", "--skip-preview"]);

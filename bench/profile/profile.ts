@@ -1,29 +1,28 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { measure } from "../measure/command";
-import type { Parts } from "../measure/cycle";
+import type { Parts } from "../measure/step";
 import { roles } from "../measure/process-tree";
-import { createStack, withoutCheckpoints } from "../measure/size";
+import { createStack, withoutCheckpoints } from "../measure/stack";
 import { summarise, type ByPackage } from "./summary";
 
 /** Packages that use fewer CPU seconds are omitted. */
 const least = 0.05;
 
-/** Profiles an `up` of `n` claims. Returns Markdown tables of CPU time by process and by package. */
+/** Profiles an `up` of `n` AppBuckets. Returns Markdown tables of CPU time by process and by package. */
 export async function profileOf(parts: Parts, n: number): Promise<string> {
-  const stack = await createStack("claims", parts);
+  const stack = await createStack("app-buckets", parts);
   const folder = path.join(stack.environment.folder, "profiles");
   fs.mkdirSync(folder);
-  const variables = { BENCH_CLAIMS: String(n), ...withoutCheckpoints };
+  const variables = { BENCH_SIZE: String(n), ...withoutCheckpoints };
   try {
     const { byRole, wallSeconds } = await measure(stack, ["up", "--yes", "--skip-preview"], {
       ...variables,
       BENCH_PROFILES: folder,
       NODE_OPTIONS: `${stack.variables["NODE_OPTIONS"] ?? ""} --import ${path.join(__dirname, "hook.mjs")}`,
     });
-    await measure(stack, ["destroy", "--yes", "--skip-preview"], variables);
     return [
-      `${n} claims: up in ${wallSeconds.toFixed(1)} s`,
+      `${n} AppBuckets: up in ${wallSeconds.toFixed(1)} s`,
       "",
       "| process | CPU, s | memory at its peak, MB |",
       "| --- | --: | --: |",

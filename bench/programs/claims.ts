@@ -1,7 +1,7 @@
 /** N claims, each with an access and its Secret. */
 import * as cosi from "pulumi-cosi";
 
-const claims = Number(process.env["BENCH_CLAIMS"]);
+const claims = Number(process.env["BENCH_SIZE"]);
 const namespace = "bench";
 
 const driver = new cosi.Driver("driver", {});

@@ -2,7 +2,9 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 
 /** The measured programs. Each becomes the `index.ts` of a separate project. */
-export type ProgramName = "claims" | "plain";
+export const programNames = ["app-buckets", "claims", "floor"] as const;
+
+export type ProgramName = (typeof programNames)[number];
 
 export function sourceOf(name: ProgramName): string {
   return fs.readFileSync(path.join(__dirname, `${name}.ts`), "utf8");

@@ -1,50 +1,70 @@
-import type { Step } from "../measure/cycle";
-import type { Sample } from "../measure/size";
+import type { Sample, ScenarioName } from "../measure/scenario";
+import type { Command } from "../measure/step";
+import { programNames } from "../programs";
 import { median } from "./median";
 
 interface Figure {
   readonly title: string;
-  readonly value: (step: Step, n: number) => number;
+  readonly scenario: ScenarioName;
+  readonly command?: Command;
+  readonly value: (sample: Sample) => number;
+  readonly digits?: number;
+  /** Target: the claims' figure is at least this many times that of the AppBuckets. */
+  readonly leastRatio?: number;
+  /** Target: the figure of the AppBuckets is at most this. */
+  readonly most?: number;
 }
 
-const total = (counts: Readonly<Record<string, number>>): number =>
-  Object.values(counts).reduce((sum, count) => sum + count, 0);
+const seconds = ({ wallSeconds }: Sample): number => wallSeconds;
+const memory = ({ byRole }: Sample): number => byRole.program.peakMegabytes;
+const requests = (sample: Sample): number =>
+  Object.values(sample.requests).reduce((sum, count) => sum + count, 0);
 
-const seconds: Figure = { title: "seconds", value: (step) => step.wallSeconds };
-
-/** Reported for the precompiled `up` only. */
-const details: readonly Figure[] = [
-  { title: "program memory, MB", value: (step) => step.byRole.program.peakMegabytes },
-  { title: "provider host memory, MB", value: (step) => step.byRole["provider host"].peakMegabytes },
-  { title: "program CPU, seconds", value: (step) => step.byRole.program.cpuSeconds },
-  { title: "provider host CPU, seconds", value: (step) => step.byRole["provider host"].cpuSeconds },
-  { title: "CLI CPU, seconds", value: (step) => step.byRole.cli.cpuSeconds },
-  { title: "API requests per claim", value: (step, n) => total(step.requests) / n },
-  { title: "state per claim, KB", value: (step, n) => step.stateBytes / 1000 / n },
+const figures: readonly Figure[] = [
+  { title: "`up`, seconds", scenario: "plain", value: seconds, leastRatio: 2.5 },
+  {
+    title: "Unchanged preview, seconds",
+    scenario: "plain",
+    command: "preview",
+    value: seconds,
+    leastRatio: 2.5,
+  },
+  { title: "`up` with checkpoints, seconds", scenario: "checkpoints", value: seconds, leastRatio: 3.5 },
+  { title: "`up`, CPU seconds", scenario: "plain", value: ({ cpuSeconds }) => cpuSeconds },
+  { title: "API requests per bucket", scenario: "plain", value: (sample) => requests(sample) / sample.n },
+  { title: "State per bucket, KB", scenario: "plain", value: ({ stateBytes, n }) => stateBytes / 1000 / n },
+  { title: "Program memory in `up`, MB", scenario: "plain", value: memory, digits: 0 },
+  { title: "Program memory in `up`, MB", scenario: "large", value: memory, digits: 0, most: 1200 },
+  { title: "`up`, seconds", scenario: "large", value: seconds },
 ];
 
-function rpcSeconds({ command, bare }: Sample): number {
-  return { up: bare.upSeconds, destroy: bare.destroySeconds, preview: 0, refresh: 0 }[command];
+/** A Markdown table of the medians, with a verdict on each target. */
+export function tableOf(samples: readonly Sample[]): string {
+  return [
+    "| Buckets | Figure | AppBuckets | Claims | Floor | Claims ÷ AppBuckets | Target |",
+    "|--:|---|--:|--:|--:|--:|---|",
+    ...figures.flatMap((figure) => rowOf(figure, samples) ?? []),
+  ].join("\n");
 }
 
-/** A Markdown table of the medians and their ratio. */
-export function tableOf(samples: readonly Sample[]): string {
-  const groups = Map.groupBy(samples, ({ n, variant, command }) => `${n} | ${variant} | ${command}`);
-  const rows = [...groups].flatMap(([title, group]) => {
-    const detailed = group.some(({ variant, command }) => variant === "precompiled" && command === "up");
-    return [seconds, ...(detailed ? details : [])].map((figure) => {
-      const ours = median(group.map((sample) => figure.value(sample.ours, sample.n)));
-      const baseline = median(
-        group.map(
-          (sample) => figure.value(sample.baseline, sample.n) + (figure === seconds ? rpcSeconds(sample) : 0),
-        ),
-      );
-      return `| ${title}: ${figure.title} | ${ours.toFixed(1)} | ${baseline.toFixed(1)} | ${(ours / baseline).toFixed(2)} |`;
-    });
+function rowOf(figure: Figure, samples: readonly Sample[]): string | undefined {
+  const { title, scenario, command = "up", value, digits = 1, leastRatio, most } = figure;
+  const group = samples.filter((sample) => sample.scenario === scenario && sample.command === command);
+  const medians = programNames.map((name) => {
+    const values = group.filter(({ program }) => program === name).map(value);
+    return values.length === 0 ? undefined : median(values);
   });
-  return [
-    "| Claims | Variant | Figure | pulumi-cosi | Baseline | Ratio |",
-    "|--:|---|---|--:|--:|--:|",
-    ...rows,
-  ].join("\n");
+  const [apps, claims] = medians;
+  if (apps === undefined) return undefined;
+  const ratio = claims === undefined ? undefined : claims / apps;
+  const verdict = (target: string, isMet: boolean) => `${target}: ${isMet ? "met" : "**missed**"}`;
+  const cells = [
+    group[0]?.n,
+    title,
+    ...medians.map((each) => each?.toFixed(digits)),
+    ratio?.toFixed(2),
+    (leastRatio === undefined ? "" : verdict(`≥ ${leastRatio}`, (ratio ?? 0) >= leastRatio)) +
+      (most === undefined ? "" : verdict(`≤ ${most}`, apps <= most)),
+  ];
+  return `| ${cells.map((cell) => cell ?? "–").join(" | ")} |`;
 }

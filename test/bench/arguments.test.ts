@@ -2,27 +2,19 @@ import assert from "node:assert/strict";
 import { benchArguments } from "../../bench/arguments";
 
 describe("benchmark arguments", () => {
-  it("default to four sizes, with checkpoints up to 100 claims", () => {
-    const { sizes, variants, repeats } = benchArguments([]);
-    assert.deepEqual(sizes, [10, 100, 500, 1000]);
-    assert.deepEqual([100, 500].map(variants), [["precompiled", "checkpoints"], ["precompiled"]]);
-    assert.deepEqual(sizes.map(repeats), [3, 1, 1, 1]);
+  it("default to the sizes of the targets", () => {
+    const { n, large, repeats } = benchArguments([]);
+    assert.deepEqual([n, large, repeats], [100, 1000, 1]);
   });
 
-  it("select sizes, variants, repeats and the file", () => {
-    const given = "--n 7 --n 100 --checkpoints with --ts-node --faults --repeats 2 --results r.json";
-    const { sizes, variants, repeats, results } = benchArguments(given.split(" "));
-    assert.deepEqual([sizes, repeats(100), results], [[7, 100], 2, "r.json"]);
-    assert.deepEqual(variants(100), ["checkpoints", "ts-node", "faults"]);
+  it("select sizes, repeats and the file", () => {
+    const { n, large, repeats, results } = benchArguments(
+      "--n 7 --large 9 --repeats 2 --results r.json".split(" "),
+    );
+    assert.deepEqual([n, large, repeats, results], [7, 9, 2, "r.json"]);
   });
 
-  for (const args of [
-    ["--n", "0"],
-    ["--n", "many"],
-    ["--checkpoints", "some"],
-    ["--repeats", "-1"],
-    ["--fast"],
-  ]) {
+  for (const args of [["--n", "0"], ["--n", "many"], ["--large", "1e3"], ["--repeats", "-1"], ["--fast"]]) {
     it(`reject ${args.join(" ")} and name the argument`, () => {
       assert.throws(() => benchArguments(args), new RegExp(args[0] ?? ""));
     });

@@ -1,96 +1,59 @@
 import assert from "node:assert/strict";
-import type { Command, Step } from "../../bench/measure/cycle";
-import type { Role, RoleUsage } from "../../bench/measure/process-tree";
-import { shapeOf } from "../../bench/measure/shape";
-import type { Sample, Variant } from "../../bench/measure/size";
+import type { Sample } from "../../bench/measure/scenario";
 import { median } from "../../bench/report/median";
 import { tableOf } from "../../bench/report/table";
 
-function usage(hostMegabytes: number, programMegabytes: number): Record<Role, RoleUsage> {
+/** An `up` of ten buckets whose program uses ten MB for each second. */
+function sample(scenario: Sample["scenario"], program: Sample["program"], wallSeconds: number): Sample {
   const none = { cpuSeconds: 0, peakMegabytes: 0 };
-  return {
+  const byRole = {
     cli: none,
     "language host": none,
-    program: { cpuSeconds: 1, peakMegabytes: programMegabytes },
-    "provider host": { cpuSeconds: 1, peakMegabytes: hostMegabytes },
+    program: { cpuSeconds: 1, peakMegabytes: 10 * wallSeconds },
+    "provider host": none,
     "kubernetes plugin": none,
     other: none,
   };
-}
-
-function step(wallSeconds: number): Step {
-  const requests = { buckets: 30, other: 10 };
-  const byRole = usage(100, 10 * wallSeconds);
+  const counts = { rpcs: {}, requests: { secrets: 30, other: 10 }, stateBytes: 30_000 };
   return {
+    ...counts,
+    scenario,
+    program,
+    command: "up",
+    n: 10,
     wallSeconds,
-    cpuSeconds: 2 * wallSeconds,
+    cpuSeconds: 1,
     byRole,
     startedAt: 0,
-    rpcs: {},
-    requests,
-    stateBytes: 30_000,
-  };
-}
-
-function sample(variant: Variant, command: Command, ours: number): Sample {
-  return {
-    n: 10,
-    variant,
-    command,
-    ours: step(ours),
-    baseline: step(9),
-    bare: { upSeconds: 1, destroySeconds: 3 },
   };
 }
 
 describe("the benchmark table", () => {
   const rows = tableOf([
-    ...[11, 30, 12].map((seconds) => sample("precompiled", "up", seconds)),
-    sample("precompiled", "preview", 18),
-    sample("ts-node", "destroy", 18),
+    ...[10, 30, 9].map((seconds) => sample("plain", "app-buckets", seconds)),
+    sample("plain", "claims", 30),
+    sample("plain", "floor", 4),
+    sample("checkpoints", "app-buckets", 10),
+    sample("checkpoints", "claims", 30),
+    sample("large", "app-buckets", 121),
   ]).split("\n");
 
-  it("has median seconds beside each ratio, with the bare RPCs added to the baseline", () => {
+  it("has the medians, their ratio and a verdict on each target", () => {
     assert.deepEqual(
-      rows.filter((row) => row.includes(": seconds")),
+      rows.filter((row) => /[≥≤]/.test(row)),
       [
-        "| 10 | precompiled | up: seconds | 12.0 | 10.0 | 1.20 |",
-        "| 10 | precompiled | preview: seconds | 18.0 | 9.0 | 2.00 |",
-        "| 10 | ts-node | destroy: seconds | 18.0 | 12.0 | 1.50 |",
+        "| 10 | `up`, seconds | 10.0 | 30.0 | 4.0 | 3.00 | ≥ 2.5: met |",
+        "| 10 | `up` with checkpoints, seconds | 10.0 | 30.0 | – | 3.00 | ≥ 3.5: **missed** |",
+        "| 10 | Program memory in `up`, MB | 1210 | – | – | – | ≤ 1200: **missed** |",
       ],
     );
   });
 
-  it("reports memory in total and requests per claim", () => {
+  it("reports requests and state per bucket", () => {
     assert.deepEqual(
-      rows.filter((row) => /program memory|API/.test(row)),
-      [
-        "| 10 | precompiled | up: program memory, MB | 120.0 | 90.0 | 1.33 |",
-        "| 10 | precompiled | up: API requests per claim | 4.0 | 4.0 | 1.00 |",
-      ],
+      rows.filter((row) => row.includes("per bucket")).map((row) => row.split(" | ")[2]),
+      ["4.0", "3.0"],
     );
-  });
-});
-
-describe("the shape of a claim", () => {
-  it("is what a second claim adds, by kind", () => {
-    const resource = (type: string, id?: string) => ({
-      urn: type,
-      type,
-      ...(id === undefined ? {} : { id }),
-    });
-    const one = [
-      resource("cosi:objectstorage:BucketClaim"),
-      resource("kubernetes:objectstorage.k8s.io/v1alpha1:BucketClaim", "a"),
-      resource("pulumi-nodejs:dynamic/cosi/kubernetes:Secret", "b"),
-      resource("pulumi-nodejs:dynamic/cosi:Bucket", "c"),
-    ];
-    assert.deepEqual(shapeOf(one, [...one, ...one]), {
-      components: 1,
-      customResources: 1,
-      secrets: 1,
-      dynamic: 1,
-    });
   });
 });
 

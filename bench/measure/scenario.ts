@@ -1,0 +1,44 @@
+import { programNames, type ProgramName } from "../programs";
+import { createStack, withoutCheckpoints } from "./stack";
+import { runStep, type Command, type Parts, type Step } from "./step";
+
+interface Scenario {
+  readonly programs: readonly ProgramName[];
+  readonly commands: readonly Command[];
+  readonly variables: Readonly<Record<string, string>>;
+}
+
+export const scenarios = {
+  plain: { programs: programNames, commands: ["up", "preview"], variables: withoutCheckpoints },
+  // A preview writes no checkpoints.
+  checkpoints: { programs: programNames, commands: ["up"], variables: {} },
+  large: { programs: ["app-buckets", "floor"], commands: ["up"], variables: withoutCheckpoints },
+} as const satisfies Record<string, Scenario>;
+
+export type ScenarioName = keyof typeof scenarios;
+
+/** One command of one program. */
+export interface Sample extends Step {
+  readonly scenario: ScenarioName;
+  readonly program: ProgramName;
+  readonly command: Command;
+  readonly n: number;
+}
+
+/** Runs the programs one after the other on the same servers, each in a new stack of `n` buckets. */
+export async function measureScenario(parts: Parts, scenario: ScenarioName, n: number): Promise<Sample[]> {
+  const { programs, commands, variables } = scenarios[scenario];
+  const samples: Sample[] = [];
+  for (const program of programs) {
+    const stack = await createStack(program, parts);
+    try {
+      for (const command of commands) {
+        const step = await runStep(stack, parts, command, { ...variables, BENCH_SIZE: String(n) });
+        samples.push({ ...step, scenario, program, command, n });
+      }
+    } finally {
+      await stack.remove();
+    }
+  }
+  return samples;
+}

@@ -1,0 +1,21 @@
+/** N components, each with a chain of three dynamic resources that do nothing: what Pulumi itself costs. */
+import * as pulumi from "@pulumi/pulumi";
+
+/** Given as text, like the package's providers, because serializing a closure would raise the floor. */
+const provider = `exports.handler = () => ({
+  diff: async () => ({ changes: false }),
+  create: async () => ({ id: "nothing", outs: {} }),
+});`;
+
+class Nothing extends pulumi.CustomResource {
+  constructor(name: string, parent: pulumi.Resource, after?: Nothing) {
+    super("pulumi-nodejs:dynamic:Resource", name, { __provider: provider, after: after?.id }, { parent });
+  }
+}
+
+for (let index = 1; index <= Number(process.env["BENCH_SIZE"]); index += 1) {
+  const parent = new pulumi.ComponentResource("bench:index:Floor", `floor-${index}`);
+  const bucket = new Nothing(`bucket-${index}`, parent);
+  const access = new Nothing(`access-${index}`, parent, bucket);
+  new Nothing(`secret-${index}`, parent, access);
+}
