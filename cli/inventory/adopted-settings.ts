@@ -79,7 +79,7 @@ function problemOf(
 }
 
 /** The parts of a bucket's configuration that have no setting. */
-async function otherConfiguration({ s3, Bucket }: OpenBucket): Promise<string[]> {
+async function otherConfiguration({ s3, backend, Bucket }: OpenBucket): Promise<string[]> {
   const probes: Record<string, () => Promise<unknown>> = {
     replication: async () =>
       (await s3.send(new sdk.GetBucketReplicationCommand({ Bucket }))).ReplicationConfiguration?.Rules
@@ -90,6 +90,7 @@ async function otherConfiguration({ s3, Bucket }: OpenBucket): Promise<string[]>
       return lists.some((list) => list?.length) || all.EventBridgeConfiguration;
     },
     "website hosting": async () => {
+      if (backend.unsupported.website === undefined) return false;
       const website = await s3.send(new sdk.GetBucketWebsiteCommand({ Bucket }));
       return website.IndexDocument ?? website.RedirectAllRequestsTo;
     },

@@ -1,4 +1,8 @@
-import { anonymousGrants, type AnonymousGrant } from "../../policy/resources/anonymous-access";
+import {
+  anonymousGrants,
+  publishingPaths,
+  type AnonymousGrant,
+} from "../../policy/resources/anonymous-access";
 import type { AnonymousRight } from "../../policy/resources/bucket-policy";
 import { parentPath, valueAt, type Properties } from "../../policy/resources/properties";
 import type { Fields } from "../../provider/models/descriptor";
@@ -38,7 +42,12 @@ export function moreAnonymousAccess(
     return !isAmbiguous || sameValue(old, given);
   });
   const [oldRights, rights] = [rightsBy(previous), rightsBy(next.grants)];
-  const isMore = rights.some((right) => !oldRights.includes(right));
+  // These settings publish every object, and an earlier policy may have published only some.
+  const publishing = publishingPaths(resourceTypes.get(type)?.fields ?? {});
+  const publishes = (grants: readonly AnonymousGrant[]) =>
+    grants.some(({ field }) => publishing.includes(field));
+  const isMore =
+    rights.some((right) => !oldRights.includes(right)) || (publishes(next.grants) && !publishes(previous));
   if (!isMore && next.hidden.length === 0) return undefined;
   const what = isMore
     ? `anyone can ${rights.join(" and ")} without credentials (${next.grants.map(describeGrant).join(", ")})`
@@ -74,7 +83,7 @@ function isResent(before: PlannedState | undefined, after: PlannedState | undefi
 
 /** `settings.policy` overrides the policy in the parameters. */
 function effective(properties: Properties): Properties {
-  return valueAt(properties, "settings.policy") === undefined
+  return (valueAt(properties, "settings.policy") ?? valueAt(properties, "settings.publicRead")) === undefined
     ? properties
     : { ...properties, parameters: {} };
 }
@@ -99,7 +108,9 @@ function describeGrant({ field, value }: AnonymousGrant): string {
 
 function hiddenIn(fields: Fields, properties: Properties): string[] {
   const { anonymousMode = [], bucketPolicy = [] } = fields;
-  const modes = anonymousMode.filter((path) => isHidden(valueAt(properties, path)));
+  const modes = [...anonymousMode, ...publishingPaths(fields)].filter((path) =>
+    isHidden(valueAt(properties, path)),
+  );
   const policies = bucketPolicy.flatMap((path) => {
     if (isHidden(valueAt(properties, path))) return [path];
     // A secret map may contain a policy. Unknown parameters are normal in a first preview and are not reported.

@@ -74,12 +74,12 @@ export function settingsFindings(steps: readonly PlannedStep[]): Finding[] {
     const object = dataId({ before: owner, name: step.name });
     return riskySettings.flatMap(({ key, category, what, isRisky }): Finding[] => {
       const path = `settings.${key}`;
-      const declared = hiddenOrValue(after?.inputs, path);
+      const declared = declaredValue(after?.inputs, key);
       // Only an update removes a setting, and only one that no other resource declares.
       const isRemoved =
         op === "update" &&
         mayHaveWritten(before, key) &&
-        users.after.every((other) => hiddenOrValue(other.after?.inputs, path) === undefined);
+        users.after.every((other) => declaredValue(other.after?.inputs, key) === undefined);
       if (declared === undefined && !isRemoved) return [];
       const previous = storedValue(key, earlier.map(knownProperties), isAdopted);
       const next = declared ?? (key === "emptyOnDelete" ? parameterValue(key, after?.inputs) : undefined);
@@ -100,6 +100,12 @@ export function settingsFindings(steps: readonly PlannedStep[]): Finding[] {
   });
 }
 
+/** `publicRead` also replaces the policy. Its own statement is reported as anonymous access. */
+function declaredValue(properties: unknown, key: keyof Settings): unknown {
+  const hasPolicy = key === "policy" && hiddenOrValue(properties, "settings.publicRead") !== undefined;
+  return hiddenOrValue(properties, `settings.${key}`) ?? (hasPolicy ? "" : undefined);
+}
+
 function reasonFor(path: string, previous: unknown, next: unknown): string {
   if (containsHidden(next) || (previous !== unseen && containsHidden(previous)))
     return `the preview does not show ${path}`;
@@ -116,9 +122,7 @@ function mayAdopt({ existingBucketId, nameAsId, nameComputed }: Properties): boo
 function mayHaveWritten(state: PlannedState | undefined, key: keyof Settings): boolean {
   const properties = state === undefined ? {} : knownProperties(state);
   const written = properties["__managedSettings"];
-  return Array.isArray(written)
-    ? written.includes(key)
-    : hiddenOrValue(properties, `settings.${key}`) !== undefined;
+  return Array.isArray(written) ? written.includes(key) : declaredValue(properties, key) !== undefined;
 }
 
 /** The value in the store, according to the states of the bucket's resources. */
@@ -126,9 +130,7 @@ function storedValue(key: keyof Settings, states: readonly Properties[], isAdopt
   // After a failed update, the state has the new settings, and the store may have any.
   if (states.some((state) => state["__managedSettings"] !== undefined || state["bucketMissing"] === true))
     return unseen;
-  const declared = states
-    .map((state) => hiddenOrValue(state, `settings.${key}`))
-    .find((value) => value !== undefined);
+  const declared = states.map((state) => declaredValue(state, key)).find((value) => value !== undefined);
   if (declared !== undefined) return declared;
   const creator = states.find(
     (state) => (state["existingBucketId"] ?? null) === null && state["adopted"] !== true,

@@ -1,6 +1,6 @@
 import { readBucketPolicy, type AnonymousRight } from "./bucket-policy";
 import type { InspectedResource } from "./inspected-resource";
-import { presentPaths, read, textAt, type Reading } from "./properties";
+import { isGiven, presentPaths, read, textAt, valueAt, type Properties, type Reading } from "./properties";
 
 /** A field that grants anonymous access. */
 export interface AnonymousGrant {
@@ -33,7 +33,19 @@ export function anonymousGrants({
   return [
     ...modes.flatMap((path) => modeGrant(path, textAt(properties, path))),
     ...policies.flatMap((path) => policyGrant(path, read(properties, path))),
+    ...publishingPaths(fields).flatMap((path) => publishingGrant(path, properties)),
   ];
+}
+
+/** The settings that let anyone read a bucket. */
+export function publishingPaths({ settings = [] }: InspectedResource["fields"]): string[] {
+  return settings.flatMap((path) => [`${path}.publicRead`, `${path}.website`]);
+}
+
+/** An unknown value counts as set. */
+function publishingGrant(field: string, properties: Properties): AnonymousGrant[] {
+  if (!isGiven(properties, field) || valueAt(properties, field) === false) return [];
+  return [{ field, value: "set", rights: ["read"], isAmbiguous: false }];
 }
 
 function modeGrant(field: string, mode: string | undefined): AnonymousGrant[] {

@@ -46,6 +46,7 @@ export const noAnonymousWrite = resourcePolicy<NoAnonymousWriteConfig>({
 });
 
 function remedy(field: string, anonymousRead: NoAnonymousWriteConfig["anonymousRead"]): string {
+  if (/\.(publicRead|website)$/.test(field)) return `Use a BucketAccess instead of ${field}`;
   if (/policy$/i.test(field)) return "Use explicit principals in a valid policy without duplicate keys";
   return `Set ${field} to "private"${anonymousRead === "allow" ? ' or "ro"' : ""}`;
 }

@@ -722,6 +722,29 @@ describe("bucket settings in production", () => {
   });
 });
 
+describe("settings that publish a bucket", () => {
+  const denied = (settings: object): Given => ({
+    type: bucket,
+    props: { settings },
+    config: { anonymousRead: "deny" },
+  });
+  verdicts(noAnonymousWrite, {
+    refused: {
+      publicRead: [denied({ publicRead: true }), /instead of settings\.publicRead/],
+      "an unknown publicRead": [denied({ publicRead: unknownText })],
+      website: [
+        denied({ website: { indexDocument: "index.html" } }),
+        /settings\.website is set, which lets anyone read/,
+      ],
+    },
+    passed: {
+      "publicRead: false": denied({ publicRead: false }),
+      "allowed reads": { type: bucket, props: { settings: { publicRead: true } } },
+    },
+    notAbout: {},
+  });
+});
+
 describe("public policies in settings and in controller mode", () => {
   const policy = JSON.stringify({ Statement: [{ Effect: "Allow", Principal: "*", Action: "s3:PutObject" }] });
   verdicts(noAnonymousWrite, {

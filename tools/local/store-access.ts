@@ -31,6 +31,8 @@ export interface LocalStore extends Store {
   readonly backend: "iam" | "minio" | "garage" | "ceph";
   /** Garage only. It has no S3 administrator: the store's access key starts without permissions. */
   readonly admin?: AdminAccess;
+  /** Garage only. Serves the website of the bucket that the Host header names. */
+  readonly websiteEndpoint?: string;
   /** Every user can create keys for itself, regardless of its policy. */
   readonly selfServiceKeys?: boolean;
 }

@@ -1,19 +1,34 @@
 import { BucketSettings } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { billionthsOf } from "../../util/quantity";
+import { isRecord, tryParseJson } from "../../util/values";
 import type { SettingField, WireSettings } from "./fields";
 import type { Settings } from "./settings";
 
 /** Converts validated settings to the extension's message. */
 export function toWire(settings: Settings, bucketId: string): WireSettings {
-  const { quota, lifecycleRules, policy, objectLock, versioning } = settings;
+  const { quota, lifecycleRules, objectLock, versioning } = settings;
   return BucketSettings.fromPartial({
     ...settings,
     versioning: versioning ?? Boolean(objectLock),
     lifecycleRules: (lifecycleRules ?? []).map((rule) => ({ ...rule, disabled: rule.enabled === false })),
     maxSize: bytesOf(quota?.maxSize ?? "0"),
     maxObjects: quota?.maxObjects ?? 0,
-    policy: (policy ?? "").replaceAll("${bucket}", () => JSON.stringify(bucketId).slice(1, -1)),
+    policy: policyOf(settings).replaceAll("${bucket}", () => JSON.stringify(bucketId).slice(1, -1)),
   });
+}
+
+/** The policy with the statement of `publicRead`. */
+function policyOf({ policy, publicRead }: Pick<Settings, "policy" | "publicRead">): string {
+  if (publicRead !== true) return policy ?? "";
+  const given = tryParseJson(policy ?? "");
+  const document = isRecord(given) ? given : { Version: "2012-10-17", Statement: [] };
+  const statement = {
+    Effect: "Allow",
+    Principal: "*",
+    Action: "s3:GetObject",
+    Resource: "arn:aws:s3:::${bucket}/*",
+  };
+  return JSON.stringify({ ...document, Statement: [document["Statement"], statement].flat() });
 }
 
 /** The bytes of a Kubernetes quantity, or 0 if it is invalid. */
@@ -46,12 +61,14 @@ export function withStoredValue(settings: Settings, field: SettingField, stored:
       return withMember(settings, field, stored.corsRules.map(withoutDefaults));
     case "objectLock":
     case "encryption":
+    case "website":
       return withMember(settings, field, stored[field] && withoutDefaults(stored[field]));
     case "versioning":
     case "emptyOnDelete":
     case "tags":
-    case "policy":
       return withMember(settings, field, stored[field]);
+    case "policy":
+      return withMember(withMember(settings, "publicRead", undefined), field, stored[field]);
   }
 }
 

@@ -7,6 +7,7 @@ export function declaredFields(settings: Settings | undefined): SettingField[] {
     ...settings,
     ...settings?.quota,
     versioning: settings?.versioning ?? settings?.objectLock,
+    policy: settings?.policy ?? settings?.publicRead,
   };
   return settingFields.filter((field) => (values[field] ?? null) !== null);
 }

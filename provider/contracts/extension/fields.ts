@@ -11,6 +11,7 @@ export const settingFields = [
   "encryption",
   "lifecycleRules",
   "corsRules",
+  "website",
   "maxSize",
   "maxObjects",
   "tags",

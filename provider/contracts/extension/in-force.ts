@@ -15,13 +15,17 @@ const lastingParameters = ["bucketLifecycle", "bucketPolicy"];
 export function settingsInForce(settings: unknown, parameters: unknown): LastingSetting[] {
   const declared = isRecord(settings) ? settings : {};
   const values = { ...declared, ...(isRecord(declared["quota"]) && declared["quota"]) };
-  const overridden = { bucketLifecycle: declared["lifecycleRules"], bucketPolicy: declared["policy"] };
+  const overridden = {
+    bucketLifecycle: declared["lifecycleRules"],
+    bucketPolicy: declared["policy"] ?? declared["publicRead"],
+  };
   const sent = Object.entries(isRecord(parameters) ? parameters : {});
   return [
     // `emptyOnDelete` has no effect for a later resource.
     ...settingFields
       .filter((field) => field !== "emptyOnDelete" && hasEffect(field, Reflect.get(values, field)))
       .map((field) => ({ field, path: `settings.${field.startsWith("max") ? "quota." : ""}${field}` })),
+    ...(declared["publicRead"] ? [{ field: "policy", path: "settings.publicRead" }] : []),
     ...sent
       .filter(([key, value]) => lastingParameters.includes(key) && value !== "")
       .filter(([key]) => Reflect.get(overridden, key) === undefined)
@@ -39,13 +43,16 @@ export function describeRelease(lasting: readonly LastingSetting[]): { stays: st
     ],
     has("policy", "bucketPolicy") && ["its policy keeps applying, including any public access", 'policy: ""'],
   ].filter((effect) => effect !== false);
-  const consequences = effects.map(([text]) => text).join(" and ");
+  const texts = [...effects.map(([text]) => text), ...(has("website") ? ["its website stays public"] : [])];
   const examples = effects.map(([, example]) => example).join(", ");
+  const emptying = `settings: { ${examples} }`;
   return {
-    stays: `keeps ${lasting.map(({ path }) => path).join(", ")}${consequences && `: ${consequences}`}`,
+    stays: `keeps ${lasting.map(({ path }) => path).join(", ")}${texts.length > 0 ? `: ${texts.join(" and ")}` : ""}`,
     remedy:
       "To remove a setting, change it in the store, or declare the bucket with existingBucketId and " +
-      (examples === "" ? "an empty value for the setting" : `settings: { ${examples} }`),
+      (examples === "" || has("website")
+        ? "the setting, then remove the setting from the program"
+        : emptying),
   };
 }
 

@@ -17,6 +17,13 @@ export interface BucketSettings {
   tags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /** A bucket policy in JSON. `${bucket}` stands for the bucket's id. */
   policy?: pulumi.Input<string>;
+  /**
+   * Lets anyone read the objects, but not list them. It adds a statement to `policy`, so either value replaces the
+   * bucket's whole policy.
+   */
+  publicRead?: pulumi.Input<boolean>;
+  /** Serves the bucket at the store's website endpoint. On Garage, this lets anyone read the objects. */
+  website?: pulumi.Input<BucketWebsite>;
   /** Enables object lock and versioning permanently. Some stores allow this only for a new bucket. */
   objectLock?: pulumi.Input<ObjectLock>;
   /** The default server-side encryption of new objects. */
@@ -63,6 +70,14 @@ export interface CorsRule {
   exposeHeaders?: pulumi.Input<pulumi.Input<string>[]>;
   /** How long browsers may cache a preflight response. */
   maxAgeSeconds?: pulumi.Input<number>;
+}
+
+/** A static website. */
+export interface BucketWebsite {
+  /** The object that is served for a path that ends in a slash, such as `index.html`. */
+  indexDocument: pulumi.Input<string>;
+  /** The key of the object that is served for an error. @default the store's error page */
+  errorDocument?: pulumi.Input<string>;
 }
 
 /** The limits of a bucket. Each limit is managed separately. */

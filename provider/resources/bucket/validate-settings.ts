@@ -125,6 +125,15 @@ export function validateSettings(failures: CheckFailures, settings: Settings): v
   expect("tags", tags, (all) => Object.keys(all).length <= 45, "have at most 45 entries");
   expect("policy", policy, (text) => text === "" || isPolicy(text), 'be a JSON object with a "Statement"');
 
+  const { indexDocument, errorDocument } = settings.website ?? {};
+  expect(
+    "website.indexDocument",
+    indexDocument,
+    (name) => /^[^/]+$/.test(name),
+    "be a file name without a slash",
+  );
+  expect("website.errorDocument", errorDocument, (key) => key !== "", "not be empty");
+
   oneOf("objectLock.mode", objectLock?.mode, "GOVERNANCE", "COMPLIANCE");
   integer("objectLock.days", objectLock?.days, 1, 36_500);
   expect(

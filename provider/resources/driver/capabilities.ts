@@ -107,5 +107,9 @@ function describeUnsupported(
   if (missing.length === 0) return undefined;
   const reason =
     supported.length === 0 ? ", because it does not serve the pulumi-cosi extension" : " on this store";
-  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.`;
+  const alternative =
+    missing.includes("policy") && supported.includes("website")
+      ? " To publish the bucket, use website instead of publicRead."
+      : "";
+  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}`;
 }

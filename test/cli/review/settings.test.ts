@@ -56,6 +56,12 @@ const changes: readonly (readonly [title: string, previous: object, next: object
   ["a wider policy", policy(user, "public/*"), policy(user), "access-widening"],
   ["a removed denial", policy(user, "*", "Deny"), {}, "access-widening"],
   ["a secret policy", {}, { policy: "[secret]" }, "access-widening"],
+  ["publicRead", {}, { publicRead: true }, "access-widening"],
+  ["an unknown publicRead", { publicRead: false }, { publicRead: unknownText }, "access-widening"],
+  ["publicRead after a public prefix", policy("*", "public/*"), { publicRead: true }, "access-widening"],
+  ["a website", {}, { website: { indexDocument: "index.html" } }, "access-widening"],
+  ["another index document", { website: { indexDocument: "a" } }, { website: { indexDocument: "b" } }],
+  ["an ended publicRead", { publicRead: true }, { publicRead: false }],
   ["a narrower policy", policy("*"), policy("*", "public/*")],
 ];
 

@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { get, type IncomingMessage } from "node:http";
+import { text } from "node:stream/consumers";
 import { PutBucketLifecycleConfigurationCommand } from "@aws-sdk/client-s3";
 import { extensionClient } from "../../../provider/contracts/extension/client";
 import type { Settings } from "../../../provider/contracts/extension/settings";
@@ -69,6 +72,7 @@ const features: [string, Settings, StoreName[]][] = [
     },
     ["minio"],
   ],
+  ["website", { website: { indexDocument: "index.html" } }, ["minio", "ceph", "seaweedfs", "seaweedfs-4.18"]],
   ["maxSize", { quota: { maxSize: "1M" } }, ["seaweedfs-4.18"]],
   ["maxObjects", { quota: { maxObjects: 5 } }, ["minio", "seaweedfs", "seaweedfs-4.18"]],
   ["tags", { tags: { team: "web shop" } }, ["garage"]],
@@ -339,6 +343,49 @@ for (const storeName of STORE_NAMES) {
       });
     }
 
+    if (storeName === "garage") {
+      it("publishes a bucket as a website until the setting is removed, and rejects publicRead", async () => {
+        await assert.rejects(create({ publicRead: true }), errorWith("UnsupportedFeature", "use website"));
+        const published = await create({
+          website: { indexDocument: "index.html", errorDocument: "404.html" },
+        });
+        const s3 = s3Client(await server.grant(name, name));
+        for (const Key of ["index.html", "404.html"]) await s3.putObject({ Bucket: name, Key, Body: Key });
+        const page = async (path: string) => {
+          const request = get(`${store.websiteEndpoint ?? ""}${path}`, {
+            headers: { host: `${name}.localhost` },
+          });
+          const [response] = (await once(request, "response")) as [IncomingMessage];
+          return `${response.statusCode ?? 0} ${await text(response)}`;
+        };
+        assert.deepEqual([await page("/"), await page("/missing")], ["200 index.html", "404 404.html"]);
+        await update(published, undefined);
+        assert.match(await page("/"), /^404 (?!404.html)/);
+      });
+    } else {
+      it("lets anyone read with publicRead, but not list, write or read what the policy denies", async () => {
+        const denial = { ...publicRead, Effect: "Deny", Resource: "arn:aws:s3:::${bucket}/private/*" };
+        const settings = {
+          publicRead: true,
+          policy: JSON.stringify({ Version: "2012-10-17", Statement: [denial] }),
+        };
+        const published = await create(settings);
+        await assertNoDrift(published);
+        for (const Key of ["a", "private/a"])
+          await s3Client(store).putObject({ Bucket: name, Key, Body: Key });
+        const status = async (path: string, method = "GET") =>
+          (await fetch(`${store.endpoint}/${name}${path}`, { method })).status;
+        assert.deepEqual(
+          [await status("/a"), await status("/private/a"), await status("/"), await status("/b", "PUT")],
+          [200, 403, 403, 403],
+        );
+        await update(published, { publicRead: false });
+        assert.equal(await status("/a"), 403);
+        await update((await refresh(published)).state, { publicRead: true });
+        assert.equal(await status("/private/a"), 200);
+      });
+    }
+
     it("enables object lock permanently if the store supports it", async () => {
       const creating = create({ objectLock: { mode: "GOVERNANCE", days: 1 } });
       if (storeName === "garage")
@@ -491,6 +538,16 @@ for (const storeName of STORE_NAMES) {
       const { state, warnings } = await refresh(created);
       assert.match(warnings, /lifecycleRules changed in the store/);
       await assertNoDrift(await update(state, expiry(7)));
+    });
+
+    it("finds no drift in an address that MinIO rewrites as a network", async () => {
+      const Condition = { IpAddress: { "aws:SourceIp": "10.0.0.1" } };
+      await assertNoDrift(
+        await create({
+          policy: JSON.stringify({ Version: "2012-10-17", Statement: [{ ...publicRead, Condition }] }),
+        }),
+      );
+      assert.match((await s3Client(store).getBucketPolicy({ Bucket: name })).Policy ?? "", /10\.0\.0\.1\/32/);
     });
 
     it("only warns if the store fails during a refresh, and completes a failed update later", async () => {

@@ -53,6 +53,7 @@ describe("the settings of a Bucket", () => {
     "quota.maxObjects": { quota: { maxObjects: 1.5 } },
     tags: { tags: { "cosi-driver": "mine" } },
     policy: { policy: "{" },
+    "website.indexDocument": { website: { indexDocument: "a/index.html" } },
     objectLock: { objectLock: { days: 1 } },
     "versioning: false": { objectLock: {}, versioning: false },
     "encryption.kmsKeyId": { encryption: { algorithm: "AES256", kmsKeyId: "key" } },

@@ -12,8 +12,14 @@ const REGION = "garage";
 export const garage: StoreRecipe = {
   product: "Garage",
   backend: "garage",
-  ports: 3,
-  async start({ folder, ports: [s3Port = 0, rpcPort = 0, adminPort = 0], access, start, report }) {
+  ports: 4,
+  async start({
+    folder,
+    ports: [s3Port = 0, rpcPort = 0, adminPort = 0, webPort = 0],
+    access,
+    start,
+    report,
+  }) {
     const { path, version } = await provideTool("garage", { report });
     const admin = { endpoint: `http://127.0.0.1:${adminPort}`, token: randomBytes(24).toString("hex") };
     const config = join(folder, "garage.toml");
@@ -28,6 +34,9 @@ export const garage: StoreRecipe = {
       `[s3_api]`,
       `s3_region = "${REGION}"`,
       `api_bind_addr = "127.0.0.1:${s3Port}"`,
+      `[s3_web]`,
+      `bind_addr = "127.0.0.1:${webPort}"`,
+      `root_domain = ".localhost"`,
       `[admin]`,
       `api_bind_addr = "127.0.0.1:${adminPort}"`,
       `admin_token = "${admin.token}"`,
@@ -49,7 +58,14 @@ export const garage: StoreRecipe = {
     const { accessKeyId, secretAccessKey } = await garageCall<StoreAccess>(admin, "CreateKey", {
       name: "admin",
     });
-    return { version, admin, region: REGION, accessKeyId, secretAccessKey };
+    return {
+      version,
+      admin,
+      websiteEndpoint: `http://127.0.0.1:${webPort}`,
+      region: REGION,
+      accessKeyId,
+      secretAccessKey,
+    };
   },
 };
 

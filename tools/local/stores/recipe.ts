@@ -20,5 +20,7 @@ export interface StoreRecipe extends Pick<LocalStore, "product" | "backend"> {
   readonly ports: number;
   start(
     site: StoreSite,
-  ): Promise<Pick<LocalStore, "version" | "admin" | "selfServiceKeys"> & Partial<StoreAccess>>;
+  ): Promise<
+    Pick<LocalStore, "version" | "admin" | "selfServiceKeys" | "websiteEndpoint"> & Partial<StoreAccess>
+  >;
 }

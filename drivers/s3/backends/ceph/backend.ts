@@ -30,6 +30,7 @@ export function cephBackend({ driver, store }: BackendContext, api: AdminApi): B
     listing: cephListing(api),
     unsupported: {
       owner: "bucket owners are not supported on Ceph",
+      website: "websites are not supported on Ceph",
       encryption: "bucket encryption is not supported on Ceph",
     },
     async getQuota(bucket) {

@@ -21,7 +21,9 @@ export function iamBackend({ driver, config, store, lock, recent }: BackendConte
     owners: new IamOwners(users, lock, policyPartition(config)),
     unsupported: {
       maxObjects: "the S3 and IAM APIs have no object quota",
-      ...(isAmazon && { maxSize: "Amazon S3 has no quotas" }),
+      ...(isAmazon
+        ? { maxSize: "Amazon S3 has no quotas" }
+        : { website: "websites are supported only on Amazon S3 and Garage" }),
     },
     probeUnsupported: async () =>
       !isAmazon && (await quotas.isOldSeaweedfs())

@@ -35,6 +35,7 @@ export function minioBackend({ driver, store }: BackendContext, api: AdminApi): 
       owner: "bucket owners are not supported on MinIO",
       maxObjects: "MinIO has no object quota",
       policyForKeys: "MinIO applies a bucket policy only to anonymous requests, not to keys",
+      website: "MinIO has no website hosting",
       corsRules: "MinIO configures CORS only for the whole server",
       abortIncompleteMultipartUploadDays: "MinIO ignores this lifecycle action",
     },

@@ -133,6 +133,28 @@ export const ACCESSORS: { readonly [Field in SettingField]: Accessor<StoreSettin
     },
   },
 
+  website: {
+    async read({ s3, Bucket }) {
+      const reply = await unlessUnset(s3.send(new sdk.GetBucketWebsiteCommand({ Bucket })));
+      if ((reply?.IndexDocument ?? reply?.RedirectAllRequestsTo) === undefined) return undefined;
+      return {
+        indexDocument: reply?.IndexDocument?.Suffix ?? "",
+        errorDocument: reply?.ErrorDocument?.Key ?? "",
+      };
+    },
+    async write({ s3, Bucket }, { website }) {
+      if (website === undefined) return s3.send(new sdk.DeleteBucketWebsiteCommand({ Bucket }));
+      const reply = await unlessUnset(s3.send(new sdk.GetBucketWebsiteCommand({ Bucket })));
+      const WebsiteConfiguration = {
+        IndexDocument: { Suffix: website.indexDocument },
+        ErrorDocument: website.errorDocument === "" ? undefined : { Key: website.errorDocument },
+        // The setting has no redirects, so they stay as they are.
+        RoutingRules: reply?.RoutingRules?.length ? reply.RoutingRules : undefined,
+      };
+      return s3.send(new sdk.PutBucketWebsiteCommand({ Bucket, WebsiteConfiguration }));
+    },
+  },
+
   maxSize: {
     read: async ({ backend, Bucket }) => toLimit((await backend.getQuota(Bucket)).maxSize),
     write: ({ backend, Bucket }, { maxSize }) =>

@@ -93,8 +93,8 @@ async function replace(
         await restore(bucket, field, previous, "the store rejected the value");
       throw error;
     }
-    // A removed setting can fall back to a default.
-    if (value[field] === undefined) break;
+    // These fall back to a default when they are removed.
+    if (value[field] === undefined && (field === "encryption" || field === "emptyOnDelete")) break;
     const stored = await readBack(bucket, field, value, written);
     written.push(value);
     if (isSame(field, value, stored)) continue;
