@@ -1,16 +1,22 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { describeApi } from "./api/describe-api";
-import { breakingChanges, parseReport } from "./api/report";
+import { breakingChanges, parseReport, type Report } from "./api/report";
 import { Checkout } from "./support/checkout";
 import { Fixtures } from "./support/fixtures";
 
 describe("the public API", function () {
   this.timeout(180_000);
+  let current: Report;
+  before(() => {
+    const providers = new Set(Fixtures.all().flatMap((fixtures) => fixtures.providers()));
+    current = describeApi(Checkout.current, [...providers]);
+  });
+
   for (const fixtures of Fixtures.all()) {
     it(`has no breaking change since release ${fixtures.version}`, () => {
       const released = parseReport(fs.readFileSync(fixtures.apiReport, "utf8"));
-      assert.deepEqual(breakingChanges(released, describeApi(Checkout.current, fixtures.providers())), []);
+      assert.deepEqual(breakingChanges(released, current), []);
     });
   }
 });

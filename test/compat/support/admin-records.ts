@@ -54,8 +54,18 @@ export function cephRecords(store: LocalStore): StoreRecords {
     },
     quota: {
       read: async (bucket) => JSON.stringify((await bucketInfo(bucket)).bucket_quota),
-      write: async (bucket, quota) =>
-        call("PUT", "bucket", { quota: "", bucket, uid: (await bucketInfo(bucket)).owner }, quota),
+      async write(bucket, quota) {
+        const limits = JSON.parse(quota) as { enabled: boolean; max_size_kb: number; max_objects: number };
+        if (!limits.enabled) return;
+        await call("PUT", "bucket", {
+          quota: "",
+          bucket,
+          uid: (await bucketInfo(bucket)).owner,
+          enabled: "true",
+          "max-size-kb": String(limits.max_size_kb),
+          "max-objects": String(limits.max_objects),
+        });
+      },
     },
   };
 }

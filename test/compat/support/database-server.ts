@@ -10,11 +10,16 @@ export class DatabaseServer {
   private constructor(
     readonly server: LocalPostgres,
     private readonly contents: PostgresContents,
+    /** The texts that differ for each server and that a state can contain. */
+    readonly identity: Readonly<Record<string, string>>,
   ) {}
 
   static async start(): Promise<DatabaseServer> {
     const server = await startLocalPostgres({ settings: { log_statement: "ddl", log_line_prefix: "[%d] " } });
-    return new DatabaseServer(server, await PostgresContents.of(server));
+    const sql = "SELECT system_identifier::text AS id FROM pg_control_system()";
+    const [{ id }] = (await query(server, sql)) as [{ id: string }];
+    const identity = { databaseAddress: `${server.host}:${server.port}`, databaseId: id };
+    return new DatabaseServer(server, await PostgresContents.of(server), identity);
   }
 
   /** Configures `deployment-driver-postgres`. The client address is fixed because states and Secrets store it. */

@@ -18,7 +18,9 @@ export interface StackFixture extends StackSnapshot {
 /** The stacks that have nothing left to do. Older releases lack some of them. */
 const settledStacks = ["complete", "controller", "minio", "garage", "ceph"] as const;
 
-interface Contents extends Record<(typeof settledStacks)[number] | "interrupted" | "plugin", StackFixture> {
+export type StackName = (typeof settledStacks)[number] | "interrupted" | "plugin";
+
+interface Contents extends Record<StackName, StackFixture> {
   readonly drivers: { readonly store: StoreSnapshot; readonly databases: DatabaseSnapshot };
 }
 
@@ -34,9 +36,13 @@ export class Fixtures {
     this.apiReport = path.join(this.folder, "api.tsv");
   }
 
+  /** Oldest first. */
   static all(): Fixtures[] {
     const folders = fs.readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-    return folders.map(({ name }) => new Fixtures(name));
+    const versions = folders
+      .map(({ name }) => name)
+      .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+    return versions.map((version) => new Fixtures(version));
   }
 
   read<Name extends keyof Contents>(name: Name): Contents[Name] {

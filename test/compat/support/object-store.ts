@@ -94,14 +94,6 @@ export class ObjectStore {
     };
   }
 
-  /** Rewrites a recorded state as if the release had run against this server. */
-  relocate<T>(state: T, { identity: recorded = {} }: StoreSnapshot): T {
-    const current = new Map(Object.entries(recorded).map(([key, text]) => [text, this.identity[key] ?? ""]));
-    if (current.size === 0) return state;
-    const pattern = new RegExp([...current.keys()].join("|"), "g");
-    return JSON.parse(JSON.stringify(state).replace(pattern, (text) => current.get(text) ?? text)) as T;
-  }
-
   async capture(): Promise<StoreSnapshot> {
     const snapshot: Required<StoreSnapshot> = {
       name: this.name,

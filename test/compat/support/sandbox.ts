@@ -23,6 +23,7 @@ export interface StackSnapshot {
   readonly cluster: ClusterSnapshot;
   readonly store: StoreSnapshot;
   readonly databases: DatabaseSnapshot;
+  readonly databaseIdentity?: Readonly<Record<string, string>>;
   readonly hasController?: boolean;
 }
 
@@ -86,9 +87,14 @@ export class Sandbox {
     return sandbox;
   }
 
-  /** The recorded state, with the address and administrator of this sandbox's store. */
-  stateOf(snapshot: StackSnapshot): State {
-    return this.store.relocate(snapshot.state, snapshot.store);
+  /** The recorded state, as if the release had run against this sandbox's servers. */
+  stateOf({ state, store, databaseIdentity }: StackSnapshot): State {
+    const own = { ...this.store.identity, ...this.databases.identity };
+    const recorded = Object.entries({ ...store.identity, ...databaseIdentity });
+    const current = new Map(recorded.map(([key, text]) => [text, own[key]]));
+    if (current.size === 0) return state;
+    const pattern = new RegExp([...current.keys()].join("|"), "g");
+    return JSON.parse(JSON.stringify(state).replace(pattern, (text) => current.get(text) ?? text)) as State;
   }
 
   /** Starts the stand-in for COSI's controller and Rook. The CRDs must exist. */
@@ -112,6 +118,7 @@ export class Sandbox {
       cluster: await this.cluster.capture(),
       store: await this.store.capture(),
       databases: await this.databases.capture(),
+      databaseIdentity: this.databases.identity,
       hasController: this.#stopController !== undefined,
     };
   }

@@ -58,7 +58,13 @@ export class FakeRookProvisioner {
     this.applied.set(bucketName, additionalConfig);
     const { hostname, port } = new URL(key.endpoint);
     return {
-      endpoint: { bucketHost: hostname, bucketPort: Number(port), bucketName, region: "", additionalConfig },
+      endpoint: {
+        bucketHost: hostname,
+        bucketPort: Number(port || 443),
+        bucketName,
+        region: "",
+        additionalConfig,
+      },
       additionalState: { cephUser, objectStoreName: parameters["objectStoreName"] ?? "" },
       accessKeyId: key.accessKeyId,
       secretAccessKey: key.secretAccessKey,

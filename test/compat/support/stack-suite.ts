@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+import { Checkout } from "./checkout";
+import { Fixtures, type StackName } from "./fixtures";
+import { Sandbox, type State } from "./sandbox";
+
+/** Every recorded stack. The quick ones run in `npm test`: each release's complete stack, and three of the newest. */
+export function recordedStacks(): { fixtures: Fixtures; name: StackName; isQuick: boolean }[] {
+  return Fixtures.all().flatMap((fixtures, index, all) =>
+    [...fixtures.settledStacks(), "interrupted" as const].map((name) => ({
+      fixtures,
+      name,
+      isQuick:
+        name === "complete" ||
+        (index === all.length - 1 && ["controller", "minio", "interrupted"].includes(name)),
+    })),
+  );
+}
+
+/** Runs the current build against a stack that a release recorded. */
+export function describeStack(fixtures: Fixtures, name: StackName): void {
+  describe(`the ${name} stack of release ${fixtures.version}`, function () {
+    this.timeout(300_000);
+    const fixture = fixtures.read(name);
+    const { expected } = fixture;
+    let sandbox: Sandbox;
+
+    let stop = () => Promise.resolve();
+
+    before(async function () {
+      sandbox = await skipIfUnavailable(this, name, Sandbox.restore(Checkout.current, fixture));
+      stop = () => sandbox.stop();
+    });
+    after(() => stop());
+
+    it(
+      name === "interrupted" ? "plans only the unfinished steps" : "has an empty preview [DATA-010]",
+      async () => {
+        assert.deepEqual(await sandbox.preview(), expected.preview);
+      },
+    );
+
+    it("refreshes without losing a stored value, exposing a secret or finding drift", async () => {
+      const objects = await sandbox.cluster.capture();
+      await sandbox.refresh();
+      const refreshed = new Set(storedValues(await sandbox.exportState()));
+      assert.deepEqual(
+        storedValues(sandbox.stateOf(fixture)).filter((value) => !refreshed.has(value)),
+        [],
+      );
+      assert.deepEqual(await sandbox.cluster.capture(), objects);
+      assert.deepEqual(await sandbox.preview(), expected.previewAfterRefresh);
+    });
+
+    it("is destroyed without an update, and retains exactly what the release retains", async () => {
+      await sandbox.importState(sandbox.stateOf(fixture));
+      await sandbox.stack.destroy();
+      assert.deepEqual(await sandbox.inventory(), expected.afterDestroy);
+      assert.deepEqual((await sandbox.stack.state()).resources, []);
+    });
+
+    if (name === "interrupted") {
+      it("is completed by an update, with no duplicate bucket and no orphaned key", async () => {
+        await sandbox.stop();
+        sandbox = await Sandbox.restore(Checkout.current, fixture);
+        await sandbox.stack.up();
+        assert.deepEqual(await sandbox.inventory(), expected.afterUp);
+        assert.deepEqual(await sandbox.preview(), []);
+      });
+    }
+  });
+}
+
+/** Lists the outputs of the package's resources as `path = value`. The path of a secret contains `plaintext`. */
+export function storedValues({ deployment }: State): string[] {
+  return deployment.resources
+    .filter(({ type }) => type.includes("cosi") && !type.startsWith("kubernetes:"))
+    .flatMap(({ urn, id = "", outputs }) => flatten(`${urn} ${id} `, outputs));
+}
+
+function flatten(path: string, value: unknown): string[] {
+  if (value === null || value === undefined) return [];
+  if (typeof value === "object") {
+    return Object.entries(value).flatMap(([key, inner]) => flatten(`${path}.${key}`, inner));
+  }
+  if (typeof value === "string" && path.endsWith(".plaintext"))
+    return flatten(`${path}()`, JSON.parse(value));
+  // Internal properties are JSON with the two kinds of quotes swapped.
+  if (typeof value === "string" && value.startsWith("{'")) {
+    return flatten(path, JSON.parse(value.replace(/["']/g, (quote) => (quote === '"' ? "'" : '"'))));
+  }
+  return [`${path} = ${JSON.stringify(value)}`];
+}
