@@ -31,6 +31,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
     "integration/stores/interruptions",
     // They run the Pulumi CLI or a package manager many times.
+    "compat/integration/other-stacks",
     ...within("cases/integration", "interrupt upgrade wrong-endpoint"),
     ...within(
       "integration",
@@ -41,8 +42,8 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
       "pulumi-environment resource-options review root-project soak story two-proposals",
     ),
     ...within("integration", "controller/program retention/late-retain retention/programs"),
-    ...within("integration/cosi-2020-02", "examples"),
-    ...within("integration/cosi-2020-07", "examples failures many resource-name"),
+    ...within("integration/cosi-2020-02", "examples program"),
+    ...within("integration/cosi-2020-07", "examples failures many program resource-name"),
     ...within("integration/deployment", "bare by-hand examples static"),
     "integration/driver-pod/example",
     ...within("integration/driver-config", "guarded-program rejected-create two-stores"),
