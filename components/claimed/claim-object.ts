@@ -16,6 +16,8 @@ export interface ClaimParts {
   /** Name of the driver whose COSI sidecar must not run. @default no check */
   readonly conflictingSidecar?: pulumi.Output<string>;
   readonly source: Source<unknown>;
+  /** Checks the name that the program chose for the bucket. */
+  readonly bucketGuard?: pulumi.Resource | undefined;
 }
 
 export interface ClaimObject {
@@ -40,7 +42,7 @@ export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
     fields: { spec },
     immutable: spec,
     exclusiveFields: parts.exclusiveFields ?? false,
-    dependsOn: [source.resource],
+    dependsOn: [source.resource, parts.bucketGuard],
   });
   const claim = { namespace, name: guard.name, uid: uidOf(object) };
   return { object, claim, namespace: object.metadata.namespace };

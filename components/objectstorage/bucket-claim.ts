@@ -42,6 +42,7 @@ import {
 } from "../kubernetes/validation";
 import type { Bucket } from "./bucket";
 import type { BucketClass } from "./bucket-class";
+import { bucketNaming, rejectSeveralNames } from "./bucket-naming";
 import { controlledClaim } from "./controller-mode";
 import { createScope } from "./installation";
 import { claimProtocols } from "./protocols";
@@ -101,6 +102,22 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs, ModeArgs, Co
    * @default no setting is managed
    */
   settings?: pulumi.Input<BucketSettings>;
+  /**
+   * Direct mode: the name of the new bucket and of its Bucket object, by the S3 naming rules. Changing it replaces the
+   * bucket and its accesses. After it is removed, the bucket keeps its name.
+   *
+   * A name that another Bucket in the cluster uses is rejected. `cosi-driver-s3` also rejects a bucket of another
+   * owner at the store. Other drivers may return that bucket, so prefer `bucketNamePrefix` with them.
+   *
+   * @default generated
+   */
+  bucketName?: pulumi.Input<string>;
+  /**
+   * Direct mode: names a new bucket `<prefix>-<claim UID>`. At most 26 characters. An existing bucket keeps its name.
+   *
+   * @default "bucket"
+   */
+  bucketNamePrefix?: pulumi.Input<string>;
   /**
    * Name format of the Bucket: `bucket-<claim UID>` (`v0.2.2`) or `<class name><claim UID>` (`v0.2.0`). An existing
    * Bucket keeps its name.
@@ -169,7 +186,8 @@ export class BucketClaim extends ComponentResource {
         "existingBucket",
         "existingBucketName",
       );
-      rejectWithSource(args, argument, ["deletionPolicy", "settings"]);
+      rejectWithSource(args, argument, ["deletionPolicy", "settings", "bucketName", "bucketNamePrefix"]);
+      rejectSeveralNames(args);
       requireSameMode(this.mode, argument, args.bucketClass ?? args.existingBucket);
       if (this.mode === "direct") rejectInMode("direct", args, ["adopt", "timeoutSeconds", "repairStatus"]);
     });
@@ -217,7 +235,9 @@ function directClaim(
     triggers: { namespace: args.namespace, name: args.name, protocols },
     adopt: (existingBucketId, rest) => new DriverBucket(name, { ...rest, existingBucketId }, { parent }),
   });
+  const { guard: bucketGuard, ...naming } = bucketNaming(scope, args);
   const claimObject = writeClaim(scope, {
+    bucketGuard,
     kind: bucketClaimKind,
     namespace,
     args,
@@ -239,6 +259,7 @@ function directClaim(
       resource: scope.resource,
       claim: claimObject.claim,
       bucketNameFormat: args.bucketNameFormat,
+      ...naming,
       ...select(args, ["protectData"]),
       ...("existing" in source
         ? { existingBucketName: source.object.name }

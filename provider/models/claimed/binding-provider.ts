@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { requireNameAvailable, getOwnedObject } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource, keepUid } from "../../kubernetes/identity";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
 import { BoundObject } from "../../lifecycle/bound-object";
@@ -23,6 +23,7 @@ import {
 import { bucketObjectDrift, deleteBucketObject, writeBucketObject } from "./bucket-object";
 import { requireNoForeignAccess } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
+import { requireNoOtherBucket, requireUnusedName } from "./named-bucket";
 import { clearReservation, requireBindable, reserveBucket } from "./static-binding";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
 
@@ -38,7 +39,11 @@ export interface BindingKind<Own> {
   /** Selects the additional inputs. */
   readonly own: (inputs: Own) => Own;
   readonly apiOf: (inputs: Own) => ClaimedApi;
-  /** Names the Bucket object of a new claim. */
+  /** The name that the program chose for the bucket, if the model has such an input. */
+  readonly requestedName?: (inputs: Own) => string | undefined;
+  /** A warning about the additional inputs of an existing claim. */
+  readonly warning?: (olds: Own, news: Own) => string | undefined;
+  /** Names the Bucket object of a new claim that has no requested name. */
   readonly bucketNameOf: (inputs: Own, claimUid: string, className: string) => string;
   /** Validates the additional inputs of a claim that has a class. */
   readonly validate?: (failures: CheckFailures, inputs: Own, className: string) => void;
@@ -64,7 +69,9 @@ export function bindingProvider<Own extends object>(
   async function requireUsable(client: KubernetesClient, inputs: Inputs, name: string): Promise<void> {
     const api = kind.apiOf(inputs);
     if (!isStatic(inputs)) {
-      await requireNameAvailable(ctx.identity, client, api.kinds.bucket, { name }, [inputs]);
+      const found = await requireNameAvailable(ctx.identity, client, api.kinds.bucket, { name }, [inputs]);
+      if (kind.requestedName?.(inputs) !== undefined)
+        await requireUnusedName(client, api, name, inputs, found);
     } else if (!bucketStatus(api, await requireBindable(ctx, client, api, name, inputs.claim)).ready) {
       throw new RejectedError(
         "BucketNotReady",
@@ -74,9 +81,11 @@ export function bindingProvider<Own extends object>(
     }
   }
 
-  /** OS1-031: a claim keeps the Bucket that its status names. */
+  /** OS1-031: a claim keeps the Bucket that its status names, unless the program names one. */
   function bucketNameFor(inputs: Inputs, claim: KubernetesObject): string {
     if (isStatic(inputs)) return inputs.existingBucketName;
+    const requested = kind.requestedName?.(inputs);
+    if (requested !== undefined) return requested;
     const recorded = claimStatus(kind.apiOf(inputs), claim).bucketName;
     return recorded === ""
       ? kind.bucketNameOf(inputs, inputs.claim.uid, inputs.bucketClass?.name ?? "")
@@ -111,6 +120,8 @@ export function bindingProvider<Own extends object>(
       ctx.records.ofBinding(olds.claim).protectData = protectData;
 
       warnIfClassChanged(ctx, kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
+      const warning = "claim" in olds ? kind.warning?.(olds, news) : undefined;
+      if (warning !== undefined) ctx.log.warn(kind.apiOf(news).kinds.claim.kind, pathOf(olds.claim), warning);
       if (isRecord(bucketClass) && !isUnknown(bucketClass.name)) {
         kind.validate?.(failures, news, bucketClass.name);
       }
@@ -129,6 +140,8 @@ export function bindingProvider<Own extends object>(
     diff(_id, olds, news) {
       const replaces = identityChanges<BindingInputs>(olds, news, ["claim", "existingBucketName"]);
       if (!sameValue(olds.bucketClass?.name, news.bucketClass?.name)) replaces.push("bucketClass");
+      const requested = kind.requestedName?.(news) ?? olds.bucketName;
+      if (requested !== olds.bucketName && !isUnknown(requested)) replaces.push("requestedBucketName");
       const isChanged = isRecreated(olds.claim, news.claim) || !sameValue(olds.owner, news.owner);
       return Promise.resolve(diffResult(olds, news, replaces, isChanged));
     },
@@ -141,7 +154,10 @@ export function bindingProvider<Own extends object>(
       const failure = (error: unknown) =>
         partialFailure(id, inputs, outputsOf({ ...outs, drift: ["not bound"] }), error);
       return bound.bind(found, {
-        validate: () => requireUsable(client, inputs, id),
+        async validate() {
+          if (kind.requestedName?.(inputs) !== undefined) await requireNoOtherBucket(client, api, found, id);
+          await requireUsable(client, inputs, id);
+        },
         async bind() {
           try {
             await bindStatic(ctx, client, api, outs);

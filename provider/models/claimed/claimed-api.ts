@@ -42,6 +42,8 @@ export interface ClaimedApi {
   };
   /** Terms for messages. */
   readonly terms: { readonly claim: string; readonly bucket: string };
+  /** The claim's input that names its bucket, if it has one. */
+  readonly nameInput?: string;
   /** Returns a warning if the driver's response does not match the Bucket object. */
   readonly bucketProblem?: (
     bucket: KubernetesObject,

@@ -19,7 +19,7 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
       policyInput: "deletionPolicy",
       existingId: `existing${kind}Id of a static ${kind}`,
       nameTaken:
-        `rename the ${kinds.claim.kind} to get a new ${terms.bucket}, or declare a static ${kind} with ` +
+        `${api.nameInput === undefined ? `rename the ${kinds.claim.kind}` : `set another ${api.nameInput}`} to get a new ${terms.bucket}, or declare a static ${kind} with ` +
         `existing${kind}Id and pass it to the ${kinds.claim.kind} as existing${kind}`,
     },
     crds,

@@ -17,6 +17,7 @@ export const api: ClaimedApi = {
     bucketName: "bucketName",
   },
   terms: { claim: "claim", bucket: "bucket" },
+  nameInput: "bucketName",
   bucketProblem: bucketInfoProblem,
   grantWarnings: (objects, bucketId) => [
     ...serviceAccountWarnings(objects),

@@ -3,10 +3,17 @@ import { hosted } from "../../pulumi/hosted";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { select } from "../../util/select";
+import { isUnknown } from "../../util/values";
 import { bindingProvider } from "../claimed/binding-provider";
 import type { BindingArgs, BindingInputs, BucketClassCopy, BucketFields } from "../claimed/binding-state";
 import { api } from "./api";
-import { bucketNameFormatProblem, bucketNameOf, type BucketNameFormat } from "./bucket-name";
+import {
+  bucketNameFormatProblem,
+  bucketNameOf,
+  prefixedBucketName,
+  type BucketNameFormat,
+} from "./bucket-name";
 
 /** Inputs of {@link ClaimBinding}: a class, or an existing Bucket object. */
 export interface ClaimBindingArgs extends BindingArgs {
@@ -18,7 +25,19 @@ export interface ClaimBindingArgs extends BindingArgs {
   existingBucketName?: pulumi.Input<string> | undefined;
   /** @default "v0.2.2" */
   bucketNameFormat?: pulumi.Input<BucketNameFormat> | undefined;
+  /** Takes precedence over the prefix and the format. A change replaces the binding. */
+  requestedBucketName?: pulumi.Input<string> | undefined;
+  /** Takes precedence over the format. */
+  bucketNamePrefix?: pulumi.Input<string> | undefined;
 }
+
+interface NamingInputs {
+  bucketNameFormat: BucketNameFormat;
+  requestedBucketName?: string;
+  bucketNamePrefix?: string;
+}
+
+const namingKeys = ["bucketNameFormat", "requestedBucketName", "bucketNamePrefix"] as const;
 
 /** Binds a BucketClaim to its Bucket object. */
 export class ClaimBinding extends DynamicResource {
@@ -47,12 +66,25 @@ export class ClaimBinding extends DynamicResource {
 export function createProvider(ctx: RunContext) {
   return hosted(
     ctx,
-    bindingProvider<{ bucketNameFormat: BucketNameFormat }>(ctx, {
+    bindingProvider<NamingInputs>(ctx, {
       resource: "ClaimBinding",
-      ownKeys: ["bucketNameFormat"],
-      own: ({ bucketNameFormat }) => ({ bucketNameFormat }),
+      ownKeys: namingKeys,
+      own: (inputs) => ({ ...select(inputs, namingKeys), bucketNameFormat: inputs.bucketNameFormat }),
       apiOf: () => api,
-      bucketNameOf: ({ bucketNameFormat }, uid, className) => bucketNameOf(bucketNameFormat, uid, className),
+      requestedName: ({ requestedBucketName }) => requestedBucketName,
+      bucketNameOf: ({ bucketNameFormat, bucketNamePrefix }, uid, className) =>
+        bucketNamePrefix === undefined
+          ? bucketNameOf(bucketNameFormat, uid, className)
+          : prefixedBucketName(bucketNamePrefix, uid),
+      warning(olds, { requestedBucketName, bucketNamePrefix }) {
+        if (isUnknown(requestedBucketName)) {
+          return "bucketName is not known yet. If it changes, the bucket and its accesses are replaced. This preview does not show that.";
+        }
+        const isNewPrefix = bucketNamePrefix !== undefined && bucketNamePrefix !== olds.bucketNamePrefix;
+        return isNewPrefix && !isUnknown(bucketNamePrefix)
+          ? "bucketNamePrefix applies only when a bucket is created. The existing bucket keeps its name."
+          : undefined;
+      },
       validate: (failures, { bucketNameFormat }, className) => {
         failures.validate("bucketNameFormat", bucketNameFormat, (format) =>
           bucketNameFormatProblem(format, className),

@@ -10,6 +10,7 @@ import {
   flag,
   column,
 } from "../../kubernetes/crd-schema";
+import { bucketIdFields } from "../claimed/named-bucket";
 import {
   bucketAccessClassKind,
   bucketAccessKind,
@@ -64,6 +65,7 @@ export const crds: readonly CustomResourceDefinition[] = [
       column("Policy", ".spec.deletionPolicy"),
       column("Ready", ".status.bucketReady", "boolean"),
     ],
+    selectable: bucketIdFields,
   }),
   defineCrd(group, {
     kind: bucketClassKind,

@@ -35,6 +35,8 @@ type Claim = Awaited<ReturnType<typeof createOwned>>["metadata"] & { namespace: 
 interface Changes {
   claim?: Pick<Claim, "namespace" | "name" | "uid">;
   bucketNameFormat?: string;
+  requestedBucketName?: string;
+  bucketNamePrefix?: string;
 }
 
 describe("the binding of a claim to its Bucket", function () {
@@ -95,6 +97,58 @@ describe("the binding of a claim to its Bucket", function () {
       bucketReady: false,
     });
     assert.equal((await binding.create(named)).id, "bucket-kept");
+  });
+
+  describe("with a chosen name", () => {
+    it("appends the claim's UID to a prefix, and keeps the name when the prefix changes", async () => {
+      const inputs = await inputsFor({ bucketNamePrefix: "shop-" });
+      const { id, outputs } = await binding.create(inputs);
+      assert.equal(id, `shop-${inputs.claim.uid}`);
+      const edited = { ...inputs, bucketNamePrefix: "store" };
+      assert.match((await printed(() => binding.check(inputs, edited))).join(), /bucket keeps its name/);
+      assert.equal((await binding.diff(outputs, edited)).changes, false);
+    });
+
+    it("is replaced only for another known name", async () => {
+      const inputs = await inputsFor({ requestedBucketName: namespace });
+      const { id, outputs } = await binding.create(inputs);
+      assert.equal(id, namespace);
+      const replaces = async (requestedBucketName: string | undefined) =>
+        (await binding.diff(outputs, { ...inputs, requestedBucketName })).replaces;
+      assert.deepEqual(await replaces("other"), ["requestedBucketName"]);
+      for (const name of [namespace, undefined, unknown]) assert.deepEqual(await replaces(name), []);
+      await binding.delete(outputs);
+      assert.equal((await binding.create({ ...inputs, requestedBucketName: `${id}-2` })).id, `${id}-2`);
+    });
+
+    it("rejects a bucket that another Bucket object of the driver stands for", async () => {
+      const inputs = await inputsFor({ requestedBucketName: namespace });
+      const spec = { bucketClassName: "c", bucketClaim: {}, protocols: ["S3"], existingBucketID: namespace };
+      const declare = (name: string, driverName: string) =>
+        createOwned(kube, bucketKind, { name, spec: { ...spec, driverName }, annotations: {} });
+      await declare(`${namespace}-elsewhere`, "other.example.com");
+      await declare(`${namespace}-static`, gold.driverName);
+      await assert.rejects(binding.create(inputs), errorWith("BucketInUse", `Bucket ${namespace}-static`));
+      assert.deepEqual(await finalizersOf(kube, bucketClaimKind, inputs.claim), []);
+      await kube.client.delete(bucketKind, { name: `${namespace}-static` });
+      await binding.create(inputs);
+    });
+
+    it("does not take the Bucket of the component's former claim", async () => {
+      await binding.create(await inputsFor({ requestedBucketName: namespace }));
+      const moved = await inputsFor({ claim: await newClaim("moved"), requestedBucketName: namespace });
+      await assert.rejects(binding.create(moved), errorWith("BucketInUse", "Choose another bucketName"));
+    });
+
+    it("does not orphan a Bucket that the claim already has", async () => {
+      const inputs = await inputsFor();
+      const { id } = await binding.create(inputs);
+      await kube.client.patchStatus(bucketClaimKind, inputs.claim, { bucketName: id, bucketReady: true });
+      await assert.rejects(
+        binding.create({ ...inputs, requestedBucketName: namespace }),
+        errorWith("ClaimImmutable", id),
+      );
+    });
   });
 
   it("rejects a foreign Bucket with the same name and leaves the claim unchanged", async () => {
