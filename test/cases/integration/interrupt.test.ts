@@ -9,7 +9,7 @@ import { Stack } from "../../support/stack";
 const program = (endpoint: string): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", {
-  endpoint: ${JSON.stringify(endpoint)}, callTimeoutSeconds: 6, retryBudgetSeconds: 6,
+  endpoint: ${JSON.stringify(endpoint)}, callTimeoutSeconds: 6, retryBudgetSeconds: 3600,
 });
 for (const name of ["slow", "silent"]) {
   const bucket = new cosi.Bucket(name, { driver, name, deletionPolicy: "Delete" });
@@ -40,7 +40,7 @@ describe("an update interrupted by Ctrl-C during two creates", function () {
   });
 
   it("exits after saving the slow bucket and timing out on the unresponsive one [CASE-U17]", async () => {
-    assert.match(text, /DriverCreateBucket: DEADLINE_EXCEEDED/);
+    assert.match(text, /DriverCreateBucket: DEADLINE_EXCEEDED.*\(1 attempt in .*The run was cancelled/);
     const { resources } = await stack.state();
     const bucketIds = resources
       .filter(({ type }) => type === "pulumi-nodejs:dynamic/cosi:Bucket")
