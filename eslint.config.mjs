@@ -18,7 +18,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ["{provider,components,drivers,cli,policy}/**/*.ts"],
+    files: ["{provider,components,drivers,cli,policy,testing}/**/*.ts"],
     plugins: { local: { rules: { layers: layersRule } } },
     rules: { "local/layers": "error" },
   },

@@ -16,6 +16,8 @@ const consumers = {
   drivers: ["drivers", ...basics],
   policy: ["policy", ...basics, ...descriptors],
   cli: ["cli", "policy/resources", ...basics, ...descriptors, ...provider("plugin/stored-state")],
+  // Derives mock outputs with the providers' own functions.
+  testing: ["testing", "provider"],
   // Calls a driver directly, also inside a pod.
   "cli/conformance": provider("driver", "kubernetes/cluster-pool"),
   // Reads claims from a cluster and applies the model's adoption rules.
@@ -40,8 +42,10 @@ const consumers = {
   ],
 };
 
-/** Previews validate requests with the bundled driver's own rules, which load no S3 client. */
-const driverRules = {
+const exceptions = {
+  // Loaded lazily, and only under mocks.
+  "provider/pulumi/test-mocks.ts": ["testing/resource-mocks"],
+  // Previews validate requests with the bundled driver's own rules, which load no S3 client.
   "provider/resources/driver/s3-requests.ts": ["drivers/common/driver-error", "drivers/s3/core/parameters"],
 };
 
@@ -62,7 +66,7 @@ function allowedImports(file, typeOnly) {
 /** True if `file`, relative to the repository root, may import the relative `specifier`. */
 export function mayImport(file, specifier, typeOnly) {
   const target = path.posix.join(path.posix.dirname(file), specifier).replace(/\.js$/, "");
-  return ["gen", ...allowedImports(file, typeOnly), ...(driverRules[file] ?? [])].some((folder) =>
+  return ["gen", ...allowedImports(file, typeOnly), ...(exceptions[file] ?? [])].some((folder) =>
     isWithin(target, folder),
   );
 }

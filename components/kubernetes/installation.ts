@@ -5,6 +5,7 @@ import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
 import type { DeepInput } from "../../provider/pulumi/resource";
+import { organization } from "../../provider/pulumi/test-mocks";
 import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import { withCode } from "../../provider/util/errors";
 import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";
@@ -229,7 +230,7 @@ export class Installations {
 
 /** `<organization>/<project>/<stack>`. */
 export function stackName(): string {
-  return `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+  return `${organization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
 }
 
 /** Stack settings that only the default @pulumi/kubernetes provider honours, each with its alternative. */

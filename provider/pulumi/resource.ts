@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { programInputs } from "./program-inputs";
+import { completeMockedOutputs } from "./test-mocks";
 import { dynamicPrefix } from "../util/type-token";
 import { withCode } from "../util/errors";
 
@@ -46,6 +47,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
       },
       opts,
     );
+    completeMockedOutputs(this, `${module}:${type}`, name, props);
     for (const property of Object.keys(props).filter(isStoredSeparately)) {
       Object.defineProperty(this, property, {
         get: (): unknown => Reflect.get(this, hiddenName(property)),

@@ -1,6 +1,6 @@
 // Code that relies on undocumented behavior of @pulumi/pulumi. Review it when upgrading the SDK, along with
 // `engineAddress` in util/host-process.ts, which the driver and Kubernetes layers need.
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { unknown } from "@pulumi/pulumi/output";
 import { isExpected } from "../util/errors";
 import type { SecretMask } from "../util/secrets/secret-mask";
@@ -14,6 +14,11 @@ export function unknownIfNull<T>(output: pulumi.Output<T>): pulumi.Output<NonNul
 /** The value of an output, or `undefined` if it is unknown. A resource that takes the promise gets no dependency. */
 export function valueWithoutDependencies<T>(output: pulumi.Output<T>): Promise<T | undefined> {
   return (output as unknown as { promise(): Promise<T | undefined> }).promise();
+}
+
+/** True in a unit test that has called `setMocks`. The SDK has no public accessor. */
+export function isMocked(): boolean {
+  return "mocks" in (pulumi.runtime.getMonitor() ?? {});
 }
 
 /** The type token of a resource. The SDK has no public accessor. */

@@ -150,7 +150,7 @@ describe("the package's entry points, installed from its tarball", function () {
     );
     const { checkPackage, createPackageFromTarballData } = await import("@arethetypeswrong/core");
     const found = await checkPackage(createPackageFromTarballData(fs.readFileSync(tarball.file)), {
-      entrypoints: [...Object.keys(entries), "pulumi-cosi/policy"].map((entry) =>
+      entrypoints: [...Object.keys(entries), "pulumi-cosi/policy", "pulumi-cosi/testing"].map((entry) =>
         entry.replace(/^pulumi-cosi/, "."),
       ),
     });

@@ -1,0 +1,48 @@
+import * as pulumi from "@pulumi/pulumi";
+import type * as ResourceMocks from "../../testing/resource-mocks";
+import { holdsSecret, plain } from "../util/values";
+import { isMocked } from "./sdk-workarounds";
+
+/** The stack's organization. Mocks have none unless the test passes it. */
+export function organization(): string {
+  try {
+    return pulumi.getOrganization();
+  } catch (error) {
+    if (isMocked()) return "organization";
+    throw error;
+  }
+}
+
+/**
+ * Under mocks, gives each output that they omit the value of `pulumi-cosi/testing`. Mocks call no provider, and
+ * components cannot work without the outputs that providers compute.
+ *
+ * @param type The type token after the prefix of dynamic resources.
+ * @param props The resource's inputs, and `undefined` for each output.
+ */
+export function completeMockedOutputs(
+  resource: pulumi.Resource,
+  type: string,
+  name: string,
+  props: pulumi.Inputs,
+): void {
+  if (!isMocked()) return;
+  let defaults: pulumi.Output<Readonly<Record<string, unknown>>> | undefined;
+  const defaultOf = (key: string) => {
+    defaults ??= pulumi.unsecret(pulumi.output(props)).apply((given) => {
+      // eslint-disable-next-line @typescript-eslint/no-require-imports -- Programs must not load it, and Jest has no import().
+      const { defaultOutputs } = require("../../testing/resource-mocks") as typeof ResourceMocks;
+      return defaultOutputs(type, name, given);
+    });
+    return defaults.apply((all) => (holdsSecret(all[key]) ? pulumi.secret(plain(all[key])) : all[key]));
+  };
+  for (const key of Object.keys(props).filter((prop) => props[prop] === undefined)) {
+    const output: unknown = Reflect.get(resource, key);
+    if (!pulumi.Output.isInstance(output)) continue;
+    Reflect.set(
+      resource,
+      key,
+      output.apply((value) => (value === undefined ? defaultOf(key) : value)),
+    );
+  }
+}

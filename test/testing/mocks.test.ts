@@ -1,0 +1,311 @@
+import assert from "node:assert/strict";
+import { setImmediate } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import * as cosi from "../../index";
+import { resourceTypes } from "../../provider/models/descriptors";
+import { dynamicPrefix } from "../../provider/util/type-token";
+import { plainProperties, readRecord } from "../../provider/util/values";
+import { setMocks, type OwnMocks } from "../../testing";
+import { resourceMocks } from "../../testing/resource-mocks";
+import { everyComponent } from "../support/components/every-component";
+import { errorWith } from "../support/errors";
+
+const { objectstorage, objectbucket, deployment, cosi20200708: july, cosi20200227: february } = cosi;
+const namespace = "shop";
+const protocols = ["S3"];
+const mode = "controller";
+const s3 = { endpoint: "https://minio.example.com", credentialsFromEnv: "MINIO" };
+const endpoint = "unix:///run/cosi/cosi.sock";
+
+/** Runs a program, and returns the values of the outputs of the resources that it returns. */
+async function outputsOf(program: () => pulumi.Resource[]): Promise<Record<string, unknown>[]> {
+  const results: Record<string, unknown>[] = [];
+  const failures: unknown[] = [];
+  const note = (error: unknown) => failures.push(error);
+  process.on("unhandledRejection", note);
+  try {
+    await pulumi.runtime.runInPulumiStack(() => {
+      for (const resource of program()) {
+        const values: Record<string, unknown> = {};
+        results.push(values);
+        for (const [key, output] of Object.entries(resource)) {
+          if (!pulumi.Output.isInstance(output) || key.startsWith("__")) continue;
+          values[key] = "unresolved";
+          output.apply((value) => (values[key] = value));
+        }
+      }
+      return Promise.resolve();
+    });
+    await pulumi.runtime.disconnect();
+    await setImmediate();
+  } finally {
+    process.off("unhandledRejection", note);
+  }
+  if (failures.length > 0) throw failures[0];
+  return results;
+}
+
+/** Core resources also expose their optional inputs, so only IDs, names and keys must have a value. */
+function missingOutputs(results: Record<string, unknown>[]): string[] {
+  assert.ok(results.length > 0);
+  return results.flatMap(({ urn, ...outputs }) =>
+    Object.entries(outputs)
+      .filter(
+        ([key, value]) =>
+          value === "unresolved" || (value === undefined && /(Id|Name|Key|checksum)$/.test(key)),
+      )
+      .map(([key]) => `${String(urn)}: ${key}`),
+  );
+}
+
+class OtherResource extends pulumi.CustomResource {}
+
+function quickstart(): pulumi.Resource[] {
+  const driver = new cosi.Driver("store", { s3 });
+  const bucketClass = new objectstorage.BucketClass("gold", { driver });
+  const bucketAccessClass = new objectstorage.BucketAccessClass("keys", {
+    driver,
+    authenticationType: "Key",
+  });
+  const bucketClaim = new objectstorage.BucketClaim("photos", {
+    namespace,
+    bucketClass,
+    protocols,
+    bucketName: "shop-photos",
+  });
+  const access = { namespace, bucketClaim, bucketAccessClass, credentialsSecretName: "creds" };
+  return [
+    bucketClaim,
+    new objectstorage.BucketAccess("photos", { ...access, extraKeys: ["aws-environment"] }),
+  ];
+}
+
+function appBuckets(): pulumi.Resource[] {
+  const driver = new cosi.Driver("store", { s3 });
+  const photos = new cosi.AppBucket("photos", { namespace, driver, bucketName: "shop-photos" });
+  const logs = new cosi.AppBucket("logs", { namespace, driver });
+  return [
+    photos,
+    logs,
+    new cosi.AppBucketAccess("reader", { bucket: photos, additionalBuckets: [{ bucket: logs }] }),
+    new cosi.AppBucket("claimed", { namespace, bucketClassName: "gold", bucketAccessClassName: "keys" }),
+    new cosi.AppBucket("rook", { namespace, storageClassName: "rook" }),
+  ];
+}
+
+function controllerMode(): pulumi.Resource[] {
+  const bucketClaim = new objectstorage.BucketClaim("photos", {
+    mode,
+    namespace,
+    bucketClassName: "gold",
+    protocols,
+  });
+  const access = { namespace, bucketClaim, bucketAccessClassName: "keys" };
+  const claim = { mode, namespace, storageClassName: "rook" } as const;
+  return [
+    bucketClaim,
+    new objectstorage.BucketAccess("plain", { ...access, credentialsSecretName: "plain" }),
+    new objectstorage.BucketAccess("env", {
+      ...access,
+      credentialsSecretName: "env",
+      extraKeys: ["aws-environment"],
+    }),
+    new objectbucket.ObjectBucketClaim("logs", { ...claim, generateBucketName: "logs" }),
+    new objectbucket.ObjectBucketClaim("own", { ...claim, bucketName: "own-logs", secretName: "own" }),
+  ];
+}
+
+function classesByName(): pulumi.Resource[] {
+  const driver = new cosi.Driver("store", { endpoint });
+  const postgres = new cosi.Driver("postgres", { endpoint, contract: "deployment.v1alpha1" });
+  const ofJuly = new cosi.Driver("july", {
+    endpoint,
+    contract: "cosi-2020-07",
+    driverName: "stores/s3.example.com",
+  });
+  const ofFebruary = new cosi.Driver("february", {
+    endpoint,
+    contract: "cosi-2020-02",
+    driverName: "s3.example.com",
+  });
+  february.install({ group: "february.cosi.io" });
+  const bucketClaim = new objectstorage.BucketClaim("photos", {
+    namespace,
+    driver,
+    bucketClassName: "gold",
+    protocols,
+  });
+  const deploymentRequest = new deployment.DeploymentRequest("orders", {
+    namespace,
+    driver: postgres,
+    deploymentClassName: "small",
+  });
+  const bucketRequest = new july.BucketRequest("films", {
+    namespace,
+    driver: ofJuly,
+    protocol: "s3",
+    bucketClassName: "gold",
+  });
+  const claim = { namespace, driver, storageClassName: "rook" };
+  return [
+    bucketClaim,
+    new objectstorage.BucketClaim("archive", { namespace, driver, existingBucketName: "archive", protocols }),
+    new objectstorage.BucketAccess("photos", {
+      namespace,
+      bucketClaim,
+      bucketAccessClassName: "keys",
+      credentialsSecretName: "photos",
+    }),
+    new objectbucket.ObjectBucketClaim("logs", { ...claim, generateBucketName: "logs" }),
+    new objectbucket.ObjectBucketClaim("old", { ...claim, bucketName: "old-logs", adopt: true }),
+    new deployment.DeploymentAccess("orders", {
+      namespace,
+      deploymentRequest,
+      deploymentAccessClassName: "admins",
+      credentialsSecretName: "orders",
+    }),
+    new july.BucketAccessRequest("films", {
+      namespace,
+      bucketRequest,
+      bucketAccessClassName: "keys",
+      accessSecretName: "films",
+    }),
+    new february.Bucket("music", {
+      namespace,
+      driver: ofFebruary,
+      requestProtocol: "s3",
+      bucketClassName: "gold",
+    }),
+    new february.Bucket("static", { namespace, requestProtocol: "s3", bucketClassName: "static" }),
+  ];
+}
+
+const programs = {
+  "every component": () =>
+    everyComponent(cosi).map(({ what, make }) => make(what.replace(/\W/, "-").toLowerCase(), {})),
+  "the quickstart": quickstart,
+  "AppBucket with each source": appBuckets,
+  "controller mode": controllerMode,
+  "classes by name": classesByName,
+};
+
+describe("pulumi-cosi/testing", function () {
+  this.timeout(60_000);
+
+  /** The data of each Secret that the program writes, by name. */
+  async function secretsOf(program: () => pulumi.Resource[], own: OwnMocks = {}) {
+    const secrets: Record<string, Record<string, unknown>> = {};
+    await setMocks({
+      newResource(args) {
+        const { name, data } = plainProperties(readRecord(args.inputs));
+        if (args.type.endsWith(":Secret")) secrets[String(name)] = readRecord(data);
+        return own.newResource?.(args);
+      },
+    });
+    await outputsOf(program);
+    return secrets;
+  }
+
+  for (const [title, program] of Object.entries(programs)) {
+    it(`resolves the outputs of ${title}`, async () => {
+      await setMocks();
+      assert.deepEqual(missingOutputs(await outputsOf(program)), []);
+    });
+  }
+
+  it("has a mock for every dynamic resource of the models", () => {
+    const types = [...resourceTypes.keys()].filter((type) => type.startsWith(dynamicPrefix));
+    assert.ok(types.length > 15);
+    assert.deepEqual(
+      types.filter((type) => !resourceMocks.has(type.slice(dynamicPrefix.length))),
+      [],
+    );
+  });
+
+  it("gives each access its own key, which is the same in every run", async () => {
+    const secrets = await secretsOf(appBuckets);
+    assert.equal(secrets["photos"]?.["BUCKET_NAME"], "shop-photos");
+    assert.equal(secrets["reader"]?.["BUCKET_NAME_LOGS"], secrets["logs"]?.["BUCKET_NAME"]);
+    assert.equal(new Set(Object.values(secrets).map((data) => data["AWS_ACCESS_KEY_ID"])).size, 5);
+    assert.deepEqual(await secretsOf(appBuckets), secrets);
+  });
+
+  it("keeps keys secret", async () => {
+    await setMocks();
+    const bucket = new cosi.Bucket("photos", { driver: new cosi.Driver("store", { s3 }) });
+    const access = new cosi.BucketAccess("photos", { bucket });
+    const outputs = [access.accessSecretKey, access.credentials, access.region];
+    assert.deepEqual(await Promise.all(outputs.map((output) => pulumi.isSecret<unknown>(output))), [
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  it("combines with mocks that return every input, and applies their overrides", async () => {
+    const secrets = await secretsOf(quickstart, {
+      newResource: ({ type, name, inputs }) => ({
+        id: `${name}_id`,
+        state: { ...readRecord(inputs), ...(type.endsWith("cosi:BucketAccess") ? { region: "eu-7" } : {}) },
+      }),
+    });
+    const { AWS_REGION, BucketInfo } = secrets["creds"] ?? {};
+    assert.equal(AWS_REGION, "eu-7");
+    assert.match(String(BucketInfo), /"bucketName":"shop-photos"/);
+  });
+
+  it("leaves other resources and calls to the test's own mocks", async () => {
+    await setMocks({
+      newResource: ({ name }) =>
+        name === "jobs" ? { id: "queue-1", state: { url: "https://queue" } } : undefined,
+      call: ({ token }) => ({ token }),
+    });
+    const queue = (name: string) => new OtherResource("aws:sqs/queue:Queue", name, { url: "given" });
+    const results = await outputsOf(() => [queue("jobs"), queue("other")]);
+    assert.deepEqual(
+      results.map(({ id, url }) => [id, url]),
+      [
+        ["queue-1", "https://queue"],
+        ["other-id", "given"],
+      ],
+    );
+    assert.deepEqual(await pulumi.runtime.invoke("aws:index:getRegion", {}), {
+      token: "aws:index:getRegion",
+    });
+  });
+
+  it("still rejects invalid arguments", async () => {
+    await setMocks();
+    const program = () => [
+      new cosi.AppBucket("photos", { namespace, storageClassName: "rook", bucketClassName: "gold" }),
+    ];
+    await assert.rejects(outputsOf(program), errorWith("InvalidArgument", "storageClassName"));
+  });
+});
+
+describe("ordinary mocks", function () {
+  this.timeout(60_000);
+
+  const setOrdinaryMocks = (outputs: object = {}) =>
+    pulumi.runtime.setMocks({
+      newResource: ({ name, inputs }) => ({ id: `${name}_id`, state: { ...readRecord(inputs), ...outputs } }),
+      call: ({ inputs }) => readRecord(inputs),
+    });
+
+  for (const [title, program] of Object.entries(programs)) {
+    it(`run ${title} although they return only the inputs`, async () => {
+      await setOrdinaryMocks();
+      assert.deepEqual(missingOutputs(await outputsOf(program)), []);
+    });
+  }
+
+  it("keep the IDs and outputs that they return", async () => {
+    await setOrdinaryMocks({ bucketId: "chosen", accessKeyId: null });
+    const [access] = await outputsOf(() => {
+      const bucket = new cosi.Bucket("photos", { driver: new cosi.Driver("store", { s3 }) });
+      return [new cosi.BucketAccess("rw", { bucket })];
+    });
+    const { id, bucketId, accessKeyId, region } = access ?? {};
+    assert.deepEqual([id, bucketId, accessKeyId, region], ["rw_id", "chosen", null, "us-east-1"]);
+  });
+});

@@ -1,0 +1,118 @@
+import type { IssuedCredential } from "../provider/contracts/contract";
+import type { GrantedCredentials } from "../provider/contracts/credentials/reader";
+import { computedName } from "../provider/contracts/fields/naming";
+import { fieldAt, stringAt } from "../provider/kubernetes/fields";
+import { accountOutputs } from "../provider/lifecycle/bucket-account";
+import type { CheckedInputs } from "../provider/resources/bucket-access/inputs";
+import { outputsOf } from "../provider/resources/bucket-access/state";
+import type { BucketInputs } from "../provider/resources/bucket/state";
+import { split } from "../provider/util/select";
+import { withoutNulls } from "../provider/util/values";
+import { store } from "./fake-backend";
+import type { MockedResource, ResourceMock } from "./resource-mock";
+
+export const grantedAt = "2026-01-01T00:00:00.000Z";
+
+export const driver: ResourceMock = ({ name, given, uid }) => ({
+  id: name,
+  driverName:
+    stringAt(given, "driverName") ?? (given["s3"] === undefined ? "cosi.example.test" : "s3.pulumi-cosi.dev"),
+  seed: uid.replaceAll("-", ""),
+  clusterUid: null,
+});
+
+/** The name that is sent to the driver. */
+function backendName({ name, given }: MockedResource): string {
+  return (
+    stringAt(given, "name") ?? computedName(stringAt(given, "driver", "seed") ?? "", name, given["parent"])
+  );
+}
+
+/** The outputs that buckets and deployments share. @param existing The input that adopts one. */
+function storage(resource: MockedResource, existing: string) {
+  const adopted = stringAt(resource.given, existing);
+  const name = adopted ?? backendName(resource);
+  const deletionPolicy = stringAt(resource.given, "deletionPolicy") ?? "Retain";
+  const deletes = deletionPolicy === "Delete" && adopted === null;
+  return {
+    id: name,
+    name,
+    deletionPolicy,
+    onDelete: deletes ? `DELETES ${name}` : `keeps ${name} and its data`,
+  };
+}
+
+export const bucket: ResourceMock = (resource) => {
+  const outputs = storage(resource, "existingBucketId");
+  const { name: bucketName } = outputs;
+  const { endpoint, region } = store;
+  const values = {
+    bucketName,
+    endpoint,
+    region,
+    userName: bucketName,
+    ...resource.backend.keyOf(bucketName),
+  };
+  const inputs = resource.given as Pick<BucketInputs, "driver">;
+  const hasAccount = inputs.driver.contract === "cosi-2020-02";
+  return {
+    ...outputs,
+    bucketId: bucketName,
+    bucketInfo: null,
+    ...accountOutputs(inputs, { issued: hasAccount ? { kind: "s3", values } : null }),
+  };
+};
+
+export const deployment: ResourceMock = (resource) => {
+  const outputs = storage(resource, "existingDeploymentId");
+  return { ...outputs, deploymentId: outputs.name, deploymentInfo: null };
+};
+
+/** Derives the outputs as the provider does, including Secret layouts and the checksum. */
+function access(
+  resource: MockedResource,
+  grant: (account: string) => { granted: GrantedCredentials; issued?: IssuedCredential[] },
+): ReturnType<ResourceMock> {
+  const { given } = resource;
+  const name = backendName(resource);
+  const authenticationType = stringAt(given, "authenticationType")?.toUpperCase() === "IAM" ? "IAM" : "Key";
+  const accountId = stringAt(given, "accountId") ?? stringAt(given, "existingAccount", "accountId") ?? name;
+  const inputs = { ...withoutNulls(given), name, authenticationType } as CheckedInputs;
+  // A rotation issues another key.
+  const account = JSON.stringify([accountId, fieldAt(given, "rotation", "trigger")]);
+  const all = outputsOf(inputs, { accountId, grantedAt, ...grant(account) });
+  const [, outputs] = split(all, (key) => key in given);
+  return { ...outputs, id: name, name, authenticationType };
+}
+
+export const bucketAccess: ResourceMock = (resource) =>
+  access(resource, (account) => {
+    const { given, backend } = resource;
+    const { accessKeyId, secretKey } = backend.keyOf(account);
+    const chosen = (key: string) => stringAt(given, key) ?? stringAt(given, "existingAccount", key);
+    if (given["protocol"] === "Azure")
+      return { granted: { protocol: "Azure", secrets: { accessToken: chosen("accessToken") ?? secretKey } } };
+    const secrets = {
+      accessKeyID: chosen("accessKeyId") ?? accessKeyId,
+      accessSecretKey: chosen("accessSecretKey") ?? secretKey,
+      endpoint: stringAt(given, "endpoint") ?? stringAt(given, "defaultEndpoint") ?? store.endpoint,
+      region: stringAt(given, "region") ?? stringAt(given, "defaultRegion") ?? store.region,
+    };
+    const isIssued = stringAt(given, "driver", "contract") === "cosi-2020-07";
+    return {
+      granted: { protocol: given["protocol"] === "GCS" ? "GCS" : "S3", secrets },
+      ...(isIssued ? { issued: [{ kind: "generic", values: secrets }] } : {}),
+    };
+  });
+
+/** Returns the keys of the bundled PostgreSQL driver. */
+export const deploymentAccess: ResourceMock = (resource) =>
+  access(resource, (account) => {
+    const { accessKeyId, secretKey: PGPASSWORD } = resource.backend.keyOf(account);
+    const PGUSER = accessKeyId.toLowerCase();
+    const PGDATABASE = stringAt(resource.given, "deploymentId") ?? "";
+    const [PGHOST, PGPORT, PGSSLMODE] = ["postgres.example.test", "5432", "require"];
+    const DATABASE_URL = `postgresql://${PGUSER}:${PGPASSWORD}@${PGHOST}:${PGPORT}/${PGDATABASE}`;
+    const postgres = { PGHOST, PGPORT, PGDATABASE, PGSSLMODE, PGUSER, PGPASSWORD, DATABASE_URL };
+    return { granted: { entries: { postgres } } };
+  });

@@ -1,0 +1,1 @@
+export { setMocks, withMocks, type OwnMocks, type OwnMockResult } from "./mocks";
