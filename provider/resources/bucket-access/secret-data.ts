@@ -52,7 +52,7 @@ export interface BucketSecretOptions extends SecretKeyOptions {
    */
   pathStyle?: pulumi.Input<boolean>;
   /**
-   * Ready-made client configurations: `aws-credentials` (Velero), `thanos`, `rclone` and `service-binding`.
+   * Ready-made client configurations: `aws-credentials`, `velero`, `thanos`, `rclone` and `service-binding`.
    *
    * @default none
    */

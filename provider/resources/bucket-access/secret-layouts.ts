@@ -3,12 +3,13 @@ import { CosiError } from "../../util/errors";
 /**
  * A ready-made configuration for an S3 client:
  *
- * - `aws-credentials`: the key `cloud`, an AWS credentials and config file, as Velero expects it.
+ * - `aws-credentials`: the key `cloud`, an AWS credentials and config file.
+ * - `velero`: the key `cloud`, with only the key. Velero takes the other values from its storage location.
  * - `thanos`: the key `objstore.yml`.
  * - `rclone`: the key `rclone.conf`, with the remotes `store:` and `bucket:`.
  * - `service-binding`: one key per value, following the Service Binding specification.
  */
-export type SecretLayout = "aws-credentials" | "thanos" | "rclone" | "service-binding";
+export type SecretLayout = "aws-credentials" | "velero" | "thanos" | "rclone" | "service-binding";
 
 /** The content of a Secret cannot be generated. The message never contains credentials. */
 export class LayoutError extends CosiError {
@@ -26,6 +27,7 @@ export interface Variables {
 
 export const layouts: Readonly<Record<SecretLayout, (values: Variables) => Record<string, string>>> = {
   "aws-credentials": awsCredentials,
+  velero: (values) => ({ cloud: lines(...awsProfile(values)) }),
   thanos,
   rclone,
   "service-binding": serviceBinding,
@@ -39,18 +41,27 @@ export function quoteString(value: string): string {
   );
 }
 
+function awsEntry(values: Variables, key: string, name: string): string {
+  const value = values.get(name);
+  // The format has no escapes, and SDKs strip quotes, surrounding spaces and inline comments.
+  if (/\p{Cc}|^[\s"'#;]|\s$|\s[#;]/u.test(value)) throw unrepresentable(name, "an AWS credentials file");
+  return `${key} = ${value}`;
+}
+
+/** Velero copies this one key out of the Secret, so its file must not refer to another, such as `ca.crt`. */
+function awsProfile(values: Variables): string[] {
+  return [
+    "[default]",
+    awsEntry(values, "aws_access_key_id", "accessKeyId"),
+    awsEntry(values, "aws_secret_access_key", "secretAccessKey"),
+  ];
+}
+
 function awsCredentials(values: Variables): Record<string, string> {
-  const entry = (key: string, name: string): string => {
-    const value = values.get(name);
-    // The format has no escapes, and SDKs strip quotes, surrounding spaces and inline comments.
-    if (/\p{Cc}|^[\s"'#;]|\s$|\s[#;]/u.test(value)) throw unrepresentable(name, "an AWS credentials file");
-    return `${key} = ${value}`;
-  };
+  const entry = (key: string, name: string): string => awsEntry(values, key, name);
   return {
     cloud: lines(
-      "[default]",
-      entry("aws_access_key_id", "accessKeyId"),
-      entry("aws_secret_access_key", "secretAccessKey"),
+      ...awsProfile(values),
       values.has("region") && entry("region", "region"),
       // endpoint_url applies to all services, and on AWS Velero also calls EC2 with this file.
       !usesDefaultAwsEndpoint(values) && entry("endpoint_url", "endpointUrl"),

@@ -51,6 +51,15 @@ describe("Secret layouts and templates", () => {
     assert.deepEqual(render({ secretLayouts: ["aws-credentials"] }, amazon), { cloud: keys });
   });
 
+  it("writes a file for Velero that refers to no other file, so the Secret need not be mounted", () => {
+    assert.equal(
+      render({ caBundle: authority.cert, secretLayouts: ["velero"] })["cloud"],
+      "[default]\naws_access_key_id = KEY\naws_secret_access_key = a/b+c=\n",
+    );
+    const broken = () => render({ secretLayouts: ["velero"] }, { secretAccessKey: awkward });
+    assert.throws(broken, errorWith("InvalidSecretContent", "secretAccessKey"));
+  });
+
   it("writes the well-known entries of a Service Binding", () => {
     assert.deepEqual(
       render({ ...tls, secretLayouts: ["service-binding"], pathStyle: false }, { endpoint: "store:8333" }),
