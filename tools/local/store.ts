@@ -32,15 +32,20 @@ export async function startStore(): Promise<Store> {
 /**
  * Starts an empty single-node store on 127.0.0.1. Several can run side by side.
  *
+ * @param region Only MinIO enforces it.
  * @throws ToolUnavailableError when its programs are not available on this platform.
  */
-export function startLocalStore(name: StoreName, report: Report = () => undefined): Promise<LocalStore> {
+export function startLocalStore(
+  name: StoreName,
+  report: Report = () => undefined,
+  region = "us-east-1",
+): Promise<LocalStore> {
   const recipe = RECIPES[name];
   return withFreePorts(recipe.ports, async (ports) => {
     const folder = await createRunFolder("store");
     const access: StoreAccess = {
       endpoint: `http://127.0.0.1:${ports[0] ?? 0}`,
-      region: "us-east-1",
+      region,
       accessKeyId: randomBytes(10).toString("hex").toUpperCase(),
       secretAccessKey: randomBytes(20).toString("hex"),
     };

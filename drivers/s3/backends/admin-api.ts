@@ -43,7 +43,8 @@ export class AdminApi {
     request: AdminRequest,
     decode: (body: Buffer) => string | Promise<string> = String,
   ): Promise<unknown> {
-    const body = await decode(await this.#send(request, (status) => status < 300));
+    const { received } = await this.#send(request, (status) => status < 300);
+    const body = await decode(received);
     try {
       return body === "" ? undefined : JSON.parse(body);
     } catch {
@@ -55,18 +56,31 @@ export class AdminApi {
     }
   }
 
-  /** Returns the body of any response to a GET request, unless it reports a temporary failure. */
-  probe(path: string, query: AdminRequest["query"] = {}): Promise<string> {
-    return this.#send(
+  /**
+   * Returns the body of the response to a GET request, also of a rejection.
+   *
+   * @throws DriverError `unavailable` for a page or a 404 that is not from a store, because it proves nothing.
+   */
+  async probe(path: string, query: AdminRequest["query"] = {}): Promise<string> {
+    const { status, received } = await this.#send(
       { method: "GET", path, query },
-      (status) => status === 501 || (status < 500 && status !== 429),
-    ).then(String);
+      (code) => code === 501 || (code < 500 && code !== 429),
+    );
+    const body = String(received);
+    const isPage = status < 400 || status === 404;
+    const { Code, code = Code } = jsonObject(body) ?? {};
+    if (!isPage || typeof code === "string" || /<(Error|\w+Result)\b/.test(body)) return body;
+    throw new DriverError(
+      "unavailable",
+      `the response of ${this.endpoint} to ${path} is not from a store; check that the store is running and ` +
+        "routed there, or set S3_DRIVER_BACKEND=iam if it has no admin API",
+    );
   }
 
   #send(
     { method, path, query = {}, body }: AdminRequest,
     accept: (status: number) => boolean,
-  ): Promise<Buffer> {
+  ): Promise<{ status: number; received: Buffer }> {
     return traced(this.log, `${method} ${path}`, this.endpoint, async () => {
       const { config } = this.store.s3;
       const { protocol, hostname, host, port } = new URL(this.endpoint);
@@ -94,7 +108,7 @@ export class AdminApi {
       };
       const received = await buffer(response.body);
       if (!accept(response.statusCode)) throw new AdminError(response.statusCode, String(received));
-      return received;
+      return { status: response.statusCode, received };
     });
   }
 }

@@ -1,4 +1,5 @@
 import { DriverError } from "../../common/driver-error";
+import { quote, shorten } from "../../common/text";
 import type { Backend } from "../core/backend";
 import { jsonObject } from "../core/settings/json-object";
 import { AdminApi } from "./admin-api";
@@ -29,7 +30,7 @@ export async function selectBackend(context: BackendContext): Promise<Backend> {
   if (backend === undefined && adminEndpoint === undefined && iamEndpoint !== s3Endpoint)
     return iamBackend(context);
 
-  const detected = await detect(anonymous(endpoint));
+  const detected = await detect(anonymous(endpoint), config.region);
   if (detected === "garage") {
     throw new DriverError(
       "failed-precondition",
@@ -49,10 +50,27 @@ export async function selectBackend(context: BackendContext): Promise<Backend> {
 }
 
 /** Admin APIs reject anonymous requests in JSON, and S3 does so in XML. Reverse proxies replace the Server header. */
-async function detect(api: AdminApi): Promise<"iam" | "minio" | "garage" | "ceph"> {
+async function detect(api: AdminApi, region: string): Promise<"iam" | "minio" | "garage" | "ceph"> {
   const isAdminError = (body: string) => typeof jsonObject(body)?.["Code"] === "string";
   const body = await api.probe("/minio/admin/v3/info");
-  if (isAdminError(body)) return "minio";
+  if (isAdminError(body)) {
+    requireMinioRegion(api.endpoint, jsonObject(body)?.["Region"], region);
+    return "minio";
+  }
   if (/<Message>[^<]*\bGarage\b/.test(body)) return "garage";
   return isAdminError(await api.probe("/admin/user", { format: "json" })) ? "ceph" : "iam";
+}
+
+/**
+ * MinIO names its region in every error, if it has one. It rejects requests for another region with the error that
+ * AWS returns for an existing bucket elsewhere.
+ */
+function requireMinioRegion(endpoint: string, actual: unknown, region: string): void {
+  // `US` is MinIO's alias of us-east-1.
+  const canonical = (name: string) => (name === "US" ? "us-east-1" : name);
+  if (typeof actual !== "string" || actual === "" || canonical(actual) === canonical(region)) return;
+  throw new DriverError(
+    "failed-precondition",
+    `MinIO at ${endpoint} has region ${quote(actual)}, not "${region}"; set AWS_REGION=${shorten(actual, 64)}`,
+  );
 }

@@ -18,6 +18,7 @@ export const minio: StoreRecipe = {
         HOME: folder,
         MINIO_ROOT_USER: access.accessKeyId,
         MINIO_ROOT_PASSWORD: access.secretAccessKey,
+        ...(access.region === "us-east-1" ? {} : { MINIO_SITE_REGION: access.region }),
         MINIO_UPDATE: "off",
         MINIO_CALLHOME_ENABLE: "off",
         MINIO_BROWSER: "off",
