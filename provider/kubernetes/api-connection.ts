@@ -11,6 +11,7 @@ import { impersonationHeaders } from "./impersonation";
 import type { Kubeconfig } from "./kubeconfig";
 import { textOf } from "./kubeconfig-content";
 import { environmentProxy } from "../util/proxy-environment";
+import { trusting } from "../util/tls-trust";
 import type { Logger } from "../util/logger";
 
 /** Loaded lazily, because only operations that reach a cluster need it. */
@@ -59,6 +60,7 @@ export class ApiConnections {
     const { config, issued } = await this.#current();
     const options: ApiConnection = { headers: {} };
     await this.#apply(config, options);
+    Object.assign(options, trusting(options.ca));
     const { user, cluster, server } = this.#kubeconfig;
     const token = (await bearerToken(user)) ?? issued?.token;
     if (token !== undefined) options.headers["Authorization"] = `Bearer ${token}`;

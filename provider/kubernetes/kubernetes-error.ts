@@ -1,5 +1,6 @@
 import { describe, type KubernetesKind, type ObjectReference } from "./object";
 import { CosiError, type ErrorCode } from "../util/errors";
+import { isTlsError } from "../util/tls-trust";
 
 /** Reason for a request that was not sent because credentials could not be loaded. */
 export const authenticationFailed = "AuthenticationFailed";
@@ -95,6 +96,9 @@ function connectionRemedy({ code, reason, origin }: KubernetesFailure): string {
   }
   if (reason === authenticationFailed) {
     return "Check that kubectl can authenticate with the same kubeconfig and context";
+  }
+  if (isTlsError(reason)) {
+    return "Check the kubeconfig's server, certificate-authority and tls-server-name, and the server's certificate";
   }
   if (reason === foreignResponse && code !== undefined && code !== 429 && code < 500) {
     return "Check the kubeconfig's server address and any proxy or load balancer";

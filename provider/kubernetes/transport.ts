@@ -18,6 +18,7 @@ import {
 import { openExecStream, type ExecStream } from "./exec-stream";
 import { isKubeconfigText, readKubeconfig, type KubeconfigOrigin } from "./kubeconfig";
 import type { Logger } from "../util/logger";
+import { isTlsError } from "../util/tls-trust";
 
 export interface ApiRequest {
   readonly method: "GET" | "POST" | "PATCH" | "DELETE";
@@ -209,8 +210,8 @@ class HttpTransport implements Transport {
 
   #connectionFailure(error: unknown): Pick<KubernetesFailure, "code" | "reason" | "detail"> {
     const reason = isTimeout(error) ? timedOut : (errorCode(error) ?? nameOf(error));
-    const what =
-      reason === timedOut ? `did not respond within ${this.#requestMs / 1000} s` : "cannot be reached";
+    const unreachable = isTlsError(reason) ? "failed the TLS handshake" : "cannot be reached";
+    const what = reason === timedOut ? `did not respond within ${this.#requestMs / 1000} s` : unreachable;
     return { code: undefined, reason, detail: `the API server ${this.server} ${what}` };
   }
 }

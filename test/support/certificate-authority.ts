@@ -16,7 +16,8 @@ export class CertificateAuthority {
   readonly #name: string;
   readonly #keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
 
-  constructor(name = "authority") {
+  /** @param parent Signs this CA's certificate, which makes it an intermediate CA. */
+  constructor(name = "authority", parent?: CertificateAuthority) {
     this.#name = name;
     // basicConstraints, critical: a certificate authority.
     const extension = sequence(
@@ -24,7 +25,7 @@ export class CertificateAuthority {
       tlv(0x01, Buffer.from([0xff])),
       octets(sequence(boolean(true))),
     );
-    this.cert = this.#certificate(name, this.#keys.publicKey, [extension], day);
+    this.cert = (parent ?? this).#certificate(name, this.#keys.publicKey, [extension], day);
   }
 
   /**

@@ -20,10 +20,12 @@ export class EchoServer {
   /** The number of requests to drop by closing the connection. */
   refused = 0;
   answer = (request: IncomingMessage, response: ServerResponse): void => void this.#echo(request, response);
-  readonly authority = new CertificateAuthority();
   readonly #server: Server;
 
-  constructor(names: readonly string[] = ["127.0.0.1"]) {
+  constructor(
+    names: readonly string[] = ["127.0.0.1"],
+    readonly authority = new CertificateAuthority(),
+  ) {
     const options = { ...this.authority.issue(names), requestCert: true, rejectUnauthorized: false };
     this.#server = createServer(options, (request, response) => {
       this.refused -= 1;

@@ -1,5 +1,6 @@
 import { NodeHttpHandler } from "@smithy/node-http-handler";
 import { environmentProxy } from "../../../provider/util/proxy-environment";
+import { trusting } from "../../../provider/util/tls-trust";
 import type { Environment } from "../../common/environment";
 import type { StoreConfig } from "../config";
 
@@ -36,7 +37,7 @@ export function createRequestHandler(
       requestTimeout: REQUEST_TIMEOUT_MS,
       throwOnRequestTimeout: true,
       httpAgent: agent,
-      httpsAgent: { ...agent, ...(ca === undefined ? {} : { ca }) },
+      httpsAgent: { ...agent, ...trusting(ca) },
     });
   }
 

@@ -1,3 +1,4 @@
+import { isTlsError } from "../../../provider/util/tls-trust";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Log } from "../../common/log";
 import { shorten } from "../../common/text";
@@ -106,10 +107,18 @@ export function kindOf(error: unknown): ErrorKind {
   }
   if (status === 405 || status === 501) return "failed-precondition";
   if (status === 401) return "unauthenticated";
-  if (status >= 500) {
+  if (status >= 500 || isUnroutedRequest(error)) {
     return "unavailable";
   }
   return status === 429 ? "resource-exhausted" : status === 403 ? "permission-denied" : "internal";
+}
+
+/** The names that the SDK and the admin client give to a response without an error code. */
+const NO_CODE: readonly string[] = ["Error", "SyntaxError", "Unknown", "NotFound", "UnexpectedResponse"];
+
+/** True for a 404 without an error code, which an ingress sends while the store has no ready Pod. */
+function isUnroutedRequest(error: unknown): boolean {
+  return httpStatusOf(error) === 404 && NO_CODE.includes(codeOf(error));
 }
 
 const REJECTIONS: readonly ErrorKind[] = [
@@ -222,12 +231,15 @@ export function reasonOf(error: unknown): string {
   const message = (error instanceof Error ? error.message : String(error)).replace(/\s+/g, " ").trim();
   const summary = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
   const status = httpStatusOf(error);
-  const reason = shorten(
-    status === undefined ? summary : `the store returned ${status} ${summary}`,
-    MAX_REASON,
-  );
+  const answer = status === undefined ? summary : `the store returned ${status} ${summary}`;
+  const reason = isUnroutedRequest(error)
+    ? "the endpoint returned a 404 that is not from the store; check that the store is running and routed there"
+    : shorten(answer, MAX_REASON);
+  const advice = isTlsError(code)
+    ? "; TLS failed: check the store's certificate and S3_DRIVER_CA_FILE"
+    : (ADVICE[kindOf(error)] ?? "");
   const request = property(error, "storeRequest");
-  return typeof request === "string" ? `${reason} (${request})${ADVICE[kindOf(error)] ?? ""}` : reason;
+  return typeof request === "string" ? `${reason} (${request})${advice}` : reason;
 }
 
 function codeOf(error: unknown): string {

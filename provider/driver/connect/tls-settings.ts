@@ -6,6 +6,7 @@ import { isUnknown } from "../../util/values";
 import { ConnectFailure } from "./connect-failure";
 import { hasPem, pemProblem, type PemContent } from "./pem";
 import type { Logger } from "../../util/logger";
+import { trusting } from "../../util/tls-trust";
 
 /** The resolved `DriverTls`. */
 export interface TlsSettings {
@@ -67,7 +68,7 @@ export function readTls(log: Logger, settings: TlsSettings): ClientTls {
   const [ca, cert, key] = kinds.map((kind) => read(settings, kind));
   rememberKey(log, key);
   try {
-    const context = tls.createSecureContext({ ca, cert, key });
+    const context = tls.createSecureContext({ ...trusting(ca), cert, key });
     const { serverName } = settings;
     return { context, ...(serverName === undefined ? {} : { serverName }) };
   } catch (error) {

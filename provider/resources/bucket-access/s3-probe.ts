@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { errorText } from "../../util/error-text";
 import { environmentProxy } from "../../util/proxy-environment";
+import { trusting } from "../../util/tls-trust";
 
 export interface ProbeTarget {
   readonly endpoint: string;
@@ -80,5 +81,8 @@ async function agentOptions({ endpoint, caBundle, caFile }: ProbeTarget): Promis
   if (proxy !== undefined && !/^https?:$/.test(URL.parse(proxy)?.protocol ?? "")) {
     throw new Error("HTTPS_PROXY and HTTP_PROXY must be http:// or https:// URLs");
   }
-  return { ca, ...(proxy === undefined ? {} : { proxyEnv: { HTTP_PROXY: proxy, HTTPS_PROXY: proxy } }) };
+  return {
+    ...trusting(ca),
+    ...(proxy === undefined ? {} : { proxyEnv: { HTTP_PROXY: proxy, HTTPS_PROXY: proxy } }),
+  };
 }

@@ -4,6 +4,7 @@ import type { StoreConfig } from "../../../drivers/s3/config";
 import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
 import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { kindOf, reasonOf } from "../../../drivers/s3/core/store-error";
+import { CertificateAuthority } from "../../support/certificate-authority";
 import {
   type Answer,
   type FakeStore,
@@ -149,6 +150,39 @@ describe("the iam backend, on a fake store", () => {
     assert.match(await failure(grant("bb")), /^already-exists.*another owner/);
     await driver.accounts.revoke("photos", accountId);
     assert.equal(small.users.size, 0);
+  });
+
+  for (const [ingress, body] of Object.entries({
+    Traefik: "404 page not found\n",
+    nginx:
+      "<html>\r\n<head><title>404 Not Found</title></head>\r\n<body>\r\n<hr><center>nginx</center>\r\n</body>\r\n</html>",
+    Envoy: "",
+    Kong: '{"message":"no Route matched with those values"}',
+  })) {
+    it(`is unavailable, and not detected, while ${ingress} returns its own 404`, async () => {
+      fault = () => ({ status: 404, body });
+      assert.match(await failure(create()), /^unavailable: .*404 that is not from the store/);
+      assert.match(await failure(driver.buckets.delete("photos")), /^unavailable/);
+      restart({ backend: undefined });
+      for (const path of ["/minio/admin", "/admin/user"]) {
+        fault = ({ url }) => (url.startsWith(path) ? { status: 404, body } : undefined);
+        assert.match(await failure(create()), /^unavailable: .*is not from a store/);
+      }
+      fault = () => undefined;
+      assert.equal(await failure(create()), "none");
+    });
+  }
+
+  it("trusts an intermediate CA without its root, and reports an untrusted certificate as a TLS failure", async () => {
+    const root = new CertificateAuthority("root");
+    const intermediate = new CertificateAuthority("intermediate", root);
+    await store.stop();
+    store = await startFakeStore(intermediate.issue(["127.0.0.1"]));
+    store.answer = (request) => small.answer(request);
+    restart({ certificateAuthorities: new CertificateAuthority("sibling", root).cert });
+    assert.match(await failure(create()), /TLS failed: .*S3_DRIVER_CA_FILE/);
+    restart({ certificateAuthorities: intermediate.cert });
+    assert.equal(await failure(create()), "none");
   });
 
   it("is detected once, and not from a failed request", async () => {

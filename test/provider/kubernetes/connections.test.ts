@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { secretKind } from "../../../provider/kubernetes/object";
 import type { ApiRequest } from "../../../provider/kubernetes/transport";
+import { CertificateAuthority } from "../../support/certificate-authority";
 import { EchoServer } from "../../support/echo-server";
 import { SocksProxy } from "../../support/socks-proxy";
 import { TunnelProxy } from "../../support/tunnel-proxy";
@@ -31,6 +32,15 @@ describe("the connections to an API server", () => {
       });
     }
     assert.equal(server.connections, 1);
+  });
+
+  it("trust an intermediate CA without its root, and report an untrusted certificate as a TLS failure", async () => {
+    const root = new CertificateAuthority("root");
+    server = new EchoServer(undefined, new CertificateAuthority("intermediate", root));
+    assert.ok(await (await server.open()).send(get));
+    const sibling = Buffer.from(new CertificateAuthority("sibling", root).cert).toString("base64");
+    const transport = await server.open({ "certificate-authority-data": sibling });
+    await assert.rejects(transport.send(get), /failed the TLS handshake.*certificate-authority/);
   });
 
   it("are bounded, however many requests there are", async () => {

@@ -73,6 +73,13 @@ describe("a driver on the network", () => {
     driver.stop();
   });
 
+  it("is trusted through an intermediate CA without its root", async () => {
+    const intermediate = new CertificateAuthority("intermediate", authority);
+    await serve(intermediate.issue(["localhost"]));
+    await create(connect({ ca: intermediate.cert }));
+    assert.equal(driver.bodies("DriverCreateBucket").length, 1);
+  });
+
   it("is called with its host as authority if the given CA signed its certificate [GRPC-085] [GRPC-090]", async () => {
     await serve();
     const before = { ...process.env };
