@@ -21,6 +21,8 @@ export interface Model {
   readonly crds: readonly CustomResourceDefinition[];
   /** All finalizers that this package sets in the model. */
   readonly finalizers: readonly string[];
+  /** True if the program gives a claim the name that this bucket has, so that a replacement would request it again. */
+  requestsName?(ctx: RunContext, objects: BucketObjects): boolean;
   bucket(ctx: RunContext, objects: BucketObjects, request: CreateRequest): BucketHooks;
   access?(ctx: RunContext, objects: AccessObjects): AccessHooks;
   secret?(ctx: RunContext, objects: SecretObjects): SecretHooks;

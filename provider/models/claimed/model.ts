@@ -8,6 +8,8 @@ import { claimedSecretHooks } from "./secret-hooks";
 export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefinition[]): Model {
   const { kinds, terms } = api;
   const { kind } = kinds.bucket;
+  const renaming =
+    api.nameInput === undefined ? `rename the ${kinds.claim.kind}` : `set another ${api.nameInput}`;
   return {
     requests: { bucket: kinds.claim.kind, access: kinds.access.kind },
     namesProvisioners: false,
@@ -19,11 +21,16 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
       policyInput: "deletionPolicy",
       existingId: `existing${kind}Id of a static ${kind}`,
       nameTaken:
-        `${api.nameInput === undefined ? `rename the ${kinds.claim.kind}` : `set another ${api.nameInput}`} to get a new ${terms.bucket}, or declare a static ${kind} with ` +
+        `${renaming} to get a new ${terms.bucket}, or declare a static ${kind} with ` +
         `existing${kind}Id and pass it to the ${kinds.claim.kind} as existing${kind}`,
     },
     crds,
     finalizers: Object.values(api.finalizers),
+    // The guard of a chosen name is checked before the claim.
+    requestsName: (ctx, { kubernetes, claim, bucket: { name } }) =>
+      api.nameInput !== undefined &&
+      claim !== null &&
+      ctx.objectWriters.writerOf({ kubernetes, kind: kinds.bucket, name }) !== undefined,
     bucket: (ctx, objects, request) => new ClaimedBucketHooks(ctx, api, objects, request),
     access: (ctx, objects) => new ClaimedAccessHooks(ctx, api, objects),
     secret: (ctx, objects) => claimedSecretHooks(ctx, api, objects),

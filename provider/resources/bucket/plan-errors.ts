@@ -16,17 +16,17 @@ export function parametersMessage({ name, driver: { driverName }, adopted }: Buc
 
 /** GRPC-016: for the name of a retained bucket, a driver returns that bucket or an error. */
 export function nameInUseMessage(olds: StoredBucket, replaces: readonly string[]): string {
-  const { driver, bucketId } = olds;
+  const { driver, bucketId, objects } = olds;
+  const problem = `${replacement(olds, replaces)}. It is retained, so its name is not available.`;
+  if (objects !== undefined)
+    return `${problem} Revert the change, ${modelNamed(objects.model).advice.nameTaken}.`;
   const { object } = contractTerms(driver);
   const existingId = propertyName(driver, "existingBucketId");
   const fix =
     bucketId === null
       ? `check the backend: adopt the old ${object} with ${existingId} if it exists, and run pulumi state delete if not`
       : `adopt the old ${object} with ${existingId} ${JSON.stringify(bucketId)} and no name`;
-  return (
-    `${replacement(olds, replaces)}. It is retained, so its name is not available. ` +
-    `Use another name, or omit the name to generate one. Alternatively, ${fix}.`
-  );
+  return `${problem} Use another name, or omit the name to generate one. Alternatively, ${fix}.`;
 }
 
 function replacement({ name, driver, bucketId }: StoredBucket, replaces: readonly string[]): string {

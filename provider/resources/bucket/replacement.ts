@@ -2,6 +2,7 @@ import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
 import { decideDeletion, mayLoseData } from "../../util/deletion-decision";
 import { CosiError } from "../../util/errors";
+import { modelNamed } from "../model-registry";
 import { byOption, dataProtectedMessage, lateRetainMessage, nameInUseMessage } from "./plan-errors";
 import { deletionFacts, policyInput, warnOfEmptyReplacement, warnOfRetainInProgram } from "./retention";
 import { isOwned, type BucketInputs, type StoredBucket } from "./state";
@@ -31,7 +32,7 @@ export function planReplacement(
   const decision = decideDeletion({ ...deletionFacts(ctx, olds), protectedReplacement });
   // The new inputs can only reuse or adopt the bucket if they are checked before it is deleted.
   const createsAgain = isChecked && news.existingBucketId === undefined && !replaces.includes("driver");
-  const isSameName = createsAgain && record.nextName === name;
+  const isSameName = (createsAgain && record.nextName === name) || claimRequestsName(ctx, olds, replaces);
   const adoptsItself = isChecked && news.existingBucketId === bucketId;
   const losesData = mayExist && mayLoseData(decision) && !adoptsItself;
   if (decision.action === "reject")
@@ -78,4 +79,11 @@ export function validateReplacement(
     if (!(error instanceof CosiError)) throw error;
     failures.add("", error.detail, error.errorCode);
   }
+}
+
+/** True if a change to a claim replaces its bucket although `bucketName` stays the same. */
+function claimRequestsName(ctx: RunContext, { objects }: StoredBucket, replaces: readonly string[]): boolean {
+  if (objects === undefined || replaces.some((cause) => ["driver", "replaceWith", byOption].includes(cause)))
+    return false;
+  return modelNamed(objects.model).requestsName?.(ctx, objects) === true;
 }
