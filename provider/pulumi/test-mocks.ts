@@ -13,6 +13,9 @@ export function organization(): string {
   }
 }
 
+/** Components accept absent UIDs, as in a preview without a cluster. */
+const optionalOutputs = /Uid$/;
+
 /**
  * Under mocks, gives each output that they omit the value of `pulumi-cosi/testing`. Mocks call no provider, and
  * components cannot work without the outputs that providers compute.
@@ -36,7 +39,9 @@ export function completeMockedOutputs(
     });
     return defaults.apply((all) => (holdsSecret(all[key]) ? pulumi.secret(plain(all[key])) : all[key]));
   };
-  for (const key of Object.keys(props).filter((prop) => props[prop] === undefined)) {
+  for (const key of Object.keys(props).filter(
+    (prop) => props[prop] === undefined && !optionalOutputs.test(prop),
+  )) {
     const output: unknown = Reflect.get(resource, key);
     if (!pulumi.Output.isInstance(output)) continue;
     Reflect.set(
