@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as ResourceMocks from "../../testing/resource-mocks";
-import { holdsSecret, plain } from "../util/values";
-import { isMocked } from "./sdk-workarounds";
+import { holdsSecret, isRecord, plain, readRecord } from "../util/values";
+import { isMocked, valueWithoutDependencies } from "./sdk-workarounds";
 
 /** The stack's organization. Mocks have none unless the test passes it. */
 export function organization(): string {
@@ -30,14 +30,16 @@ export function completeMockedOutputs(
   props: pulumi.Inputs,
 ): void {
   if (!isMocked()) return;
-  let defaults: pulumi.Output<Readonly<Record<string, unknown>>> | undefined;
+  let defaults: Promise<Readonly<Record<string, unknown>>> | undefined;
   const defaultOf = (key: string) => {
-    defaults ??= pulumi.unsecret(pulumi.output(props)).apply((given) => {
+    defaults ??= knownValues(props).then((given) => {
       // eslint-disable-next-line @typescript-eslint/no-require-imports -- Programs must not load it, and Jest has no import().
       const { defaultOutputs } = require("../../testing/resource-mocks") as typeof ResourceMocks;
-      return defaultOutputs(type, name, given);
+      return defaultOutputs(type, name, readRecord(given));
     });
-    return defaults.apply((all) => (holdsSecret(all[key]) ? pulumi.secret(plain(all[key])) : all[key]));
+    return pulumi.output(
+      defaults.then((all) => (holdsSecret(all[key]) ? pulumi.secret(plain(all[key])) : all[key])),
+    );
   };
   for (const key of Object.keys(props).filter(
     (prop) => props[prop] === undefined && !optionalOutputs.test(prop),
@@ -50,4 +52,14 @@ export function completeMockedOutputs(
       output.apply((value) => (value === undefined ? defaultOf(key) : value)),
     );
   }
+}
+
+/** Resolves nested inputs. An unknown one is `undefined`, and leaves the others known. */
+async function knownValues(input: unknown): Promise<unknown> {
+  const value: unknown = await input;
+  if (pulumi.Output.isInstance(value)) return valueWithoutDependencies(value);
+  if (Array.isArray(value)) return Promise.all(value.map(knownValues));
+  if (!isRecord(value)) return value;
+  const entries = Object.entries(value).map(async ([key, part]) => [key, await knownValues(part)] as const);
+  return Object.fromEntries(await Promise.all(entries));
 }

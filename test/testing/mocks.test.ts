@@ -208,8 +208,19 @@ describe("pulumi-cosi/testing", function () {
 
   for (const [title, program] of Object.entries(programs)) {
     it(`resolves the outputs of ${title}`, async () => {
-      await setMocks();
+      const secrets: [string, unknown][] = [];
+      await setMocks({
+        newResource({ type, name, inputs }) {
+          if (type.endsWith("Secret")) secrets.push([name, plainProperties(readRecord(inputs))["data"]]);
+          return undefined;
+        },
+      });
       assert.deepEqual(missingOutputs(await outputsOf(program)), []);
+      assert.ok(secrets.length > 0);
+      assert.deepEqual(
+        secrets.filter(([, data]) => Object.keys(readRecord(data)).length === 0),
+        [],
+      );
     });
   }
 
