@@ -22,6 +22,7 @@ export const resourceMocks: ReadonlyMap<string, ResourceMock> = new Map(
     "cosi:Driver": core.driver,
     "cosi:Bucket": core.bucket,
     "cosi:BucketAccess": core.bucketAccess,
+    "cosi:RetainNotice": inputsOnly,
     "cosi:Deployment": core.deployment,
     "cosi:DeploymentAccess": core.deploymentAccess,
     "cosi/kubernetes:CustomResourceDefinitions": definitions,
