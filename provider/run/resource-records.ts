@@ -36,6 +36,8 @@ export interface ResourceRecord {
   nextName?: string;
   /** `diff` allowed the replacement. */
   isApproved?: boolean;
+  /** `diff` planned no replacement. The engine may still resume one whose create failed, which deletes nothing. */
+  mayResume?: boolean;
   /** The engine will delete it along with a dependency, before it checks the new inputs. */
   deletedFirst?: { readonly name: string; readonly losesData: boolean } | undefined;
   /** It was checked without a state, and its create has not begun. */

@@ -42,7 +42,7 @@ import { warnOfClassPolicy, warnOfSharedId } from "./retention";
 import { describeResource, isAppBucketUrn } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
-import { decideDeletion } from "../../util/deletion-decision";
+import { decideDeletion, deletesData } from "../../util/deletion-decision";
 
 /** Validates the inputs, adds defaults and keeps stored values that must not change. */
 export function check(
@@ -343,10 +343,10 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
     planReplacement(ctx, olds, news, ["replaceWith"], false);
   }
   const isIncomplete = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
-  return {
-    changes: isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news, inputKeys),
-    replaces: [],
-  };
+  const changes = isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news, inputKeys);
+  // `replaceOnChanges` can turn a change into a replacement, whose preview must still protect the data.
+  if (isChecked) ctx.records.ofState(olds).mayResume = !changes || !deletesData(storedFacts(olds));
+  return { changes, replaces: [] };
 }
 
 /** Warns that a previewed update may turn into a replacement, because an identifying input is unknown. */

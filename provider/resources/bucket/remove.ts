@@ -7,10 +7,12 @@ import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource } from "../../run/deletion";
 import { decideDeletion, deletesData, type DeletionFacts } from "../../util/deletion-decision";
 import { errorText } from "../../util/error-text";
+import { CosiError } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
 import { deleteBucket, recoverBucket } from "./calls";
 import { lifecycleOf } from "./lifecycle";
+import { byOption, dataProtectedMessage } from "./plan-errors";
 import { deletionFacts, policyInput, warnOfRetainInProgram } from "./retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "./settings";
 import { ownedBucket, storedFacts, type BucketOutputs } from "./state";
@@ -20,11 +22,16 @@ import { describeStore } from "./store-name";
 export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<void> {
   const { name, bucketId, driver, objects } = outputs;
   const { driverName } = driver;
-  ctx.records.ofState(outputs).deletedFirst = undefined;
+  const record = ctx.records.ofState(outputs);
+  record.deletedFirst = undefined;
   maskParameters(ctx, outputs);
   rememberAccount(ctx, outputs);
   const facts = currentFacts(ctx, outputs, bucketId);
-  const { reason } = decideDeletion(facts);
+  // `replaceOnChanges` also replaces an unchanged resource whose last update failed.
+  const protectedReplacement = record.mayResume === true && outputs.protectData;
+  const { action, reason } = decideDeletion({ ...facts, protectedReplacement });
+  if (action === "reject")
+    throw new CosiError("DataProtected", dataProtectedMessage(outputs, [byOption], false));
   if (reason === "program" || reason === "unknown") warnOfRetainInProgram(ctx, outputs, reason === "program");
   // Even if another resource uses the bucket now, this one must revoke its account and remove its finalizers.
   const entry = describeResource(outputs.logicalName, outputs.parent);

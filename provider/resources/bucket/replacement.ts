@@ -69,9 +69,9 @@ export function validateReplacement(
     failures.add(policyInput(news), lateRetainMessage(deleted[0].name, news), "DataProtected");
 
   const before: BucketInputs | undefined = record.stored;
+  if (record.isApproved === true || record.mayResume === true) return;
   // A change of Driver goes through `diff`.
-  if (record.isApproved === true || before?.name === undefined || before.driver.seed !== inputs.driver.seed)
-    return;
+  if (before?.name === undefined || before.driver.seed !== inputs.driver.seed) return;
   try {
     if (isOwned(before))
       planReplacement(ctx, { ...before, name: before.name, bucketId: before.name }, inputs, [byOption], true);

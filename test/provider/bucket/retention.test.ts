@@ -139,6 +139,28 @@ describe("data retention of a Bucket", () => {
     );
   });
 
+  for (const deletionPolicy of ["Retain", "Delete"]) {
+    it(`resumes a replacement whose create failed, after the change is reverted: ${deletionPolicy}`, async () => {
+      const same = { name: "photos", deletionPolicy, protectData: true };
+      const olds = await deployed(same);
+      await plan(olds, same);
+      assert.deepEqual((await bucket.check({}, program(same))).failures, []);
+    });
+  }
+
+  it("protects the data if replaceOnChanges replaces the bucket after diff", async () => {
+    const same = { name: "photos", protectData: true };
+    const olds = await deployed(same);
+    const changed = { ...same, deleteTimeoutSeconds: 7 };
+    await plan(olds, changed);
+    assertCode((await bucket.check({}, program(changed))).failures.join(), "DataProtected");
+    beginRun();
+    await plan(olds, same);
+    await bucket.check({}, program(same));
+    await assert.rejects(bucket.delete(olds), /\[DataProtected\]/);
+    assert.equal(fake.buckets.size, 1);
+  });
+
   it("keeps the bucket that a notice names, when the engine checks nothing", async () => {
     const [kept, other] = [await deployed(), await deployed({ logicalName: "logs" })];
     await noticeProvider(ctx).read(String(kept["name"]), {});
