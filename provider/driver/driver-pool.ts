@@ -14,7 +14,7 @@ export class DriverPool {
   readonly open = new Map<string, Connection>();
   readonly #cancellation = new AbortController();
   /** Aborted when the user cancels the run. */
-  readonly cancelled = this.#cancellation.signal;
+  readonly cancelled: AbortSignal = this.#cancellation.signal;
   readonly #bucketLock = new KeyedLock();
   readonly #semaphores = new Map<string, Semaphore>();
 
