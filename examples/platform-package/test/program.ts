@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { setMocks } from "pulumi-cosi/testing";
 
 /** A resource that a program registered, and its inputs. */
 export interface Registered {
@@ -14,51 +15,16 @@ export interface ProgramRun<Result> {
   readonly result: Result;
 }
 
-const credentials = {
-  protocol: "S3",
-  accessKeyId: "AKIA",
-  accessSecretKey: "s3cr3t",
-  endpoint: "https://s3.acme.example",
-  region: "eu-1",
-  accessToken: null,
-  expiry: null,
-};
-
-/** Mocks do not call providers, so computed outputs are supplied here. */
-function mockResource({ type, name, inputs }: pulumi.runtime.MockResourceArgs): {
-  id: string;
-  state: Record<string, unknown>;
-} {
-  const own = inputs as Record<string, unknown>;
-  const outputsByType: Record<string, Record<string, unknown>> = {
-    "pulumi-nodejs:dynamic/cosi:Driver": { driverName: "objects.acme.example" },
-    "pulumi-nodejs:dynamic/cosi:Bucket": { bucketId: `bucket-of-${name}` },
-    "pulumi-nodejs:dynamic/cosi:BucketAccess": { accountId: `account-of-${name}`, credentials },
-  };
-  const metadata = { ...(own["metadata"] as object | undefined), uid: `uid-of-${name}` };
-  const outputs = type.startsWith("kubernetes:") ? { metadata } : outputsByType[type];
-  return { id: `id-of-${name}`, state: { ...own, ...outputs } };
-}
-
 /** Runs a program without engine, driver and cluster. */
 export async function run<Result>(program: () => Result): Promise<ProgramRun<Result>> {
   const registered: Registered[] = [];
   const options = new Map<string, pulumi.ResourceOptions>();
-  await pulumi.runtime.setMocks(
-    {
-      call: ({ inputs }) => Promise.resolve(inputs as Record<string, unknown>),
-      newResource: (args) => {
-        const { type, name } = args;
-        registered.push({ type, name, inputs: args.inputs as Record<string, unknown> });
-        return Promise.resolve(mockResource(args));
-      },
+  await setMocks({
+    newResource: ({ type, name, inputs }) => {
+      registered.push({ type, name, inputs: inputs as Record<string, unknown> });
+      return undefined;
     },
-    "shop",
-    "test",
-    false,
-    // Required: the ownership annotation contains the organization.
-    "acme",
-  );
+  });
   let made: { readonly result: Result } | undefined;
   await pulumi.runtime.runInPulumiStack(() => {
     pulumi.runtime.registerStackTransformation(({ type, name, opts }) => {
