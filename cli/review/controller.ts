@@ -1,9 +1,10 @@
 import { resourceTypes } from "../../provider/models/descriptors";
 import { takeoverRisk } from "../../provider/resources/controller/object-bucket-risks";
+import { decideDeletion, observedPolicy } from "../../provider/util/deletion-decision";
 import { canonical } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { describeStep, driverOf } from "./resources";
+import { dataId, describeStep, driverOf } from "./resources";
 import { containsHidden, hiddenOrValue, isHidden } from "./values";
 
 /** True for a controller-mode claim or access. */
@@ -51,26 +52,35 @@ export function normalizeState(type: string, state: PlannedState, observed = sta
   };
 }
 
-/** Reports the new ObjectBucketClaims that would take over an existing bucket of their name. */
-export function takeoverFindings(steps: readonly PlannedStep[]): Finding[] {
-  return steps.flatMap((step): Finding[] => {
+/** Reports the ObjectBucketClaims that put existing data under the policy Delete. */
+export function operatorFindings(steps: readonly PlannedStep[]): Finding[] {
+  return steps.filter(isControlled).flatMap((step): Finding[] => {
     const { op, urn, after } = step;
-    if (!isControlled(step) || after === undefined || (op !== "create" && op !== "replace")) return [];
-    const what = takeoverRisk(after.inputs, isHidden);
-    if (what === undefined) return [];
-    const bucketName = hiddenOrValue(after.inputs, "spec.bucketName");
-    return [
-      {
-        category: "protection-lowered",
-        resource: describeStep(step),
-        urn,
-        driver: driverOf(after),
-        object: typeof bucketName === "string" && !isHidden(bucketName) ? bucketName : step.name,
-        what,
-        why: "bucketName is set, and a bucket from outside Kubernetes cannot be detected",
-      },
-    ];
+    if (after === undefined) return [];
+    const found = op === "create" || op === "replace" ? takeover(step, after) : policyReset(step, after);
+    const common = { resource: describeStep(step), urn, driver: driverOf(after) };
+    return found === undefined ? [] : [{ category: "protection-lowered", ...common, ...found }];
   });
+}
+
+type Risk = Pick<Finding, "object" | "what" | "why">;
+
+function takeover({ name }: PlannedStep, { inputs }: PlannedState): Risk | undefined {
+  const what = takeoverRisk(inputs, isHidden);
+  if (what === undefined) return undefined;
+  const bucketName = hiddenOrValue(inputs, "spec.bucketName");
+  const object = typeof bucketName === "string" && !isHidden(bucketName) ? bucketName : name;
+  return { object, what, why: "bucketName is set, and a bucket from outside Kubernetes cannot be detected" };
+}
+
+function policyReset(step: PlannedStep, { inputs }: PlannedState): Risk | undefined {
+  const state = observedPolicy(inputs["deletionPolicy"]);
+  const live = [state, ...(inputs["classPolicy"] === "Delete" ? (["Delete"] as const) : [])];
+  const { reason } = decideDeletion({ byController: true, state, live, adopted: inputs["adopted"] === true });
+  if (reason !== "liveDeletes") return undefined;
+  const object = dataId(step);
+  const what = `bucket ${object} will be deleted with its resource instead of retained`;
+  return { object, what, why: "its class changes to Delete, which Rook applies to existing claims" };
 }
 
 /** A resource that is renamed without an alias keeps its object, so its create and delete amount to an update. */

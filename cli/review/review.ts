@@ -1,4 +1,4 @@
-import { normalizeSteps, takeoverFindings } from "./controller";
+import { normalizeSteps, operatorFindings } from "./controller";
 import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
 import { categories, type Finding } from "./finding";
@@ -26,7 +26,7 @@ export function review(planned: readonly PlannedStep[]): Review {
   const found = [
     ...dataFindings(steps),
     ...protectionFindings(steps),
-    ...takeoverFindings(steps),
+    ...operatorFindings(steps),
     ...transferFindings(steps),
     ...wideningFindings(steps),
     ...parameterFindings(steps),

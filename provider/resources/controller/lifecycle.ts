@@ -130,6 +130,7 @@ class Lifecycle {
     const { uid = id } = object.metadata;
     const observed = isReady ? this.#provisioned(observation) : state.ready && this.#policy(observation);
     const outputs = { ...state, ...observed, uid, lost: false, drift };
+    this.#warnOfLostRetain(state, outputs);
     return refreshed(uid, withSecrets(outputs), inputKeys);
   }
 
@@ -383,6 +384,7 @@ class Lifecycle {
       model.inspect?.(observation, observer.warnings);
       await this.#restoreLabels(observer, state, observation.object);
       const provisioned = this.#provisioned(observation);
+      this.#warnOfLostRetain(state, provisioned);
       ungranted.delete(accessKey(state));
       if (state.claimUid !== undefined) current.set(accessKey(state), { ...state, ...provisioned });
       return withSecrets({ ...state, ...provisioned, drift: [] });
@@ -429,6 +431,15 @@ class Lifecycle {
     if (this.model.bucket === undefined) return {};
     const policy = controllerPolicy(this.model.bucket.policies(observation));
     return { deletionPolicy: policy === "unknown" ? null : policy };
+  }
+
+  #warnOfLostRetain(state: ControlledOutputs, { deletionPolicy }: Provisioned): void {
+    if (state.deletionPolicy !== "Retain" || deletionPolicy === "Retain" || state.adopted) return;
+    const policy = deletionPolicy ?? "unreadable, which counts as Delete";
+    this.#warn(
+      state,
+      `its policy was Retain and is now ${policy}. Deleting the claim can delete its bucket.`,
+    );
   }
 
   async #findOwned(

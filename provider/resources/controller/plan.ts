@@ -122,7 +122,7 @@ export function diff(
         ctx.log.warn(model.kind.kind, pathOf(olds), retainIncomplete(olds.objectBucketName ?? ""));
     }
     // The class's policy matters only if the state must stop promising Retain.
-    const losesRetain = olds.deletionPolicy === "Retain" && news.classPolicy === "Delete";
+    const losesRetain = isDeclared && olds.deletionPolicy === "Retain" && news.classPolicy === "Delete";
     return diffResult(
       olds,
       news,

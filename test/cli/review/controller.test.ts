@@ -92,6 +92,15 @@ describe("review and graph in controller mode", () => {
     assert.deepEqual(takeovers(step("update", obc, "c", named(), named(), bound("Delete"))), []);
   });
 
+  it("reports a retained ObjectBucketClaim whose class changes to Delete", () => {
+    const changed = (classPolicy: string, state: object) =>
+      found(step("update", obc, "c", photos, { ...photos, classPolicy }, state));
+    assert.deepEqual(changed("Delete", bound("Retain")), ["protection-lowered ObjectBucketClaim c"]);
+    assert.deepEqual(changed("Retain", bound("Retain")), []);
+    for (const state of [bound("Delete"), bound("Retain", true)])
+      assert.deepEqual(changed("Delete", state), []);
+  });
+
   it("reports a rotation and a change of the access class", () => {
     const inputs = (bucketAccessClassName: string) => ({
       ...photos,

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import { readPreview } from "../../../cli/review/preview";
+import { review } from "../../../cli/review/review";
 import { stringAt } from "../../../provider/kubernetes/fields";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { bucketAccessKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { driverEnvironment } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
@@ -189,5 +192,39 @@ new BucketAccess("rw", { namespace, bucketClaim, bucketAccessClassName: "keys", 
       [archive?.metadata.finalizers, others],
       [["cosi.objectstorage.k8s.io/bucket-protection"], []],
     );
+  });
+
+  it("warns about Rook's takeover, its empty region and a class that changes to Retain", async () => {
+    await env.controller.play("normal");
+    await env.cluster.createNamespace("rook");
+    const stack = await createStack(`${header}
+const storageClass = new cosi.objectbucket.StorageClass("rook", { mode: "controller", reclaimPolicy: process.env.POLICY ?? "Delete" });
+new cosi.objectbucket.ObjectBucketClaim("named", { namespace: "rook", storageClass, bucketName: "named", secretLayouts: ["rclone"] });
+`);
+    const takeover = /bucket "named" already exists, Rook takes it over and will delete it/;
+    const steps = readPreview(await stack.succeed(["preview", "--json"]), "the preview");
+    assert.match(
+      review(steps)
+        .findings.map(({ what }) => what)
+        .join(),
+      takeover,
+    );
+    const created = await stack.succeed(["up", "--yes"]);
+    for (const output of created.split(/^Updating/m)) assert.match(output, takeover);
+    assert.match(created, /publishes no region/);
+
+    const retain = { POLICY: "Retain" };
+    const changed = await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"], retain);
+    assert.match(changed, /StorageClass rook: existing claims keep the policy Delete/);
+    assert.match(changed, /kubectl patch objectbucket obc-rook-named/);
+    await env.client.patch(
+      objectBucketKind,
+      { name: "obc-rook-named" },
+      { spec: { reclaimPolicy: "Retain" } },
+    );
+    const settled = await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"], retain);
+    assert.doesNotMatch(settled, /keep the policy Delete|kubectl patch|takes it over/);
+    await stack.destroy();
+    await s3Client(env.store).headBucket({ Bucket: "named" });
   });
 });

@@ -232,7 +232,9 @@ export function describeOperator(operator: "stand-in" | "real"): void {
       const stale = { ...state, deletionPolicy: "Retain" };
       await assert.rejects(remove(stale), errorWith("DataProtected", "state says Retain", "its class"));
       assert.ok(await hasData(created["bucketName"]));
-      await remove(await refresh(stale));
+      const accepted = await refresh(stale);
+      assertWarned("was Retain and is now Delete");
+      await remove(accepted);
       assert.ok(!(await hasData(created["bucketName"])));
     });
 
@@ -253,7 +255,8 @@ export function describeOperator(operator: "stand-in" | "real"): void {
       nextRun();
       const state = await refresh(created);
       assert.deepEqual([state["deletionPolicy"], lines], ["Retain", []]);
-      assert.equal((await claims.diff(state, claim(spec, { classPolicy: "Delete" }))).changes, true);
+      const { inputs: deleting } = await claims.check(retaining, claim(spec, { classPolicy: "Delete" }));
+      assert.equal((await claims.diff(state, deleting)).changes, true);
       await remove(state);
       await assertDenied(keyOf(state));
       assert.ok(await hasData(created["bucketName"]));
