@@ -171,20 +171,22 @@ class Lifecycle {
         await this.#requireSecretRotated(client, state);
         await this.#deleteAbandonedRotation(observer, state);
       }
-      const resourceVersion = await this.#requireDeletableClaim(observer, state, object);
-      if (await client.delete(model.kind, object.metadata, { uid, resourceVersion })) return;
+      const { resourceVersion, outcome } = await this.#requireDeletableClaim(observer, state, object);
+      const isDeleted = await client.delete(model.kind, object.metadata, { uid, resourceVersion });
+      if (outcome !== undefined) this.ctx.log.info(outcome);
+      if (isDeleted) return;
     }
     await observer.untilDeleted(object);
   }
 
-  /** DATA-011: the state can be stale, so the live objects decide. @returns See `ControlledKind.beforeDelete`. */
+  /** DATA-011: the state can be stale, so the live objects decide. */
   async #requireDeletableClaim(
     observer: Observer,
     state: ControlledOutputs,
     object: KubernetesObject,
-  ): Promise<string | undefined> {
+  ): Promise<{ resourceVersion?: string | undefined; outcome?: string }> {
     const { model } = this;
-    if (model.bucket === undefined) return undefined;
+    if (model.bucket === undefined) return {};
     const observation = await observer.observe(object);
     const live = model.bucket.policies(observation);
     const hasBucket = state.ready || model.isReady(object, { ...state, ready: true });
@@ -196,7 +198,7 @@ class Lifecycle {
     });
     if (decision.action === "reject")
       throw deletionRejected(model, state, decision.reason, controllerPolicy(live), "the change");
-    const version = await model.beforeDelete?.(observer, observation, state);
+    const resourceVersion = await model.beforeDelete?.(observer, observation, state);
     const unreadable =
       observation.bucket === null
         ? model.bucket.kind
@@ -209,7 +211,13 @@ class Lifecycle {
         isGeneral: true,
       });
     }
-    return version;
+    if (!hasBucket || object.metadata.finalizers === undefined) return { resourceVersion };
+    const verb =
+      decision.action === "retain" ? "retains" : decision.reason === "unknown" ? "may delete" : "deletes";
+    const id = state.bucketId ?? state.bucketName;
+    const bucket = id === undefined ? "the bucket" : `bucket ${id}`;
+    const outcome = `The controller ${verb} ${bucket} of ${describe(model.kind, object.metadata)}.`;
+    return { resourceVersion, outcome };
   }
 
   /** `--target` can skip the workload's Secret. A destroy or a delete-first replacement has no current generation. */

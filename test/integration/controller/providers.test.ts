@@ -156,8 +156,11 @@ describe("controller mode with a stand-in controller", function () {
     await accesses.delete(account);
     await claims.delete(bucket);
     assert.deepEqual(calls(), ["create photos", "grant rw", "revoke rw"]);
+    assert.match(lines.pop() ?? "", /^The controller may delete bucket bucket-.* of BucketClaim .*photos/);
     assert.deepEqual(
-      lines.map((line) => /skipped the check (.*), because you may not (.*?)\./.exec(line)?.slice(1)),
+      lines
+        .filter((line) => line.startsWith("warning"))
+        .map((line) => /skipped the check (.*), because you may not (.*?)\./.exec(line)?.slice(1)),
       [
         ["of BucketClass safe", "get bucketclasses"],
         ["of BucketAccessClass keys", "get bucketaccessclasses"],

@@ -235,6 +235,7 @@ export function describeOperator(operator: "stand-in" | "real"): void {
       const accepted = await refresh(stale);
       assertWarned("was Retain and is now Delete");
       await remove(accepted);
+      assertWarned(`The controller deletes bucket ${String(created["bucketName"])}`);
       assert.ok(!(await hasData(created["bucketName"])));
     });
 
@@ -258,6 +259,7 @@ export function describeOperator(operator: "stand-in" | "real"): void {
       const { inputs: deleting } = await claims.check(retaining, claim(spec, { classPolicy: "Delete" }));
       assert.equal((await claims.diff(state, deleting)).changes, true);
       await remove(state);
+      assertWarned(`The controller retains bucket ${String(created["bucketName"])}`);
       await assertDenied(keyOf(state));
       assert.ok(await hasData(created["bucketName"]));
     });
