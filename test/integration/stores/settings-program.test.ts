@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { readPreview } from "../../../cli/review/preview";
+import { review } from "../../../cli/review/review";
 import { s3Client } from "../../../tools/local/stores/clients";
 import type { FaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { assertCode } from "../../support/errors";
@@ -33,6 +35,20 @@ import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", { endpoint: ${JSON.stringify(endpoint)} });
 const owner = new cosi.Bucket("owner", { driver, settings: { lifecycleRules: [{ id: "old", expirationDays: 30 }] } });
 new cosi.Bucket("guest", { driver, existingBucketId: owner.bucketId, settings: ${JSON.stringify(settings)} });
+`;
+
+const adoption = (endpoint: string, suffix: string) => `
+import * as pulumi from "@pulumi/pulumi";
+import * as cosi from "pulumi-cosi";
+
+const endpoint = ${JSON.stringify(endpoint)};
+const settings = { lifecycleRules: [{ id: "all", expirationDays: 1 }], publicRead: true, tags: { team: "shop" } };
+const driver = new cosi.Driver("store", { endpoint });
+new cosi.Bucket("core", { driver, existingBucketId: "core${suffix}", settings });
+
+class Plugin extends pulumi.CustomResource { declare reference: pulumi.Output<unknown>; }
+const { reference } = new Plugin("cosi:index:Driver", "store", { endpoint, reference: undefined });
+new Plugin("cosi:index:Bucket", "plugin", { driver: reference, existingBucketId: "plugin${suffix}", settings });
 `;
 
 describe("bucket settings with the Pulumi CLI", function () {
@@ -88,6 +104,41 @@ describe("bucket settings with the Pulumi CLI", function () {
     const failed = await stack.fail([...up, "--continue-on-error"]);
     assertCode(failed, "BucketMissing", "core");
     assert.deepEqual(await Promise.all((await names()).map(expiryOf)), [30, 30, 30]);
+  });
+
+  it("reports what an adoption overwrites, and what stays after the id is corrected [DATA-013]", async function () {
+    const store = await startStoreOrSkip(this, "minio");
+    servers.unshift(store);
+    const driver = await startStoreDriver(store);
+    servers.unshift(driver);
+    const flow = await Workflow.start();
+    servers.unshift(flow);
+    const s3 = s3Client(store);
+    for (const Bucket of ["core", "plugin"]) {
+      await s3.createBucket({ Bucket });
+      await s3.createBucket({ Bucket: `${Bucket}-tmp` });
+      await s3.putBucketTagging({ Bucket, Tagging: { TagSet: [{ Key: "cost", Value: "centre-42" }] } });
+    }
+    const up = ["up", "--yes", "--skip-preview"];
+    const stack = await flow.stack(adoption(driver.endpoint, ""));
+    linkPlugin(stack);
+    const warnedOf = (output: string, text: string) =>
+      ["core", "plugin"].filter((name) => new RegExp(`bucket ${name}: .*${text}`).test(output));
+    assert.deepEqual(warnedOf(await stack.succeed(up), "overwrite its tags.*centre-42"), ["core", "plugin"]);
+    await stack.succeed([...up, "--refresh", "--expect-no-changes"]);
+    assert.doesNotMatch(await stack.succeed(["stack", "export"]), /centre-42/);
+    assert.equal((await stack.succeed(["stack", "export", "--show-secrets"])).match(/centre-42/g)?.length, 2);
+
+    stack.write(adoption(driver.endpoint, "-tmp"));
+    const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps", "--show-sames"]);
+    const { findings } = review(readPreview(preview, "the preview"));
+    const stays = "keeps settings.lifecycleRules, settings.tags, settings.publicRead: ";
+    assert.deepEqual(findings.flatMap(({ what, object }) => (what.includes(stays) ? [object] : [])).sort(), [
+      "core",
+      "plugin",
+    ]);
+    assert.deepEqual(warnedOf(await stack.succeed(up), stays), ["core", "plugin"]);
+    assert.equal((await s3.getBucketLifecycleConfiguration({ Bucket: "core" })).Rules?.length, 1);
   });
 
   it("rejects a second resource's lifecycle rules before they reach the store [CASE-P30]", async function () {
