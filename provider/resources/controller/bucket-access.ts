@@ -13,7 +13,7 @@ import {
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { CosiError } from "../../util/errors";
-import { ClaimRepair, isBucketReady, repairAdvice } from "./claim-repair";
+import { ClaimRepair, isBucketReady, repairPending } from "./claim-repair";
 import { ifAllowed, type ControlledKind } from "./kind";
 import { controlledProvider } from "./lifecycle";
 import type { Provisioned } from "./state";
@@ -85,7 +85,7 @@ const model: ControlledKind = {
     }
     const action = object.metadata.deletionTimestamp === undefined ? "grant" : "revoke";
     // The claim was ready when the access was created.
-    if (action === "grant" && !isBucketReady(claim)) return repairAdvice(claim);
+    if (action === "grant" && !isBucketReady(claim)) return repairPending;
     return `the driver cannot ${action} the access, or its sidecar is not running.`;
   },
 };

@@ -17,6 +17,7 @@ import {
   hasUnfinishedRepair,
   isBucketReady,
   repairAdvice,
+  repairPending,
   staticBucketName,
 } from "./claim-repair";
 import { ifAllowed, type ControlledKind } from "./kind";
@@ -128,15 +129,15 @@ const model: ControlledKind = {
       return "the driver cannot delete the bucket (it may not be empty), or the controller or sidecar is not running.";
     }
     if (bucketName(object) === null)
-      return "no COSI controller has processed the claim. Check that it is running and that the class exists.";
+      return "no COSI controller has processed the claim yet. Unless many claims are waiting, check that it is running and that the class exists.";
     if (isBucketReady(object) && !hasControllerFinalizer(object)) {
+      const patch = { metadata: { finalizers: [...(object.metadata.finalizers ?? []), finalizers.claim] } };
       return (
-        "the controller has not added its finalizer, without which deleting the claim leaks the bucket. Add it with: " +
-        `kubectl patch bucketclaim ${name} -n ${namespace} --type=merge -p '{"metadata":{"finalizers":["${finalizers.claim}"]}}'`
+        "the controller has not added its finalizer yet, without which deleting the claim leaks the bucket. If it never does, run: " +
+        `kubectl patch bucketclaim ${name} -n ${namespace} --type=merge -p '${JSON.stringify(patch)}'`
       );
     }
-    if (hasUnfinishedRepair(object))
-      return "the controller overwrote the claim's status and has not processed the repair. Check that it is running.";
+    if (hasUnfinishedRepair(object)) return repairPending;
     if (isBucketReady(bucket)) return `the Bucket is ready, but ${repairAdvice(object)}`;
     const failure = "the driver cannot create the bucket, or its sidecar is not running.";
     return bucket === null

@@ -34,6 +34,9 @@ function attemptsOf({ metadata: { uid, annotations } }: KubernetesObject): numbe
 
 export const hasUnfinishedRepair = (claim: KubernetesObject): boolean => attemptsOf(claim) !== undefined;
 
+export const repairPending =
+  "the controller overwrote the claim's status. Unless repairStatus is false, Pulumi is repairing it, which needs a running controller.";
+
 /** The command that starts a repair once someone has confirmed that the Bucket is ready. It needs no further rights. */
 export function repairAdvice({ metadata: { namespace = "", name, uid = "" } }: KubernetesObject): string {
   return (

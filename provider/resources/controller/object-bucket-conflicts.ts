@@ -51,12 +51,12 @@ export async function requireFreeObjectBucket(
   );
 }
 
-/** @returns The claim's `resourceVersion`, if the deletion is safe only while the operator has not touched it. */
+/** @returns The claim's `resourceVersion`, if the deletion is safe only while it has no finalizer. */
 export function requireOwnObjectBucket(
   { warnings }: Operation,
   { object: claim, bucket }: Observation,
 ): string | undefined {
-  const { phase, isProtected, bucketName } = readClaim(claim);
+  const { phase, bucketName } = readClaim(claim);
   const name = objectBucketName(claim);
   const isUnverified = bucket === null && phase !== "Bound" && isAmbiguous(claim);
   const owner = bucket ? foreignOwner(claim, bucket) : undefined;
@@ -71,13 +71,14 @@ export function requireOwnObjectBucket(
     }
     return undefined;
   }
-  if (!isProtected) return claim.metadata.resourceVersion;
+  // Any finalizer keeps the claim long enough for the operator to process the deletion.
+  if ((claim.metadata.finalizers ?? []).length === 0) return claim.metadata.resourceVersion;
   const { namespace = "", name: claimName } = claim.metadata;
   const relation = owner === undefined ? "probably belongs to another claim" : `belongs to ${owner}`;
   throw new CosiError(
     "ForeignObject",
     `${describe(objectBucketClaimKind, claim.metadata)} was kept: ObjectBucket ${name} ${relation}, and the operator would delete that bucket. ` +
-      "Do not delete the claim with kubectl. Remove its finalizer, then run the command again: " +
+      "Do not delete the claim with kubectl. Remove its finalizers, then run the command again: " +
       `kubectl patch objectbucketclaim ${claimName} -n ${namespace} --type=merge -p '{"metadata":{"finalizers":null}}'`,
   );
 }

@@ -299,7 +299,7 @@ describe("controller mode with a stand-in controller", function () {
       await until((live) => live?.metadata.finalizers !== undefined);
       await assert.rejects(
         accesses.create(access({ timeoutSeconds: 0.2, claimUid: error.id, repairStatus: false })),
-        errorWith("ControllerTimeout", "kubectl annotate bucketclaim photos"),
+        errorWith("ControllerTimeout", "overwrote the claim's status", "repairStatus"),
       );
       nextRun();
       // This run has not seen the claim ready, and may not read the Bucket.

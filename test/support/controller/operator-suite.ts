@@ -193,6 +193,9 @@ export function describeOperator(operator: "stand-in" | "real"): void {
         const state = await createPending();
         await assert.rejects(remove({ ...state, kubernetes: other["kubernetes"] }), belongs);
         await assert.rejects(remove(state), errorWith("ForeignObject", "probably", "finalizers"));
+        const metadata = { finalizers: ["example.com/backup"] };
+        await env.client.patch(objectBucketClaimKind, { namespace, name }, { metadata });
+        await assert.rejects(remove(state), errorWith("ForeignObject"));
         // The real operator restores the finalizer when it retries, which must not make the deletion unsafe.
         do {
           await env.client.patch(
