@@ -33,6 +33,7 @@ export function troubleshootingPage(): string {
     "# Troubleshooting",
     "<!-- Generated from provider/util/errors by `npm run docs`. Do not edit. -->",
     "Errors contain a stable code, such as `[DataProtected]`. Fix the cause and run the same command again. " +
+      "Warnings are output of the stack, not Pulumi diagnostics. " +
       "`PULUMI_COSI_TRACE=1` logs every driver call with secrets masked. " +
       "After an interrupted update, see [deletion and recovery](recovery.md).",
     ...readCodeGroups().flatMap(({ title, codes }) => [
