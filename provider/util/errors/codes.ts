@@ -167,7 +167,7 @@ interface ClaimCodes {
   SecretNotRotated: never;
   /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. */
   AdoptionFailed: never;
-  /** The change cannot be applied to an existing or adopted ObjectBucketClaim. Revert it, or declare a new claim. */
+  /** The change cannot be applied to an existing or adopted claim. Revert it, or declare a new claim. */
   ClaimImmutable: never;
 }
 
