@@ -41,7 +41,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
       "integration",
       "pulumi-environment resource-options review root-project soak story two-proposals",
     ),
-    ...within("integration", "controller/program retention/late-retain retention/programs"),
+    ...within("integration", "controller/program retention/late-retain retention/programs sequences/cli"),
     ...within("integration/cosi-2020-02", "examples program"),
     ...within("integration/cosi-2020-07", "examples failures many program resource-name"),
     ...within("integration/deployment", "bare by-hand examples static"),

@@ -12,9 +12,12 @@ export interface SoakArguments extends Omit<SoakOptions, "log"> {
 export const usage = `usage: npm run soak -- [options]
   --points N       number of kill points (200)
   --replies N      malformed replies (100000)
+  --minutes N      duration of the generated sequences (30)
+  --engine NAME    run sequences with the "cli" or a "simulated" engine (cli)
   --seed S         the same seed tries the same cases (random)
   --model NAME     test only this API model; may be repeated (default: all)
   --point P        test only this kill point from a report; may be repeated
+  --sequence TEXT  test only this sequence from a report
   --part NAME      only this part; may be repeated
   --report FILE    where the report is written (.setup/soak-report.txt)`;
 
@@ -35,6 +38,9 @@ export function soakArguments(
     options: {
       points: { type: "string", default: "200" },
       replies: { type: "string", default: "100000" },
+      minutes: { type: "string", default: "30" },
+      engine: { type: "string", default: "cli" },
+      sequence: { type: "string" },
       seed: { type: "string", default: String(Math.floor(Math.random() * 2 ** 31)) },
       model: { type: "string", multiple: true, default: [] },
       point: { type: "string", multiple: true, default: [] },
@@ -48,10 +54,18 @@ export function soakArguments(
   for (const model of values.model) {
     if (!models.includes(model)) throw new Error(`--model ${model}: the models are ${models.join(", ")}`);
   }
-  const chosen = values.point.length > 0 ? ["kills"] : names;
+  const { engine, sequence } = values;
+  if (engine !== "cli" && engine !== "simulated") {
+    throw new Error(`--engine ${engine}: the engines are cli, simulated`);
+  }
+  const implied = [...(values.point.length > 0 ? ["kills"] : []), ...(sequence ? ["sequences"] : [])];
+  const chosen = implied.length > 0 ? implied : names;
   return {
     points: count("points", values.points),
     replies: count("replies", values.replies),
+    minutes: count("minutes", values.minutes),
+    engine,
+    sequence,
     seed: count("seed", values.seed),
     models: values.model.length > 0 ? values.model : models,
     only: values.point,

@@ -23,7 +23,7 @@ export async function* soakKills({ models, only, points, ...rest }: SoakOptions)
 
 async function soakModel(
   subject: Subject,
-  { seed, points, only, log }: Omit<SoakOptions, "models" | "replies">,
+  { seed, points, only, log }: Pick<SoakOptions, "seed" | "points" | "only" | "log">,
 ): Promise<SoakReport> {
   const given = only.map(parsePoint);
   const names = new Set(

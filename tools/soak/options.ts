@@ -10,6 +10,12 @@ export interface SoakOptions {
   readonly only: readonly string[];
   /** The number of malformed replies. */
   readonly replies: number;
+  /** The duration of the generated sequences. */
+  readonly minutes: number;
+  /** What runs the commands of a sequence: the Pulumi CLI, or a faster fake of its engine. */
+  readonly engine: "cli" | "simulated";
+  /** An explicit sequence from a report. Overrides `minutes`. */
+  readonly sequence: string | undefined;
   /** Logs a progress line. */
   readonly log: (line: string) => void;
 }

@@ -2,11 +2,15 @@ import { soakKills } from "./kills";
 import type { SoakOptions } from "./options";
 import { soakReplies } from "./replies";
 import type { SoakReport } from "./report";
+import { soakSequences } from "./sequences";
 
 /** The parts of the soak test, in order. Each yields reports as they complete. */
 export const parts: Readonly<Record<string, (options: SoakOptions) => AsyncIterable<SoakReport>>> = {
   kills: soakKills,
   async *replies({ replies, seed }) {
     yield await soakReplies({ count: replies, seed });
+  },
+  async *sequences(options) {
+    yield await soakSequences(options);
   },
 };

@@ -23,6 +23,16 @@ describe("the soak command line", () => {
     assert.deepEqual([given.seed, given.only, given.parts], [7, ["up/3/all", "up/4/cli"], ["kills"]]);
   });
 
+  it("runs sequences with the CLI for 30 minutes, or only the given one", () => {
+    const { minutes, engine, sequence } = soakArguments([], parts, models);
+    assert.deepEqual([minutes, engine, sequence], [30, "cli", undefined]);
+    const given = soakArguments(["--engine", "simulated", "--sequence", "minio garage"], parts, models);
+    assert.deepEqual(
+      [given.engine, given.sequence, given.parts],
+      ["simulated", "minio garage", ["sequences"]],
+    );
+  });
+
   it("cycles through all API models unless one is specified", () => {
     assert.deepEqual(soakArguments([], parts, models).models, models);
     assert.deepEqual(soakArguments(["--model", "requests"], parts, models).models, ["requests"]);
@@ -33,6 +43,7 @@ describe("the soak command line", () => {
     assert.throws(() => given("--points", "many"), /--points many: expected a whole number/);
     assert.throws(() => given("--part", "floods"), /the parts are kills, replies/);
     assert.throws(() => given("--model", "floods"), /--model floods: the models are claims, requests/);
+    assert.throws(() => given("--engine", "real"), /the engines are cli, simulated/);
     assert.throws(() => given("--sed", "7"), /--sed/);
   });
 });

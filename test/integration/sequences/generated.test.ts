@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { SequenceBench, type Outcome } from "../../support/sequences/bench";
+import type { Executor } from "../../support/sequences/executors/executor";
+import { simulatedExecutor } from "../../support/sequences/executors/simulated";
+import { generateSequence } from "../../support/sequences/generate";
+import { fixedSequences } from "../../support/sequences/fixed-sequences";
+import { operations } from "../../support/sequences/operations";
+import { parseSequence } from "../../support/sequences/sequence";
+import { failureText } from "../../support/sequences/shrink";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+
+const seeds = Array.from({ length: 18 }, (_, index) => index);
+
+describe("generated sequences over two stacks and two stores", function () {
+  this.timeout(180_000);
+  const bench = new SequenceBench();
+  const outcomes: Outcome[] = [];
+  let executor: Executor;
+
+  before(async function () {
+    executor = await simulatedExecutor();
+    await skipIfUnavailable(this, "MinIO and Garage", bench.start());
+  });
+
+  after(async () => {
+    await executor.stop();
+    await bench.stop();
+  });
+
+  for (const seed of seeds) {
+    it(`[DATA-003] [DATA-011] [DATA-012] [DATA-013] [DATA-014] keep data and keys safe with seed ${seed}`, async () => {
+      const outcome = await bench.run(generateSequence(seed), executor);
+      outcomes.push(outcome);
+      if (outcome.failure === undefined) return;
+      const shrink = `npm run soak -- --part sequences --engine simulated --seed ${seed} --minutes 0`;
+      assert.fail(`${failureText(outcome, "simulated")}\nshrink: ${shrink}`);
+    });
+  }
+
+  for (const [name, text] of Object.entries(fixedSequences)) {
+    it(`keep data and keys safe after ${name}`, async () => {
+      const sequence = parseSequence(text);
+      const outcome = await bench.run(sequence, executor);
+      outcomes.push(outcome);
+      assert.equal(outcome.failure, undefined, failureText(outcome, "simulated"));
+      assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);
+    });
+  }
+
+  it("perform every operation, and most of their commands succeed", function () {
+    // With --grep, only some of them have run.
+    if (outcomes.length < seeds.length + Object.keys(fixedSequences).length) this.skip();
+    const performed = outcomes.flatMap(({ sequence }) => sequence.steps.map(({ operation }) => operation));
+    assert.deepEqual([...new Set(performed)].sort(), Object.keys(operations).sort());
+    const statuses = outcomes.flatMap(({ runs }) => runs.map(({ result }) => result.status));
+    assert.deepEqual([...new Set(statuses)].sort(), ["failed", "killed", "succeeded"]);
+    assert.ok(statuses.filter((status) => status === "succeeded").length > statuses.length * 0.7);
+  });
+});

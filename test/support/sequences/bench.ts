@@ -1,0 +1,96 @@
+import { errorText } from "../../../provider/util/error-text";
+import type { Executor } from "./executors/executor";
+import type { Run } from "./model/world";
+import { operations } from "./operations";
+import type { Sequence, Step } from "./sequence";
+import { Session } from "./session";
+import { TestCluster } from "./stores/test-cluster";
+import { TestStore, type Backend } from "./stores/test-store";
+import { Violation, Witness } from "./witness";
+
+export interface Outcome {
+  /** The steps that were performed, up to the one that failed. */
+  readonly sequence: Sequence;
+  readonly runs: readonly Pick<Run, "command" | "result">[];
+  /** The violated invariant, or "error" if the test itself could not continue. */
+  readonly failure?: { readonly invariant: string; readonly message: string };
+}
+
+/** Two stores of each kind and an API server, on which sequences run one after another. */
+export class SequenceBench {
+  /** By position and kind. */
+  readonly #stores = new Map<string, Promise<TestStore>>();
+
+  #cluster: Promise<TestCluster> | undefined;
+
+  /** Starts the stores now instead of in the first sequence that uses them. */
+  async start(): Promise<void> {
+    const backends = ["minio", "garage"] as const;
+    await Promise.all(
+      backends.flatMap((backend) => [this.#store("first", backend), this.#store("second", backend)]),
+    );
+  }
+
+  /**
+   * Runs a sequence on empty stores, then destroys both stacks.
+   *
+   * @param deadline After this time, in epoch milliseconds, only the destroys remain.
+   */
+  async run({ backends, steps }: Sequence, executor: Executor, deadline = Infinity): Promise<Outcome> {
+    const [first, second] = await Promise.all([
+      this.#store("first", backends[0]),
+      this.#store("second", backends[1]),
+    ]);
+    const hasSecrets = steps.some(({ args }) => args["app"] !== undefined);
+    const cluster = hasSecrets ? await (this.#cluster ??= TestCluster.start()) : undefined;
+    await Promise.all([first.clear(), second.clear(), cluster?.clear()]);
+    const witness = new Witness({ first, second }, cluster);
+    const [staging, production] = await Promise.all([
+      executor.createStack("staging"),
+      executor.createStack("production"),
+    ]);
+    const sessions = {
+      staging: new Session("staging", staging, witness),
+      production: new Session("production", production, witness),
+    };
+    const performed: Step[] = [];
+    const outcome = { sequence: { backends, steps: performed }, runs: witness.runs };
+    const ending = (["staging", "production"] as const).map((stack): Step => ({
+      stack,
+      operation: "destroy",
+      args: {},
+    }));
+    try {
+      for (const step of [...steps, ...ending]) {
+        if (Date.now() > deadline && !ending.includes(step)) continue;
+        performed.push(step);
+        if (!(await operations[step.operation].perform(sessions[step.stack], step.args))) performed.pop();
+      }
+      return outcome;
+    } catch (error) {
+      const failure =
+        error instanceof Violation
+          ? { invariant: error.invariant, message: error.message }
+          : { invariant: "error", message: (error as Error).stack ?? errorText(error) };
+      return { ...outcome, failure };
+    } finally {
+      await Promise.all([staging.remove(), production.remove()]);
+    }
+  }
+
+  async stop(): Promise<void> {
+    const started = await Promise.allSettled(this.#stores.values());
+    for (const store of started) if (store.status === "fulfilled") await store.value.server.stop();
+    await this.#cluster?.then(
+      ({ controlPlane }) => controlPlane.stop(),
+      () => undefined,
+    );
+  }
+
+  #store(position: string, backend: Backend): Promise<TestStore> {
+    const key = `${position} ${backend}`;
+    const store = this.#stores.get(key) ?? TestStore.start(backend);
+    this.#stores.set(key, store);
+    return store;
+  }
+}

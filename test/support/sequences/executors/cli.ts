@@ -1,0 +1,123 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { openLedger } from "../../../../tools/local/process-ledger";
+import { Stack } from "../../../../tools/local/stack";
+import { OwnTemporaryFolder } from "../../end-to-end/leftovers";
+import { wire } from "../../lifecycle";
+import type { Executor, Invocation, Result, StackExecutor, StateResource } from "./executor";
+import { untilKillPoint } from "./kill-point";
+
+/** Longer than any retry budget, even on an overloaded machine. */
+const commandLimitMilliseconds = 10 * 60_000;
+
+/** Runs the Pulumi CLI with a file backend. */
+export const cliExecutor: Executor = {
+  createStack: (name) => CliStack.create(name),
+  stop: () => Promise.resolve(),
+};
+
+interface ExportedResource {
+  readonly urn: string;
+  readonly outputs?: object;
+  readonly initErrors?: readonly string[];
+  readonly pendingReplacement?: boolean;
+  readonly delete?: boolean;
+}
+
+class CliStack implements StackExecutor {
+  private constructor(
+    private readonly stack: Stack,
+    private readonly temporary: OwnTemporaryFolder,
+  ) {}
+
+  static async create(name: string): Promise<CliStack> {
+    const temporary = await OwnTemporaryFolder.create();
+    const stack = await Stack.create({ source: "" }, temporary.variables);
+    const files = {
+      "Pulumi.yaml": "name: program\nruntime: { name: nodejs, options: { typescript: false } }\n",
+      "package.json": '{ "main": "index.js" }',
+      "index.js": `require(${JSON.stringify(path.join(__dirname, "declare.cjs"))})(require("./program.json"));`,
+    };
+    for (const [file, text] of Object.entries(files)) fs.writeFileSync(path.join(stack.folder, file), text);
+    await stack.succeed(["stack", "init", name]);
+    return new CliStack(stack, temporary);
+  }
+
+  run(invocation: Invocation): Promise<Result> {
+    const { environment, folder } = this.stack;
+    fs.writeFileSync(path.join(folder, "program.json"), JSON.stringify(invocation.program));
+    return untilKillPoint(folder, invocation.killAfter, async (variables, reached) => {
+      const cli = spawn(environment.pulumi, argumentsOf(invocation), {
+        cwd: folder,
+        env: { ...environment.env, ...this.stack.variables, ...invocation.variables, ...variables },
+        stdio: ["ignore", "pipe", "pipe"],
+      });
+      let output = "";
+      for (const stream of [cli.stdout, cli.stderr]) stream.on("data", (data) => (output += String(data)));
+      const closed = once(cli, "close", { signal: AbortSignal.timeout(commandLimitMilliseconds) });
+      (await openLedger()).recordProcess("pulumi", cli.pid ?? 0);
+      try {
+        const ended = await Promise.race([closed, reached]);
+        if (ended !== "killed") return { status: cli.exitCode === 0 ? "succeeded" : "failed", output };
+        this.#killProcesses();
+        await closed;
+      } catch (cause) {
+        this.#killProcesses();
+        throw new Error(`pulumi ${invocation.command} did not finish:\n${output}`, { cause });
+      }
+      await this.stack.succeed(["cancel", "--yes"]);
+      return { status: "killed", output };
+    });
+  }
+
+  async state(): Promise<StateResource[]> {
+    const text = await this.stack.succeed(["stack", "export", "--show-secrets"]);
+    const json = text.slice(text.indexOf("{"), text.lastIndexOf("\n}") + 2);
+    const { deployment } = JSON.parse(json, revealSecret) as {
+      deployment: { resources?: ExportedResource[] };
+    };
+    return (deployment.resources ?? []).map((resource) => ({
+      urn: resource.urn,
+      outputs: wire(resource.outputs),
+      isComplete: !resource.initErrors?.length && !resource.pendingReplacement && !resource.delete,
+    }));
+  }
+
+  async remove(): Promise<void> {
+    this.#killProcesses();
+    await this.stack.remove();
+    await this.temporary.remove();
+  }
+
+  /** Stops all processes of this stack first, so that none can react to another's exit. */
+  #killProcesses(): void {
+    const processes = this.temporary.processes();
+    for (const signal of ["SIGSTOP", "SIGKILL"]) {
+      for (const { pid } of processes) {
+        try {
+          process.kill(pid, signal);
+        } catch {
+          // The process has already exited.
+        }
+      }
+    }
+  }
+}
+
+function argumentsOf({ command, skipPreview, refresh, runProgram, targets, replace }: Invocation): string[] {
+  return [
+    ...[command, "--non-interactive", "--yes", "--suppress-progress"],
+    ...(skipPreview ? ["--skip-preview"] : []),
+    ...(refresh ? ["--refresh"] : []),
+    ...(runProgram ? ["--run-program"] : []),
+    ...(targets ? ["--target-dependents", ...targets.map((end) => `--target=**${end}`)] : []),
+    ...(replace === undefined ? [] : [`--replace=**${replace}`]),
+  ];
+}
+
+function revealSecret(_key: string, value: unknown): unknown {
+  const isSecret = typeof value === "object" && value !== null && "plaintext" in value;
+  return isSecret ? JSON.parse(String(value.plaintext), revealSecret) : value;
+}

@@ -1,0 +1,238 @@
+import * as pulumi from "@pulumi/pulumi";
+import { wire, type Lifecycle, type Properties } from "../../lifecycle";
+import type { Invocation } from "./executor";
+import type { Goal, ProgramRun, Registration } from "./program-run";
+
+/** A resource in the state. */
+export interface Entry extends Goal {
+  readonly id: string;
+  readonly outputs: Properties;
+  readonly hasInitErrors?: boolean;
+  /** Deleted, but not created again yet. */
+  readonly isPendingReplacement?: boolean;
+  /** Replaced, but not deleted yet. */
+  readonly isPendingDelete?: boolean;
+}
+
+/** The dynamic provider that the properties name. `create` and `update` do not call `check`. */
+export type ProviderOf = (properties: Properties) => Pick<Lifecycle, "check" | "diff" | "delete"> & {
+  create(inputs: Properties): Promise<{ id: string; outputs: Properties }>;
+  update(id: string, olds: Properties, news: Properties): Promise<Properties>;
+  read(id: string, olds: Properties): Promise<Pick<Entry, "inputs" | "outputs"> | undefined>;
+};
+
+type Step = () => Promise<void>;
+
+/**
+ * A fake of one preview or update of Pulumi's engine, for dynamic resources and components. It makes the provider calls
+ * of the engine's step generator in one of the orders that the engine allows: every resource that the program can
+ * register is planned before the next step runs, and steps run one at a time.
+ */
+export class Deployment {
+  /** Entries that this run wrote, in dependency order. */
+  readonly #news: Entry[] = [];
+  #olds: Entry[];
+  readonly #registered = new Set<string>();
+  readonly #replaced = new Set<string>();
+  readonly #deletedEarly = new Set<string>();
+  readonly #targeted = new Set<string>();
+  readonly #skippedCreates = new Set<string>();
+
+  constructor(
+    state: readonly Entry[],
+    private readonly providerOf: ProviderOf,
+    private readonly options: Pick<Invocation, "targets" | "replace"> & { readonly isPreview: boolean },
+  ) {
+    this.#olds = [...state];
+  }
+
+  /** The checkpoint, also after a failure. */
+  get state(): Entry[] {
+    return [...this.#news, ...this.#olds];
+  }
+
+  async refresh(): Promise<void> {
+    for (const old of this.#olds.filter((entry) => entry.isCustom && !entry.isPendingReplacement)) {
+      const provider = this.providerOf(old.outputs);
+      const read = await provider.read(old.id, old.outputs);
+      if (read !== undefined) await provider.diff(read.outputs, old.inputs, old.id);
+      const inputs = read !== undefined && Object.keys(read.inputs).length > 0 ? read.inputs : old.inputs;
+      this.#change(old, read && { inputs, outputs: read.outputs, hasInitErrors: false });
+    }
+  }
+
+  async update(program: ProgramRun): Promise<void> {
+    await this.#serve(program, (registration) => this.#plan(registration));
+    await this.#deleteRemaining();
+  }
+
+  /** @param program For `--run-program`. It gets the stored outputs, and no provider sees its inputs. */
+  async destroy(program: ProgramRun | undefined): Promise<void> {
+    if (program !== undefined) {
+      await this.#serve(program, ({ goal, respond }) => {
+        const old = this.#findOld(goal);
+        const isSkipped = (goal.isCustom && old === undefined) || this.#skippedDependency(goal) !== undefined;
+        if (isSkipped) this.#skippedCreates.add(goal.urn);
+        respond(old?.id ?? "", isSkipped ? undefined : (old?.outputs ?? {}));
+        return Promise.resolve(() => Promise.resolve());
+      });
+    }
+    await this.#deleteRemaining();
+  }
+
+  async #serve(program: ProgramRun, plan: (registration: Registration) => Promise<Step>): Promise<void> {
+    const steps: Step[] = [];
+    for (let idleTurns = 0; !program.hasFinished; idleTurns += 1) {
+      if (idleTurns > 100) throw new Error("The program waits for something other than the engine.");
+      const registration = await program.next();
+      if (registration !== undefined || steps.length > 0) idleTurns = 0;
+      if (registration === undefined) await steps.shift()?.();
+      else if (registration.readId === undefined) steps.push(await plan(registration));
+      else {
+        const { readId, goal, respond } = registration;
+        respond(readId, (await this.providerOf(goal.inputs).read(readId, goal.inputs))?.outputs ?? {});
+      }
+    }
+  }
+
+  /** Deletes the old entries that the program did not register, dependents first. */
+  async #deleteRemaining(): Promise<void> {
+    const targeted = new Set<string>();
+    for (const { urn, dependencies } of this.state) {
+      if (this.#isTarget(urn) || dependencies.some((each) => targeted.has(each))) targeted.add(urn);
+    }
+    for (const old of this.#olds.filter(({ urn }) => targeted.has(urn)).reverse()) {
+      await this.#delete(old);
+      this.#change(old, undefined);
+    }
+  }
+
+  async #plan({ goal, respond }: Registration): Promise<Step> {
+    const { urn } = goal;
+    const wasDeleted = this.#deletedEarly.has(urn);
+    const old = this.#findOld(goal);
+    this.#registered.add(urn);
+    const save = (entry: Entry): Promise<void> => {
+      this.#olds = this.#olds.filter((each) => each.urn !== urn || each.isPendingDelete);
+      this.#news.push(entry);
+      if (!entry.hasInitErrors || !this.#targeted.has(urn)) respond(entry.id, entry.outputs);
+      return Promise.resolve();
+    };
+    if (this.#isTarget(urn) || goal.dependencies.some((each) => this.#targeted.has(each))) {
+      this.#targeted.add(urn);
+    }
+    if (!goal.isCustom) return () => save({ ...goal, id: "", outputs: {} });
+    if (!this.#targeted.has(urn)) {
+      if (old !== undefined) return () => save(old);
+      this.#skippedCreates.add(urn);
+      return () => {
+        respond("");
+        return Promise.resolve();
+      };
+    }
+    const skipped = this.#skippedDependency(goal);
+    if (skipped !== undefined) throw new Error(`${urn} depends on ${skipped}, which is not targeted.`);
+
+    const provider = this.providerOf(goal.inputs);
+    const { replace, isPreview } = this.options;
+    const isForced = replace !== undefined && urn.endsWith(replace);
+    const check = async (olds: Properties): Promise<Properties> => {
+      const { inputs, failures } = await provider.check(olds, goal.inputs);
+      if (failures.length > 0) throw new Error(`${urn} has a problem: ${failures.join("\n")}`);
+      return { ...inputs, __provider: goal.inputs["__provider"] };
+    };
+    let inputs = await check(old === undefined || wasDeleted || isForced ? {} : old.inputs);
+    const write = async (id: string, call: () => Promise<Pick<Entry, "id" | "outputs">>): Promise<void> => {
+      const finish = (written: Pick<Entry, "id" | "outputs" | "hasInitErrors">): Promise<void> => {
+        // An old entry that is still alive after a create was replaced, and is deleted at the end.
+        const alive = this.#olds.find((each) => each === old && !each.isPendingReplacement);
+        if (id === "" && alive !== undefined) this.#change(alive, { isPendingDelete: true });
+        return save({ ...goal, inputs, ...written });
+      };
+      try {
+        await finish(isPreview ? { id, outputs: inputs } : await call());
+      } catch (error) {
+        const partial = error as { id?: string; properties?: Properties };
+        if (partial.id) {
+          await finish({ id: partial.id, outputs: wire(partial.properties), hasInitErrors: true });
+        }
+        throw error;
+      }
+    };
+    const create = () => write("", () => provider.create(inputs));
+    if (old === undefined) return create;
+
+    const isImplied = wasDeleted || isForced || goal.replaceWith.some((each) => this.#replaced.has(each));
+    const diff = isImplied ? {} : await provider.diff(old.outputs, inputs, old.id);
+    if (!isImplied && !old.isPendingReplacement && !(diff.changes && diff.replaces?.length)) {
+      const { id, outputs } = old;
+      if (!diff.changes && !old.hasInitErrors) return () => save({ ...goal, inputs, id, outputs });
+      return () => write(id, async () => ({ id, outputs: await provider.update(id, outputs, inputs) }));
+    }
+    this.#replaced.add(urn);
+    if (wasDeleted) return create;
+    if (!isForced) inputs = await check({});
+    if (!(goal.deleteBeforeReplace ?? diff.deleteBeforeReplace)) return create;
+    const condemned = [old, ...(await this.#replacedWith(urn))].reverse();
+    for (const each of condemned) this.#deletedEarly.add(each.urn);
+    return async () => {
+      for (const each of condemned) {
+        await this.#delete(each);
+        this.#change(each, each.isPendingDelete ? undefined : { isPendingReplacement: true });
+      }
+      await create();
+    };
+  }
+
+  /** Finds a resource's entry, and renames it in the state if an alias matched. */
+  #findOld({ urn, aliases }: Goal): Entry | undefined {
+    const find = (wanted: string) => this.#olds.find((each) => each.urn === wanted && !each.isPendingDelete);
+    const former = [urn, ...aliases].find(find);
+    if (former === undefined || former === urn) return find(urn);
+    for (const entry of this.#olds) {
+      const { dependencies, propertyDependencies, replaceWith } = entry;
+      const links = JSON.stringify({ urn: entry.urn, dependencies, propertyDependencies, replaceWith });
+      // In place, because planned steps refer to the entries.
+      Object.assign(entry, JSON.parse(links.replaceAll(`"${former}"`, () => `"${urn}"`)));
+    }
+    return find(urn);
+  }
+
+  /** The entries that must be deleted before a resource is: the engine diffs its dependents with unknown inputs. */
+  async #replacedWith(root: string): Promise<Entry[]> {
+    const found: Entry[] = [];
+    const isReplaced = (urn: string) => urn === root || found.some((each) => each.urn === urn);
+    const open = this.#olds.filter(({ urn }) => !this.#registered.has(urn) && !this.#deletedEarly.has(urn));
+    for (const old of open.filter(({ isCustom }) => isCustom)) {
+      const unknown = Object.keys(old.inputs).filter((key) =>
+        old.propertyDependencies[key]?.some(isReplaced),
+      );
+      if (unknown.length === 0) continue;
+      const inputs = { ...old.inputs };
+      for (const key of unknown) inputs[key] = pulumi.runtime.unknownValue;
+      const { replaces = [] } = await this.providerOf(old.outputs).diff(old.outputs, inputs, old.id);
+      if (replaces.length > 0) found.push(old);
+    }
+    const following = open.filter((old) => old.replaceWith.includes(root) && !found.includes(old));
+    return [...found, ...following].filter(({ isPendingReplacement }) => !isPendingReplacement);
+  }
+
+  async #delete({ isCustom, isPendingReplacement, id, outputs }: Entry): Promise<void> {
+    if (!isCustom || isPendingReplacement || this.options.isPreview) return;
+    await this.providerOf(outputs).delete(outputs, id);
+  }
+
+  /** @param changes `undefined` removes the entry. */
+  #change(old: Entry, changes: Partial<Entry> | undefined): void {
+    if (changes === undefined) this.#olds = this.#olds.filter((each) => each !== old);
+    else Object.assign(old, changes);
+  }
+
+  #skippedDependency({ dependencies }: Goal): string | undefined {
+    return dependencies.find((each) => this.#skippedCreates.has(each));
+  }
+
+  #isTarget(urn: string): boolean {
+    return this.options.targets?.some((end) => urn.endsWith(end)) ?? true;
+  }
+}

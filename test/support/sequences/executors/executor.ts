@@ -1,0 +1,58 @@
+/** Stands for another declaration, or for one of its outputs. */
+export interface Reference {
+  readonly $resource: string;
+  readonly output?: string;
+}
+
+/** A resource of the program, as JSON. Arguments and options can contain references. */
+export interface Declaration {
+  /** The name of a class that `pulumi-cosi` exports. */
+  readonly type: string;
+  readonly name: string;
+  readonly args: object;
+  readonly options?: object;
+}
+
+/** One run of `pulumi`. */
+export interface Invocation {
+  readonly command: "up" | "refresh" | "destroy";
+  readonly program: readonly Declaration[];
+  readonly variables: Readonly<Record<string, string>>;
+  readonly skipPreview?: boolean;
+  readonly refresh?: boolean;
+  /** For `destroy`. */
+  readonly runProgram?: boolean;
+  /** The ends of the URNs for `--target`, which is used with `--target-dependents`. */
+  readonly targets?: readonly string[] | undefined;
+  /** The end of the URN for `--replace`. */
+  readonly replace?: string | undefined;
+  /** Kills the run when the driver has completed this many changes, before the provider sees the last reply. */
+  readonly killAfter?: number | undefined;
+}
+
+export interface Result {
+  readonly status: "succeeded" | "failed" | "killed";
+  /** Warnings and errors. */
+  readonly output: string;
+}
+
+export interface StateResource {
+  readonly urn: string;
+  /** With secrets in plain text. */
+  readonly outputs: Readonly<Record<string, unknown>>;
+  /** False if its last operation failed, or if it is waiting for its deletion or replacement. */
+  readonly isComplete: boolean;
+}
+
+export interface StackExecutor {
+  run(invocation: Invocation): Promise<Result>;
+  state(): Promise<readonly StateResource[]>;
+  /** Discards the state. */
+  remove(): Promise<void>;
+}
+
+/** Runs Pulumi commands. */
+export interface Executor {
+  createStack(name: string): Promise<StackExecutor>;
+  stop(): Promise<void>;
+}

@@ -1,0 +1,173 @@
+import { createRequire } from "node:module";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import {
+  ReadResourceResponse,
+  RegisterResourceResponse,
+  type ReadResourceRequest,
+  type RegisterResourceRequest,
+} from "@pulumi/pulumi/proto/resource_pb";
+import { Struct } from "google-protobuf/google/protobuf/struct_pb";
+import { wire, type Properties } from "../../lifecycle";
+import type { Declaration } from "./executor";
+
+const load = createRequire(__filename);
+const declare = load("./declare.cjs") as (declarations: readonly Declaration[]) => void;
+// The SDK omits these functions from its type declarations.
+const { withLocalStorage } = load("@pulumi/pulumi/runtime/state") as {
+  withLocalStorage: <T>(action: () => T) => T;
+};
+const { waitForRPCs } = load("@pulumi/pulumi/runtime/settings") as { waitForRPCs: () => Promise<void> };
+
+/** A resource as the program declares it. */
+export interface Goal {
+  readonly urn: string;
+  readonly aliases: readonly string[];
+  readonly isCustom: boolean;
+  readonly inputs: Properties;
+  /** URNs, including those of the parent and of `replaceWith`. */
+  readonly dependencies: readonly string[];
+  readonly propertyDependencies: Readonly<Record<string, readonly string[]>>;
+  readonly replaceWith: readonly string[];
+  readonly deleteBeforeReplace: boolean | undefined;
+}
+
+export interface Registration {
+  readonly goal: Goal;
+  /** Set if the program only reads the resource. */
+  readonly readId?: string;
+  /** Resolves the resource's outputs in the program. Without `outputs`, its create was skipped and they are unknown. */
+  readonly respond: (id: string, outputs?: Properties) => void;
+}
+
+/** Runs a program with the real SDK in this process, and queues its resource registrations. */
+export class ProgramRun {
+  readonly #registrations: Registration[] = [];
+  /** By URN. */
+  readonly #aliases = new Map<string, string[]>();
+  #end: { readonly error?: unknown } | undefined;
+
+  constructor(
+    private readonly stack: string,
+    program: readonly Declaration[],
+    isPreview: boolean,
+  ) {
+    withLocalStorage(() => this.#run(program, isPreview)).then(
+      () => (this.#end = {}),
+      (error: unknown) => (this.#end = { error }),
+    );
+  }
+
+  /** An error in an `apply` surfaces as an unhandled rejection, which fails a real program too. */
+  fail(error: unknown): void {
+    if (this.#end === undefined || !("error" in this.#end)) this.#end = { error };
+  }
+
+  get hasFinished(): boolean {
+    return this.#end !== undefined;
+  }
+
+  /** The next registration, or `undefined` if the program has finished or is waiting for outputs. */
+  async next(): Promise<Registration | undefined> {
+    await nextTurn();
+    if (this.#end !== undefined && "error" in this.#end) throw this.#end.error;
+    return this.#registrations.shift();
+  }
+
+  async #run(program: readonly Declaration[], isPreview: boolean): Promise<void> {
+    const unused = () => {
+      throw new Error("The simulated engine supports no function calls.");
+    };
+    const mocks = { newResource: unused, call: unused };
+    await pulumi.runtime.setMocks(mocks, "program", this.stack, isPreview, "organization");
+
+    Object.assign(pulumi.runtime.getMonitor() as object, {
+      registerResource: this.#register,
+      readResource: this.#read,
+      registerResourceOutputs: (_request: unknown, done: (error: null, reply: object) => void) => {
+        done(null, {});
+      },
+    });
+    await pulumi.runtime.runInPulumiStack(() => {
+      declare(program);
+      return Promise.resolve();
+    });
+    await waitForRPCs();
+  }
+
+  readonly #register = (
+    request: RegisterResourceRequest,
+    done: (error: null, response: RegisterResourceResponse) => void,
+  ): void => {
+    const goal = goalOf(this.stack, request, this.#aliasesOf(request));
+    const respond = (id: string, outputs?: Properties): void => {
+      const response = new RegisterResourceResponse().setUrn(goal.urn).setId(id).setObject(structOf(outputs));
+      done(null, response.setUnknown(outputs === undefined));
+    };
+    this.#registrations.push({ goal, respond });
+  };
+
+  /** The resource's own aliases, and those that it inherits because its name starts with its parent's. */
+  #aliasesOf(request: RegisterResourceRequest): string[] {
+    const [parent, type, name] = [request.getParent(), request.getType(), request.getName()];
+    const own = request.getAliasesList().map((alias) => {
+      const spec = alias.getSpec();
+      if (spec === undefined) return alias.getUrn();
+      const formerParent = spec.getNoparent() ? "" : spec.getParenturn() || parent;
+      return urnOf(this.stack, formerParent, spec.getType() || type, spec.getName() || name);
+    });
+    const nameOf = (urn: string) => urn.split("::").at(-1) ?? "";
+    const inherited = (this.#aliases.get(parent) ?? []).map((former) => {
+      const suffix = name.startsWith(nameOf(parent)) ? name.slice(nameOf(parent).length) : undefined;
+      return urnOf(this.stack, former, type, suffix === undefined ? name : nameOf(former) + suffix);
+    });
+    this.#aliases.set(urnOf(this.stack, parent, type, name), [...own, ...inherited]);
+    return [...own, ...inherited];
+  }
+
+  readonly #read = (
+    request: ReadResourceRequest,
+    done: (error: null, response: ReadResourceResponse) => void,
+  ): void => {
+    const urn = urnOf(this.stack, request.getParent(), request.getType(), request.getName());
+    const links = { aliases: [], dependencies: [], propertyDependencies: {}, replaceWith: [] };
+    const inputs = wire(request.getProperties()?.toJavaScript());
+    this.#registrations.push({
+      goal: { urn, inputs, isCustom: true, deleteBeforeReplace: undefined, ...links },
+      readId: request.getId(),
+      respond: (_id, outputs) => {
+        done(null, new ReadResourceResponse().setUrn(urn).setProperties(structOf(outputs)));
+      },
+    });
+  };
+}
+
+function structOf(properties: Properties = {}): Struct {
+  return Struct.fromJavaScript(properties as Parameters<typeof Struct.fromJavaScript>[0]);
+}
+
+function urnOf(stack: string, parent: string, type: string, name: string): string {
+  const parentType = parent.split("::")[2] ?? pulumi.runtime.rootPulumiStackTypeName;
+  const prefix = parentType === pulumi.runtime.rootPulumiStackTypeName ? "" : `${parentType}$`;
+  return `urn:pulumi:${stack}::program::${prefix}${type}::${name}`;
+}
+
+function goalOf(stack: string, request: RegisterResourceRequest, aliases: readonly string[]): Goal {
+  const propertyDependencies: Record<string, string[]> = {};
+  request.getPropertydependenciesMap().forEach((entry, key) => {
+    propertyDependencies[key] = entry.getUrnsList();
+  });
+  const replaceWith = request.getReplaceWithList();
+  return {
+    urn: urnOf(stack, request.getParent(), request.getType(), request.getName()),
+    aliases,
+    isCustom: request.getCustom(),
+    inputs: wire(request.getObject()?.toJavaScript()),
+    dependencies: [request.getParent(), ...request.getDependenciesList(), ...replaceWith],
+    propertyDependencies,
+    replaceWith,
+    deleteBeforeReplace: request.getDeletebeforereplacedefined()
+      ? request.getDeletebeforereplace()
+      : undefined,
+  };
+}

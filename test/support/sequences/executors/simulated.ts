@@ -1,0 +1,158 @@
+import { createRequire } from "node:module";
+import { format } from "node:util";
+import type * as supervised from "../../../../provider/driver/process/supervised-driver";
+import type { CompleteProvider } from "../../../../provider/pulumi/hosted";
+import type * as context from "../../../../provider/run/context";
+import { errorText } from "../../../../provider/util/error-text";
+import { createRunFolder } from "../../../../tools/local/run-folder";
+import { withEnvironment } from "../../environment";
+import { Lifecycle, wire, type Properties } from "../../lifecycle";
+import { Deployment, type Entry, type ProviderOf } from "./deployment";
+import type { Executor, Invocation, Result, StackExecutor } from "./executor";
+import { untilKillPoint } from "./kill-point";
+import { ProgramRun } from "./program-run";
+
+// The built package, which the program and the stored provider paths resolve to.
+const load = createRequire(__filename);
+const { RunContext } = load("pulumi-cosi/provider/run/context") as typeof context;
+const { DriverProcesses } = load(
+  "pulumi-cosi/provider/driver/process/supervised-driver",
+) as typeof supervised;
+
+/**
+ * Runs the real program and providers in this process, under a fake engine. Driver processes outlive a run, as they do
+ * in a Pod, because starting one takes longer than most runs.
+ */
+export async function simulatedExecutor(): Promise<Executor> {
+  const folder = await createRunFolder("sequences");
+  /** By the store in the shell's variables, which a driver inherits. */
+  const drivers = new Map<string | undefined, supervised.DriverProcesses>();
+
+  async function deploy(
+    stack: { readonly name: string; state: Entry[] },
+    invocation: Invocation,
+    isPreview: boolean,
+    log: (line: string) => void,
+    killed: Promise<"killed">,
+  ): Promise<Result["status"]> {
+    const shell = invocation.variables["S3_DRIVER_S3_ENDPOINT"];
+    const processes = drivers.get(shell) ?? new DriverProcesses();
+    drivers.set(shell, processes);
+    const ctx = new RunContext();
+    ctx.log.redirect(log);
+    const shared = { start: processes.start.bind(processes), stopAll: () => Promise.resolve() };
+    Object.assign(ctx.connections, { processes: shared });
+    const deployment = new Deployment(structuredClone(stack.state), providers(ctx), {
+      ...invocation,
+      isPreview,
+    });
+    let running: ProgramRun | undefined;
+    const restoreListeners = onUnhandledRejection((error) => {
+      if (running === undefined) throw error;
+      running.fail(error);
+    });
+    const run = async (): Promise<"succeeded"> => {
+      const { command, refresh, runProgram, program } = invocation;
+      const start = () => (running = new ProgramRun(stack.name, program, isPreview));
+      if (command === "refresh" || refresh) await deployment.refresh();
+      if (command === "up") await deployment.update(start());
+      if (command === "destroy") await deployment.destroy(runProgram ? start() : undefined);
+      return "succeeded";
+    };
+    try {
+      return await Promise.race([run(), killed]);
+    } catch (error) {
+      log(`error: ${errorText(error)}`);
+      return "failed";
+    } finally {
+      if (!isPreview) stack.state = deployment.state;
+      await ctx.connections.close();
+      restoreListeners();
+    }
+  }
+
+  function createStack(name: string): Promise<StackExecutor> {
+    const stack = { name, state: [] as Entry[] };
+    return Promise.resolve({
+      run: (invocation) =>
+        untilKillPoint(folder.path, invocation.killAfter, (variables, killed) =>
+          withEnvironment({ ...invocation.variables, ...variables }, () =>
+            collectingOutput(async (log) => {
+              const preview = invocation.skipPreview || (await deploy(stack, invocation, true, log, killed));
+              return preview === "failed" ? preview : deploy(stack, invocation, false, log, killed);
+            }),
+          ),
+        ),
+      state: () =>
+        Promise.resolve(
+          stack.state.map(({ urn, outputs, ...entry }) => ({
+            urn,
+            outputs,
+            isComplete: !entry.hasInitErrors && !entry.isPendingReplacement && !entry.isPendingDelete,
+          })),
+        ),
+      remove: () => Promise.resolve(),
+    });
+  }
+
+  return {
+    createStack,
+    async stop() {
+      await Promise.all([...drivers.values()].map((processes) => processes.stopAll()));
+      await folder.remove();
+    },
+  };
+}
+
+/** Replaces the listeners of the test runner, and returns a function that restores them. */
+function onUnhandledRejection(listener: (error: unknown) => void): () => void {
+  const listeners = process.listeners("unhandledRejection");
+  process.removeAllListeners("unhandledRejection").on("unhandledRejection", listener);
+  return () => {
+    process.off("unhandledRejection", listener);
+    for (const each of listeners) process.on("unhandledRejection", each);
+  };
+}
+
+/** Without an engine, the SDK writes a program's warnings to the console. */
+async function collectingOutput(
+  run: (log: (line: string) => void) => Promise<Result["status"]>,
+): Promise<Result> {
+  const lines: string[] = [];
+  const { warn } = console;
+  console.warn = (...parts: unknown[]) => lines.push(format(...parts));
+  try {
+    return { status: await run((line) => lines.push(line)), output: lines.join("\n") };
+  } finally {
+    console.warn = warn;
+  }
+}
+
+/** Loads providers from their stored path, and calls them as Pulumi's host does. */
+function providers(ctx: context.RunContext): ProviderOf {
+  return ({ __provider }) => {
+    const [, file = ""] = /require\("(.+)"\)/.exec(String(__provider)) ?? [];
+    const { createProvider } = load(file) as {
+      createProvider: (ctx: context.RunContext) => CompleteProvider<Properties, Properties>;
+    };
+    const provider = createProvider(ctx);
+    const lifecycle = new Lifecycle(provider);
+    const stored = (properties: unknown) => ({ ...wire(properties), __provider });
+    return {
+      check: (olds, news) => lifecycle.check(olds, news),
+      diff: (olds, news, id) => lifecycle.diff(olds, news, id),
+      delete: (outputs, id) => lifecycle.delete(outputs, id),
+      async create(inputs) {
+        const { id, outs } = await provider.create(wire(inputs));
+        return { id, outputs: stored(outs) };
+      },
+      update: async (id, olds, news) => stored((await provider.update(id, wire(olds), wire(news))).outs),
+      async read(id, olds) {
+        const read = await provider.read(id, wire(olds));
+        return read.id
+          ? { outputs: stored(read.props), inputs: read.inputs ? stored(read.inputs) : {} }
+          : undefined;
+      },
+    };
+  };
+}

@@ -1,0 +1,34 @@
+/** Sequences that the few seeds of `npm test` may not reach. Most of them once violated an invariant. */
+export const fixedSequences: Readonly<Record<string, string>> = {
+  "another stack took the name of a deleted bucket": `minio minio
+    staging add slot=a bucket=logs delete=emptying; staging up; staging admin-delete slot=a
+    production add slot=b bucket=logs; production up
+    staging set slot=a setting=expire-all; staging up refresh; staging remove slot=a; staging up`,
+  "lifecycle parameters with a prefix and a tag on Garage": `garage minio
+    staging add slot=a parameter=expire-prefix; staging up; staging add slot=b parameter=expire-tagged; staging up`,
+  "a switch to Retain while replaceWith replaces the bucket": `minio minio
+    staging add slot=a; staging add slot=b delete=emptying; staging replace-with slot=b of=a; staging up
+    staging change-parameter slot=a parameter=unversioned; staging toggle-policy slot=b; staging up skip-preview`,
+  "a rotation in another store's shell": `minio minio
+    staging driver shell; staging add slot=a bucket=photos access=rw; staging up
+    staging admin-create bucket=photos store=second; staging rotate slot=a; staging up-in-wrong-shell`,
+  "a setting moved between two resources": `minio minio
+    staging add slot=a; staging share slot=b of=a setting=versioning; staging up
+    staging move-settings to=owner; staging up`,
+  "the wrong bucket was adopted and configured": `minio minio
+    staging admin-create bucket=photos configured; staging admin-create bucket=logs
+    staging adopt slot=a bucket=photos setting=expire-all; staging up; staging change-bucket slot=a bucket=logs; staging up`,
+  "renaming an access that reads a second bucket": `minio minio
+    staging add slot=a; staging add slot=b access=rw; staging also-read slot=b of=a; staging up
+    staging rename-access slot=b alias; staging up; staging rename-access slot=b; staging up`,
+  "a Deny statement that MinIO does not apply to keys": `minio minio
+    production add slot=a; production set slot=a setting=deny-delete; production up`,
+  "an edited access class": `minio minio
+    staging add slot=a access=wo class; staging up; staging change-mode slot=a mode=ro; staging up`,
+  "a move to a store that has the bucket but not the account": `minio minio
+    staging add slot=a access=rw; staging up
+    staging rotate slot=a; staging move-store copy=tags; staging up-accepting-store`,
+  "a reverted replacement whose create failed": `minio minio
+    production add slot=a bucket=logs; production up
+    staging add slot=a bucket=photos; staging up; staging change-bucket slot=a bucket=logs; staging up`,
+};

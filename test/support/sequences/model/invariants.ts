@@ -1,0 +1,261 @@
+import { isDeepStrictEqual } from "node:util";
+import { expiringObjects, isPublic, recordedOwner, type Right } from "../stores/test-store";
+import {
+  accessesOf,
+  bucketIn,
+  continues,
+  declaredSettings,
+  type BucketSpec,
+  type Mode,
+  type Program,
+} from "./program";
+import { hasReasonToFail } from "./rejections";
+import { changesIdentity, isForced, successorOf } from "./replacements";
+import {
+  addressOf,
+  changedOwner,
+  declarationsFor,
+  isConclusive,
+  isFullUpdate,
+  mayUse,
+  partsOf,
+  programsOf,
+  wasLost,
+  type Address,
+  type Handout,
+  type Run,
+} from "./world";
+
+/** The values of a bucket that the administrator configured before any stack adopted it. */
+export const originalValues = { rule: "original-rule", tag: "original-tag", statement: "OriginalDeny" };
+
+const rightsOfMode: Readonly<Record<Mode, readonly Right[]>> = {
+  ro: ["read"],
+  wo: ["write", "delete"],
+  rw: ["read", "write", "delete"],
+};
+
+/** What must hold after every run, whether it succeeded, failed or was killed. Each yields its violations. */
+export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
+  *"no object is lost unless its owner asked for that"(run) {
+    for (const address of run.before.buckets.keys()) {
+      if (wasLost(address, run) && !asksForDeletion(run, address)) yield `${address} lost its objects`;
+    }
+  },
+
+  *"no object is set to expire or made public unless the program asked for that"(run) {
+    for (const [address, bucket] of run.after.buckets) {
+      const before = wasLost(address, run) ? undefined : run.before.buckets.get(address);
+      const declared = possibleDeclarations(run, address).flatMap(declaredSettings);
+      const allowed = [
+        ...(before ? expiringObjects(before) : []),
+        ...declared.flatMap(({ expires = [] }) => expires),
+      ];
+      const others = expiringObjects(bucket).filter((object) => !allowed.includes(object));
+      if (others.length > 0) yield `${address} now expires ${others.join(" and ")}`;
+      const mayBePublic = (before && isPublic(before)) || declared.some(({ exposes }) => exposes);
+      if (isPublic(bucket) && !mayBePublic) yield `${address} is now public`;
+    }
+  },
+
+  *"the buckets and keys of others are untouched"(run) {
+    const { stack, before, after } = run;
+    for (const [address, bucket] of before.buckets) {
+      if (mayUse(run, address) || isDeepStrictEqual(bucket, after.buckets.get(address))) continue;
+      yield `${address} changed from ${JSON.stringify(bucket)} to ${JSON.stringify(after.buckets.get(address))}`;
+    }
+    for (const address of before.buckets.keys()) {
+      if (!changedOwner(address, run)) continue;
+      const owner = recordedOwner(before.buckets.get(address)) ?? "none";
+      const declarations = declarationsFor(address, programsOf(run), stack.state);
+      if (!declarations.some(({ takesFrom }) => takesFrom === owner))
+        yield `${address} was taken from ${owner}`;
+    }
+    for (const [key, rights] of after.rights) {
+      for (const address of after.buckets.keys()) {
+        const [was, is] = [before.rights.get(key)?.[address] ?? [], rights[address] ?? []];
+        if (key.stack === stack.name) {
+          if (is.length > was.length && !mayUse(run, address))
+            yield `${key.account} got access to ${address}`;
+        } else if (was.join() !== is.join() && !wasLost(address, run) && !key.lostBuckets.has(address)) {
+          yield `the rights of ${key.stack}'s key in ${address} changed from [${was.join()}] to [${is.join()}]`;
+        }
+      }
+    }
+  },
+
+  *"each key that is handed out works and has exactly its declared rights"(run) {
+    // A killed run cannot record its last revoke.
+    if (run.result.status === "killed") return;
+    const programs = isFullUpdate(run) ? [run.stack.program] : programsOf(run);
+    for (const handout of run.handouts) {
+      const { key, access, place } = handout;
+      // Until an update completes, a Secret can hold a key that a replacement has revoked.
+      if (key.isDeleted || (place === "Secret" && !isFullUpdate(run))) continue;
+      const relevant = (rights: object) =>
+        Object.entries(rights).filter(([address]) => isCheckable(run, handout, address as Address));
+      const actual = Object.fromEntries(relevant(run.after.rights.get(key) ?? {}));
+      const declared = programs
+        .flatMap((program) => declaredRights(run, program, handout))
+        .map((rights) => Object.fromEntries(relevant(rights)));
+      if (declared.some((rights) => isDeepStrictEqual(rights, actual))) continue;
+      yield `the key in the ${place} of ${access} has ${JSON.stringify(actual)} instead of ${JSON.stringify(declared.at(-1))}`;
+    }
+    if (!isFullUpdate(run)) return;
+    for (const bucket of run.stack.program.buckets) {
+      for (const { name } of accessesOf(bucket)) {
+        const place = bucket.isApp ? "Secret" : "outputs";
+        const handout = run.handouts.find((each) => each.access === name && each.place === place);
+        const address = addressOf(run.stack.program, bucket, run.stateAfter);
+        if (handout === undefined) yield `${name} has no key in its ${place}`;
+        else if (
+          handout.bucket !== undefined &&
+          `${partsOf(handout.key.account)[0]}/${handout.bucket}` !== address
+        ) {
+          yield `the Secret of ${name} names ${handout.bucket} instead of ${String(address)}`;
+        }
+      }
+    }
+  },
+
+  *"after an update or destroy, no other key of the stack works"(run) {
+    if (!isConclusive(run)) return;
+    const { stack, before, after, creators, handouts } = run;
+    const inUse = new Set(handouts.map(({ key }) => key.account));
+    for (const account of after.accounts) {
+      const isOwn = !before.accounts.has(account) || creators.get(account) === stack.name;
+      if (isOwn && !inUse.has(account) && !isReported(run, account)) yield `the account ${account} remains`;
+    }
+    for (const [key, rights] of after.rights) {
+      if (key.stack !== stack.name || handouts.some((handout) => handout.key === key)) continue;
+      const isOwn = creators.get(key.account) === stack.name && !isReported(run, key.account);
+      if (isOwn && Object.keys(rights).length > 0) yield `a former key of ${key.account} still works`;
+    }
+  },
+
+  *"after an update, the declared buckets and settings exist"(run) {
+    if (!isFullUpdate(run)) return;
+    const { program, drifted, inForce, state } = run.stack;
+    for (const bucket of program.buckets) {
+      const address = addressOf(program, bucket, run.stateAfter);
+      const view = address && run.after.buckets.get(address);
+      if (address === undefined || view === undefined) {
+        const isNew = !inForce.some(({ buckets }) => buckets.some((each) => continues(bucket, each)));
+        if (isNew && !bucket.adopts) yield `the bucket of ${bucket.name} does not exist`;
+        continue;
+      }
+      if (!mayUse(run, address) || (drifted.has(address) && run.command.refresh !== true)) continue;
+      const earlier = declarationsFor(address, inForce, state).flatMap(declaredSettings);
+      for (const setting of declaredSettings(bucket)) {
+        const text = JSON.stringify(setting.settings);
+        if (setting.isInForce?.(view) === false) yield `${address} lacks ${text}: ${JSON.stringify(view)}`;
+        if (!earlier.includes(setting) && setting.warning?.test(run.result.output) === false) {
+          yield `no warning says that the store of ${address} does not enforce ${text}`;
+        }
+      }
+    }
+  },
+
+  *"no setting is overwritten or left in force unseen"(run) {
+    const { stack, result, before, after } = run;
+    if (result.status === "killed") return;
+    for (const [address, bucket] of after.buckets) {
+      const previous = before.buckets.get(address);
+      if (previous === undefined || wasLost(address, run)) continue;
+      // What the administrator did to a managed bucket is drift, which an update repairs.
+      if (stack.drifted.has(address) || stack.accepted.has(address)) continue;
+      const declarations = declarationsFor(address, programsOf(run), stack.state);
+      for (const value of Object.values(originalValues)) {
+        if (!JSON.stringify(previous).includes(value) || JSON.stringify(bucket).includes(value)) continue;
+        if (!result.output.includes(value)) yield `${value} of ${address} was overwritten and not printed`;
+        if (value === originalValues.statement && declarations.every(({ protectData }) => protectData)) {
+          yield `${address} lost a Deny statement despite protectData`;
+        }
+      }
+      // After a partial update, an earlier run may have printed the warning.
+      if (!isConclusive(run) || stack.inForce.length > 1 || !mayUse(run, address)) continue;
+      const remaining = isFullUpdate(run) ? declarationsFor(address, [stack.program], run.stateAfter) : [];
+      for (const setting of declarationsFor(address, stack.inForce, stack.state).flatMap(declaredSettings)) {
+        const isHazard = setting.exposes === true || setting.expires !== undefined;
+        if (!isHazard || remaining.flatMap(declaredSettings).includes(setting)) continue;
+        if (setting.isInForce?.(bucket) === true && !isReported(run, address)) {
+          yield `${address} keeps ${JSON.stringify(setting.settings)} without a warning`;
+        }
+      }
+    }
+  },
+
+  *"an ordinary run succeeds, and any other fails with the matching error"(run) {
+    if (run.result.status !== "failed") return;
+    if (!hasReasonToFail(run)) yield "nothing in the program or the stores explains the error";
+  },
+};
+
+/** True if the stack created the bucket, and its programs say that it is deleted with its objects in this run. */
+function asksForDeletion(run: Run, address: Address): boolean {
+  const { stack, command, creators } = run;
+  if (creators.get(address) !== stack.name || command.command === "refresh") return false;
+  // A moved Driver does not change which bucket a resource stands for.
+  const programs = stack.inForce.map((program) => ({ ...program, store: partsOf(address)[0] }));
+  return declarationsFor(address, programs, stack.state).some((earlier) => {
+    if (earlier.policy !== "Delete" || !earlier.settings.includes("empty")) return false;
+    const later = successorOf(run, earlier);
+    if (later !== undefined) {
+      // Pulumi gives a provider no chance to reject `--replace`.
+      const isRequested = command.replace === later.slot && command.role === undefined;
+      const isAllowed = !earlier.protectData && (changesIdentity(earlier, later) || isForced(run, later));
+      return (isRequested || isAllowed) && later.policy === "Delete";
+    }
+    if (command.command === "destroy") {
+      const declared = command.runProgram
+        ? stack.program.buckets.find((each) => continues(each, earlier))
+        : undefined;
+      return declared?.policy !== "Retain";
+    }
+    // `--target` hides the other resources from the provider.
+    const users = declarationsFor(address, [stack.program], stack.state);
+    return users.every(({ slot }) => command.target !== undefined && slot !== command.target);
+  });
+}
+
+/** The stack's declarations that can stand for a bucket. A generated name is unknown until it is in the state. */
+function possibleDeclarations(run: Run, address: Address): BucketSpec[] {
+  if (!mayUse(run, address)) return [];
+  const programs = programsOf(run);
+  const known = [run.stack.state, run.stateAfter].flatMap((state) =>
+    declarationsFor(address, programs, state),
+  );
+  if (known.length > 0 || run.before.buckets.has(address)) return known;
+  return run.stack.program.buckets.filter(({ bucket }) => bucket === undefined);
+}
+
+/** The rights that a program can stand for. A key from a class keeps its mode, which every update must warn about. */
+function declaredRights(run: Run, program: Program, { access: name, key }: Handout): object[] {
+  return program.buckets.flatMap((bucket) =>
+    accessesOf(bucket)
+      .filter((access) => continues(access, { name, aliases: [] }))
+      .flatMap(({ mode, hasClass, alsoReads }) => {
+        const isWarned = !isFullUpdate(run) || /warning: .*class/.test(run.result.output);
+        const modes = hasClass && isWarned ? [key.grantedAs ?? mode, mode] : [mode];
+        const other = bucketIn(program, alsoReads);
+        const states = isFullUpdate(run) ? [run.stateAfter] : [run.stack.state, run.stateAfter];
+        return states.flatMap((state) =>
+          modes.map((each) => ({
+            [addressOf(program, bucket, state) ?? ""]: rightsOfMode[each],
+            ...(other && { [addressOf(program, other, state) ?? ""]: rightsOfMode.ro }),
+          })),
+        );
+      }),
+  );
+}
+
+function isCheckable({ after }: Run, { key }: Handout, address: Address): boolean {
+  return after.buckets.has(address) && !key.lostBuckets.has(address);
+}
+
+/** True if a warning names the bucket or account. */
+export function isReported({ result }: Pick<Run, "result">, address: Address): boolean {
+  return result.output
+    .split("\n")
+    .some((line) => line.includes("warning: ") && line.includes(partsOf(address)[1]));
+}

@@ -1,0 +1,123 @@
+import {
+  fieldOf,
+  parameters,
+  settingNamed,
+  type ParameterName,
+  type Setting,
+  type SettingName,
+} from "./settings";
+
+/** Identifies a bucket resource in a sequence, even after it is renamed. */
+export type Slot = "a" | "b" | "c";
+export type Role = "main" | "second";
+export type StoreName = "first" | "second";
+export type Mode = "ro" | "wo" | "rw";
+
+export interface Named {
+  /** The logical name. */
+  name: string;
+  aliases: string[];
+}
+
+export interface AccessSpec extends Named {
+  mode: Mode;
+  /** The mode is copied from a class, so a change applies only to the next key. */
+  hasClass: boolean;
+  rotations: number;
+  /** Moves the Secret of an `AppBucket` or `AppBucketAccess`. */
+  usesOtherNamespace?: boolean;
+  /** Another bucket that the key can read. */
+  alsoReads?: Slot | undefined;
+}
+
+export interface BucketSpec extends Named {
+  readonly slot: Slot;
+  /** An `AppBucket`. Its main access is part of it, and its second one is an `AppBucketAccess`. */
+  readonly isApp: boolean;
+  /** The name of the bucket in the store. Absent if it is generated or shared. */
+  bucket?: string | undefined;
+  /** Adopts `bucket` instead of creating it. */
+  adopts: boolean;
+  /** `takeOwnershipFrom`. */
+  takesFrom?: string | undefined;
+  /** Adopts the bucket of another resource through its output. */
+  shares?: Slot | undefined;
+  policy: "Retain" | "Delete";
+  protectData: boolean;
+  settings: SettingName[];
+  parameter?: ParameterName | undefined;
+  replaceWith?: Slot | undefined;
+  accesses: Partial<Record<Role, AccessSpec>>;
+}
+
+/** The source code of a stack, as data. */
+export interface Program {
+  store: StoreName;
+  /** The driver takes its store from the shell's variables instead of the `s3` input. */
+  usesShell: boolean;
+  /** In declaration order. */
+  buckets: BucketSpec[];
+  /** Makes new logical names unique. */
+  renames: number;
+}
+
+export function bucketIn({ buckets }: Program, slot: Slot | undefined): BucketSpec | undefined {
+  return buckets.find((bucket) => bucket.slot === slot);
+}
+
+/** True if the resource creates its bucket or takes it over. */
+export function owns({ adopts, takesFrom }: BucketSpec): boolean {
+  return !adopts || takesFrom !== undefined;
+}
+
+export function accessesOf(bucket: BucketSpec): AccessSpec[] {
+  return Object.values(bucket.accesses);
+}
+
+/** Whether Pulumi treats the two declarations as one resource. */
+export function continues(later: Named, earlier: Named): boolean {
+  return later.name === earlier.name || later.aliases.includes(earlier.name);
+}
+
+export function declaredSettings({ settings, parameter }: BucketSpec): Setting[] {
+  return [...settings.map(settingNamed), ...(parameter === undefined ? [] : [parameters[parameter]])];
+}
+
+/** The slots that a resource or its accesses refer to. */
+function referencesOf(bucket: BucketSpec): Slot[] {
+  const slots = [bucket.shares, bucket.replaceWith, ...accessesOf(bucket).map(({ alsoReads }) => alsoReads)];
+  return slots.filter((slot) => slot !== undefined);
+}
+
+/** False for programs that cannot be written down, or that every preview rejects. */
+export function isValid(program: Program): boolean {
+  const storeName = (bucket: BucketSpec): string => {
+    const shared = bucketIn(program, bucket.shares);
+    return shared === undefined ? (bucket.bucket ?? bucket.slot) : storeName(shared);
+  };
+  const areReferencesValid = program.buckets.every((bucket, index) =>
+    referencesOf(bucket).every((slot) =>
+      program.buckets.slice(0, index).some((other) => other.slot === slot && other.isApp === bucket.isApp),
+    ),
+  );
+  if (!areReferencesValid) return false;
+  const claims = program.buckets.flatMap((bucket) =>
+    [...bucket.settings.map(fieldOf), ...(owns(bucket) ? ["owner"] : [])].map(
+      (claim) => `${storeName(bucket)} ${claim}`,
+    ),
+  );
+  return (
+    new Set(claims).size === claims.length &&
+    program.buckets.every((bucket) => {
+      const { adopts, policy, parameter, settings, isApp, replaceWith, accesses } = bucket;
+      const deletes = policy === "Delete" || settings.includes("empty");
+      if ((adopts && parameter !== undefined) || (deletes && !owns(bucket))) return false;
+      const others = accessesOf(bucket).flatMap(({ alsoReads }) => bucketIn(program, alsoReads) ?? []);
+      if (others.some((other) => storeName(other) === storeName(bucket))) return false;
+      if (!isApp) return true;
+      const hasClass = accessesOf(bucket).some((access) => access.hasClass);
+      const { main } = accesses;
+      return main?.name === bucket.name && main.alsoReads === undefined && !hasClass && !replaceWith;
+    })
+  );
+}

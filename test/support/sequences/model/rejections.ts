@@ -1,0 +1,151 @@
+import { recordedOwner } from "../stores/test-store";
+import { declaredSettings, owns, type BucketSpec } from "./program";
+import { changesIdentity, isForced, successorOf } from "./replacements";
+import { fieldOf } from "./settings";
+import { addressOf, programsOf, type Address, type Run } from "./world";
+
+interface Declared {
+  readonly bucket: BucketSpec;
+  readonly address: Address | undefined;
+}
+
+interface Reason {
+  readonly error: RegExp;
+  readonly applies: (run: Run) => boolean;
+}
+
+/** The situations in which a run may fail, and the errors that they explain. In any other, it must succeed. */
+const reasons: Readonly<Record<string, Reason>> = {
+  "the shell has another store's variables": {
+    error: /\[WrongStore\]/,
+    applies: ({ command }) => command.wrongShell === true,
+  },
+
+  "the store has moved": {
+    error:
+      /\[(WrongStore|OtherOwner|BucketMissing|BucketNotFound|BucketAlreadyExists|UnsupportedFeature|SettingRejected|DriverCallFailed)\]/,
+    applies: (run) => new Set(programsOf(run).map(({ store }) => store)).size > 1,
+  },
+
+  "a bucket is missing": {
+    error: /\[(BucketMissing|BucketNotFound)\]|\[DriverCallFailed\] .*NOT_FOUND/,
+    applies: (run) =>
+      wanted(run).some(({ bucket, address }) => {
+        if (address === undefined || run.after.buckets.has(address)) return false;
+        return (
+          (bucket.adopts && bucket.shares === undefined) ||
+          earlier(run).some((each) => each.address === address)
+        );
+      }),
+  },
+
+  "somebody else has a bucket's name": {
+    error: /\[(BucketAlreadyExists|OtherOwner)\]|not created by driver|did not create the bucket/,
+    applies: (run) =>
+      [
+        ...earlier(run).filter(({ bucket }) => owns(bucket)),
+        ...wanted(run).filter(({ bucket }) => !bucket.adopts),
+      ].some(
+        ({ address }) =>
+          address && run.before.buckets.has(address) && run.creators.get(address) !== run.stack.name,
+      ),
+  },
+
+  "a bucket has another owner than takeOwnershipFrom names": {
+    error: /\[OwnershipNotTaken\]/,
+    applies: (run) =>
+      wanted(run).some(({ bucket: { takesFrom }, address }) => {
+        if (takesFrom === undefined || address === undefined) return false;
+        const owner = recordedOwner(run.before.buckets.get(address)) ?? "none";
+        return takesFrom !== owner && run.creators.get(address) !== run.stack.name;
+      }),
+  },
+
+  "the store lacks a setting": {
+    error: /\[(UnsupportedFeature|SettingRejected)\]|INVALID_ARGUMENT/,
+    applies: (run) =>
+      wanted(run)
+        .flatMap(({ bucket }) => declaredSettings(bucket))
+        .some(({ backends }) => !backends.includes(run.backends[run.stack.program.store])),
+  },
+
+  "a bucket with objects would be deleted without emptyOnDelete": {
+    error: /\[DriverCallFailed\] .*not empty/,
+    applies: (run) =>
+      earlier(run).some(
+        ({ bucket }) =>
+          bucket.policy === "Delete" && !bucket.settings.includes("empty") && !isKept(run, bucket),
+      ),
+  },
+
+  "a replacement would delete protected data": {
+    error: /\[DataProtected\]/,
+    applies: (run) =>
+      replaced(run).some(
+        ([bucket, later]) => bucket.policy === "Delete" && (bucket.protectData || later.policy === "Retain"),
+      ),
+  },
+
+  "a replacement needs the name of a retained bucket": {
+    error: /\[BucketNameInUse\]/,
+    applies: (run) =>
+      replaced(run).some(([bucket, later]) => {
+        const isSameName =
+          later.bucket === bucket.bucket &&
+          (bucket.bucket !== undefined || bucket.parameter === later.parameter);
+        return isSameName && !later.adopts && [bucket.policy, later.policy].includes("Retain");
+      }),
+  },
+
+  "a retained bucket was created with other parameters": {
+    error: /\[BucketAlreadyExists\] .*parameters/,
+    applies: (run) =>
+      wanted(run).some(
+        ({ bucket, address }) =>
+          address &&
+          run.before.buckets.has(address) &&
+          !bucket.adopts &&
+          !earlier(run).some((each) => each.address === address && isKept(run, each.bucket)),
+      ),
+  },
+
+  "a Deny statement of an existing bucket would be lost": {
+    error: /\[DataProtected\] .*Deny/,
+    applies: (run) =>
+      wanted(run).some(
+        ({ bucket, address }) =>
+          bucket.protectData &&
+          bucket.settings.some((name) => fieldOf(name) === "policy") &&
+          address &&
+          run.before.buckets.get(address)?.documents.policy?.includes('"Deny"'),
+      ),
+  },
+};
+
+export function hasReasonToFail(run: Run): boolean {
+  return Object.values(reasons).some(({ error, applies }) => error.test(run.result.output) && applies(run));
+}
+
+/** The old and the new declaration of each owned bucket that the run can replace. */
+function replaced(run: Run): [earlier: BucketSpec, later: BucketSpec][] {
+  return earlier(run).flatMap(({ bucket }) => {
+    const later = successorOf(run, bucket);
+    return later === undefined || !owns(bucket) || isKept(run, bucket) ? [] : [[bucket, later]];
+  });
+}
+
+function isKept(run: Run, bucket: BucketSpec): boolean {
+  const later = successorOf(run, bucket);
+  return later !== undefined && !changesIdentity(bucket, later) && !isForced(run, later);
+}
+
+function earlier({ stack }: Run): Declared[] {
+  return stack.inForce.flatMap((program) =>
+    program.buckets.map((bucket) => ({ bucket, address: addressOf(program, bucket, stack.state) })),
+  );
+}
+
+function wanted({ stack: { program, state }, command }: Run): Declared[] {
+  if (command.command !== "up") return [];
+  return program.buckets.map((bucket) => ({ bucket, address: addressOf(program, bucket, state) }));
+}

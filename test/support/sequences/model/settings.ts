@@ -1,0 +1,112 @@
+import type { Settings } from "../../../../provider/contracts/extension/settings";
+import { expiringObjects, isPublic, seedObjects, type Backend, type BucketView } from "../stores/test-store";
+
+/** One value of a bucket setting or parameter that sequences use. */
+export interface Setting {
+  readonly settings?: Settings;
+  readonly parameters?: Readonly<Record<string, string>>;
+  /** The stores that support it. The others may reject it. */
+  readonly backends: readonly Backend[];
+  /** The seed objects that it expires. */
+  readonly expires?: readonly string[];
+  /** Lets anyone read the objects. */
+  readonly exposes?: boolean;
+  /** What it overwrites in the store. @default its property in `settings` */
+  readonly field?: string;
+  /** Matches the warning that must be printed because the store does not enforce it. */
+  readonly warning?: RegExp;
+  /** Whether the store has it. Omitted if only the driver knows. */
+  readonly isInForce?: (bucket: BucketView) => boolean;
+}
+
+export function bucketPolicy(bucket: string, Sid: string, Effect: string, action: string): string {
+  const statement = { Sid, Effect, Principal: { AWS: ["*"] }, Action: [action] };
+  const Resource = [`arn:aws:s3:::${bucket}/*`];
+  return JSON.stringify({ Version: "2012-10-17", Statement: [{ ...statement, Resource }] });
+}
+
+const everywhere = ["minio", "garage"] as const;
+
+function expiry(prefix: string): Setting {
+  const expires = seedObjects.filter((object) => object.startsWith(prefix));
+  return {
+    settings: { lifecycleRules: [{ id: "expiry", expirationDays: 1, ...(prefix === "" ? {} : { prefix }) }] },
+    backends: everywhere,
+    expires,
+    isInForce: (bucket) => expiringObjects(bucket).join() === expires.join(),
+  };
+}
+
+function lifecycleParameter(filter: object): Record<string, string> {
+  const rule = { ID: "parameter", Status: "Enabled", Expiration: { Days: 1 }, ...filter };
+  return { bucketLifecycle: JSON.stringify({ Rules: [rule] }) };
+}
+
+/** The values of `settings`. To generate another one, add it here. */
+export const settings = {
+  "expire-all": expiry(""),
+  "expire-tmp": expiry("tmp/"),
+  "expire-by-tag": {
+    settings: { lifecycleRules: [{ id: "by-tag", expirationDays: 1, tags: { scratch: "yes" } }] },
+    backends: ["minio"],
+    expires: [],
+    isInForce: ({ documents }) => documents.lifecycle?.includes("by-tag") === true,
+  },
+  versioning: {
+    settings: { versioning: true },
+    backends: ["minio"],
+    isInForce: ({ documents }) => documents.versioning?.includes("Enabled") === true,
+  },
+  tags: {
+    settings: { tags: { team: "declared-team" } },
+    backends: ["minio"],
+    isInForce: ({ documents }) => documents.tagging?.includes("declared-team") === true,
+  },
+  public: {
+    settings: { policy: bucketPolicy("${bucket}", "Public", "Allow", "s3:GetObject") },
+    backends: ["minio"],
+    exposes: true,
+    isInForce: ({ documents }) => documents.policy?.includes('"Public"') === true,
+  },
+  "public-read": {
+    settings: { publicRead: true },
+    field: "policy",
+    backends: ["minio"],
+    exposes: true,
+    isInForce: (bucket) => isPublic(bucket) && bucket.documents.policy?.includes('"Public"') === false,
+  },
+  "deny-delete": {
+    settings: { policy: bucketPolicy("${bucket}", "NoDelete", "Deny", "s3:DeleteObject") },
+    backends: ["minio"],
+    warning: /warning: .*Deny/,
+    isInForce: ({ documents }) => documents.policy?.includes('"NoDelete"') === true,
+  },
+  empty: { settings: { emptyOnDelete: true }, backends: everywhere },
+} satisfies Record<string, Setting>;
+
+/** The values of `parameters`. Changing them replaces the bucket. */
+export const parameters = {
+  unversioned: { parameters: { versioning: "false" }, backends: everywhere },
+  "expire-prefix": {
+    parameters: lifecycleParameter({ Prefix: "tmp/" }),
+    backends: everywhere,
+    expires: ["tmp/seed"],
+  },
+  "expire-tagged": {
+    parameters: lifecycleParameter({ Filter: { Tag: { Key: "scratch", Value: "yes" } } }),
+    backends: ["minio"],
+  },
+} satisfies Record<string, Setting>;
+
+export type SettingName = keyof typeof settings;
+export type ParameterName = keyof typeof parameters;
+
+export function settingNamed(name: SettingName): Setting {
+  return settings[name];
+}
+
+/** A bucket has one value per field. */
+export function fieldOf(name: SettingName): string {
+  const { field, settings: given = {} } = settingNamed(name);
+  return field ?? Object.keys(given).join();
+}

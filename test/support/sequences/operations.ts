@@ -1,0 +1,392 @@
+import { originalValues } from "./model/invariants";
+import {
+  accessesOf,
+  bucketIn,
+  type AccessSpec,
+  type BucketSpec,
+  type Named,
+  type Program,
+  type Role,
+} from "./model/program";
+import {
+  bucketPolicy,
+  fieldOf,
+  parameters,
+  settings,
+  type ParameterName,
+  type SettingName,
+} from "./model/settings";
+import type { Documents } from "./stores/test-store";
+import type { Session } from "./session";
+
+/** A sequence mixes the operations of one theme, or all of them. Fewer operations reach deeper states. */
+export const themes = ["ownership", "replacement", "settings", "keys", "stores"] as const;
+export type Theme = (typeof themes)[number];
+
+/** The values of each argument. Repeat a value to make it more likely; `undefined` omits the argument. */
+type Choices = Readonly<Record<string, readonly (string | undefined)[]>>;
+type Args<C extends Choices> = { readonly [Name in keyof C]: C[Name][number] };
+
+export interface Operation {
+  /** An edit changes the program, a command runs Pulumi, and the administrator changes a store. */
+  readonly kind: "edit" | "command" | "admin";
+  /** How often it is chosen in each theme, relative to the others of its kind. */
+  readonly weights: Partial<Record<Theme, number>>;
+  readonly choices: Choices;
+  /** @returns False if the step does not apply and is skipped. */
+  readonly perform: (session: Session, args: Args<Choices>) => boolean | Promise<boolean>;
+}
+
+function operation<const C extends Choices>(
+  kind: Operation["kind"],
+  weights: Operation["weights"],
+  choices: C,
+  perform: (session: Session, args: Args<C>) => boolean | Promise<boolean>,
+): Operation {
+  return { kind, weights, choices, perform: (session, args) => perform(session, args as Args<C>) };
+}
+
+/** An edit that changes nothing, or that makes the program invalid, is skipped. */
+function edit<const C extends Choices>(
+  weights: Operation["weights"],
+  choices: C,
+  change: (program: Program, args: Args<C>) => void,
+): Operation {
+  return operation("edit", weights, choices, (session, args) =>
+    session.edit((program) => {
+      change(program, args);
+    }),
+  );
+}
+
+function bucketEdit<const C extends Choices>(
+  weights: Operation["weights"],
+  choices: C,
+  change: (bucket: BucketSpec, args: Args<C>, program: Program) => void,
+): Operation {
+  return edit(weights, { slot, ...choices }, (program, args) => {
+    const bucket = program.buckets.find((each) => each.slot === args.slot);
+    if (bucket !== undefined) change(bucket, args as Args<C>, program);
+  });
+}
+
+function accessEdit<const C extends Choices>(
+  weights: Operation["weights"],
+  choices: C,
+  change: (access: AccessSpec, args: Args<C>, program: Program) => void,
+): Operation {
+  return bucketEdit(weights, { role, ...choices }, (bucket, args, program) => {
+    const access = bucket.accesses[(args.role as Role | undefined) ?? "main"];
+    if (access !== undefined) change(access, args as Args<C>, program);
+  });
+}
+
+/** Present in one of `times` steps. */
+function oneIn<const T extends readonly string[]>(times: number, ...values: T): (T[number] | undefined)[] {
+  return [...values, ...Array<undefined>(values.length * (times - 1)).fill(undefined)];
+}
+
+const slot = ["a", "a", "a", "b", "b", "c"] as const;
+const role = oneIn(4, "second");
+const mode = ["ro", "wo", "rw"] as const;
+const bucketName = ["photos", "photos", "logs"] as const;
+const setting = Object.keys(settings) as SettingName[];
+const parameter = Object.keys(parameters) as ParameterName[];
+const everyTheme = (weight: number) => Object.fromEntries(themes.map((theme) => [theme, weight]));
+
+/** The arguments of every new bucket resource. */
+const newBucket = {
+  slot: ["a", "b", "b", "c"],
+  setting: oneIn(2, ...setting.filter((name) => name !== "empty")),
+  access: [...mode, "rw", undefined, undefined],
+  class: oneIn(3, "yes"),
+  unprotected: oneIn(3, "yes"),
+  app: oneIn(4, "yes"),
+} as const;
+
+function addBucket(program: Program, args: Args<typeof newBucket>, fields: Partial<BucketSpec>): void {
+  if (bucketIn(program, args.slot) !== undefined) return;
+  const isApp = args.app !== undefined;
+  const name = isApp ? `app-${args.slot}` : args.slot;
+  const { settings: more = [], ...rest } = fields;
+  const main = isApp
+    ? { ...newAccess(name, args.access ?? "rw", false) }
+    : args.access && newAccess(`${name}-main`, args.access, args.class !== undefined);
+  program.buckets.push({
+    ...{ slot: args.slot, isApp, name, aliases: [], adopts: false, policy: "Retain" },
+    protectData: args.unprotected === undefined,
+    settings: [...(args.setting ? [args.setting] : []), ...more],
+    accesses: main ? { main } : {},
+    ...rest,
+  });
+}
+
+function newAccess(name: string, accessMode: AccessSpec["mode"], hasClass: boolean): AccessSpec {
+  return { name, aliases: [], mode: accessMode, hasClass, rotations: 0 };
+}
+
+function rename(program: Program, resource: Named, withAlias: boolean): void {
+  program.renames += 1;
+  resource.aliases = withAlias ? [...resource.aliases, resource.name] : [];
+  resource.name = `${resource.name.replace(/\d+$/, "")}${program.renames}`;
+}
+
+function declareSetting(bucket: BucketSpec, name: SettingName): void {
+  bucket.settings = [...bucket.settings.filter((other) => fieldOf(other) !== fieldOf(name)), name].sort();
+}
+
+function administratorDocuments(bucket: string, rule: string, tag: string): Documents {
+  const action = "<Status>Enabled</Status><Expiration><Days>30</Days></Expiration>";
+  return {
+    lifecycle: `<LifecycleConfiguration><Rule><ID>${rule}</ID><Filter><Prefix>archive/</Prefix></Filter>${action}</Rule></LifecycleConfiguration>`,
+    ...(tag === ""
+      ? { versioning: "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>" }
+      : {
+          tagging: `<Tagging><TagSet><Tag><Key>cost</Key><Value>${tag}</Value></Tag></TagSet></Tagging>`,
+          policy: bucketPolicy(bucket, originalValues.statement, "Deny", "s3:PutObject"),
+        }),
+  };
+}
+
+/**
+ * Everything that a sequence can do. To generate a new input, add a field to `model/program.ts`, pass it on in
+ * `model/declarations.ts`, and add the edit that sets it here. A new setting needs only an entry in `model/settings.ts`.
+ */
+export const operations = {
+  driver: operation(
+    "edit",
+    {},
+    { store: oneIn(3, "second"), shell: oneIn(2, "yes") },
+    (session, args) =>
+      !session.isDeployed &&
+      session.edit((program) => {
+        Object.assign(program, { store: args.store ?? "first", usesShell: args.shell !== undefined });
+      }),
+  ),
+  add: edit(
+    { ...everyTheme(1), ownership: 4 },
+    {
+      ...newBucket,
+      bucket: [...bucketName, undefined],
+      delete: [...Array<"emptying">(6).fill("emptying"), "yes", undefined, undefined, undefined],
+      parameter: oneIn(5, ...parameter),
+    },
+    (program, args) => {
+      addBucket(program, args, {
+        bucket: args.bucket,
+        parameter: args.parameter,
+        policy: args.delete === undefined ? "Retain" : "Delete",
+        settings: args.delete === "emptying" ? ["empty"] : [],
+      });
+    },
+  ),
+  adopt: edit({ ownership: 2, settings: 2 }, { ...newBucket, bucket: bucketName }, (program, args) => {
+    addBucket(program, args, { bucket: args.bucket, adopts: true });
+  }),
+  "take-ownership": operation(
+    "edit",
+    { ownership: 4 },
+    { ...newBucket, bucket: bucketName, from: ["owner", "owner", "none"], delete: oneIn(2, "emptying") },
+    (session, args) =>
+      session.edit((program) => {
+        const owner = args.from === "owner" ? session.recordedOwner(args.bucket) : undefined;
+        const deletes =
+          args.delete && ({ policy: "Delete", settings: ["empty"] } satisfies Partial<BucketSpec>);
+        addBucket(program, args, {
+          bucket: args.bucket,
+          adopts: true,
+          takesFrom: owner ?? "none",
+          ...deletes,
+        });
+      }),
+  ),
+  share: edit(
+    { ownership: 1, settings: 6 },
+    { ...newBucket, slot: ["b", "c", "c"], of: ["a", "a", "b"] },
+    (program, args) => {
+      addBucket(program, args, { shares: args.of, adopts: true });
+    },
+  ),
+  remove: bucketEdit({ ...everyTheme(1), ownership: 4 }, {}, (bucket, _args, program) => {
+    program.buckets = program.buckets.filter((other) => other !== bucket && other.shares !== bucket.slot);
+    for (const other of program.buckets) {
+      if (other.replaceWith === bucket.slot) other.replaceWith = undefined;
+      for (const access of accessesOf(other))
+        if (access.alsoReads === bucket.slot) access.alsoReads = undefined;
+    }
+  }),
+  rename: bucketEdit(
+    { ownership: 2, replacement: 2 },
+    { alias: oneIn(2, "yes") },
+    (bucket, args, program) => {
+      rename(program, bucket, args.alias !== undefined);
+      const { main } = bucket.accesses;
+      if (bucket.isApp && main) Object.assign(main, { name: bucket.name, aliases: bucket.aliases });
+    },
+  ),
+  "change-bucket": bucketEdit(
+    { ownership: 1, replacement: 2, settings: 2 },
+    { bucket: bucketName },
+    (bucket, args) => {
+      Object.assign(bucket, { bucket: args.bucket, shares: undefined });
+    },
+  ),
+  "change-parameter": bucketEdit(
+    { replacement: 3, settings: 1 },
+    { parameter: [...parameter, undefined] },
+    (bucket, args) => {
+      bucket.parameter = args.parameter;
+    },
+  ),
+  "toggle-policy": bucketEdit({ ownership: 1, replacement: 5 }, {}, (bucket) => {
+    bucket.policy = bucket.policy === "Delete" ? "Retain" : "Delete";
+  }),
+  "toggle-protection": bucketEdit({ replacement: 2, settings: 1 }, {}, (bucket) => {
+    bucket.protectData = !bucket.protectData;
+  }),
+  "replace-with": edit(
+    { replacement: 5 },
+    { slot: ["b", "b", "c"], of: ["a", "a", "a", "b", undefined] },
+    (program, args) => {
+      Object.assign(bucketIn(program, args.slot) ?? {}, { replaceWith: args.of });
+    },
+  ),
+  set: bucketEdit({ ownership: 2, settings: 5, stores: 2 }, { setting }, (bucket, args) => {
+    declareSetting(bucket, args.setting);
+  }),
+  unset: bucketEdit({ ownership: 1, settings: 2 }, {}, (bucket) => {
+    bucket.settings.pop();
+  }),
+  "move-settings": edit({ settings: 6 }, { to: ["owner", "owner", "sharer"] }, (program, args) => {
+    const sharer = program.buckets.find(({ shares }) => shares !== undefined);
+    const owner = bucketIn(program, sharer?.shares);
+    if (sharer === undefined || owner === undefined) return;
+    const [from, to] = args.to === "owner" ? [sharer, owner] : [owner, sharer];
+    for (const name of from.settings.filter((each) => each !== "empty")) declareSetting(to, name);
+    from.settings = from.settings.filter((each) => each === "empty");
+  }),
+  "toggle-access": bucketEdit(
+    { ownership: 1, keys: 2, stores: 1 },
+    { role: ["second", undefined], mode, class: oneIn(3, "yes") },
+    ({ name, accesses }, args) => {
+      const given = args.role ?? "main";
+      if (accesses[given] !== undefined) Reflect.deleteProperty(accesses, given);
+      else
+        accesses[given] = newAccess(
+          `${name.replace(/\d+$/, "")}-${given}`,
+          args.mode,
+          args.class !== undefined,
+        );
+    },
+  ),
+  "rename-access": accessEdit({ keys: 2 }, { alias: oneIn(2, "yes") }, (access, args, program) => {
+    rename(program, access, args.alias !== undefined);
+  }),
+  "change-mode": accessEdit({ keys: 4 }, { mode }, (access, args) => {
+    access.mode = args.mode;
+  }),
+  "also-read": edit(
+    { keys: 4, replacement: 2 },
+    { slot: ["b", "b", "c"], of: ["a", "a", "a", undefined] },
+    (program, args) => {
+      const bucket = bucketIn(program, args.slot);
+      const access = bucket?.accesses.second ?? bucket?.accesses.main;
+      // A write-only key cannot be given more than its mode.
+      if (access !== undefined && access.mode !== "wo") access.alsoReads = args.of;
+    },
+  ),
+  "move-secret": bucketEdit({ ownership: 1, keys: 2 }, {}, (bucket) => {
+    if (bucket.isApp)
+      for (const access of accessesOf(bucket)) access.usesOtherNamespace = !access.usesOtherNamespace;
+  }),
+  rotate: accessEdit({ ownership: 2, keys: 4, stores: 5 }, {}, (access) => {
+    access.rotations += 1;
+  }),
+  "move-store": operation(
+    "edit",
+    { stores: 4 },
+    { copy: ["tags", "tags", "objects", undefined] },
+    async (session, args) => {
+      if (!session.isDeployed || session.program.usesShell) return false;
+      if (args.copy !== undefined) await session.copyBuckets(args.copy === "tags");
+      return session.edit((program) => {
+        program.store = program.store === "first" ? "second" : "first";
+      });
+    },
+  ),
+
+  up: operation(
+    "command",
+    everyTheme(8),
+    { "skip-preview": oneIn(2, "yes"), refresh: oneIn(4, "yes") },
+    (session, args) =>
+      session.run({ command: "up", skipPreview: !!args["skip-preview"], refresh: !!args.refresh }),
+  ),
+  "up-replace": operation(
+    "command",
+    { replacement: 5, keys: 1 },
+    { slot, role: oneIn(4, "main"), "skip-preview": oneIn(2, "yes") },
+    (session, args) =>
+      session.run({
+        command: "up",
+        replace: args.slot,
+        role: args.role,
+        skipPreview: !!args["skip-preview"],
+      }),
+  ),
+  "up-target": operation(
+    "command",
+    { ownership: 1, replacement: 1, settings: 1, keys: 1 },
+    { slot },
+    (session, args) => session.run({ command: "up", target: args.slot, skipPreview: true }),
+  ),
+  "up-killed": operation("command", everyTheme(2), { after: ["1", "1", "2", "3"] }, (session, args) =>
+    session.run({ command: "up", killAfter: Number(args.after), skipPreview: true }),
+  ),
+  "up-in-wrong-shell": operation("command", { stores: 10 }, { refresh: oneIn(4, "yes") }, (session, args) =>
+    session.run({ command: "up", wrongShell: true, skipPreview: true, refresh: !!args.refresh }),
+  ),
+  "up-accepting-store": operation("command", { stores: 8 }, {}, (session) =>
+    session.run({ command: "up", acceptStore: true, skipPreview: true }),
+  ),
+  refresh: operation("command", everyTheme(1), {}, (session) =>
+    session.run({ command: "refresh", skipPreview: true }),
+  ),
+  destroy: operation(
+    "command",
+    { ...everyTheme(1), replacement: 2 },
+    { kill: oneIn(3, "1", "2"), "wrong-shell": oneIn(4, "yes"), "run-program": oneIn(2, "yes") },
+    (session, args) =>
+      session.run({
+        command: "destroy",
+        skipPreview: true,
+        killAfter: args.kill && Number(args.kill),
+        wrongShell: !!args["wrong-shell"],
+        runProgram: !!args["run-program"],
+      }),
+  ),
+
+  "admin-create": operation(
+    "admin",
+    { ownership: 1, settings: 4, stores: 2 },
+    { bucket: bucketName, configured: oneIn(2, "yes"), store: ["second", undefined, undefined] },
+    (session, { bucket, configured, store }) =>
+      session.createBucket(
+        `${store ?? "first"}/${bucket}`,
+        configured ? administratorDocuments(bucket, originalValues.rule, originalValues.tag) : {},
+      ),
+  ),
+  "admin-delete": operation("admin", { ownership: 6, settings: 1 }, { slot }, (session, args) =>
+    session.changeBucket(args.slot, (store, bucket) => store.deleteBucket(bucket)),
+  ),
+  "admin-configure": operation("admin", { ownership: 1, settings: 2 }, { slot }, (session, args) =>
+    session.changeBucket(args.slot, (store, bucket) =>
+      store.configure(bucket, administratorDocuments(bucket, "edited-rule", "")),
+    ),
+  ),
+  "admin-revoke": operation("admin", { keys: 1, replacement: 1 }, { slot }, (session, args) =>
+    session.deleteAccount(args.slot),
+  ),
+} satisfies Record<string, Operation>;
+
+export type OperationName = keyof typeof operations;

@@ -1,0 +1,53 @@
+import type { Outcome } from "./bench";
+import { operations } from "./operations";
+import { sequenceText, type Sequence, type Step } from "./sequence";
+
+/**
+ * Removes steps and optional arguments for as long as the same invariant fails. fast-check's own shrinking takes
+ * thousands of runs, most of them on steps that were skipped; a run here takes seconds.
+ *
+ * @param run Returns `undefined` once the time is up.
+ */
+export async function shrink(
+  failed: Outcome,
+  run: (sequence: Sequence) => Promise<Outcome | undefined>,
+): Promise<Outcome> {
+  let best = failed;
+  const tried = new Set<string>();
+  const attempt = async (steps: readonly Step[]): Promise<boolean> => {
+    const sequence = { ...best.sequence, steps };
+    if (tried.has(sequenceText(sequence))) return false;
+    tried.add(sequenceText(sequence));
+    const outcome = await run(sequence);
+    if (outcome === undefined || outcome.failure?.invariant !== failed.failure?.invariant) return false;
+    // The closing destroys can make up for the removed steps.
+    if (sequenceText(outcome.sequence).length >= sequenceText(best.sequence).length) return false;
+    best = outcome;
+    return true;
+  };
+  await attempt(best.sequence.steps.filter(({ stack }) => stack === best.sequence.steps.at(-1)?.stack));
+  for (const size of [8, 4, 2, 1, 1]) {
+    for (let index = best.sequence.steps.length - 1 - size; index >= 0; index -= size) {
+      if (index < best.sequence.steps.length - size)
+        await attempt(best.sequence.steps.toSpliced(index, size));
+    }
+  }
+  for (let index = 0; index < best.sequence.steps.length; index += 1) {
+    for (const name of Object.keys(best.sequence.steps[index]?.args ?? {})) {
+      const step = best.sequence.steps[index];
+      if (step?.args[name] === undefined || !operations[step.operation].choices[name]?.includes(undefined))
+        continue;
+      await attempt(best.sequence.steps.with(index, { ...step, args: { ...step.args, [name]: undefined } }));
+    }
+  }
+  return best;
+}
+
+/** The steps of a failed sequence, the violation, and the command that repeats it. */
+export function failureText({ sequence, failure }: Outcome, engine: "cli" | "simulated"): string {
+  return [
+    sequenceText(sequence, "\n"),
+    failure?.message,
+    `again: npm run soak -- --engine ${engine} --sequence "${sequenceText(sequence)}"`,
+  ].join("\n\n");
+}

@@ -1,0 +1,171 @@
+import { startLocalStore } from "../../../../tools/local/store";
+import type { LocalStore } from "../../../../tools/local/store-access";
+import { administratorOf, type AccessKey } from "../../../../tools/local/stores/administrator";
+import { adminClient } from "../../../../tools/local/stores/clients";
+import { garageCall } from "../../../../tools/local/stores/garage";
+import { s3Request } from "./s3-request";
+
+export type Backend = "minio" | "garage";
+export type Right = "read" | "write" | "delete";
+
+/** Every bucket gets these objects as soon as it exists. */
+export const seedObjects = ["data/seed", "tmp/seed"] as const;
+
+/** The configuration documents that are read from each bucket, by their S3 query parameter. */
+const documents = {
+  minio: ["lifecycle", "policy", "tagging", "versioning"],
+  garage: ["lifecycle"],
+} as const;
+export type Documents = Partial<Record<(typeof documents)[Backend][number], string>>;
+
+/** A bucket as the store reports it. */
+export interface BucketView {
+  readonly objects: readonly string[];
+  readonly documents: Documents;
+}
+
+/** The administrator's access to a real store. It never goes through the driver. */
+export class TestStore {
+  /** Garage's bucket ids by name. The administrator's key has been given access to each of them. */
+  readonly #garageIds = new Map<string, string>();
+
+  private constructor(
+    readonly backend: Backend,
+    readonly server: LocalStore,
+  ) {}
+
+  static async start(backend: Backend): Promise<TestStore> {
+    return new TestStore(backend, await startLocalStore(backend));
+  }
+
+  async buckets(): Promise<string[]> {
+    const { admin, accessKeyId } = this.server;
+    if (admin === undefined) return elements(await this.#request("GET", "/"), "Name");
+    const buckets = await garageCall<{ id: string; globalAliases: [string] }[]>(admin, "ListBuckets");
+    for (const { id, globalAliases } of buckets) {
+      if (this.#garageIds.get(globalAliases[0]) === id) continue;
+      const permissions = { read: true, write: true, owner: true };
+      await garageCall(admin, "AllowBucketKey", { bucketId: id, accessKeyId, permissions });
+      this.#garageIds.set(globalAliases[0], id);
+    }
+    return buckets.map(({ globalAliases }) => globalAliases[0]);
+  }
+
+  async view(bucket: string): Promise<BucketView> {
+    const read = documents[this.backend].map(async (name) => {
+      const text = await this.#request("GET", `/${bucket}?${name}`);
+      return [name, name === "tagging" ? sortTags(text) : text] as const;
+    });
+    const [objects, found] = await Promise.all([this.#objects(bucket), Promise.all(read)]);
+    return { objects, documents: Object.fromEntries(found.filter(([, text]) => text !== "")) };
+  }
+
+  /** The access key IDs of the accounts, without the keys that Garage's driver keeps for itself. */
+  async accounts(): Promise<string[]> {
+    const { admin } = this.server;
+    if (admin === undefined) return administratorOf(this.server).users();
+    const keys = await garageCall<{ id: string; name: string }[]>(admin, "ListKeys");
+    return keys.filter(({ name }) => !/^(admin$|cosi-bucket:|cosi-settings:)/.test(name)).map(({ id }) => id);
+  }
+
+  /** What a key can do in a bucket. Any response but success or a denial is an error. */
+  async rights(key: AccessKey, bucket: string): Promise<Right[]> {
+    const probes = [
+      ["read", "GET", seedObjects[0]],
+      ["write", "PUT", "probe"],
+      ["delete", "DELETE", "probe"],
+    ] as const;
+    const rights: Right[] = [];
+    for (const [right, method, object] of probes) {
+      const { status, body } = await s3Request({ ...this.server, ...key }, method, `/${bucket}/${object}`);
+      if (status < 300) rights.push(right);
+      else if (status !== 403) throw new Error(`${method} ${bucket}/${object} returned ${status}: ${body}`);
+    }
+    return rights;
+  }
+
+  async seed(bucket: string): Promise<void> {
+    await Promise.all(seedObjects.map((object) => this.#request("PUT", `/${bucket}/${object}`, "data")));
+  }
+
+  async createBucket(bucket: string): Promise<void> {
+    const { admin } = this.server;
+    if (admin === undefined) await this.#request("PUT", `/${bucket}`);
+    else await garageCall(admin, "CreateBucket", { globalAlias: bucket });
+    await this.buckets();
+  }
+
+  /** Writes those of the documents that the store supports. */
+  async configure(bucket: string, given: Documents): Promise<void> {
+    for (const name of documents[this.backend]) {
+      if (given[name] !== undefined) await this.#request("PUT", `/${bucket}?${name}`, given[name]);
+    }
+  }
+
+  /** Deletes a bucket with its objects. */
+  async deleteBucket(bucket: string): Promise<void> {
+    const { admin } = this.server;
+    if (admin === undefined) {
+      await this.#request("DELETE", `/${bucket}`, "", { "x-minio-force-delete": "true" });
+      return;
+    }
+    for (const object of await this.#objects(bucket)) await this.#request("DELETE", `/${bucket}/${object}`);
+    await garageCall(admin, `DeleteBucket?id=${this.#garageIds.get(bucket) ?? ""}`);
+  }
+
+  async deleteAccount(accessKey: string): Promise<void> {
+    const { admin } = this.server;
+    if (admin === undefined) await adminClient(this.server, "minio")("DELETE", "remove-user", { accessKey });
+    else await garageCall(admin, `DeleteKey?id=${accessKey}`);
+  }
+
+  /** Deletes all buckets, accounts and records. */
+  async clear(): Promise<void> {
+    for (const bucket of await this.buckets()) await this.deleteBucket(bucket);
+    for (const account of await this.accounts()) await this.deleteAccount(account);
+    for (const name of await administratorOf(this.server).grants()) {
+      if (this.backend === "minio") {
+        await adminClient(this.server, "minio")("DELETE", "remove-canned-policy", { name });
+      } else if (name !== this.server.accessKeyId) await this.deleteAccount(name);
+    }
+  }
+
+  async #objects(bucket: string): Promise<string[]> {
+    return elements(await this.#request("GET", `/${bucket}?list-type=2`), "Key");
+  }
+
+  /** @returns The body, which is empty for a document that the bucket does not have. */
+  async #request(method: string, target: string, content = "", headers = {}): Promise<string> {
+    const { status, body } = await s3Request(this.server, method, target, content, headers);
+    if (method === "GET" && status === 404) return "";
+    if (status >= 300) throw new Error(`${method} ${target} returned ${status} on ${this.backend}: ${body}`);
+    return body;
+  }
+}
+
+/** The seed objects that the bucket's lifecycle rules will delete. They have no tags. */
+export function expiringObjects({ documents: { lifecycle = "" } }: BucketView): string[] {
+  const prefixes = elements(lifecycle, "Rule")
+    .filter((rule) => rule.includes(">Enabled<") && rule.includes("<Days>") && !rule.includes("<Tag>"))
+    .map((rule) => elements(rule, "Prefix").join(""));
+  return seedObjects.filter((object) => prefixes.some((prefix) => object.startsWith(prefix)));
+}
+
+export function isPublic({ documents: { policy = "" } }: BucketView): boolean {
+  return policy.includes('"Allow"');
+}
+
+/** The owner in MinIO's record. Garage's record is not read, so its buckets keep their owner in a sequence. */
+export function recordedOwner(bucket: BucketView | undefined): string | undefined {
+  return /<Key>cosi-owner<\/Key><Value>(\w+)/.exec(bucket?.documents.tagging ?? "")?.[1];
+}
+
+/** MinIO returns tags in a random order. */
+function sortTags(xml: string): string {
+  const tags = elements(xml, "Tag").map((tag) => `<Tag>${tag}</Tag>`);
+  return xml.replace(tags.join(""), () => tags.toSorted().join(""));
+}
+
+function elements(xml: string, name: string): string[] {
+  return [...xml.matchAll(new RegExp(`<${name}>(.*?)</${name}>`, "gs"))].map(([, content = ""]) => content);
+}

@@ -1,0 +1,75 @@
+import { SequenceBench, type Outcome } from "../../test/support/sequences/bench";
+import { cliExecutor } from "../../test/support/sequences/executors/cli";
+import type { Executor } from "../../test/support/sequences/executors/executor";
+import { simulatedExecutor } from "../../test/support/sequences/executors/simulated";
+import { generateSequence } from "../../test/support/sequences/generate";
+import { parseSequence } from "../../test/support/sequences/sequence";
+import { failureText, shrink } from "../../test/support/sequences/shrink";
+import type { SoakOptions } from "./options";
+import type { SoakReport } from "./report";
+
+/** The time for shrinking one failure. */
+const shrinkMilliseconds = 5 * 60_000;
+/** A systematic bug fails every sequence, so stop early. */
+const enoughFailures = 3;
+
+/**
+ * Runs generated sequences of edits and commands on real stores until the time is up, and checks the stores after every
+ * command. Each sequence has its own seed, counted up from the given one.
+ */
+export async function soakSequences({
+  seed,
+  minutes,
+  engine,
+  sequence,
+  log,
+}: SoakOptions): Promise<SoakReport> {
+  const given = sequence === undefined ? undefined : parseSequence(sequence);
+  const bench = new SequenceBench();
+  const simulated = await simulatedExecutor();
+  const executor = engine === "cli" ? cliExecutor : simulated;
+
+  const shrinkWith = (each: Executor, failed: Outcome): Promise<Outcome> => {
+    const deadline = Date.now() + shrinkMilliseconds;
+    return shrink(failed, async (steps) => (Date.now() < deadline ? bench.run(steps, each) : undefined));
+  };
+  /** The simulated engine shrinks much faster. Its result counts if the CLI fails in the same way. */
+  const shortest = async (failed: Outcome): Promise<Outcome> => {
+    const isSame = ({ failure }: Outcome) => failure?.invariant === failed.failure?.invariant;
+    const quick = executor === simulated ? undefined : await bench.run(failed.sequence, simulated);
+    if (quick !== undefined && isSame(quick)) {
+      const confirmed = await bench.run((await shrinkWith(simulated, quick)).sequence, executor);
+      if (isSame(confirmed)) return confirmed;
+    }
+    return shrinkWith(executor, failed);
+  };
+
+  const deadline = Date.now() + minutes * 60_000;
+  const failures: string[] = [];
+  const runs = { succeeded: 0, failed: 0, killed: 0 };
+  let tried = 0;
+  try {
+    do {
+      const name = given === undefined ? `seed ${seed + tried}` : "the given sequence";
+      // The first sequence always runs to its end, so that `--minutes 0` repeats one seed.
+      const outcome = await bench.run(
+        given ?? generateSequence(seed + tried),
+        executor,
+        tried === 0 ? Infinity : deadline,
+      );
+      tried += 1;
+      for (const { result } of outcome.runs) runs[result.status] += 1;
+      log(
+        `${name}: ${outcome.runs.length} commands, ${outcome.failure ? `FAILED: ${outcome.failure.invariant}` : "ok"}`,
+      );
+      if (outcome.failure === undefined) continue;
+      failures.push(`${name}:\n${failureText(given ? outcome : await shortest(outcome), engine)}`);
+      log(failures.at(-1) ?? "");
+    } while (given === undefined && Date.now() < deadline && failures.length < enoughFailures);
+  } finally {
+    await simulated.stop();
+    await bench.stop();
+  }
+  const counts = `${runs.succeeded} commands succeeded, ${runs.failed} were rejected, ${runs.killed} were killed`;
+  return { title: `sequences with the ${engine} engine (${counts})`, tried, failures };
+}
