@@ -39,7 +39,7 @@ function runDemo(
 describe("npm run demo", function () {
   this.timeout(300_000);
 
-  it("creates a bucket, an access and a Secret, uses them as a workload, and cleans up", async () => {
+  it("creates an AppBucket and a claim, uses each as a workload, and cleans up", async () => {
     const { code, text } = await runDemo([]);
     assert.equal(code, 0, text);
     assert.match(
@@ -47,7 +47,8 @@ describe("npm run demo", function () {
       /bucketclaims\n\s+NAME\s+CLASS\s+BUCKET\s+READY\s+AGE\n\s+photos\s+gold\s+bucket-\S+\s+true/,
     );
     assert.match(text, /✓ writes an object/);
-    assert.match(text, /✓ reads it: "hello"/);
+    assert.equal(text.match(/✓ reads it: "hello"/g)?.length, 2);
+    assert.match(text, /cosi:index:AppBucket photos create/);
     assert.match(text, /✓ cannot write to another bucket: AccessDenied/);
     assert.match(text, /22 unchanged/);
     assert.match(text, /✓ buckets in the store: none/);

@@ -1,9 +1,10 @@
 /**
- * Deploys examples/quickstart on a real API server and store, uses the bucket as a workload would, destroys the stack
- * and verifies that nothing is left. `--store` selects the store. `--keep` leaves everything running until Ctrl-C.
+ * Deploys an AppBucket and a claim on a real API server and store, uses each bucket as a workload would, destroys both
+ * stacks and verifies that nothing is left. `--store` selects the store. `--keep` leaves everything running until Ctrl-C.
  */
 import { once } from "node:events";
-import { dirname } from "node:path";
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { startControlPlane } from "../local/control-plane";
 import type { ControlPlane } from "../local/control-plane-access";
@@ -15,6 +16,7 @@ import { step } from "../setup/progress.mjs";
 import { onShutdown } from "../setup/shutdown.mjs";
 import { ApiServer } from "./api-server";
 import { printTable } from "./print-table";
+import { withoutNodes } from "./without-nodes";
 import { Workload } from "./workload";
 
 const namespace = "shop";
@@ -40,13 +42,11 @@ function withCleanup<T>(started: T, end: (started: T) => Promise<void>): T {
   return started;
 }
 
-/** True while the stack may have resources. */
-let isUp = false;
+/** The stacks that may have resources. */
+const deployed = new Set<Stack>();
 
 async function destroy(stack: Stack): Promise<void> {
-  if (!isUp) return;
-  isUp = false;
-  await stack.run(["destroy", "--yes", "--skip-preview"]);
+  if (deployed.delete(stack)) await stack.run(["destroy", "--yes", "--skip-preview"]);
 }
 
 interface Options {
@@ -66,9 +66,43 @@ function openStore(name: StoreName | undefined): Promise<Store> {
 async function main({ keep, storeName }: Options): Promise<void> {
   const controlPlane = withCleanup(await step("API server", () => startControlPlane()), (it) => it.stop());
   const store = withCleanup(await openStore(storeName), (it) => it.stop());
-  const program = step("program examples/quickstart", () =>
+  const api = new ApiServer(controlPlane.kubeconfig);
+  const admin = administratorOf(store);
+
+  headline("AppBucket: one declaration gives a Deployment its bucket");
+  const app = await openStack("app-bucket", controlPlane, store);
+  app.write(withoutNodes + readFileSync(join(app.folder, "index.ts"), "utf8"));
+  await deploy(app);
+  const variables = await api.secretData(String((await app.outputs())["namespace"]), "photos");
+  headline("A workload uses the variables from its Secret");
+  console.log(`${Object.keys(variables).join("\n")}\n`);
+  const workload = Workload.fromEnvironment(variables);
+  await useAsWorkload(workload, admin);
+
+  headline("Claims: the same job with COSI's classes, claims and accesses");
+  const claims = await openStack("quickstart", controlPlane, store);
+  await deploy(claims);
+  headline("Kubernetes objects");
+  for (const list of lists) printTable(list.slice(list.lastIndexOf("/") + 1), await api.table(list));
+  headline("A workload uses the credentials from its Secret");
+  await useAsWorkload(Workload.fromBucketInfo(await api.secretData(namespace, "photos-creds")), admin);
+
+  if (keep) await waitForInterrupt(claims, controlPlane, store);
+
+  for (const stack of [app, claims]) {
+    headline("pulumi preview: the unchanged program has no changes");
+    await stack.show(["preview", "--expect-no-changes"]);
+    headline("pulumi destroy");
+    await stack.show(["destroy", "--yes", "--skip-preview"]);
+    deployed.delete(stack);
+  }
+  await verifyCleanup(api, admin, workload.bucket);
+}
+
+async function openStack(example: string, controlPlane: ControlPlane, store: Store): Promise<Stack> {
+  const program = step(`program examples/${example}`, () =>
     Stack.create(
-      { example: "quickstart" },
+      { example },
       { KUBECONFIG: controlPlane.kubeconfig, ...driverEnvironment(store) },
       { color: process.stdout.isTTY },
     ),
@@ -79,28 +113,15 @@ async function main({ keep, storeName }: Options): Promise<void> {
   });
   // A user-supplied cluster or store outlives the demo, so clean up on interruption too.
   if (!controlPlane.local || !store.local) onShutdown(() => destroy(stack));
-  const api = new ApiServer(controlPlane.kubeconfig);
-  const admin = administratorOf(store);
+  return stack;
+}
 
+async function deploy(stack: Stack): Promise<void> {
   headline("pulumi preview: show the plan without calling the driver");
   await stack.show(["preview"]);
   headline("pulumi up");
-  isUp = true;
+  deployed.add(stack);
   await stack.show(["up", "--yes", "--skip-preview"]);
-  headline("Kubernetes objects");
-  for (const list of lists) printTable(list.slice(list.lastIndexOf("/") + 1), await api.table(list));
-
-  headline("A workload uses the credentials from its Secret");
-  await useAsWorkload(new Workload(await api.secretData(namespace, "photos-creds")), admin);
-
-  if (keep) await waitForInterrupt(stack, controlPlane, store);
-
-  headline("pulumi preview: the unchanged program has no changes");
-  await stack.show(["preview", "--expect-no-changes"]);
-  headline("pulumi destroy");
-  await stack.show(["destroy", "--yes", "--skip-preview"]);
-  isUp = false;
-  await verifyCleanup(api, admin);
 }
 
 async function useAsWorkload(workload: Workload, admin: Administrator): Promise<void> {
@@ -138,7 +159,7 @@ async function waitForInterrupt(stack: Stack, { kubeconfig }: ControlPlane, stor
   await once(process, "exit");
 }
 
-async function verifyCleanup(api: ApiServer, admin: Administrator): Promise<void> {
+async function verifyCleanup(api: ApiServer, admin: Administrator, appBucket: string): Promise<void> {
   headline("Remaining resources");
   const expectNone = (what: string, found: Promise<readonly unknown[] | number>): Promise<void> =>
     step(what, async ({ detail }) => {
@@ -150,13 +171,13 @@ async function verifyCleanup(api: ApiServer, admin: Administrator): Promise<void
   for (const kind of ["bucketclasses", "bucketaccessclasses", "bucketclaims", "bucketaccesses", "buckets"]) {
     await expectNone(`${kind} in the cluster`, api.count(`${group}/${kind}`));
   }
-  await expectNone("buckets in the store", withPrefix(admin.buckets(), "bucket-"));
+  await expectNone("buckets in the store", withPrefix(admin.buckets(), "bucket-", appBucket));
   await expectNone("users in the store", withPrefix(admin.users(), "cosi-"));
 }
 
 /** A user-supplied store may contain unrelated buckets and users. */
-async function withPrefix(names: Promise<string[]>, prefix: string): Promise<string[]> {
-  return (await names).filter((name) => name.startsWith(prefix));
+async function withPrefix(names: Promise<string[]>, ...prefixes: string[]): Promise<string[]> {
+  return (await names).filter((name) => prefixes.some((prefix) => name.startsWith(prefix)));
 }
 
 function readOptions(): Options {

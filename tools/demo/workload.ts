@@ -1,4 +1,12 @@
-import { GetObjectCommand, PutObjectCommand, S3Client, S3ServiceException } from "@aws-sdk/client-s3";
+import {
+  GetObjectCommand,
+  PutObjectCommand,
+  S3Client,
+  S3ServiceException,
+  type S3ClientConfig,
+} from "@aws-sdk/client-s3";
+
+type SecretData = Readonly<Record<string, string>>;
 
 /** The `BucketInfo` key of the Secret. */
 interface BucketInfo {
@@ -15,14 +23,35 @@ interface BucketInfo {
 
 /** An application configured only by its Secret. */
 export class Workload {
-  readonly bucket: string;
   readonly #s3: S3Client;
 
-  constructor(secret: Readonly<Record<string, string>>) {
+  private constructor(
+    readonly bucket: string,
+    config: S3ClientConfig,
+  ) {
+    this.#s3 = new S3Client(config);
+  }
+
+  /** Reads the variables that `envFrom` sets from the Secret of an AppBucket. */
+  static fromEnvironment(variables: SecretData): Workload {
+    const read = (name: string): string => {
+      const value = variables[name];
+      if (value === undefined) throw new Error(`The Secret has no ${name}.`);
+      return value;
+    };
+    return new Workload(read("BUCKET_NAME"), {
+      endpoint: read("AWS_ENDPOINT_URL_S3"),
+      region: read("AWS_REGION"),
+      forcePathStyle: read("S3_FORCE_PATH_STYLE") === "true",
+      credentials: { accessKeyId: read("AWS_ACCESS_KEY_ID"), secretAccessKey: read("AWS_SECRET_ACCESS_KEY") },
+    });
+  }
+
+  /** Reads the Secret of a COSI BucketAccess. */
+  static fromBucketInfo(secret: SecretData): Workload {
     const { spec } = JSON.parse(secret["BucketInfo"] ?? "") as BucketInfo;
     const { endpoint, region, accessKeyID, accessSecretKey } = spec.secretS3;
-    this.bucket = spec.bucketID;
-    this.#s3 = new S3Client({
+    return new Workload(spec.bucketID, {
       endpoint,
       region,
       forcePathStyle: true,
