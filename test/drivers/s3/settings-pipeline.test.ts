@@ -129,7 +129,7 @@ describe("the settings pipeline, on a fake store that drops or rewrites what it 
       await update("lifecycleRules", {
         lifecycleRules: [{ id: "old", prefix: "logs/", expirationDays: 90 }],
       });
-      assert.equal(documents["lifecycle"]?.includes(element), !isOther);
+      assert.equal(documents["lifecycle"].includes(element), !isOther);
     });
   }
 
