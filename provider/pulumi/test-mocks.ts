@@ -13,9 +13,6 @@ export function organization(): string {
   }
 }
 
-/** Components accept absent UIDs, as in a preview without a cluster. */
-const optionalOutputs = /Uid$/;
-
 /**
  * Under mocks, gives each output that they omit the value of `pulumi-cosi/testing`. Mocks call no provider, and
  * components cannot work without the outputs that providers compute.
@@ -41,9 +38,8 @@ export function completeMockedOutputs(
       defaults.then((all) => (holdsSecret(all[key]) ? pulumi.secret(plain(all[key])) : all[key])),
     );
   };
-  for (const key of Object.keys(props).filter(
-    (prop) => props[prop] === undefined && !optionalOutputs.test(prop),
-  )) {
+  // Components accept absent UIDs, as in a preview without a cluster.
+  for (const key of Object.keys(props).filter((prop) => props[prop] === undefined && !prop.endsWith("Uid"))) {
     const output: unknown = Reflect.get(resource, key);
     if (!pulumi.Output.isInstance(output)) continue;
     Reflect.set(
