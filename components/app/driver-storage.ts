@@ -41,7 +41,7 @@ export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driv
     {
       parent: scope.component,
       aliases: otherSources("driver"),
-      transformations: [onlyOutputs<Bucket>("bucketId", "bucketInfo")],
+      transformations: [onlyOutputs("bucketId", "bucketInfo")],
       ...ignoreChangesFor(scope, sameNames("deletionPolicy", "protectData", "settings")),
     },
   );
@@ -70,7 +70,7 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
     },
     {
       parent: scope.component,
-      transformations: [onlyOutputs<BucketAccess>("endpoint", "region", "accessKeyId", "accessSecretKey")],
+      transformations: [onlyOutputs("endpoint", "region", "accessKeyId", "accessSecretKey")],
       ...ignoreChangesFor(scope, sameNames("rotation")),
     },
   );
@@ -91,7 +91,7 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
  * Leaves out the outputs that the component does not read. The SDK spends four stack traces on each, which is most of
  * a program's time and memory. The inputs and the state are the same.
  */
-function onlyOutputs<Child>(...read: (keyof Child & string)[]): pulumi.ResourceTransformation {
+function onlyOutputs(...read: (keyof Bucket | keyof BucketAccess)[]): pulumi.ResourceTransformation {
   return ({ props, opts }) => {
     const [kept] = split(props, (key, value) => value !== undefined || read.some((name) => name === key));
     return { props: kept, opts };

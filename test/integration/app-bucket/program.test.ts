@@ -139,7 +139,10 @@ new cosi.AppBucketAccess("backup", {
     });
 
     it("gives each key the declared rights", async () => {
-      assert.deepEqual(await objectPermissions(await keyIn("ops", "backup", "SOURCE_BUCKET_NAME")), ["list", "get"]);
+      assert.deepEqual(await objectPermissions(await keyIn("ops", "backup", "SOURCE_BUCKET_NAME")), [
+        "list",
+        "get",
+      ]);
       await assertWorks(await keyIn("ops", "backup", "BUCKET_NAME_LOGS"));
       await assertDenied({ ...(await keyIn("shop", "logs")), bucket: "shop-photos" });
     });
