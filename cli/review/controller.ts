@@ -1,6 +1,6 @@
 import { resourceTypes } from "../../provider/models/descriptors";
-import { takeoverRisk } from "../../provider/resources/controller/object-bucket-risks";
 import { decideDeletion, observedPolicy } from "../../provider/util/deletion-decision";
+import { takeoverRisk } from "../../provider/util/takeover-risk";
 import { canonical } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";

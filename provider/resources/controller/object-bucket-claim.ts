@@ -8,6 +8,7 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { observedPolicy } from "../../util/deletion-decision";
 import { CosiError } from "../../util/errors";
+import { takeoverRisk } from "../../util/takeover-risk";
 import { isUnknown, sameValue } from "../../util/values";
 import { withoutEmptySettings } from "./desired-object";
 import type { ControlledKind, Observation } from "./kind";
@@ -20,8 +21,8 @@ import {
   requireFreeObjectBucket,
   requireOwnObjectBucket,
   requireUnsharedBucket,
+  retainIncomplete,
 } from "./object-bucket-conflicts";
-import { retainIncomplete, takeoverRisk } from "./object-bucket-risks";
 import type { Warnings } from "./warnings";
 
 /** How long to wait for a new key if the ObjectBucket cannot show that the operator has finished. */

@@ -7,7 +7,6 @@ import { readClaim, readObjectBucket } from "../../models/objectbucket/records";
 import { CosiError } from "../../util/errors";
 import { canonical } from "../../util/values";
 import { ifAllowed, type Observation, type Operation } from "./kind";
-import { retainCommand } from "./object-bucket-risks";
 
 // An operator checks neither who owns an ObjectBucket nor who owns a bucket. It deletes both along with a claim.
 
@@ -145,6 +144,17 @@ export async function requireUnsharedBucket(
   }
 }
 
+export function retainIncomplete(objectBucket: string): string {
+  return (
+    "its class has the policy Retain, but its ObjectBucket still has Delete, so deleting the claim deletes the bucket. " +
+    `To keep the data, run \`pulumi refresh\` after: ${retainCommand(objectBucket)}`
+  );
+}
+
+function retainCommand(objectBucket: string): string {
+  return `kubectl patch objectbucket ${objectBucket} --type=merge -p '{"spec":{"reclaimPolicy":"Retain"}}'`;
+}
+
 /** Claims of such a class only get an account for an existing bucket. */
 export function isBrownfield(storageClass: KubernetesObject | undefined | null): boolean {
   return stringAt(storageClass, "parameters", "bucketName") !== null;
@@ -152,15 +162,13 @@ export function isBrownfield(storageClass: KubernetesObject | undefined | null):
 
 async function listUsers(client: KubernetesClient) {
   const objectBuckets = await ifAllowed(client.list(objectBucketKind, { fields: [["spec"]] }));
-  return (
-    objectBuckets &&
-    objectBuckets.map((objectBucket) => {
-      const { storageClassName, endpoint } = readObjectBucket(objectBucket);
-      const { name } = objectBucket.metadata;
-      const holder = describe(objectBucketKind, { name });
-      return { name, holder, storageClassName, bucketName: endpoint.bucketName };
-    })
-  );
+  if (objectBuckets === null) return null;
+  return objectBuckets.map((objectBucket) => {
+    const { storageClassName, endpoint } = readObjectBucket(objectBucket);
+    const { name } = objectBucket.metadata;
+    const holder = describe(objectBucketKind, { name });
+    return { name, holder, storageClassName, bucketName: endpoint.bucketName };
+  });
 }
 
 function classOf(client: KubernetesClient, { storageClassName: name }: { storageClassName: string }) {

@@ -20,7 +20,7 @@ import { isAppBucketUrn } from "../../util/type-token";
 import { canonical, containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
 import { bucketOf, requireSource, type ControlledKind } from "./kind";
-import { retainIncomplete } from "./object-bucket-risks";
+import { retainIncomplete } from "./object-bucket-conflicts";
 import { inputKeys, type ControlledInputs, type ControlledOutputs } from "./state";
 import { Warnings } from "./warnings";
 
