@@ -54,6 +54,7 @@ export class Session {
     const program = structuredClone(this.program);
     change(program);
     if (JSON.stringify(program) === JSON.stringify(this.program) || !isValid(program)) return false;
+    // A transfer is observed through the ownership tag, which Garage lacks.
     const isGarage = this.witness.stores[program.store].backend === "garage";
     if (isGarage && program.buckets.some(({ takesFrom }) => takesFrom !== undefined)) return false;
     this.model.program = program;

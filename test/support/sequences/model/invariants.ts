@@ -204,7 +204,13 @@ function asksForDeletion(run: Run, address: Address): boolean {
       // Pulumi gives a provider no chance to reject `--replace`.
       const isRequested = command.replace === later.slot && command.role === undefined;
       const isAllowed = !earlier.protectData && (changesIdentity(earlier, later) || isForced(run, later));
-      return (isRequested || isAllowed) && later.policy === "Delete";
+      // Without a preview, Pulumi deletes an unprotected bucket along with its dependency before it sends a new `Retain`.
+      const isRetainTooLate =
+        !earlier.protectData &&
+        earlier.replaceWith !== undefined &&
+        command.skipPreview === true &&
+        isForced(run, later);
+      return isRetainTooLate || ((isRequested || isAllowed) && later.policy === "Delete");
     }
     if (command.command === "destroy") {
       const declared = command.runProgram
