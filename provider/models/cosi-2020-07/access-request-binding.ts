@@ -77,7 +77,7 @@ export function createProvider(ctx: RunContext) {
       // K07-078: editing or recreating a class does not affect existing accesses.
       const useStored =
         isRecord(olds.accessClass) && isRecord(accessClass) && olds.accessClass.name === accessClass.name;
-      if (useStored && olds.request !== undefined) {
+      if (useStored) {
         const access = `${olds.request.namespace}/${olds.request.name}`;
         const when = "when the BucketAccessRequest is replaced, for example under a new name";
         warnIfAccessDiffers(

@@ -26,6 +26,7 @@ import { TlsFront } from "../../support/tls-front";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 import { owner } from "../kubernetes/objects";
 import { driverProvider, nameGuardProvider as nameGuard } from "../../support/providers";
+import { assertOpaqueOwners } from "../../support/expected-owners";
 
 const brownfield: BucketOptions = {
   bucketClass: { releasePolicy: "Retain", bucketIdentifier: { bucketName: "legacy" } },
@@ -61,10 +62,16 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
       await steps.destroy(await steps.up(`plain${count}`, options));
     }
     const { calls } = workflow.driver.fake;
-    for (const { metadata } of calls) {
-      const known = ["user-agent", "pulumi-cosi-owner", "pulumi-cosi-request"];
+    for (const call of calls) {
+      assertOpaqueOwners(call);
+      const known = [
+        "user-agent",
+        "pulumi-cosi-owner",
+        "pulumi-cosi-request",
+        "pulumi-cosi-expected-owners-bin",
+      ];
       assert.deepEqual(
-        Object.keys(metadata).filter((key) => !known.includes(key)),
+        Object.keys(call.metadata).filter((key) => !known.includes(key)),
         [],
       );
     }

@@ -25,6 +25,7 @@ import { failedResource, printed, type Properties } from "../../support/lifecycl
 import { beginRun, closeConnections } from "../../support/run";
 import { TcpFront } from "../../support/tcp-front";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
+import { assertOpaqueOwners } from "../../support/expected-owners";
 
 describe("driver requests and responses (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);
@@ -300,8 +301,10 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     const access = await steps.grant(`plain-${count}`, made);
     await steps.destroyAccess(access);
     await steps.destroyRequest(made);
-    for (const { metadata } of workflow.driver.fake.calls) {
-      const keys = Object.keys(metadata).filter((key) => !["user-agent", "pulumi-cosi-owner"].includes(key));
+    for (const call of workflow.driver.fake.calls) {
+      const known = ["user-agent", "pulumi-cosi-owner", "pulumi-cosi-expected-owners-bin"];
+      const keys = Object.keys(call.metadata).filter((key) => !known.includes(key));
+      assertOpaqueOwners(call);
       assert.deepEqual(keys, []);
     }
     const { create, grant, revoke, delete: deletes } = workflow.driver.requests();

@@ -1,0 +1,18 @@
+import assert from "node:assert/strict";
+import { expectedOwnersMetadata } from "../../provider/contracts/metadata";
+
+/** Asserts that a call's expected owners hold only hashes, flags and the bucket ids of its own request. */
+export function assertOpaqueOwners(call: {
+  metadata: Readonly<Record<string, unknown>>;
+  body: Uint8Array;
+}): void {
+  const header = call.metadata[expectedOwnersMetadata];
+  assert.ok(Buffer.isBuffer(header));
+  const { owners, buckets, ...flags } = JSON.parse(header.toString()) as {
+    owners: string[];
+    buckets: string[];
+  };
+  for (const owner of owners) assert.match(owner, /^[0-9a-f]{32}$/);
+  for (const id of buckets) assert.ok(Buffer.from(call.body).includes(id), id);
+  for (const flag of Object.values(flags)) assert.equal(typeof flag, "boolean");
+}
