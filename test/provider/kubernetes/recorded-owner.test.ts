@@ -61,8 +61,11 @@ describe("the diff of a resource that records its owning stack", () => {
         inCurrentRun(loaded.createProvider as Parameters<typeof inCurrentRun>[0]),
       );
       const id = "shop/photos/uid-1/new/bucket-1";
-      const renamed = { ...recorded, owner: "organization/shop/after" };
-      const planned = await lifecycle.diff(recorded, renamed, id);
+      // In a Secret, `owner` is the name for the ownerReference.
+      const key = file === "resources/kubernetes/app-secret.ts" ? "stack" : "owner";
+      const before = { ...recorded, [key]: recorded.owner };
+      const renamed = { ...recorded, [key]: "organization/shop/after" };
+      const planned = await lifecycle.diff(before, renamed, id);
       assert.deepEqual([planned.changes, planned.replaces], [true, []]);
       assert.equal((await lifecycle.diff(renamed, renamed, id)).changes, false);
     });
