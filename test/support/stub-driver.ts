@@ -70,7 +70,7 @@ export class StubDriver {
   }
 
   dispose(): void {
-    fs.rmSync(this.#folder, { recursive: true, force: true });
+    fs.rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
