@@ -1,4 +1,4 @@
-import { contractTerms } from "../contracts/registry";
+import { traitsOf } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { observedPolicy, type ObservedPolicy } from "../util/deletion-decision";
@@ -162,7 +162,7 @@ function belowStack(urn: string): string {
 
 /** A bucket and a deployment can have the same logical name. */
 function programKey({ driver, logicalName, parent }: BucketIdentity): string {
-  return `${contractTerms(driver).object} ${describeResource(logicalName, parent)}`;
+  return `${traitsOf(driver.contract)?.terms.object ?? "bucket"} ${describeResource(logicalName, parent)}`;
 }
 
 function stateKey(bucket: BucketIdentity): string {

@@ -14,7 +14,7 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
 import { announceRetain } from "./retain-notice";
-import { hasPlainEndpoint } from "./store-name";
+import { isRecord } from "../../util/values";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { BucketSettings } from "../../contracts/extension/settings";
 import { recordOutputs } from "../driver/record-input";
@@ -222,4 +222,11 @@ export class Bucket extends DynamicResource {
   driverResource(): Driver {
     return this.#driver;
   }
+}
+
+/** Records that a Driver's `s3.endpoint` is not secret. Providers receive plain values and cannot tell. */
+async function hasPlainEndpoint({ s3 }: pulumi.Inputs): Promise<true | undefined> {
+  if (s3 === undefined) return undefined;
+  const isLiteral = isRecord(s3) && Object.getPrototypeOf(s3) === Object.prototype;
+  return (await isSecretInput(isLiteral ? s3["endpoint"] : s3)) === true ? undefined : true;
 }

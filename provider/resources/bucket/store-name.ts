@@ -1,15 +1,6 @@
-import type * as pulumi from "@pulumi/pulumi";
 import { storeScope } from "../../driver/call/store-scope";
 import type { DriverReference } from "../../driver/reference";
-import { isSecretInput } from "../../pulumi/secret-input";
 import { isRecord } from "../../util/values";
-
-/** Records that a Driver's `s3.endpoint` is not secret. Providers receive plain values and cannot tell. */
-export async function hasPlainEndpoint({ s3 }: pulumi.Inputs): Promise<true | undefined> {
-  if (s3 === undefined) return undefined;
-  const isLiteral = isRecord(s3) && Object.getPrototypeOf(s3) === Object.prototype;
-  return (await isSecretInput(isLiteral ? s3["endpoint"] : s3)) === true ? undefined : true;
-}
 
 /** Names the store of the current operation: its driver, and its address unless that may be a secret. */
 export function describeStore({

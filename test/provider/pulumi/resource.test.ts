@@ -129,9 +129,11 @@ describe("the resource classes", () => {
     const reference = inputsOf("Bucket")["driver"];
     assert.deepEqual(reference, {
       contract: "cosi.v1alpha1",
+      driverName: "cosi.example.test",
       endpoint: "unix:///a.sock",
       id: "plain_id",
       retryBudgetSeconds: null,
+      seed: await new Promise((resolve) => driver.seed.apply(resolve)),
     });
   });
 });
