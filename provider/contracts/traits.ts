@@ -41,7 +41,7 @@ export const deploymentTerms = (noun: string): ContractTerms => ({
 /** The properties of a contract that programs need. */
 export type ContractTraits = Pick<
   Contract,
-  "terms" | "limitsFields" | "grantsAtCreate" | "idsAreNames" | "endpointVariable"
+  "terms" | "limitsFields" | "limitsNames" | "grantsAtCreate" | "idsAreNames" | "endpointVariable"
 > & {
   /** The adapter's `identify` is not `null`. */
   readonly hasIdentityCall: boolean;
@@ -49,15 +49,22 @@ export type ContractTraits = Pick<
   readonly prefixedNaming?: DriverNaming;
 };
 
-const ofV1alpha1 = { limitsFields: true, grantsAtCreate: false, idsAreNames: false, hasIdentityCall: true };
+const ofV1alpha1 = {
+  limitsFields: true,
+  limitsNames: true,
+  grantsAtCreate: false,
+  idsAreNames: false,
+  hasIdentityCall: true,
+};
 const ofProposals = {
   limitsFields: false,
+  limitsNames: true,
   idsAreNames: true,
   hasIdentityCall: false,
   terms: bucketTerms,
   endpointVariable: "COSI_ENDPOINT",
 } as const;
-const ofDeployments = { ...ofV1alpha1, endpointVariable: "Deployment_ENDPOINT" } as const;
+const ofDeployments = { ...ofV1alpha1, limitsNames: false, endpointVariable: "Deployment_ENDPOINT" } as const;
 
 /** Separate from the adapters, so that programs do not load the generated messages. */
 export const contractTraits = {

@@ -56,7 +56,6 @@ export const cosi202002 = {
   ...contractTraits["cosi-2020-02"],
   name: "cosi-2020-02",
   descriptors: "cosi-2020-02",
-  limitsNames: true,
   credentialsAreFree: false,
   identify: null,
   identifyBy: (path) => proposalIdentity(path, readIdentity),

@@ -42,7 +42,6 @@ export const cosi202007 = {
   ...contractTraits["cosi-2020-07"],
   name: "cosi-2020-07",
   descriptors: "cosi-2020-07",
-  limitsNames: true,
   credentialsAreFree: false,
   identify: null,
   identifyBy: (path) => proposalIdentity(path, readIdentity),

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { knownContract } from "../registry";
+import { traitsOf } from "../traits";
 import { canonical } from "../../util/values";
 import { stringSizeProblem, type DriverLimits } from "./limits";
 
@@ -36,7 +36,7 @@ export function nameProblem(name: string, driver: DriverLimits): string | undefi
   if (name.length > maximumNameLength) {
     return `has ${name.length} characters, but the limit is ${maximumNameLength}. Shorten ${JSON.stringify(name)}`;
   }
-  if (knownContract(driver.contract)?.limitsNames === false) return stringSizeProblem(name, driver);
+  if (traitsOf(driver.contract)?.limitsNames === false) return stringSizeProblem(name, driver);
   if (!/^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$/.test(name)) {
     return `is ${JSON.stringify(name)}, but must consist of letters, digits, dots and dashes, with a letter or digit at both ends`;
   }
