@@ -7,7 +7,8 @@ export const fixedSequences: Readonly<Record<string, string>> = {
   "lifecycle parameters with a prefix and a tag on Garage": `garage minio
     staging add slot=a parameter=expire-prefix; staging up; staging add slot=b parameter=expire-tagged; staging up`,
   "a switch to Retain while replaceWith replaces the bucket": `minio minio
-    staging add slot=a; staging add slot=b delete=emptying; staging replace-with slot=b of=a; staging up
+    staging add slot=a delete=emptying unprotected; staging add slot=b delete=emptying
+    staging replace-with slot=b of=a; staging up
     staging change-parameter slot=a parameter=unversioned; staging toggle-policy slot=b; staging up skip-preview`,
   "a rotation in another store's shell": `minio minio
     staging driver shell; staging add slot=a bucket=photos access=rw; staging up
