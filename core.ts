@@ -42,6 +42,7 @@ export type {
   ObjectLock,
   RetentionMode,
   BucketEncryption,
+  BucketWebsite,
 } from "./provider/contracts/extension/settings";
 export type { BucketSecretOptions, SecretKeyOptions } from "./provider/resources/bucket-access/secret-data";
 export type { SecretLayout } from "./provider/resources/bucket-access/secret-layouts";
