@@ -98,7 +98,7 @@ export function generateSequence(seed: number): Sequence {
     const mixture = { themes: theme === undefined ? themes : [theme], avoids: die === 0 ? [] : unsupported };
     return stepsOf(mixture).map((steps) => ({ backends, steps }));
   });
-  const [sequence] = fc.sample(arbitrary, { seed, numRuns: 1, unbiased: true });
+  const [sequence] = fc.sample(fc.noBias(arbitrary), { seed, numRuns: 1 });
   if (sequence === undefined) throw new Error(`fast-check generated nothing for seed ${seed}.`);
   return sequence;
 }

@@ -66,7 +66,7 @@ function bucketEdit<const C extends Choices>(
 ): Operation {
   return edit(weights, { slot, ...choices }, (program, args) => {
     const bucket = program.buckets.find((each) => each.slot === args.slot);
-    if (bucket !== undefined) change(bucket, args as Args<C>, program);
+    if (bucket !== undefined) change(bucket, args, program);
   });
 }
 
@@ -77,7 +77,7 @@ function accessEdit<const C extends Choices>(
 ): Operation {
   return bucketEdit(weights, { role, ...choices }, (bucket, args, program) => {
     const access = bucket.accesses[(args.role as Role | undefined) ?? "main"];
-    if (access !== undefined) change(access, args as Args<C>, program);
+    if (access !== undefined) change(access, args, program);
   });
 }
 

@@ -78,7 +78,8 @@ export async function simulatedExecutor(): Promise<Executor> {
         untilKillPoint(folder.path, invocation.killAfter, (variables, killed) =>
           withEnvironment({ ...invocation.variables, ...variables }, () =>
             collectingOutput(async (log) => {
-              const preview = invocation.skipPreview || (await deploy(stack, invocation, true, log, killed));
+              const preview =
+                invocation.skipPreview === true || (await deploy(stack, invocation, true, log, killed));
               return preview === "failed" ? preview : deploy(stack, invocation, false, log, killed);
             }),
           ),

@@ -53,7 +53,8 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       ];
       const others = expiringObjects(bucket).filter((object) => !allowed.includes(object));
       if (others.length > 0) yield `${address} now expires ${others.join(" and ")}`;
-      const mayBePublic = (before && isPublic(before)) || declared.some(({ exposes }) => exposes);
+      const mayBePublic =
+        (before !== undefined && isPublic(before)) || declared.some(({ exposes }) => exposes);
       if (isPublic(bucket) && !mayBePublic) yield `${address} is now public`;
     }
   },

@@ -50,7 +50,10 @@ export function s3Request(
         resolve(text(response).then((body) => ({ status: response.statusCode ?? 0, body })));
       });
       // A store closes its connection after it rejects a request with a body.
-      sent.on("error", (error) => (sent.reusedSocket ? resolve(send()) : reject(error)));
+      sent.on("error", (error) => {
+        if (sent.reusedSocket) resolve(send());
+        else reject(error);
+      });
       sent.end(body);
     });
   return send();
