@@ -59,7 +59,7 @@ describe("the package, installed from its tarball in a folder of its own", funct
       /^proto\/[\w.-]+\/.*\.(proto|yaml)$|^dist\/gen\/[\w.-]+\/image\.binpb$|^dist\/provider\/plugin\/schema\.json$|^dist\/(provider\/pulumi\/inputs|components\/\w+)\/argument-types\.json$/;
     const bundled = /^dist\/gen\/kubeconfig\/(index\.js|index\.d\.ts|LICENSES\.txt)$/;
     const compiled =
-      /^dist\/((index|core|(?:provider|components|drivers|cli|policy|gen)\/.*?))(\.d\.ts|\.js|\.js\.map)$/;
+      /^dist\/((index|core|(?:provider|components|drivers|cli|policy|testing|gen)\/.*?))(\.d\.ts|\.js|\.js\.map)$/;
     const foreign = tarball.contents.filter((file) => {
       if ([documents, generated, bundled].some((kind) => kind.test(file))) return false;
       const source = compiled.exec(file)?.[1];

@@ -161,7 +161,7 @@ describe("the package's entry points, installed from its tarball", function () {
 
 /** Packages that a file imports code or types from, excluding Node's built-ins and this package. */
 function importsOf(text: string): string[] {
-  const specifiers = [...text.matchAll(/(?:require\(|import\(|from )"([^".][^"$]*)"/g)];
+  const specifiers = [...text.matchAll(/(?:(?<!\.)require\(|import\(|from )"([^".][^"$]*)"/g)];
   return specifiers
     .map(([, specifier = ""]) => /^(@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? "")
     .filter((name) => !name.startsWith("node:") && name !== "pulumi-cosi");
