@@ -13,7 +13,7 @@ import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
-import { announceRetain } from "./retain-notice";
+import { announceRetain } from "./retain-notice-resource";
 import { isRecord } from "../../util/values";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { BucketSettings } from "../../contracts/extension/settings";

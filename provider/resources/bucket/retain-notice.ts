@@ -1,40 +1,6 @@
-import * as pulumi from "@pulumi/pulumi";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { decideDeletion, observedPolicy } from "../../util/deletion-decision";
-
-interface DeclaredPolicy {
-  readonly deletionPolicy?: pulumi.Input<string> | undefined;
-}
-
-/**
- * Passes the program's `Retain` to the provider in `pulumi destroy --run-program`.
- *
- * That command never calls `check`, and returns the stored outputs to the program. It does perform reads, so a bucket
- * whose outputs still say `Delete` reads a notice. An ordinary update stores the new policy and reads nothing.
- */
-export function announceRetain(
-  name: string,
-  bucket: pulumi.CustomResource & Required<DeclaredPolicy>,
-  { deletionPolicy = "Retain" }: DeclaredPolicy,
-  { ignoreChanges = [] }: pulumi.CustomResourceOptions,
-): void {
-  if (ignoreChanges.includes("deletionPolicy") || ignoreChanges.includes("*")) return;
-  pulumi.all([bucket.deletionPolicy, deletionPolicy]).apply(([state, program]) => {
-    const facts = { state: observedPolicy(state), program: observedPolicy(program) };
-    if (facts.state !== "unknown" && decideDeletion(facts).reason === "program")
-      new RetainNotice(name, bucket);
-  });
-}
-
-class RetainNotice extends DynamicResource {
-  constructor(name: string, bucket: pulumi.CustomResource) {
-    const opts = { id: bucket.id, parent: bucket, protect: false };
-    super("cosi", "RetainNotice", "resources/bucket/retain-notice", name, {}, opts);
-  }
-}
 
 /** The notice is only ever read. Its id is the name of the bucket. */
 export function createProvider(ctx: RunContext) {

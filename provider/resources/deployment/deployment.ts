@@ -4,7 +4,7 @@ import type { BucketInfo } from "../../contracts/contract";
 import { recordOutputs } from "../driver/record-input";
 import type { Driver } from "../driver/driver";
 import { rejectDeletedWith, replaceWithInput, ignoringInputs } from "../../pulumi/resource-options";
-import { announceRetain } from "../bucket/retain-notice";
+import { announceRetain } from "../bucket/retain-notice-resource";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
