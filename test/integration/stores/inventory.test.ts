@@ -298,7 +298,7 @@ for (const storeName of STORE_NAMES) {
       });
 
       it("declares the tag filter of a lifecycle rule", async () => {
-        const [s3, Bucket] = [s3Client(store), "tagged"];
+        const [s3, Bucket] = [s3Client(store), "tag-filter"];
         await s3.createBucket({ Bucket });
         const Filter = { Tag: { Key: "temporary", Value: "yes" } };
         const Rules = [{ ID: "a", Status: "Enabled", Filter, Expiration: { Days: 1 } } as const];
