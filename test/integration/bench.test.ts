@@ -12,6 +12,12 @@ const limits = [
   { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 1 },
 ] as const;
 
+/** The size of a state without the SDK's stack traces, whose length depends on the path of the checkout. */
+function sizeOf(state: string): number {
+  const omit = (key: string, value: unknown) => (key === "stackTrace" ? undefined : value);
+  return JSON.stringify(JSON.parse(state), omit).length;
+}
+
 describe("the cost of a bucket with its key and Secret", function () {
   this.timeout(600_000);
   let cluster: Cluster;
@@ -34,15 +40,14 @@ describe("the cost of a bucket with its key and Secret", function () {
     it(`is at most ${most.resources} resources and ${most.stateBytes} bytes of state as ${program}`, async () => {
       const stack = await createStack(program, parts);
       try {
-        const one = await runStep(stack, parts, "up", { BENCH_SIZE: "1" });
-        const before = (await stack.state()).resources.length;
-        const two = await runStep(stack, parts, "up", { BENCH_SIZE: "2" });
-        const { resources } = await stack.state();
-        assert.ok(resources.length - before <= most.resources, `${resources.length - before} resources`);
-        assert.ok(
-          two.stateBytes - one.stateBytes <= most.stateBytes,
-          `${two.stateBytes - one.stateBytes} bytes`,
-        );
+        await runStep(stack, parts, "up", { BENCH_SIZE: "1" });
+        const before = await stack.state();
+        await runStep(stack, parts, "up", { BENCH_SIZE: "2" });
+        const { resources, text } = await stack.state();
+        const added = resources.length - before.resources.length;
+        assert.ok(added <= most.resources, `${added} resources`);
+        const bytes = sizeOf(text) - sizeOf(before.text);
+        assert.ok(bytes <= most.stateBytes, `${bytes} bytes`);
         for (const { inputs } of resources)
           assert.ok(JSON.stringify(inputs?.["__provider"] ?? "").length <= 1024);
         const { rpcs } = await runStep(stack, parts, "destroy", {});
