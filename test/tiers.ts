@@ -14,7 +14,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "conformance/driver-process",
     // They need curl and tar.
     "tools/toolchain",
-    // With the Pulumi CLI. The lifecycles of the other models are `program` or `lifecycle` in their folders.
+    // With the Pulumi CLI. The lifecycles of the other models that are not frozen are `program` or `lifecycle` in their folders.
     "integration/end-to-end/quickstart",
     "integration/kills/every-model",
     "integration/published/install",
