@@ -52,7 +52,7 @@ function classify(
   const owner = record[TAG.owner];
   const stack = owner === undefined ? undefined : states.owners.get(owner);
   const isOtherStack = owner !== undefined && stack === undefined;
-  // If another stack owns it, ours is in another store, or that stack has taken it over.
+  // If another stack owns it, ours is in another store, or was transferred to that stack.
   const candidates = resources.filter(({ owners }) => !isOtherStack || (owners?.includes(owner) ?? true));
   const resource = candidates.find(({ owners }) => owners !== undefined) ?? candidates[0];
   const unmanaged = isOtherStack ? "other-stack" : stack === undefined ? "foreign" : "orphaned";

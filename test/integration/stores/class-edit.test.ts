@@ -17,7 +17,7 @@ describe("an access class that is edited to read-only, on MinIO", function () {
     await store?.stop();
   });
 
-  it("[DATA-014] is reported in every update, until a rotation applies it", async function () {
+  it("is reported in every update, until a rotation applies it [DATA-014]", async function () {
     store = await startStoreOrSkip(this, "minio");
     server = await startStoreDriver(store);
     await s3Client(store).createBucket({ Bucket: "photos" });
