@@ -9,6 +9,7 @@ export interface Statement {
   readonly Action: readonly string[];
   readonly Resource?: string | readonly string[];
   readonly NotResource?: readonly string[];
+  readonly Condition?: Readonly<Record<string, Readonly<Record<string, string | readonly string[]>>>>;
 }
 
 /**

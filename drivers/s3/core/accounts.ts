@@ -10,9 +10,9 @@ import {
   type AccessMode,
   type Parameters,
   accessIdentity,
-  accessMode,
   formatParameters,
   parseParameters,
+  permissionOf,
   requireSupported,
 } from "./parameters";
 import { rollBack } from "./roll-back";
@@ -129,8 +129,8 @@ export class Accounts {
     await this.lock.run(`user ${accountId}`, async () => {
       const record = await this.#ownRecord(bucket, accountId, undefined);
       if (record === undefined) throw new DriverError("not-found", "the store has no such account");
-      const mode = accessMode(parseParameters(record[TAG.parameters] ?? ""));
-      const permissions = [{ bucket, mode }];
+      const granted = permissionOf(bucket, parseParameters(record[TAG.parameters] ?? ""));
+      const permissions = [granted];
       for (const other of additional) {
         if (permissions.some((known) => known.bucket === other.bucket)) {
           throw new DriverError("invalid-argument", `bucket ${quote(other.bucket)} is listed twice`);
@@ -138,7 +138,7 @@ export class Accounts {
         if (!canBeBucket(other.bucket) || (await buckets.recordOf(other.bucket)) === undefined) {
           throw new DriverError("not-found", `the store has no bucket ${quote(other.bucket)}`);
         }
-        permissions.push({ mode, ...other });
+        permissions.push({ ...granted, ...other });
       }
       await users.setPermissions(accountId, permissions, record);
     });
@@ -153,7 +153,7 @@ export class Accounts {
   ): Promise<AccessKey> {
     const { users } = this.backend;
     const account = await this.#ensureUser(user, record, owner);
-    const issueKey = () => users.issueKey(user, { bucket, mode: accessMode(parameters), ...account });
+    const issueKey = () => users.issueKey(user, { ...permissionOf(bucket, parameters), ...account });
     if (!account.isNew) return updateExisting("the account", "issue its key", toDriverError, issueKey);
     try {
       return await issueKey();

@@ -7,7 +7,7 @@ import {
   oneOf,
 } from "../../common/parameters";
 import { quote } from "../../common/text";
-import type { Backend } from "./backend";
+import type { Backend, Permission } from "./backend";
 import { SETTING_RULES } from "./settings/bucket-settings";
 import { invalidSetting } from "./settings/setting-refusal";
 import { type Tags, TAG } from "./tags";
@@ -113,10 +113,10 @@ export function bucketParameter(parameters: Parameters, key: keyof typeof BUCKET
   return parameters.get(key);
 }
 
-/** The access mode of validated parameters. The default is `rw`. */
-export function accessMode(parameters: Parameters): AccessMode {
-  const value = parameters.get("accessMode");
-  return value === "ro" || value === "wo" ? value : "rw";
+/** The rights on a bucket that validated parameters ask for. */
+export function permissionOf(bucket: string, parameters: Parameters): Permission {
+  const mode = parameters.get("accessMode");
+  return { bucket, mode: mode === "ro" || mode === "wo" ? mode : "rw" };
 }
 
 /** The inverse of {@link formatParameters}. */

@@ -4,13 +4,14 @@ import type { Store } from "../../core/store";
 import { kindOf, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
-import { type Statement, accessPolicy, bucketArn } from "../access-policy";
+import { type Statement, bucketArn } from "../access-policy";
 import { type AdminApi, type AdminRequest, list, member, stringMember } from "../admin-api";
 import type { BackendContext } from "../context";
 import { decodeRecord, encodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
 import { cephListing } from "./listing";
+import { cephPolicy } from "./policy";
 
 type Call = (
   method: AdminRequest["method"],
@@ -60,14 +61,6 @@ async function setQuota(call: Call, bucket: string, { quota, maxObjects }: Limit
   });
 }
 
-/** The writer of an object owns it, and Ceph allows the owner these actions unless they are denied. */
-const DENIED = {
-  rw: [],
-  wo: ["s3:GetObject", "s3:GetObjectVersion", "s3:PutObjectAcl", "s3:PutObjectVersionAcl"],
-  // An earlier account of the same name may have written objects.
-  ro: ["s3:PutObjectAcl", "s3:PutObjectVersionAcl", "s3:PutObjectTagging", "s3:DeleteObjectTagging"],
-};
-
 /**
  * An account is a user whose display name holds the record. Its permissions are a user policy: statements in a bucket policy
  * would be lost in concurrent updates and would outlive the user.
@@ -106,15 +99,15 @@ class CephUsers implements UserStore {
     await this.call("POST", "user", { uid, "display-name": encodeRecord(record) });
   }
 
-  async issueKey(user: string, { bucket, mode, isNew }: Access): Promise<AccessKey> {
+  async issueKey(user: string, access: Access): Promise<AccessKey> {
     const uid = plainUserName(user);
-    const earlier = isNew ? [] : list(member(await this.call("GET", "user", { uid }), "keys"));
+    const earlier = access.isNew ? [] : list(member(await this.call("GET", "user", { uid }), "keys"));
     for (const key of earlier) {
       await this.call("DELETE", "user", { key: "", uid, "access-key": stringMember(key, "access_key") });
     }
     const [key] = list(await this.call("PUT", "user", { key: "", uid, "generate-key": "true" }));
     // Changing a user's keys erases its policies, so the policy comes last.
-    await this.#putPolicy(uid, [{ bucket, mode }]);
+    await this.#putPolicy(uid, [access]);
     return { id: stringMember(key, "access_key"), secret: stringMember(key, "secret_key") };
   }
 
@@ -131,16 +124,7 @@ class CephUsers implements UserStore {
   }
 
   async #putPolicy(uid: string, permissions: readonly Permission[], ...more: Statement[]): Promise<void> {
-    const add = permissions.flatMap(({ bucket, mode }): Statement[] => [
-      // Ceph 16 authorizes DeleteObjects against the bucket's ARN.
-      {
-        Effect: "Allow",
-        Action: mode === "ro" ? [] : ["s3:DeleteObject"],
-        Resource: bucketArn(bucket, "aws"),
-      },
-      { Effect: "Deny", Action: DENIED[mode], Resource: `${bucketArn(bucket, "aws")}/*` },
-    ]);
-    const PolicyDocument = accessPolicy(permissions, "aws", { add: [...add, ...more] });
+    const PolicyDocument = cephPolicy(permissions, more);
     await this.store.iam.send(
       new PutUserPolicyCommand({ UserName: uid, PolicyName: "cosi-access", PolicyDocument }),
     );

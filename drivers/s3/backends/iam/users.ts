@@ -109,8 +109,8 @@ export class IamUsers implements UserStore {
       await this.putPolicy(user, POLICY_NAME, policyDocument(recordStatement(record)));
   }
 
-  async issueKey(user: string, { bucket, mode, record, isNew }: Access): Promise<AccessKey> {
-    await this.setPermissions(user, [{ bucket, mode }], record, isNew);
+  async issueKey(user: string, { record, isNew, ...permission }: Access): Promise<AccessKey> {
+    await this.setPermissions(user, [permission], record, isNew);
     await this.#revokeKeys(user);
     const key = await this.#createKey(user);
     // A key whose response was lost may not have been listed yet.

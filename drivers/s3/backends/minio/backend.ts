@@ -5,7 +5,7 @@ import type { Store } from "../../core/store";
 import { isUnsupported, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
-import { accessPolicy, bucketArn, policyDocument, recordStatement } from "../access-policy";
+import { policyDocument, recordStatement } from "../access-policy";
 import { type AdminApi, type AdminRequest, member } from "../admin-api";
 import type { BackendContext } from "../context";
 import { FOREIGN, decodeRecord } from "../record-text";
@@ -13,6 +13,7 @@ import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
 import { encryptBody } from "./encryption";
 import { minioListing } from "./listing";
+import { minioPolicy } from "./policy";
 
 type Call = (
   method: AdminRequest["method"],
@@ -104,25 +105,13 @@ class MinioUsers implements UserStore {
   }
 
   async setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void> {
-    const policy = accessPolicy(permissions, "aws", {
-      omit: ["s3:GetObjectAcl", "s3:PutObjectAcl"],
-      add: [
-        recordStatement(record),
-        // Unless they are denied, MinIO lets users create service accounts, change their secret and delete versions.
-        { Effect: "Deny", Action: ["admin:CreateServiceAccount", "admin:CreateUser"] },
-        {
-          Effect: "Deny",
-          Action: ["s3:DeleteObjectVersion"],
-          Resource: permissions.map(({ bucket }) => `${bucketArn(bucket, "aws")}/*`),
-        },
-      ],
-    });
+    const policy = minioPolicy(permissions, [recordStatement(record)]);
     await this.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
   }
 
-  async issueKey(user: string, { bucket, mode, record }: Access): Promise<AccessKey> {
+  async issueKey(user: string, access: Access): Promise<AccessKey> {
     const name = plainUserName(user);
-    await this.setPermissions(user, [{ bucket, mode }], record);
+    await this.setPermissions(user, [access], access.record);
     const secret = randomBytes(20).toString("hex");
     const { secretAccessKey } = await this.store.s3.config.credentials();
     const body = await encryptBody(secretAccessKey, JSON.stringify({ secretKey: secret, status: "enabled" }));
