@@ -40,9 +40,13 @@ const consumers = {
     ...provider("pulumi", "models", "resources", "driver/s3-settings"),
     ...provider("kubernetes/kubeconfig", "kubernetes/names", "kubernetes/object", "kubernetes/ownership"),
   ],
+  // Serves the components to other languages.
+  "components/plugin": provider("plugin"),
 };
 
 const exceptions = {
+  // The plugin's entry point, which joins the core resources and the components.
+  "provider/plugin/main.ts": ["components/plugin"],
   // Loaded lazily, and only under mocks.
   "provider/pulumi/test-mocks.ts": ["testing/resource-mocks"],
   // Previews validate requests with the bundled driver's own rules, which load no S3 client.
