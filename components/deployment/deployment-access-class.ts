@@ -36,6 +36,7 @@ export class DeploymentAccessClass extends ComponentResource {
   readonly className: pulumi.Output<string>;
   /** Name of the driver. */
   readonly driverName: pulumi.Output<string>;
+  /** How the accesses of this class authenticate. */
   readonly authenticationType: pulumi.Output<AuthenticationType>;
   /** `undefined` for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string> | undefined>;

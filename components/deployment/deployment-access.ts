@@ -35,6 +35,7 @@ export interface DeploymentAccessArgs extends DeploymentAccessOptions {
 export interface DeploymentAccessOptions extends MetadataArgs, ClusterArgs, SecretKeysArgs {
   /** Namespace of the request. */
   namespace: pulumi.Input<string>;
+  /** The request whose deployment the access is for. */
   deploymentRequest: DeploymentRequest;
   /**
    * A class declared in this program. Set this or `deploymentAccessClassName`.

@@ -42,6 +42,7 @@ export class DeploymentClass extends ComponentResource {
   readonly className: pulumi.Output<string>;
   /** Name of the driver. */
   readonly driverName: pulumi.Output<string>;
+  /** The deletion policy that new deployments of this class get. */
   readonly deletionPolicy: pulumi.Output<DeletionPolicy>;
   /** `undefined` for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string> | undefined>;

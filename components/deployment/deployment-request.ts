@@ -26,6 +26,7 @@ import { createScope } from "./installation";
 
 /** A request for a new or an existing deployment. */
 export interface DeploymentRequestArgs extends MetadataArgs, ClusterArgs {
+  /** Namespace of the request. */
   namespace: pulumi.Input<string>;
   /**
    * The class to create the deployment from.
@@ -98,6 +99,7 @@ export class DeploymentRequest extends ComponentResource {
   /** @internal */
   static readonly __pulumiType = "cosi:deployment:DeploymentRequest";
 
+  /** Namespace of the request. */
   readonly namespace: pulumi.Output<string>;
   /** Name of the object. */
   readonly requestName: pulumi.Output<string>;

@@ -32,6 +32,7 @@ export class ClaimUserRole extends ComponentResource {
 
   /** Name of the Role and of the RoleBinding. */
   readonly roleName: pulumi.Output<string>;
+  /** Namespace of the Role. */
   readonly namespace: pulumi.Output<string>;
 
   constructor(name: string, args: ClaimUserRoleArgs, opts?: pulumi.ComponentResourceOptions) {

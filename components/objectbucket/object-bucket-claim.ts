@@ -35,6 +35,7 @@ export class ObjectBucketClaim extends ComponentResource {
   /** @internal */
   static readonly __pulumiType = "cosi:objectbucket:ObjectBucketClaim";
 
+  /** Namespace of the claim, its Secret and its ConfigMap. */
   readonly namespace: pulumi.Output<string>;
   /** Name of the object. */
   readonly claimName: pulumi.Output<string>;
@@ -42,6 +43,7 @@ export class ObjectBucketClaim extends ComponentResource {
   readonly bucketName: pulumi.Output<string>;
   /** Host name of the store, without scheme and port. */
   readonly bucketHost: pulumi.Output<string>;
+  /** Port of the store's endpoint. */
   readonly bucketPort: pulumi.Output<number>;
   /** True if the endpoint uses TLS. */
   readonly ssl: pulumi.Output<boolean>;

@@ -113,7 +113,9 @@ export class StorageClass extends ComponentResource {
 
   /** Name of the object. */
   readonly className: pulumi.Output<string>;
+  /** Name of the provisioner that serves this class. */
   readonly provisioner: pulumi.Output<string>;
+  /** The reclaim policy that new buckets of this class get. */
   readonly reclaimPolicy: pulumi.Output<ReclaimPolicy>;
   /** Empty for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string>>;

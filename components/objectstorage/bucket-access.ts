@@ -53,6 +53,7 @@ export interface BucketAccessArgs extends BucketAccessOptions {
 export interface BucketAccessOptions extends MetadataArgs, ClusterArgs, ControllerArgs, SecretContentArgs {
   /** Namespace of the claim. */
   namespace: pulumi.Input<string>;
+  /** The claim whose bucket the access is for. */
   bucketClaim: BucketClaim;
   /**
    * Other claims whose buckets the same key can use. The list changes in place. Requires direct mode and a driver with

@@ -49,6 +49,7 @@ import { claimProtocols } from "./protocols";
 
 /** A claim for a new or an existing bucket. */
 export interface BucketClaimArgs extends MetadataArgs, ClusterArgs, ModeArgs, ControllerArgs {
+  /** Namespace of the claim. */
   namespace: pulumi.Input<string>;
   /**
    * The class to create the bucket from.
@@ -149,6 +150,7 @@ export class BucketClaim extends ComponentResource {
   /** @internal */
   static readonly __pulumiType = "cosi:objectstorage:BucketClaim";
 
+  /** Namespace of the claim. */
   readonly namespace: pulumi.Output<string>;
   /** Name of the object. */
   readonly claimName: pulumi.Output<string>;

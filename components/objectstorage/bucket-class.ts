@@ -48,6 +48,7 @@ export class BucketClass extends ComponentResource {
   readonly className: pulumi.Output<string>;
   /** Name of the driver. */
   readonly driverName: pulumi.Output<string>;
+  /** The deletion policy that new buckets of this class get. */
   readonly deletionPolicy: pulumi.Output<DeletionPolicy>;
   /** `undefined` for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string> | undefined>;
