@@ -1,12 +1,19 @@
 import assert from "node:assert/strict";
+import * as fs from "node:fs";
+import * as path from "node:path";
 import { Bucket, BucketAccess, Deployment, DeploymentAccess, Driver } from "../../core";
+import * as cosi from "../../index";
 import schema from "../../provider/plugin/schema.json";
 import { kindOf } from "../../provider/plugin/kinds";
 import { describedResources } from "../../tools/plugin-schema/resources";
 import { schemaOfClasses, type Schema } from "../../tools/plugin-schema/schema";
+import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
 import argumentTypes from "../../provider/pulumi/inputs/argument-types.json";
 
 const classes = { Driver, Bucket, BucketAccess, Deployment, DeploymentAccess };
+const { AppBucket, AppBucketAccess, objectstorage, objectbucket, deployment } = cosi;
+const clusterInputs = ["context", "installation", "kubeconfig"];
+const modules = { app: { AppBucket, AppBucketAccess }, objectstorage, objectbucket, deployment };
 
 describe("the schema for other languages", function () {
   this.timeout(60_000);
@@ -53,8 +60,64 @@ describe("the schema for other languages", function () {
     assert.deepEqual(required, [[], ["driver"], ["bucket"], ["driver"], ["deployment"]]);
   });
 
-  it("defines every type that it refers to", () => {
+  for (const [module, exported] of Object.entries(modules)) {
+    it(`declares and describes every component of ${module} with the arguments that it validates`, () => {
+      const file = path.join(__dirname, "..", "..", "components", module, "argument-types.json");
+      const validated = JSON.parse(fs.readFileSync(file, "utf8")) as DescribedArguments;
+      const components = Object.entries<object>(exported).filter(([, part]) => "__pulumiType" in part);
+      assert.ok(components.length > 1);
+      for (const [name, component] of components) {
+        const token = String(Reflect.get(component, "__pulumiType"));
+        const found = written.resources[token] ?? assert.fail(`the schema has no ${token}`);
+        assert.equal(found.isComponent, true, token);
+        const others = (names: string[]) => names.filter((input) => !clusterInputs.includes(input)).sort();
+        assert.deepEqual(
+          others(Object.keys(found.inputProperties)),
+          others(argumentsOf(name, validated)),
+          token,
+        );
+        assert.deepEqual(found.requiredInputs, validated[name]?.required, token);
+        const described = { itself: found, ...found.inputProperties, ...found.properties };
+        for (const [part, { description = "" }] of Object.entries(described))
+          assert.notEqual(description, "", `${token}: ${part} has no description`);
+      }
+    });
+  }
+
+  it("takes components as resources, drivers as references, and no outputs where TypeScript takes none", () => {
+    const inputs = written.resources["cosi:objectstorage:BucketClaim"]?.inputProperties ?? {};
+    const types = ["bucketClass", "driver", "mode", "namespace", "protocols"].map((name) =>
+      Object.fromEntries(Object.entries(inputs[name] ?? {}).filter(([key]) => key !== "description")),
+    );
+    assert.deepEqual(types, [
+      { $ref: "#/resources/cosi:objectstorage:BucketClass", plain: true },
+      { $ref: "pulumi.json#/Any" },
+      { $ref: "#/types/cosi:index:Mode", plain: true },
+      { type: "string" },
+      { type: "array", items: { $ref: "#/types/cosi:objectstorage:ApiProtocol" } },
+    ]);
+  });
+
+  it("selects the cluster of a module's component through the module's Installation", () => {
+    const inputsOf = (token: string) =>
+      clusterInputs.filter((name) => written.resources[token]?.inputProperties[name]);
+    assert.deepEqual(inputsOf("cosi:objectbucket:StorageClass"), ["installation"]);
+    assert.deepEqual(inputsOf("cosi:objectbucket:Installation"), ["context", "kubeconfig"]);
+    assert.deepEqual(inputsOf("cosi:index:AppBucket"), clusterInputs);
+  });
+
+  it("marks the keys of an AppBucket as secret, but not its endpoint", () => {
+    const { accessKeyId, secretAccessKey, endpoint } = resource(written, "AppBucket").properties;
+    assert.deepEqual(
+      [accessKeyId?.secret, secretAccessKey?.secret, endpoint?.secret],
+      [true, true, undefined],
+    );
+  });
+
+  it("defines every type and resource that it refers to", () => {
     const text = JSON.stringify(written);
+    for (const [, token = ""] of text.matchAll(/"#\/resources\/([^"]+)"/g))
+      assert.ok(token in written.resources, token);
     for (const [, token = ""] of text.matchAll(/"#\/types\/([^"]+)"/g))
       assert.ok(token in written.types, token);
   });
@@ -67,8 +130,7 @@ function resource({ resources }: Schema, type: string): Schema["resources"][stri
 }
 
 /** The public arguments that the TypeScript class accepts, including inherited ones. */
-function argumentsOf(type: string): string[] {
-  const described: Record<string, { properties: Record<string, object> }> = argumentTypes;
+function argumentsOf(type: string, described: DescribedArguments = argumentTypes): string[] {
   return Object.entries(described[type]?.properties ?? {})
     .filter(([, value]) => !("isInternal" in value))
     .map(([name]) => name);

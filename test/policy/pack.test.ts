@@ -121,7 +121,8 @@ describe("the policy pack", () => {
 
   it("recognizes every plugin resource type", () => {
     const known = [...resourceTypes.keys()].filter((type) => type.startsWith(pluginPrefix));
-    assert.deepEqual(known.sort(), Object.keys(schema.resources).sort());
+    const core = Object.entries(schema.resources).filter(([, resource]) => !("isComponent" in resource));
+    assert.deepEqual(known.sort(), core.map(([token]) => token).sort());
   });
 
   it("recognizes every component as a writer of Kubernetes objects", () => {

@@ -1,3 +1,17 @@
+import type { PropertySpec } from "./types";
+
+/** A resource in a Pulumi schema. */
+export interface ResourceSpec {
+  description?: string;
+  isComponent?: true;
+  inputProperties: Record<string, PropertySpec>;
+  requiredInputs: string[];
+  properties: Record<string, PropertySpec>;
+  required: string[];
+  /** Earlier types of the resource, whose state Pulumi migrates. */
+  aliases?: { type: string }[];
+}
+
 /** How a TypeScript resource is exposed to other languages. */
 export interface DescribedResource {
   /** Class, and last part of the token. */
@@ -18,7 +32,7 @@ export interface DescribedResource {
 
 const none = { references: {}, alternativeNames: [], secretInputs: [], secretOutputs: [], isReferred: false };
 
-/** The plugin's resources. */
+/** The plugin's core resources. */
 export const describedResources: readonly DescribedResource[] = [
   {
     ...none,

@@ -1,20 +1,33 @@
 import * as path from "node:path";
 import * as ts from "typescript";
-import { describedResources, type DescribedResource } from "./resources";
-import { anyType, isInternal, mayBeNull, SchemaTypes, type ComplexType, type PropertySpec } from "./types";
+import { typeTokenOf } from "../arguments/types";
+import { componentEntries, componentsOf } from "./components";
+import { describedResources, type DescribedResource, type ResourceSpec } from "./resources";
+import {
+  anyType,
+  isInternal,
+  mayBeNull,
+  repository,
+  SchemaTypes,
+  type ComplexType,
+  type PropertySpec,
+} from "./types";
 
-const repository = path.join(__dirname, "..", "..");
 const packageName = "cosi";
 
-interface ResourceSpec {
-  description?: string;
-  inputProperties: Record<string, PropertySpec>;
-  requiredInputs: string[];
-  properties: Record<string, PropertySpec>;
-  required: string[];
-  /** Earlier types of the resource, whose state Pulumi migrates. */
-  aliases: { type: string }[];
-}
+/** Settings of the SDK generators. The names of the packages are their defaults, which programs already import. */
+const language = {
+  go: {
+    importBasePath: "example.com/pulumi-cosi/sdk/go/cosi",
+    respectSchemaVersion: true,
+  },
+  python: {
+    packageName: "pulumi_cosi",
+    inputTypes: "classes-and-dicts",
+    pyproject: { enabled: true },
+    respectSchemaVersion: true,
+  },
+};
 
 /** The plugin's schema without its version. */
 export interface Schema {
@@ -24,6 +37,7 @@ export interface Schema {
   keywords: string[];
   license: string;
   meta: { moduleFormat: string };
+  language: typeof language;
   config: Record<string, never>;
   provider: { description: string };
   types: Record<string, ComplexType>;
@@ -32,21 +46,33 @@ export interface Schema {
 
 /** Generates the schema from the arguments, outputs and comments of the TypeScript classes. */
 export function schemaOfClasses(): Schema {
-  const files = describedResources.map(({ file }) => path.join(repository, file));
-  const program = ts.createProgram(files, {
-    strict: true,
-    target: ts.ScriptTarget.ES2022,
-    module: ts.ModuleKind.NodeNext,
-    skipLibCheck: true,
-    types: [],
-  });
+  const files = [...describedResources.map(({ file }) => file), ...componentEntries];
+  const program = ts.createProgram(
+    files.map((file) => path.join(repository, file)),
+    {
+      strict: true,
+      target: ts.ScriptTarget.ES2022,
+      module: ts.ModuleKind.NodeNext,
+      skipLibCheck: true,
+      resolveJsonModule: true,
+      types: [],
+    },
+  );
   const types = new SchemaTypes(program.getTypeChecker(), packageName);
   const resources: Record<string, ResourceSpec> = {};
+  const sourceOf = (file: string): ts.SourceFile => {
+    const source = program.getSourceFile(path.join(repository, file));
+    if (source === undefined) throw new Error(`there is no ${file}`);
+    return source;
+  };
   for (const described of describedResources) {
-    const source = program.getSourceFile(path.join(repository, described.file));
-    if (source === undefined) throw new Error(`there is no ${described.file}`);
-    resources[`${packageName}:index:${described.type}`] = resourceOf(described, source, types);
+    resources[`${packageName}:index:${described.type}`] = resourceOf(
+      described,
+      sourceOf(described.file),
+      types,
+    );
   }
+  Object.assign(resources, componentsOf(sourceOf, types));
   return {
     name: packageName,
     displayName: "COSI",
@@ -54,6 +80,7 @@ export function schemaOfClasses(): Schema {
     keywords: ["cosi", "object-storage", "s3", "category/infrastructure"],
     license: "Apache-2.0",
     meta: { moduleFormat: "(.*)" },
+    language,
     config: {},
     provider: { description: "The provider has no settings. Configure connections on the Driver." },
     types: types.named,
@@ -65,12 +92,8 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
   const { type, references, alternativeNames, secretInputs, secretOutputs, isReferred } = described;
   const args = find(source, ts.isInterfaceDeclaration, `${type}Args`);
   const { properties: inputProperties, required: requiredInputs } = types.members(
-    // Includes inherited members.
-    types.checker
-      .getTypeAtLocation(args)
-      .getProperties()
-      .flatMap(({ declarations = [] }) => declarations.filter(ts.isPropertySignature)),
-    type,
+    args,
+    { name: type },
     (name) => !alternativeNames.includes(name) && !(name in references),
   );
   for (const [input, of] of Object.entries(references)) {
@@ -94,7 +117,7 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
     // The class derives the other members from its arguments.
     if (member.modifiers?.some(({ kind }) => kind === ts.SyntaxKind.DeclareKeyword) !== true) continue;
     const name = member.name.getText();
-    properties[name] = { ...types.of(member.type, type), ...types.described(member.name) };
+    properties[name] = types.property(member.name, member.type, { name: type });
     if (!mayBeNull(member.type)) required.push(name);
   }
   if (isReferred) {
@@ -121,12 +144,9 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
 
 /** The dynamic resource type that the class declares. */
 function dynamicTypeOf(declared: ts.ClassDeclaration): string {
-  for (const member of declared.members) {
-    if (!ts.isPropertyDeclaration(member) || member.name.getText() !== "__pulumiType") continue;
-    if (member.initializer !== undefined && ts.isStringLiteral(member.initializer))
-      return member.initializer.text;
-  }
-  throw new Error(`${declared.name?.text ?? "a class"} does not declare its type`);
+  const token = typeTokenOf(declared);
+  if (token === undefined) throw new Error(`${declared.name?.text ?? "a class"} does not declare its type`);
+  return token;
 }
 
 function markSecret(properties: Record<string, PropertySpec>, names: readonly string[]): void {

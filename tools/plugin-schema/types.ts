@@ -1,11 +1,15 @@
+import * as path from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import * as ts from "typescript";
+import { typeTokenOf } from "../arguments/types";
 
-/** A type reference in a Pulumi schema. */
-export type TypeSpec =
+/** A type reference in a Pulumi schema. A `plain` value cannot be an output. */
+export type TypeSpec = { plain?: true } & (
   | { type: "string" | "number" | "integer" | "boolean" }
   | { type: "array"; items: TypeSpec }
   | { type: "object"; additionalProperties: TypeSpec }
-  | { $ref: string };
+  | { $ref: string }
+);
 
 /** A property of a resource or of an object type. */
 export type PropertySpec = TypeSpec & { description?: string; secret?: true };
@@ -20,7 +24,27 @@ export type ComplexType =
     }
   | { type: "string"; description?: string; enum: { value: string }[] };
 
+export const repository = path.join(__dirname, "..", "..");
+
 export const anyType: TypeSpec = { $ref: "pulumi.json#/Any" };
+
+/** Where a type is used. */
+export interface Usage {
+  /** The name for an anonymous type. */
+  readonly name: string;
+  /** The schema module of the component that uses the type. Core resources have none. */
+  readonly module?: string | undefined;
+  /** Whether the value is needed at once: a component's argument outside of any `Input`. */
+  readonly isPlain?: boolean;
+  /** The arguments of the enclosing generic interface, by parameter name. */
+  readonly typeArguments?: ReadonlyMap<string, ts.TypeNode | undefined>;
+}
+
+/** The properties of an object and the names of the required ones. */
+export interface Members {
+  properties: Record<string, PropertySpec>;
+  required: string[];
+}
 
 /** Converts TypeScript types to schema types. */
 export class SchemaTypes {
@@ -32,45 +56,35 @@ export class SchemaTypes {
     private readonly packageName: string,
   ) {}
 
-  /**
-   * @param within The name for an anonymous type.
-   * @throws Error if a schema cannot represent the type.
-   */
-  of(node: ts.TypeNode, within: string): TypeSpec {
-    if (ts.isParenthesizedTypeNode(node)) return this.of(node.type, within);
-    if (ts.isTypeOperatorNode(node)) return this.of(node.type, within);
-    if (ts.isArrayTypeNode(node)) return { type: "array", items: this.of(node.elementType, within) };
-    if (ts.isUnionTypeNode(node)) return this.#ofUnion(node, within);
-    if (ts.isTypeLiteralNode(node)) return this.#object(within, node.members, undefined);
-    if (ts.isTypeReferenceNode(node)) return this.#ofReference(node, within);
-    switch (node.kind) {
-      case ts.SyntaxKind.StringKeyword:
-        return { type: "string" };
-      case ts.SyntaxKind.NumberKeyword:
-        return { type: "number" };
-      case ts.SyntaxKind.BooleanKeyword:
-        return { type: "boolean" };
-      default:
-        throw new Error(`${within}: a Pulumi schema cannot represent ${node.getText()}`);
-    }
+  /** @throws Error if a schema cannot represent the type. */
+  of(node: ts.TypeNode, usage: Usage): TypeSpec {
+    if (ts.isParenthesizedTypeNode(node) || ts.isTypeOperatorNode(node)) return this.of(node.type, usage);
+    if (ts.isUnionTypeNode(node)) return this.#ofUnion(node, usage);
+    if (ts.isTypeReferenceNode(node)) return this.#ofReference(node, usage);
+    return plainIn(usage, this.#ofStructure(node, usage));
   }
 
-  /** The properties of an interface and the names of the required ones. @param keep Filters the properties. */
-  members(
-    members: readonly ts.TypeElement[],
-    within: string,
-    keep: (name: string) => boolean = () => true,
-  ): { properties: Record<string, PropertySpec>; required: string[] } {
+  /** The public properties of an object type, including inherited ones. @param keep Filters the properties. */
+  members(node: ts.Node, usage: Usage, keep: (name: string) => boolean = () => true): Members {
     const properties: Record<string, PropertySpec> = {};
     const required: string[] = [];
-    for (const member of members) {
-      if (!ts.isPropertySignature(member) || member.type === undefined) continue;
-      const name = member.name.getText();
-      if (isInternal(member) || !keep(name)) continue;
-      properties[name] = { ...this.of(member.type, within + capital(name)), ...this.described(member.name) };
-      if (member.questionToken === undefined && !mayBeNull(member.type)) required.push(name);
+    for (const { name, flags, declarations } of this.checker.getTypeAtLocation(node).getProperties()) {
+      const member = declarations?.find(ts.isPropertySignature);
+      if (member?.type === undefined || isInternal(member) || !keep(name)) continue;
+      properties[name] = this.property(member.name, member.type, usage);
+      if ((flags & ts.SymbolFlags.Optional) === 0 && !mayBeNull(member.type)) required.push(name);
     }
     return { properties, required };
+  }
+
+  /** A property with its description. @param owner The usage of the object that has the property. */
+  property(name: ts.PropertyName, type: ts.TypeNode, owner: Usage): PropertySpec {
+    const spec = this.of(type, { ...owner, name: owner.name + capital(name.getText()) });
+    const referred = this.#classOf(type);
+    const own = this.described(name);
+    if (referred?.name === undefined || isComponent(referred)) return { ...spec, ...own };
+    const how = `The output \`reference\` of a ${referred.name.text}, unchanged.`;
+    return { ...spec, description: own.description === undefined ? how : `${how}\n\n${own.description}` };
   }
 
   /** A declaration's documentation, including its default. */
@@ -84,49 +98,100 @@ export class SchemaTypes {
     return description === "" ? {} : { description };
   }
 
-  #ofUnion(node: ts.UnionTypeNode, within: string): TypeSpec {
-    const [first, ...others] = node.types.filter((type) => !isNull(type));
-    if (first === undefined) throw new Error(`${within}: ${node.getText()} has no value`);
-    return others.length === 0 ? this.of(first, within) : anyType;
+  #ofStructure(node: ts.TypeNode, usage: Usage): TypeSpec {
+    if (ts.isArrayTypeNode(node)) return { type: "array", items: this.of(node.elementType, usage) };
+    if (ts.isTypeLiteralNode(node))
+      return this.#name(usage, { type: "object", ...this.members(node, usage) });
+    switch (node.kind) {
+      case ts.SyntaxKind.StringKeyword:
+        return { type: "string" };
+      case ts.SyntaxKind.NumberKeyword:
+        return { type: "number" };
+      case ts.SyntaxKind.BooleanKeyword:
+        return { type: "boolean" };
+      default:
+        throw new Error(`${usage.name}: a Pulumi schema cannot represent ${node.getText()}`);
+    }
   }
 
-  #ofReference(node: ts.TypeReferenceNode, within: string): TypeSpec {
+  #ofUnion(node: ts.UnionTypeNode, usage: Usage): TypeSpec {
+    const [first, ...others] = node.types.filter((type) => !isEmpty(type));
+    if (first === undefined) throw new Error(`${usage.name}: ${node.getText()} has no value`);
+    if (others.length === 0) return this.of(first, usage);
+    // The released schema has no enum for an anonymous union of a core resource.
+    const values = usage.module === undefined ? undefined : this.#enumValues(node);
+    return values === undefined
+      ? anyType
+      : plainIn(usage, this.#name(usage, { type: "string", enum: values }));
+  }
+
+  #ofReference(node: ts.TypeReferenceNode, usage: Usage): TypeSpec {
     const name = ts.isQualifiedName(node.typeName) ? node.typeName.right.text : node.typeName.text;
     const [first, second] = node.typeArguments ?? [];
-    if (["Input", "Output", "Readonly"].includes(name) && first !== undefined) return this.of(first, within);
+    const argument = usage.typeArguments?.get(name);
+    if (argument !== undefined) return this.of(argument, usage);
+    if (["Input", "Output"].includes(name) && first !== undefined) {
+      return this.of(first, { ...usage, isPlain: false });
+    }
+    if (["Readonly", "Suggested"].includes(name) && first !== undefined) return this.of(first, usage);
     if (name === "Record" && second !== undefined) {
-      return { type: "object", additionalProperties: this.of(second, within) };
+      return plainIn(usage, { type: "object", additionalProperties: this.of(second, usage) });
     }
-    // Other languages pass the `reference` output in place of the resource.
+    // Other languages pass the `reference` output in place of a core resource.
     if (name === "AccessedBucket") return anyType;
-    const declaration = this.#declarationOf(node);
-    if (ts.isInterfaceDeclaration(declaration)) {
-      return this.#object(name, declaration.members, declaration.name);
-    }
-    const type = this.checker.getTypeAtLocation(node);
-    const literals = type.isUnion() ? type.types.filter((part) => part.isStringLiteral()) : [];
-    if (type.isUnion() && literals.length === type.types.length) {
-      const values = literals.map(({ value }) => ({ value }));
-      return this.#name(name, { type: "string", ...this.described(declaration.name), enum: values });
-    }
-    return this.#name(name, { ...this.#merged(declaration.type, name), ...this.described(declaration.name) });
+    const resource = this.#classOf(node);
+    if (resource === undefined) return this.#ofDeclared(node, usage);
+    return isComponent(resource)
+      ? plainIn(usage, { $ref: `#/resources/${typeTokenOf(resource) ?? ""}` })
+      : anyType;
   }
 
-  #declarationOf(node: ts.TypeReferenceNode): ts.InterfaceDeclaration | ts.TypeAliasDeclaration {
-    const symbol = this.checker.getSymbolAtLocation(node.typeName);
-    const target =
-      symbol !== undefined && (symbol.flags & ts.SymbolFlags.Alias) !== 0
-        ? this.checker.getAliasedSymbol(symbol)
-        : symbol;
-    const found = target?.declarations?.find(
+  /** An interface or a type alias. */
+  #ofDeclared(node: ts.TypeReferenceNode, usage: Usage): TypeSpec {
+    const declaration = this.#declarationsOf(node).find(
       (known) => ts.isInterfaceDeclaration(known) || ts.isTypeAliasDeclaration(known),
     );
-    if (found === undefined) throw new Error(`no declaration of ${node.getText()}`);
-    return found;
+    if (declaration === undefined) throw new Error(`no declaration of ${node.getText()}`);
+    const { text } = declaration.name;
+    const typeArguments = new Map(
+      declaration.typeParameters?.map(({ name }, index) => [name.text, node.typeArguments?.[index]]),
+    );
+    // A type that core resources can use too has one token, and accepts outputs.
+    const own: Usage = isShared(declaration)
+      ? { name: text, typeArguments }
+      : { ...usage, name: text.replace(/Args$/, ""), typeArguments };
+    const named = (type: ComplexType): TypeSpec =>
+      plainIn(usage, this.#name(own, { ...type, ...this.described(declaration.name) }));
+    if (ts.isInterfaceDeclaration(declaration))
+      return named({ type: "object", ...this.members(declaration, own) });
+    const values = this.#enumValues(node);
+    if (values !== undefined) return named({ type: "string", enum: values });
+    if (ts.isTypeReferenceNode(declaration.type)) return this.of(declaration.type, usage);
+    return named(this.#merged(declaration.type, own));
+  }
+
+  /** The values of a type that consists of string literals. */
+  #enumValues(node: ts.TypeNode): { value: string }[] | undefined {
+    const type = this.checker.getTypeAtLocation(node).getNonNullableType();
+    const parts = type.isUnion() ? type.types : [type];
+    return parts.every((part) => part.isStringLiteral()) ? parts.map(({ value }) => ({ value })) : undefined;
+  }
+
+  /** The class of this package that a type names, if any. */
+  #classOf(node: ts.TypeNode): ts.ClassDeclaration | undefined {
+    const declared = ts.isTypeReferenceNode(node)
+      ? this.#declarationsOf(node).find(ts.isClassDeclaration)
+      : undefined;
+    return declared !== undefined && typeTokenOf(declared) !== undefined ? declared : undefined;
+  }
+
+  #declarationsOf(node: ts.TypeReferenceNode): readonly ts.Declaration[] {
+    const symbol = this.checker.getSymbolAtLocation(node.typeName);
+    return symbol === undefined ? [] : declarationsOf(symbol, this.checker);
   }
 
   /** Merges a union into one object type, because a schema cannot represent it otherwise. */
-  #merged(node: ts.TypeNode, within: string): ComplexType & { type: "object" } {
+  #merged(node: ts.TypeNode, usage: Usage): ComplexType & { type: "object" } {
     const properties: Record<string, PropertySpec> = {};
     const visit = (part: ts.TypeNode): void => {
       if (ts.isParenthesizedTypeNode(part)) visit(part.type);
@@ -135,29 +200,45 @@ export class SchemaTypes {
         for (const member of part.members) {
           if (!ts.isPropertySignature(member) || member.type === undefined) continue;
           const name = member.name.getText();
-          const spec = ts.isLiteralTypeNode(member.type) || isLiteralUnion(member.type);
-          properties[name] ??= {
-            ...(spec ? { type: "string" as const } : this.of(member.type, within + capital(name))),
-            ...this.described(member.name),
-          };
+          const isLiteral = ts.isLiteralTypeNode(member.type) || isLiteralUnion(member.type);
+          properties[name] ??= isLiteral
+            ? { type: "string", ...this.described(member.name) }
+            : this.property(member.name, member.type, usage);
         }
-      } else throw new Error(`${within}: a Pulumi schema cannot represent ${part.getText()}`);
+      } else throw new Error(`${usage.name}: a Pulumi schema cannot represent ${part.getText()}`);
     };
     visit(node);
     return { type: "object", properties, required: [] };
   }
 
-  #object(name: string, members: ts.NodeArray<ts.TypeElement>, declared: ts.Node | undefined): TypeSpec {
-    const { properties, required } = this.members(members, name);
-    const description = declared === undefined ? {} : this.described(declared);
-    return this.#name(name, { type: "object", ...description, properties, required });
-  }
-
-  #name(name: string, type: ComplexType): TypeSpec {
-    const token = `${this.packageName}:index:${name}`;
-    this.named[token] = type;
+  #name({ module = "index", name }: Usage, type: ComplexType): TypeSpec {
+    const token = `${this.packageName}:${module}:${name}`;
+    if (!isDeepStrictEqual((this.named[token] ??= type), type))
+      throw new Error(`two types are named ${token}`);
     return { $ref: `#/types/${token}` };
   }
+}
+
+/** The declarations of a symbol, or of the symbol that it imports or exports. */
+export function declarationsOf(symbol: ts.Symbol, checker: ts.TypeChecker): readonly ts.Declaration[] {
+  const target = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
+  return target.declarations ?? [];
+}
+
+/** True for a component of this package. Its other resources have dynamic types. */
+export function isComponent(declared: ts.ClassDeclaration): boolean {
+  return typeTokenOf(declared)?.startsWith("cosi:") === true;
+}
+
+/** False for a type that belongs to the components or to an API model. */
+function isShared(declaration: ts.Declaration): boolean {
+  return !/^(components|provider\/models)\//.test(
+    path.relative(repository, declaration.getSourceFile().fileName),
+  );
+}
+
+function plainIn({ isPlain = false }: Usage, type: TypeSpec): TypeSpec {
+  return isPlain ? { ...type, plain: true } : type;
 }
 
 /** True if the declaration is tagged as internal. */
@@ -165,9 +246,9 @@ export function isInternal(node: ts.Node): boolean {
   return ts.getJSDocTags(node).some((tag) => tag.tagName.text === "internal");
 }
 
-/** True for a type that has `null` among its values. */
+/** True for a type that has `null` or `undefined` among its values. */
 export function mayBeNull(node: ts.TypeNode): boolean {
-  if (ts.isUnionTypeNode(node)) return node.types.some(isNull);
+  if (ts.isUnionTypeNode(node)) return node.types.some(isEmpty);
   const [first] = ts.isTypeReferenceNode(node) ? (node.typeArguments ?? []) : [];
   return first !== undefined && /\b(Input|Output)$/.test(nameOf(node)) && mayBeNull(first);
 }
@@ -176,7 +257,8 @@ function nameOf(node: ts.TypeNode): string {
   return ts.isTypeReferenceNode(node) ? node.typeName.getText() : "";
 }
 
-function isNull(node: ts.TypeNode): boolean {
+function isEmpty(node: ts.TypeNode): boolean {
+  if (node.kind === ts.SyntaxKind.UndefinedKeyword) return true;
   return ts.isLiteralTypeNode(node) && node.literal.kind === ts.SyntaxKind.NullKeyword;
 }
 

@@ -17,11 +17,11 @@ describe("review validation", () => {
       return [...source.matchAll(/__pulumiType = "([^"]+)"/g)].map(([, type = ""]) => type);
     });
     const schema = fs.readFileSync(path.join(repository, "provider", "plugin", "schema.json"), "utf8");
-    const { resources } = JSON.parse(schema) as { resources: Record<string, unknown> };
+    const { resources } = JSON.parse(schema) as { resources: Record<string, { isComponent?: true }> };
     const all = [...types, ...Object.keys(resources)];
     assert.ok(all.length > 25, all.join());
     assert.deepEqual(
-      all.filter((type) => isUnknownType(type, true)),
+      all.filter((type) => isUnknownType(type, resources[type]?.isComponent !== true)),
       [],
     );
   });
