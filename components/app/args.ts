@@ -30,6 +30,27 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    */
   accessMode?: pulumi.Input<AccessMode>;
   /**
+   * With `driver`: limits the key to the objects below this prefix, in each of its buckets. It must end with `/`. A
+   * listing must name the prefix or a longer one. A change replaces the key.
+   *
+   * @default the whole bucket
+   */
+  prefix?: pulumi.Input<string>;
+  /**
+   * With `driver`: whether a key that can write can also delete objects. It can always overwrite them, so only
+   * versioning keeps their content. A change replaces the key.
+   *
+   * @default true
+   */
+  allowDelete?: pulumi.Input<boolean>;
+  /**
+   * With `driver`: lets the key set and extend the retention of objects in a bucket with object lock, but not bypass
+   * it. A change replaces the key.
+   *
+   * @default false
+   */
+  allowRetention?: pulumi.Input<boolean>;
+  /**
    * With `driver`: driver-specific parameters of the key. A change replaces it.
    *
    * @default the driver's defaults

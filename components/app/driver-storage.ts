@@ -1,17 +1,13 @@
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
-import { accessModes, type AccessMode } from "../../provider/contracts/contract";
-import {
-  BucketAccess,
-  type AdditionalBucket,
-  type BucketAccessArgs,
-} from "../../provider/resources/bucket-access/bucket-access";
+import { BucketAccess, type AdditionalBucket } from "../../provider/resources/bucket-access/bucket-access";
 import { Bucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select, split } from "../../provider/util/select";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { protectKubeconfig } from "../kubernetes/providers";
-import { bothSet, oneOf, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import { bothSet, ProblemError, validateNow } from "../kubernetes/validation";
+import { accessParameters } from "./access-parameters";
 import type { AdditionalAppBucket, AppBucketArgs } from "./args";
 import type { AppScope } from "./scope";
 import { otherSources, type Grant, type GrantArgs, type Storage } from "./storage";
@@ -96,23 +92,6 @@ function onlyOutputs(...read: (keyof Bucket | keyof BucketAccess)[]): pulumi.Res
     const [kept] = split(props, (key, value) => value !== undefined || read.some((name) => name === key));
     return { props: kept, opts };
   };
-}
-
-/** The default mode is not sent, so that writing it out keeps the key. */
-function accessParameters(scope: AppScope, args: GrantArgs): Pick<BucketAccessArgs, "parameters"> {
-  if (args.accessMode === undefined && args.accessParameters === undefined) return {};
-  type Parameters = Record<string, string>;
-  const parameters = validateInput<[AccessMode | undefined, Parameters | undefined], Parameters>(
-    scope,
-    [args.accessMode, args.accessParameters],
-    ([mode, given]) => {
-      if (given?.["accessMode"] !== undefined)
-        throw new ProblemError("accessParameters has the key accessMode. Use the accessMode input instead.");
-      const accessMode = oneOf("accessMode", mode ?? "rw", accessModes);
-      return { ...given, ...(accessMode === "rw" ? {} : { accessMode }) };
-    },
-  );
-  return { parameters };
 }
 
 function additionalBucket(entry: AdditionalAppBucket, index: number): AdditionalBucket {

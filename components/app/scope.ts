@@ -59,6 +59,9 @@ const setByClass: Limit = { sources: ["driver"], reason: "the class sets it" };
 /** The arguments that only some sources provide. */
 const limits: Readonly<Partial<Record<keyof AppBucketArgs | keyof AppBucketAccessArgs, Limit>>> = {
   accessMode: setByClass,
+  prefix: setByClass,
+  allowDelete: setByClass,
+  allowRetention: setByClass,
   accessParameters: setByClass,
   deletionPolicy: setByClass,
   parameters: setByClass,

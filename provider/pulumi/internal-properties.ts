@@ -30,6 +30,7 @@ const internal: ReadonlySet<string> = new Set([
   "secretParameters",
   "secretRegion",
   "told",
+  "typedParameters",
   "warnings",
 ]);
 

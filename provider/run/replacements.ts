@@ -15,8 +15,8 @@ export class AccountReplacements {
   readonly #accounts = new Map<string, NewAccount>();
   readonly #revokedFirst = new Set<string>();
   /**
-   * Checks that must pass before anything of a replaced access is deleted, by the UID of its object. `diff` registers
-   * them, because it cannot make calls itself. A `destroy` has none.
+   * Checks that must pass before anything of a replaced access is deleted, by the UID of its object or else by
+   * its lineage. `diff` registers them, because it cannot make calls itself. A `destroy` has none.
    */
   readonly preconditions = new Map<string, () => Promise<void>>();
   /** The program's current controller check by `<apiVersion>/<namespace>`. `null` means `allowController`. */

@@ -1,4 +1,5 @@
 import type { BucketSettings as WireSettings } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { rightsParameters } from "./key-rights";
 import { normalizedPolicy } from "./policy";
 import { unordered } from "./unordered";
 
@@ -22,8 +23,8 @@ export const settingFields = [
 
 export type SettingField = (typeof settingFields)[number];
 
-/** The features of the extension service that depend on the driver and its store. */
-export const capabilities = [
+/** The capabilities of release 0.2.0. A Driver's record from that release says nothing about the others. */
+export const firstCapabilities = [
   ...settingFields,
   "abortIncompleteMultipartUploadDays",
   "lifecycleTags",
@@ -31,6 +32,9 @@ export const capabilities = [
   "newerNoncurrentVersions",
   "additionalBuckets",
 ] as const;
+
+/** The features of the extension service that depend on the driver and its store. */
+export const capabilities = [...firstCapabilities, ...rightsParameters] as const;
 
 export type Capability = (typeof capabilities)[number];
 

@@ -171,6 +171,8 @@ export interface BucketAccessArgs extends BucketSecretOptions {
   existingAccount?: ExistingBucketAccount;
   /** The namespace that the bundled driver records for people. @internal */
   originNamespace?: pulumi.Input<string>;
+  /** The parameters that the driver must confirm, because they come from typed inputs of a component. @internal */
+  typedParameters?: string[];
   /** Kubernetes objects of an API model that describe this access; set by the components. @internal */
   objects?: pulumi.Input<AccessObjects>;
 }

@@ -1,4 +1,3 @@
-import { promisesAccessMode } from "./access-mode";
 import { status } from "@grpc/grpc-js";
 import type { CallResult, CallTarget, GrantedAccess } from "../../contracts/contract";
 import { UnusableCredentialsError } from "../../contracts/credentials/reader";
@@ -21,6 +20,7 @@ import { requireCapabilities } from "../driver/capabilities";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { accessLifecycle, modelNamed } from "../model-registry";
 import { issuedFields, type IssuedCredentials, type KnownAccount } from "./account";
+import { enforcedRights } from "./enforced-rights";
 import { usableSecrets, warnOfMissingValues } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./key-verifier";
@@ -69,7 +69,7 @@ export async function grantAccess(
 export async function requireExtensionSupport(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
   const needed = [
     ...(inputs.additionalBuckets === undefined ? [] : (["additionalBuckets"] as const)),
-    ...(promisesAccessMode(inputs) ? (["accessMode"] as const) : []),
+    ...enforcedRights(inputs),
   ];
   await requireCapabilities(ctx, inputs.driver, callTarget(ctx, inputs), needed);
 }

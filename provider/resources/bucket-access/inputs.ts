@@ -38,6 +38,8 @@ export interface AccessInputs extends SecretOptions {
   parameters?: Record<string, string>;
   policyActions?: PolicyActions | null;
   serviceAccount?: { namespace: string; name: string } | null;
+  /** The parameters that come from typed inputs of a component. A change alone is no update. */
+  typedParameters?: string[];
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;
   /** The program marked the name as secret. Not stored. */

@@ -48,6 +48,7 @@ export class KeyVerifier {
           endpoint: url.origin + url.pathname.replace(/\/$/, ""),
           region: region ?? "us-east-1",
           bucket: granted.secrets["bucketName"] ?? access.bucketId,
+          prefix: access.parameters?.["prefix"],
           pathStyle: (own === undefined ? access : driver.s3)?.pathStyle ?? !isAmazonEndpoint(url.href),
           accessKeyId,
           secretAccessKey: accessSecretKey,

@@ -40,6 +40,7 @@ import {
 import {
   oldCredentialDetector,
   isFinalDeletion,
+  requireReplaceable,
   requireReplacementActive,
   activateAccount,
   sharesLogin,
@@ -195,8 +196,7 @@ async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<b
 export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
-  if (outputs.objects !== undefined)
-    await ctx.accountReplacements.preconditions.get(outputs.objects.access.uid)?.();
+  await requireReplaceable(ctx, outputs);
   if (isUsedElsewhere(ctx, outputs, outputs.accountId)) {
     // The new owner may use other objects. Release these, or their finalizers would block deletion.
     if (!ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) {

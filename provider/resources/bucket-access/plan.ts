@@ -34,7 +34,7 @@ import type { RecordedRotation, Rotation } from "../../run/rotations";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
-import { checkAccessMode } from "./access-mode";
+import { checkEnforcedRights } from "./enforced-rights";
 import { checkAdditionalBuckets } from "./additional-buckets";
 import { classInputs, warnOfClassDrift } from "./class-drift";
 import { secretOptionNames, validateSecretOptions } from "./secret-data";
@@ -116,7 +116,7 @@ export function check(
     authenticationType: normalizeAuthenticationType(news.authenticationType),
   });
   checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
-  checkAccessMode(ctx, failures, inputs);
+  checkEnforcedRights(ctx, failures, inputs);
   checkSecretOptions(failures, inputs);
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
   recordRevokePolicy(ctx, olds, inputs);
@@ -300,7 +300,7 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
     ctx.rotations.record(describeResource(olds.logicalName, olds.parent), recordedRotation(olds));
     ctx.accountReplacements.revokeFirst(lineageOf(olds), olds.name);
     ctx.objectUsage.replace(olds.objects);
-    guardReplacement(ctx, olds);
+    guardReplacement(ctx, olds, news);
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
   // The Secret still belongs to the lost object when a new account is granted in this run.

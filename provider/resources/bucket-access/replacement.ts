@@ -1,11 +1,15 @@
 import { credentialDetector, loginOf, isSameLogin } from "./login";
 import { lineageOf } from "./rotation";
 import type { KnownAccount } from "./account";
-import type { CheckedInputs } from "./inputs";
+import { requireExtensionSupport } from "./calls";
+import type { AccessInputs, CheckedInputs } from "./inputs";
 import { outputsOf, type AccessOutputs } from "./state";
 import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
+import { select } from "../../util/select";
+import { containsUnknown } from "../../util/values";
+import { isOtherDriver } from "../driver/driver-reference";
 import { accessLifecycle } from "../model-registry";
 
 /** Obtains the account and records the success, which allows its predecessor to be revoked. */
@@ -65,14 +69,36 @@ export function isFinalDeletion(ctx: RunContext, outputs: AccessOutputs): boolea
   return !ctx.accountReplacements.isRevokedFirst(lineageOf(outputs), outputs.name);
 }
 
-/** OS1-006: a running sidecar would stop the new grant, so look for one before the old Secret and key are deleted. */
-export function guardReplacement(ctx: RunContext, { objects, driver }: AccessOutputs): void {
-  if (objects === undefined) return;
+/** Looks for obstacles to the new grant before the old Secret and key are deleted. */
+export function guardReplacement(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): void {
+  const { objects, driver } = olds;
   const { preconditions, controllerChecks } = ctx.accountReplacements;
-  preconditions.set(objects.access.uid, async () => {
-    // The stored setting is that of the access's creation.
+  preconditions.set(preconditionKey(olds), async () => {
+    // The engine also diffs with unknown values, before it replaces a dependency. Then only the grant can check.
+    if (!containsUnknown(news.driver) && !isOtherDriver(driver, news.driver)) {
+      const { name, bucketId, bucketName, authenticationType } = olds;
+      await requireExtensionSupport(ctx, {
+        authenticationType,
+        ...news,
+        name,
+        bucketId,
+        bucketName,
+        ...select(olds, ["objects"]),
+      });
+    }
+    if (objects === undefined) return;
+    // OS1-006: a running sidecar would stop the grant. The stored setting is that of the access's creation.
     const current = controllerChecks.get(`${objects.model}/${objects.access.namespace}`);
     const checked = current === undefined ? objects : { ...objects, conflictingDeployment: current };
     await accessLifecycle(ctx, checked).requireNoController(driver.driverName);
   });
+}
+
+/** Runs the checks of {@link guardReplacement}, if the access is being replaced. */
+export async function requireReplaceable(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+  await ctx.accountReplacements.preconditions.get(preconditionKey(outputs))?.();
+}
+
+function preconditionKey(outputs: AccessOutputs): string {
+  return outputs.objects?.access.uid ?? lineageOf(outputs);
 }

@@ -7,6 +7,8 @@ export interface ProbeTarget {
   readonly endpoint: string;
   readonly region: string;
   readonly bucket: string;
+  /** A key that is limited to a prefix may not list the root of the bucket. */
+  readonly prefix?: string | undefined;
   readonly pathStyle: boolean;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
@@ -47,7 +49,8 @@ export async function probeBucket(target: ProbeTarget): Promise<ProbeResult> {
       useFipsEndpoint: false,
       useDualstackEndpoint: false,
     });
-    const { Name } = await client.send(new ListObjectsV2Command({ Bucket: target.bucket, MaxKeys: 1 }), {
+    const list = new ListObjectsV2Command({ Bucket: target.bucket, Prefix: target.prefix, MaxKeys: 1 });
+    const { Name } = await client.send(list, {
       abortSignal: AbortSignal.timeout(timeoutMilliseconds),
     });
     // A proxy's login page also has status 200.

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { CallTarget } from "../../contracts/contract";
 import { extensionClient } from "../../contracts/extension/client";
-import type { Capability } from "../../contracts/extension/fields";
+import { capabilities, firstCapabilities, type Capability } from "../../contracts/extension/fields";
 import { hasCode } from "../../driver/call/outcome";
 import { connectionTo } from "../../driver/connection";
 import type { DriverReference } from "../../driver/reference";
@@ -9,6 +9,7 @@ import { connectionSettingsOf } from "../../driver/settings";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
+import { isRecord } from "../../util/values";
 import { connect } from "./driver-reference";
 import type { DriverInputs, DriverOutputs } from "./state";
 import { bundledDriverName } from "../../contracts/driver-name";
@@ -18,8 +19,12 @@ const recheckVariable = "PULUMI_COSI_RECHECK_CAPABILITIES";
 /** COSI has no access modes. The extension defines them together with additional buckets. */
 type Feature = Capability | "accessMode";
 
-/** Comma-separated, and absent if unknown. Previews hide the name. */
-type Outputs = DriverOutputs & { __capabilities?: string };
+/** The lists are comma-separated, and absent if unknown. Previews hide their names. */
+type Outputs = DriverOutputs & {
+  __capabilities?: string;
+  /** With `s3`: the capabilities that the recording release knew, and that the store lacks. */
+  __unsupported?: string;
+};
 
 /** Records the capabilities from the driver's identity response, so that later previews can validate against them. */
 export function withCapabilities(
@@ -34,7 +39,10 @@ export function withCapabilities(
     const identity = await connectionTo(ctx.connections, settings).identity();
     if (identity?.capabilities && result.outs !== undefined) ctx.extensionDrivers.add(result.outs.seed);
     if (identity === null || identity.capabilities === "unknown") return result;
-    return { ...result, outs: { ...result.outs, __capabilities: identity.capabilities ?? "" } };
+    const listed = identity.capabilities ?? "";
+    const unsupported = capabilities.filter((name) => !listed.split(",").includes(name)).join();
+    const ofBundled = inputs.s3 === undefined ? {} : { __unsupported: unsupported };
+    return { ...result, outs: { ...result.outs, __capabilities: listed, ...ofBundled } };
   }
   return {
     ...provider,
@@ -44,18 +52,28 @@ export function withCapabilities(
       const result = await provider.diff(id, olds, news);
       const changes = result.changes === true || process.env[recheckVariable] === "1";
       if (olds.__capabilities) ctx.extensionDrivers.add(olds.seed);
-      ctx.recordedCapabilities.set(
-        olds.seed,
-        changes ? undefined : olds.__capabilities?.split(",").filter(Boolean),
-      );
+      ctx.recordedCapabilities.set(olds.seed, changes ? undefined : possibleCapabilities(olds));
       return { ...result, changes };
     },
   };
 }
 
+/** The driver of `s3` is upgraded with this package, so it may have capabilities that are newer than the record. */
+function possibleCapabilities({ s3, __capabilities, __unsupported }: Outputs): string[] | undefined {
+  const listed = __capabilities?.split(",").filter(Boolean);
+  if (listed === undefined || !isRecord(s3)) return listed;
+  const unsupported: readonly string[] =
+    __unsupported?.split(",") ?? firstCapabilities.filter((name) => !listed.includes(name));
+  return capabilities.filter((name) => !unsupported.includes(name));
+}
+
+export function isBundledS3Driver({ s3, driverName }: DriverReference): boolean {
+  return s3 !== undefined || driverName === bundledDriverName;
+}
+
 /** True if the driver is known to serve the extension. Makes no call. */
-export function servesExtension(ctx: RunContext, { seed, s3, driverName }: DriverReference): boolean {
-  return s3 !== undefined || driverName === bundledDriverName || ctx.extensionDrivers.has(seed);
+export function servesExtension(ctx: RunContext, driver: DriverReference): boolean {
+  return isBundledS3Driver(driver) || ctx.extensionDrivers.has(driver.seed);
 }
 
 /** Explains which capabilities the Driver's record lacks. Makes no call, and returns `undefined` without a record. */

@@ -1,8 +1,10 @@
 import { DriverError } from "../../../drivers/common/driver-error";
 import { checkParameters } from "../../../drivers/s3/core/parameters";
+import { rightsParameters } from "../../contracts/extension/key-rights";
 import { s3NameProblem } from "../../contracts/fields/s3-name";
 import type { DriverReference } from "../../driver/reference";
 import type { S3Settings } from "../../driver/s3-settings";
+import { modelName as objectBucketModel } from "../../models/objectbucket/kinds";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
@@ -15,6 +17,7 @@ interface RequestInputs {
   readonly secretParameters?: boolean;
   readonly existingBucketId?: string;
   readonly existingAccount?: unknown;
+  readonly objects?: { readonly model: string };
 }
 
 /**
@@ -53,6 +56,12 @@ function validate(
     failures.validate("name", name, (value) => bucketNameProblem(value, s3));
   for (const [key, value] of Object.entries(readStringMap(parameters))) {
     if (isUnknown(value) || value === olds.parameters?.[key]) continue;
+    // The driver accepts and ignores it, because an object bucket claim has one map for its bucket and its key.
+    const isMisplaced = kind === "bucket" && rightsParameters.some((known) => known === key);
+    if (isMisplaced && inputs.objects?.model !== objectBucketModel && !isUnknown(inputs.objects)) {
+      failures.add("", `parameters: key "${key}" applies to a key, not to a bucket. Set it on the access.`);
+      continue;
+    }
     const problem = parameterProblem(key, value);
     if (problem === undefined) continue;
     // The driver's message can quote the value.

@@ -142,6 +142,20 @@ describe("AppBucket", () => {
     });
   });
 
+  it("sends the rights that differ from the defaults, and requires the driver to confirm them", async () => {
+    const sent = async (rights: object) => {
+      const program = () => new cosi.AppBucket("photos", { namespace, driver: newDriver(), ...rights });
+      const { parameters, typedParameters } = only(await declare(program), "BucketAccess").inputs;
+      return [parameters, typedParameters];
+    };
+    assert.deepEqual(await sent({ prefix: pulumi.output("a/"), allowDelete: false, allowRetention: true }), [
+      { prefix: "a/", allowDelete: "false", allowRetention: "true" },
+      ["prefix", "allowDelete", "allowRetention"],
+    ]);
+    assert.deepEqual((await sent({ allowDelete: true, allowRetention: false }))[0], {});
+    assert.deepEqual(await sent({ accessParameters: { prefix: "a*" } }), [{ prefix: "a*" }, undefined]);
+  });
+
   it("passes ignoreChanges to the child that has the input", async () => {
     const ignored: Record<string, unknown> = {};
     await declare(() => {
@@ -162,7 +176,8 @@ describe("AppBucket", () => {
     );
   });
 
-  const setByClass = { accessMode: "ro", deletionPolicy: "Retain", settings: {}, existingBucketId: "old" };
+  const rights = { accessMode: "ro", prefix: "a/", allowDelete: false, allowRetention: true };
+  const setByClass = { ...rights, deletionPolicy: "Retain", settings: {}, existingBucketId: "old" };
   const unsupported = {
     driver: { bucketAccessClassName: "keys", timeoutSeconds: 5 },
     bucketClassName: { ...setByClass, bucketName: "shop-photos" },
@@ -186,6 +201,16 @@ describe("AppBucket", () => {
     "no namespace": [() => ({ driver: newDriver(), namespace: null }), "namespace is missing"],
     "a bad Secret name": [() => ({ driver: newDriver(), secretName: "My_Secret" }), "secretName"],
     "a bad access mode": [() => ({ driver: newDriver(), accessMode: "readonly" }), '"ro"'],
+    "a prefix without a slash": [() => ({ driver: newDriver(), prefix: "a" }), 'prefix must end with "/"'],
+    "an empty prefix": [() => ({ driver: newDriver(), prefix: pulumi.output("") }), "prefix is empty"],
+    "a text for allowDelete": [
+      () => ({ driver: newDriver(), allowDelete: pulumi.output("no") }),
+      "allowDelete",
+    ],
+    "a prefix that is given twice": [
+      () => ({ driver: newDriver(), prefix: "a/", accessParameters: { prefix: "b/" } }),
+      "accessParameters has the key prefix",
+    ],
     "a name for an existing bucket": [
       () => ({ driver: newDriver(), bucketName: "a", existingBucketId: "b" }),
       "bucketName and existingBucketId are both set",
