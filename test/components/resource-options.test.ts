@@ -120,11 +120,6 @@ describe("the options of components", function () {
       const cell = maker.what.includes(".") ? `\`${argument}\` (${kinds.join(", ")})` : `\`${argument}\``;
       rows.set(maker.what, [...(rows.get(maker.what) ?? []), cell]);
     }
-    const documented = [...new Set(found.map(({ maker }) => maker))].flatMap(({ what, ignorable }) => {
-      const names = ignorable.filter((name) => !["labels", "annotations"].includes(name));
-      return names.length === 0 ? [] : [[`\`${what}\``, names.map((name) => `\`${name}\``).join(", ")]];
-    });
-    requireTable("docs/packages.md", "ignored", [["Resource", "Arguments"], ...documented]);
     requireTable("test/components/resource-options.md", "ignored", [
       ["of", "arguments that `ignoreChanges` may name, and what is left as it is"],
       ...[...rows].map(([what, cells]) => [`\`${what}\``, cells.join(", ")]),

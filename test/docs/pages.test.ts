@@ -21,13 +21,24 @@ describe("the documentation", () => {
   const commands = pages.flatMap((page) => page.commands());
   const flagsOf = (command: string): string[] => command.match(/(?<= )--[a-z-]+/g) ?? [];
 
-  it("shows the programs of examples/ unchanged", () => {
-    const programs = pages.flatMap((page) => page.wholePrograms());
+  it("shows the programs of examples/ unchanged, from their first line", () => {
+    const programs = pages.flatMap((page) => page.examples());
     assert.ok(programs.length > 5);
     assert.deepEqual(
-      programs.filter(({ file, text }) => text !== readFile(file)).map(({ file }) => file),
+      programs.filter(({ file, text }) => !readFile(file).startsWith(text)).map(({ file }) => file),
       [],
     );
+  });
+
+  it("has a README of under 170 lines", () => {
+    const lines = readFile("README.md").trimEnd().split("\n").length;
+    assert.ok(lines < 170, `${lines} lines`);
+  });
+
+  it("has guides of under 23,000 words, as `wc -w docs/*.md` counts them", () => {
+    const guides = pages.filter(({ file }) => file.startsWith("docs/"));
+    const words = guides.flatMap(({ text }) => text.match(/\S+/g) ?? []).length;
+    assert.ok(words > 0 && words < 23_000, `${words} words`);
   });
 
   it("has TypeScript examples that compile", function () {

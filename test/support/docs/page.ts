@@ -4,8 +4,8 @@ import ts from "typescript";
 
 const root = path.join(__dirname, "..", "..", "..");
 
-/** A program that a page shows in full. */
-export interface WholeProgram {
+/** A program of examples/ as a page shows it. The page may omit its end. */
+export interface ShownExample {
   readonly file: string;
   readonly text: string;
 }
@@ -25,8 +25,8 @@ export class Page {
     return [...this.text.matchAll(form)].map(([, text = ""]) => text);
   }
 
-  /** Programs shown in full. The comment before each block names its file. */
-  wholePrograms(): WholeProgram[] {
+  /** The comment before each block names its file. */
+  examples(): ShownExample[] {
     return [...this.text.matchAll(/<!-- (\S+) -->\n```ts\n([\s\S]*?)^```/gm)].map(
       ([, file = "", text = ""]) => ({ file, text }),
     );
@@ -34,8 +34,8 @@ export class Page {
 
   /** Snippets that continue the page's first program. */
   programParts(): string[] {
-    const whole = new Set(this.wholePrograms().map(({ text }) => text));
-    return this.blocks("ts").filter((text) => !whole.has(text));
+    const shown = new Set(this.examples().map(({ text }) => text));
+    return this.blocks("ts").filter((text) => !shown.has(text));
   }
 
   /**

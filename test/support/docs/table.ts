@@ -8,7 +8,7 @@ const root = path.join(__dirname, "..", "..", "..");
 export type Rows = readonly (readonly string[])[];
 
 /**
- * Asserts that a table in the docs matches the observed rows. `UPDATE_TABLE=1` rewrites it instead.
+ * Asserts that a table in a Markdown file matches the observed rows. `UPDATE_TABLE=1` rewrites it instead.
  *
  * @param file Relative to the repository.
  * @param name The name in the markers around the table: `<!-- table: options -->` and `<!-- end -->`.
