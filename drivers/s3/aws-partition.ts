@@ -44,6 +44,11 @@ export function amazonS3Url(region: string): string {
   return `https://s3.${region}.${partitionOf(region).domain}`;
 }
 
+/** The URL of AWS STS in a region. */
+export function amazonStsUrl(region: string): string {
+  return `https://sts.${region}.${partitionOf(region).domain}`;
+}
+
 /** True for AWS endpoints, including dual-stack, FIPS and VPC endpoints. */
 export function isAtAmazon(url: string): boolean {
   const { hostname } = new URL(url);
@@ -67,7 +72,8 @@ export function iamRegion({ region, iamEndpoint }: StoreLocation): string {
   return isAmazonIam(iamEndpoint) ? partitionOf(region).iamRegion : region;
 }
 
-function isAmazonIam(endpoint: string | undefined): boolean {
+/** True if the IAM API is that of AWS. */
+export function isAmazonIam(endpoint: string | undefined): boolean {
   return endpoint === undefined || isAtAmazon(endpoint);
 }
 

@@ -1,5 +1,11 @@
 import { bundledDriverName } from "../../provider/contracts/driver-name";
 import {
+  type OidcSettings,
+  oidcFormats,
+  oidcKeys,
+  oidcVariables,
+} from "../../provider/contracts/extension/roles";
+import {
   type Environment,
   certificateAuthorities,
   choice,
@@ -45,6 +51,8 @@ export interface StoreConfig extends BackendConfig {
   readonly certificateAuthorities: string | undefined;
   /** The administrator's keys; undefined: the chain of credential sources of the AWS SDK. */
   readonly credentials: StoreCredentials | undefined;
+  /** The tokens that roles trust. @default no roles are granted */
+  readonly oidc?: OidcSettings;
 }
 
 /** Access key of the store's administrator. */
@@ -121,6 +129,7 @@ function readStoreConfig(env: Environment): StoreConfig {
     certificateAuthorities: certificateAuthorities(env, "S3_DRIVER_CA_FILE"),
     credentials: readCredentials(env),
     ...readBackendConfig(env),
+    ...readOidc(env),
   };
 }
 
@@ -175,6 +184,17 @@ function readBackendConfig(env: Environment): BackendConfig {
     required(env, "S3_DRIVER_ADMIN_TOKEN", "set it to an admin token of Garage");
   }
   return config;
+}
+
+function readOidc(env: Environment): Pick<StoreConfig, "oidc"> {
+  if (oidcKeys.every((key) => optional(env, oidcVariables[key]) === undefined)) return {};
+  const read = (key: keyof OidcSettings): string => {
+    const [format, expected] = oidcFormats[key];
+    const value = required(env, oidcVariables[key], "set both the issuer and the audience");
+    if (!format.test(value)) throw new ConfigError(oidcVariables[key], `must be ${expected}`);
+    return value;
+  };
+  return { oidc: { issuer: read("issuer"), audience: read("audience") } };
 }
 
 function rejectSdkEndpoints(env: Environment): void {

@@ -5,7 +5,7 @@ const UNKNOWN = 0;
 const KEY = 1;
 const IAM = 2;
 
-/** The bundled drivers only support `Key`. @throws DriverError `invalid-argument` */
+/** Accepts only `Key`. @throws DriverError `invalid-argument` */
 export function checkAuthenticationType(type: number): void {
   switch (type) {
     case KEY:

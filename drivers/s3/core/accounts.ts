@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AccessKey, Backend } from "./backend";
+import type { AccessKey, Backend, Role, RoleStore, UserStore } from "./backend";
 import type { Buckets } from "./buckets";
 import { DriverError } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
@@ -18,13 +18,21 @@ import {
 import { rollBack } from "./roll-back";
 import { isRejection, toDriverError } from "./store-error";
 import { type Tags, TAG, hasTags, originTag, ownerTag, requireOwner } from "./tags";
-import { accountUserName, isDriversUserName } from "./user-names";
+import type { Trust } from "./trust";
+import { accountRoleName, accountUserName, isDriversUserName, isRoleName } from "./user-names";
 
 /** A granted account and its only valid key. */
 export interface Grant {
   /** Name of the user. */
   readonly accountId: string;
   readonly key: AccessKey;
+}
+
+/** A granted account without a key. */
+export interface RoleGrant extends Trust {
+  /** Name of the role. */
+  readonly accountId: string;
+  readonly role: Role;
 }
 
 /** The driver did not create the account, or created it for another bucket. */
@@ -41,7 +49,7 @@ export class ForeignAccountError extends DriverError {
 const TAGGING_MS = 500;
 
 /**
- * Accounts: one user per account name, with access to one bucket and one key.
+ * Accounts: one user per account name, with access to one bucket and one key. The account of a ServiceAccount is a role.
  *
  * The user's record names driver, account, bucket and parameters. It is written before permissions and key, so the owner of
  * every user with access is known.
@@ -75,6 +83,48 @@ export class Accounts {
   }
 
   /**
+   * Like {@link grant}, for the tokens with one `sub` claim. A repeated call keeps the role and its sessions, unless
+   * the driver's issuer or audience has changed.
+   */
+  async grantRole(
+    bucket: string,
+    account: string,
+    subject: string,
+    parameters: Parameters,
+    owner?: string,
+  ): Promise<RoleGrant> {
+    checkAccountName("name", account);
+    requireSupported(parameters, this.backend.unsupported);
+    const { roles } = this.backend;
+    if (roles === undefined)
+      throw new DriverError(
+        "invalid-argument",
+        "authentication_type IAM is not supported on this store; use Key",
+      );
+    if (roles.oidc === undefined) {
+      throw new DriverError(
+        "failed-precondition",
+        "authentication_type IAM requires S3_DRIVER_OIDC_ISSUER and S3_DRIVER_OIDC_AUDIENCE",
+      );
+    }
+    const trust = { ...roles.oidc, subject };
+    await roles.requireTrusted(trust);
+    const accountId = accountRoleName(this.driver, account);
+    const identity = { ...this.#record(bucket, account, parameters), [TAG.subject]: subject };
+    const role = await this.buckets.whileExists(bucket, () =>
+      this.lock.run(`user ${accountId}`, async () => {
+        const { record, isNew } = await this.#ensureRole(roles, accountId, identity, trust, owner);
+        const allow = () => roles.setPermissions(accountId, [permissionOf(bucket, parameters)], record);
+        if (!isNew) return updateExisting("the account", "set its permissions", toDriverError, allow);
+        return allow().catch(async (error: unknown) => {
+          throw isRejection(error) ? await rollBack(error, accountId, roles.remove(accountId)) : error;
+        });
+      }),
+    );
+    return { accountId, role, ...trust };
+  }
+
+  /**
    * Validates a grant before its bucket is created, so that a rejection leaves no bucket behind.
    *
    * @throws DriverError `already-exists`, see {@link grant}.
@@ -103,7 +153,10 @@ export class Accounts {
   async revoke(bucket: string, accountId: string, account?: string): Promise<void> {
     await this.buckets.inOrder(bucket, () =>
       this.lock.run(`user ${accountId}`, async () => {
-        if (await this.#ownRecord(bucket, accountId, account)) await this.backend.users.remove(accountId);
+        const record = await this.#ownRecord(bucket, accountId, account);
+        const store = accountStore(this.backend, accountId);
+        // The permissions of a role can outlive its record.
+        if (record !== undefined || store === this.backend.roles) await store.remove(accountId);
       }),
     );
   }
@@ -125,7 +178,7 @@ export class Accounts {
     accountId: string,
     additional: readonly { bucket: string; mode?: AccessMode }[],
   ): Promise<void> {
-    const { buckets, users } = this.backend;
+    const { buckets } = this.backend;
     await this.lock.run(`user ${accountId}`, async () => {
       const record = await this.#ownRecord(bucket, accountId, undefined);
       if (record === undefined) throw new DriverError("not-found", "the store has no such account");
@@ -140,7 +193,7 @@ export class Accounts {
         }
         permissions.push({ ...granted, ...other });
       }
-      await users.setPermissions(accountId, permissions, record);
+      await accountStore(this.backend, accountId).setPermissions(accountId, permissions, record);
     });
   }
 
@@ -200,6 +253,25 @@ export class Accounts {
     );
   }
 
+  /** Creates the role unless it exists for this identity and trust. Returns the stored record. */
+  async #ensureRole(
+    roles: RoleStore,
+    role: string,
+    identity: Tags,
+    { issuer, audience }: Trust,
+    owner: string | undefined,
+  ): Promise<{ record: Tags; isNew: boolean }> {
+    const trusted = { [TAG.issuer]: issuer, [TAG.audience]: audience };
+    const state = await this.#stateOf(role, identity, owner);
+    const stored = typeof state === "object" ? state : undefined;
+    if (stored !== undefined && hasTags(stored, trusted)) return { record: stored, isNew: false };
+    // Updating the role would keep the sessions of the earlier issuer.
+    if (stored !== undefined) await roles.remove(role);
+    const record = { ...identity, ...ownerTag(owner), ...originTag(), ...stored, ...trusted };
+    if (await roles.create(role, record)) return { record, isNew: stored === undefined };
+    throw new DriverError("aborted", `another driver process has just created role "${role}"; try again`);
+  }
+
   #record(bucket: string, account: string, parameters: Parameters): Tags {
     return {
       [TAG.driver]: this.driver,
@@ -215,19 +287,20 @@ export class Accounts {
     record: Tags,
     owner: string | undefined,
   ): Promise<Tags | "untagged" | "absent"> {
-    const tags = await this.backend.users.recordOf(user);
+    const tags = await accountStore(this.backend, user).recordOf(user);
     if (tags === undefined) return "absent";
     if (isUntagged(tags)) return "untagged";
     if (tags[TAG.driver] === undefined) {
       throw new DriverError(
         "already-exists",
-        `user "${user}" exists and was not created by this driver; use another name`,
+        `${isRoleName(user) ? "role" : "user"} "${user}" exists and was not created by this driver; use another name`,
       );
     }
     if (!hasTags(tags, record)) {
+      const subject = tags[TAG.subject] === undefined ? "" : ` for ${tags[TAG.subject]}`;
       throw new DriverError(
         "already-exists",
-        `the account has access to bucket "${tags[TAG.bucket] ?? "?"}" with parameters ` +
+        `the account has access to bucket "${tags[TAG.bucket] ?? "?"}"${subject} with parameters ` +
           `"${tags[TAG.parameters] ?? "?"}"; revoke that first, or use another name`,
       );
     }
@@ -237,7 +310,7 @@ export class Accounts {
 
   /** Returns undefined if the account does not exist. Throws if the driver did not create it for this bucket. */
   async #ownRecord(bucket: string, user: string, account: string | undefined): Promise<Tags | undefined> {
-    const tags = await this.backend.users.recordOf(user, isDriversUserName(user));
+    const tags = await accountStore(this.backend, user).recordOf(user, isDriversUserName(user));
     if (tags === undefined) {
       return undefined;
     }
@@ -256,6 +329,11 @@ export class Accounts {
     }
     return tags;
   }
+}
+
+/** The name of an account shows whether it is a user or a role. */
+export function accountStore({ users, roles }: Backend, accountId: string): UserStore | RoleStore {
+  return isRoleName(accountId) ? (roles ?? users) : users;
 }
 
 function isUntagged(tags: Tags): boolean {

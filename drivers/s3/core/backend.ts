@@ -1,9 +1,11 @@
 import type { S3Client } from "@aws-sdk/client-s3";
 import type { Capability } from "../../../provider/contracts/extension/fields";
+import type { OidcSettings } from "../../../provider/contracts/extension/roles";
 import type { Listing } from "./listing";
 import type { AccessMode } from "./parameters";
 import type { BucketSettings } from "./settings/bucket-settings";
 import type { Tags } from "./tags";
+import type { Trust } from "./trust";
 
 /**
  * The operations that differ between stores. Locking, idempotency and ownership decisions are in `Buckets` and `Accounts`.
@@ -13,6 +15,8 @@ export interface Backend {
   readonly buckets: BucketStore;
   readonly intents: CreateIntents;
   readonly users: UserStore;
+  /** Absent if the store cannot exchange the token of a ServiceAccount for credentials. */
+  readonly roles?: RoleStore;
   readonly listing: Listing;
   /** Absent if `bucketOwner` is unsupported. */
   readonly owners?: BucketOwners;
@@ -86,6 +90,31 @@ export interface UserStore {
   remove(user: string): Promise<void>;
   /** Like {@link remove}, in fewer requests, for a user that never had access. */
   removeUnused(user: string): Promise<void>;
+}
+
+/** Roles, which the tokens of one ServiceAccount can assume. The record of a role holds its {@link Trust}. */
+export interface RoleStore {
+  /** Without it, roles can only be deleted. */
+  readonly oidc: OidcSettings | undefined;
+  /** False if this version of the store has no roles. */
+  isSupported(): Promise<boolean>;
+  /** Checks that the store knows the issuer and the audience. */
+  requireTrusted(trust: Trust): Promise<void>;
+  /** See {@link UserStore.recordOf}. A record is never empty. */
+  recordOf(role: string, expected?: boolean): Promise<Tags | undefined>;
+  /** Creates a role without access. Returns false, and changes nothing, if it exists. */
+  create(role: string, record: Tags): Promise<boolean>;
+  /** Replaces the permissions of a role, also for its open sessions. */
+  setPermissions(role: string, permissions: readonly Permission[], record: Tags): Promise<Role>;
+  /** Deletes a role, which takes its permissions from open sessions. A missing role is no error. */
+  remove(role: string): Promise<void>;
+}
+
+/** A role that has permissions. */
+export interface Role {
+  readonly arn: string;
+  /** Changes whenever workloads need a new session. */
+  readonly id: string;
 }
 
 /** The access of one user to one bucket. */

@@ -1,9 +1,9 @@
 import { ListBucketsCommand } from "@aws-sdk/client-s3";
-import { isAtAmazon } from "../aws-partition";
+import { amazonStsUrl, isAtAmazon } from "../aws-partition";
 import type { StoreConfig, StoreCredentials } from "../config";
 import type { Ownership } from "../../common/calls/store-guard";
 import type { Log } from "../../common/log";
-import { Accounts } from "./accounts";
+import { Accounts, accountStore } from "./accounts";
 import { Buckets } from "./buckets";
 import { Emptyings } from "./emptyings";
 import { guardedBackend } from "./guarded-backend";
@@ -25,10 +25,12 @@ export interface Driver {
   readonly region: string;
   /** URL of the S3 API that clients use. */
   readonly endpoint: string;
+  /** URL at which clients exchange a token for credentials. */
+  readonly stsEndpoint: string;
   readonly buckets: Pick<Buckets, "create" | "delete" | "beginDelete" | "transfer">;
   readonly accounts: Pick<
     Accounts,
-    "grant" | "requireGrantable" | "revoke" | "requireOf" | "setAdditionalBuckets"
+    "grant" | "grantRole" | "requireGrantable" | "revoke" | "requireOf" | "setAdditionalBuckets"
   >;
   readonly settings: Pick<Settings, "capabilities" | "get" | "update">;
   /** Identifies the AWS account, because all accounts share one address. Undefined for other stores. */
@@ -58,6 +60,7 @@ export function createDriver(
   recent = new RecentWrites(),
 ): Driver {
   const { region } = config;
+  const isAmazon = config.s3Endpoint === undefined || isAtAmazon(config.s3Endpoint);
   const lock = new KeyedLock();
   const emptyings = new Emptyings(log);
   const others = new Map<string, Driver>();
@@ -79,6 +82,7 @@ export function createDriver(
       name,
       region,
       endpoint: config.clientEndpoint,
+      stsEndpoint: isAmazon ? amazonStsUrl(region) : config.clientEndpoint,
       buckets: {
         create: async (...args) => (await connect()).buckets.create(...args),
         delete: async (...args) => (await connect()).buckets.delete(...args),
@@ -87,6 +91,7 @@ export function createDriver(
       },
       accounts: {
         grant: async (...args) => (await connect()).accounts.grant(...args),
+        grantRole: async (...args) => (await connect()).accounts.grantRole(...args),
         requireGrantable: async (...args) => (await connect()).accounts.requireGrantable(...args),
         revoke: async (...args) => (await connect()).accounts.revoke(...args),
         requireOf: async (...args) => (await connect()).accounts.requireOf(...args),
@@ -100,7 +105,7 @@ export function createDriver(
       storeId: untilSuccess(() => awsAccountId(store, config)),
       holdsBucket: async (id) =>
         canBeBucket(id) ? ownership(await (await connect()).backend.buckets.recordOf(id)) : undefined,
-      holdsAccount: async (id) => ownership(await (await connect()).backend.users.recordOf(id)),
+      holdsAccount: async (id) => ownership(await accountStore((await connect()).backend, id).recordOf(id)),
       withKeys,
       stop: () => emptyings.stop(),
     };

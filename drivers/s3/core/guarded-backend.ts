@@ -1,5 +1,5 @@
 import { OwnerGuard } from "../../common/calls/owner-guard";
-import type { Backend, BucketStore, UserStore } from "./backend";
+import type { Backend, BucketStore, RoleStore, UserStore } from "./backend";
 import { TAG } from "./tags";
 
 /** Also requires the optional members, so that a new member does not compile until it is listed. */
@@ -12,7 +12,7 @@ type Every<T> = {
  * running call's {@link OwnerGuard} first. A member without a wrapper must only read, or create under a free name.
  */
 export function guardedBackend(backend: Backend): Backend {
-  const { buckets, users, intents, owners } = backend;
+  const { buckets, users, roles, intents, owners } = backend;
 
   const requireBucket = (name: string) =>
     OwnerGuard.current().require("bucket", name, async () => (await buckets.recordOf(name))?.[TAG.owner]);
@@ -58,9 +58,32 @@ export function guardedBackend(backend: Backend): Backend {
     removeUnused: (user) => requireAccount(user).then(() => users.removeUnused(user)),
   };
 
+  function guardedRoles(store: RoleStore): Every<RoleStore> {
+    const requireRole = (role: string) =>
+      OwnerGuard.current().require("account", role, async () => (await store.recordOf(role))?.[TAG.owner]);
+    return {
+      oidc: store.oidc,
+      isSupported: () => store.isSupported(),
+      requireTrusted: (trust) => store.requireTrusted(trust),
+      async recordOf(role, expected) {
+        const record = await store.recordOf(role, expected);
+        OwnerGuard.current().note("account", role, record?.[TAG.owner]);
+        return record;
+      },
+      create: (...args) => store.create(...args),
+      async setPermissions(role, permissions, record) {
+        await requireRole(role);
+        for (const { bucket } of permissions) await requireBucket(bucket);
+        return store.setPermissions(role, permissions, record);
+      },
+      remove: (role) => requireRole(role).then(() => store.remove(role)),
+    };
+  }
+
   const guarded: Every<Backend> = {
     buckets: guardedBuckets,
     users: guardedUsers,
+    roles: roles && guardedRoles(roles),
     owners: owners && {
       require: (...args) => owners.require(...args),
       grant: (user, bucket) => requireBucket(bucket).then(() => owners.grant(user, bucket)),

@@ -29,6 +29,10 @@ export const TAG = {
   bucket: "cosi-bucket",
   /** On users of accounts: the account's name. */
   account: "cosi-account",
+  /** On roles: the claims of the tokens that can assume it. */
+  subject: "cosi-subject",
+  issuer: "cosi-issuer",
+  audience: "cosi-audience",
 } as const;
 
 /** True if `tags` contains all expected keys and values. */

@@ -16,10 +16,24 @@ export function isDriversUserName(name: string): boolean {
  * name was left by an interrupted grant.
  */
 export function accountUserName(driver: string, account: string): string {
+  return hashedName(driver, account, "");
+}
+
+/** The deterministic name of an account's role. No user of the driver has such a name. */
+export function accountRoleName(driver: string, account: string): string {
+  return plainUserName(hashedName(driver, account, "-role"));
+}
+
+/** True for a role name that any instance of this driver could have generated. */
+export function isRoleName(name: string): boolean {
+  return /^cosi-.+-[0-9a-f]{20}-role$/.test(name);
+}
+
+function hashedName(driver: string, account: string, suffix: string): string {
   const hash = sha256(`${driver}\naccount\n${account}`).slice(0, ACCOUNT_HASH);
-  const room = MAX_USER_NAME - "cosi--".length - ACCOUNT_HASH;
+  const room = MAX_USER_NAME - "cosi--".length - ACCOUNT_HASH - suffix.length;
   // A lone surrogate cannot be encoded in a request.
-  return `cosi-${account.slice(0, room).toWellFormed()}-${hash}`;
+  return `cosi-${account.slice(0, room).toWellFormed()}-${hash}${suffix}`;
 }
 
 /** The IAM user that stands for the intent to create a bucket. */

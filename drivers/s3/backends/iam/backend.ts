@@ -6,6 +6,7 @@ import { userIntents } from "../user-intents";
 import { iamListing } from "./listing";
 import { IamOwners } from "./owners";
 import { BucketQuotas } from "./quota";
+import { IamRoles } from "./roles";
 import { IamUsers } from "./users";
 
 /** AWS, SeaweedFS and other stores that manage users through the IAM API. */
@@ -17,7 +18,8 @@ export function iamBackend({ driver, config, store, lock, recent }: BackendConte
     buckets: new TaggedBuckets(store, recent),
     intents: userIntents(users, driver),
     users,
-    listing: iamListing(store),
+    roles: new IamRoles(store, config, recent),
+    listing: iamListing(store, config.oidc !== undefined),
     owners: new IamOwners(users, lock, policyPartition(config)),
     unsupported: {
       maxObjects: "the S3 and IAM APIs have no object quota",

@@ -1,16 +1,36 @@
-import { paginateListUsers } from "@aws-sdk/client-iam";
-import type { Listing } from "../../core/listing";
+import { type IAMClient, paginateListRoles, paginateListUsers } from "@aws-sdk/client-iam";
+import type { ListedPage, Listing } from "../../core/listing";
 import type { Store } from "../../core/store";
+import { isUnsupported, kindOf, reasonOf } from "../../core/store-error";
+import { isRoleName } from "../../core/user-names";
 import { listS3Buckets } from "../listed-buckets";
+import { decodeRecord } from "../record-text";
 
-/** Lists buckets through S3 and users through IAM. */
-export function iamListing({ s3, iam }: Store): Listing {
+/** Lists buckets through S3, and users and the driver's roles through IAM. */
+export function iamListing({ s3, iam }: Store, grantsRoles: boolean): Listing {
   return {
     buckets: () => listS3Buckets(s3),
     async *users() {
       for await (const { Users = [] } of paginateListUsers({ client: iam, pageSize: 1000 }, {})) {
         yield { entries: Users.flatMap(({ UserName: name }) => (name === undefined ? [] : { name })) };
       }
+      yield* listRoles(iam, grantsRoles);
     },
   };
+}
+
+async function* listRoles(iam: IAMClient, grantsRoles: boolean): AsyncIterable<ListedPage> {
+  try {
+    for await (const { Roles = [] } of paginateListRoles({ client: iam, pageSize: 1000 }, {})) {
+      const entries = Roles.flatMap(({ RoleName: name = "", Description = "" }) =>
+        isRoleName(name) ? { name, record: decodeRecord(Description) } : [],
+      );
+      yield { entries };
+    }
+  } catch (error) {
+    // A driver that grants no roles needs neither the API nor the permission.
+    if (!grantsRoles || isUnsupported(error)) return;
+    if (kindOf(error) !== "permission-denied") throw error;
+    yield { entries: [], incomplete: reasonOf(error) };
+  }
 }

@@ -14,6 +14,7 @@ import { userIntents } from "../user-intents";
 import { encryptBody } from "./encryption";
 import { minioListing } from "./listing";
 import { minioPolicy } from "./policy";
+import { MinioRoles } from "./roles";
 
 type Call = (
   method: AdminRequest["method"],
@@ -23,7 +24,8 @@ type Call = (
 ) => Promise<unknown>;
 
 /** MinIO, through its admin API v3. */
-export function minioBackend({ driver, store }: BackendContext, api: AdminApi): Backend {
+export function minioBackend(context: BackendContext, api: AdminApi): Backend {
+  const { driver, store } = context;
   const call: Call = (method, name, query, body) =>
     api.call({ method, path: `/minio/admin/v3/${name}`, query, body });
   const users = new MinioUsers(call, store);
@@ -31,6 +33,7 @@ export function minioBackend({ driver, store }: BackendContext, api: AdminApi): 
     buckets: new MinioBuckets(store),
     intents: userIntents(users, driver),
     users,
+    roles: new MinioRoles(context, api),
     listing: minioListing(store, api),
     unsupported: {
       owner: "bucket owners are not supported on MinIO",

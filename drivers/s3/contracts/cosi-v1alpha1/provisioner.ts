@@ -1,12 +1,15 @@
 import {
+  AuthenticationType,
   type CredentialDetails,
   type DriverCreateBucketResponse,
   type ProvisionerServer,
   S3SignatureVersion,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { Driver } from "../../core/driver";
+import type { RoleGrant } from "../../core/accounts";
 import type { AccessKey } from "../../core/backend";
 import { checkContext, checkParameters, ownerIn } from "../../core/parameters";
+import { splitSubject } from "../../core/trust";
 import { quote } from "../../../common/text";
 import { checkAuthenticationType } from "../../../common/calls/authentication-type";
 import type { Calls } from "../../../common/calls/calls";
@@ -48,8 +51,17 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
       handle: async ({ bucketId, name, authenticationType, parameters }, owner) => {
         checkRequired("bucket_id", bucketId);
         checkRequired("name", name);
-        checkAuthenticationType(authenticationType);
         checkMapSize("parameters", parameters);
+        if (authenticationType === AuthenticationType.IAM) {
+          const { subject, parameters: others } = splitSubject(parameters);
+          checkParameters("parameters", others);
+          const grant = await driver.accounts.grantRole(bucketId, name, subject, others, owner);
+          return {
+            accountId: grant.accountId,
+            credentials: new Map([["s3", roleCredentials(driver, grant)]]),
+          };
+        }
+        checkAuthenticationType(authenticationType);
         checkParameters("parameters", parameters);
         const { accountId, key } = await driver.accounts.grant(bucketId, name, parameters, owner);
         return { accountId, credentials: new Map([["s3", s3Credentials(driver, key)]]) };
@@ -75,6 +87,14 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
 
 function s3Info({ region }: Driver): DriverCreateBucketResponse["bucketInfo"] {
   return { type: { $case: "s3", value: { region, signatureVersion: S3SignatureVersion.S3V4 } } };
+}
+
+function roleCredentials(
+  { endpoint, region, stsEndpoint }: Driver,
+  { role, audience }: RoleGrant,
+): CredentialDetails {
+  const secrets = { roleArn: role.arn, roleId: role.id, stsEndpoint, audience, endpoint, region };
+  return { secrets: new Map(Object.entries(secrets)) };
 }
 
 function s3Credentials({ endpoint, region }: Driver, key: AccessKey): CredentialDetails {

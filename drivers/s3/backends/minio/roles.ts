@@ -1,0 +1,186 @@
+import type { OidcSettings } from "../../../../provider/contracts/extension/roles";
+import { DriverError } from "../../../common/driver-error";
+import type { Permission, Role, RoleStore } from "../../core/backend";
+import { jsonObject } from "../../core/settings/json-object";
+import { unlessGone } from "../../core/store-error";
+import type { Tags } from "../../core/tags";
+import { type Trust, trustIn } from "../../core/trust";
+import { policyDocument, recordStatement } from "../access-policy";
+import { type AdminApi, list, member, members, stringMember } from "../admin-api";
+import type { BackendContext } from "../context";
+import { decodeRecord } from "../record-text";
+import { decryptBody } from "./encryption";
+import { minioPolicy } from "./policy";
+import {
+  type Policies,
+  type RoleStatement,
+  fits,
+  foreignStatements,
+  outdated,
+  restrictTo,
+  targetsOf,
+} from "./role-policies";
+
+const ADMIN = "/minio/admin/v3";
+
+/** How often the role policies are written while other processes keep changing them. */
+const MAX_ROUNDS = 10;
+
+/** The one role that MinIO derives from an OpenID provider. */
+interface Provider {
+  readonly roleArn: string;
+  readonly rolePolicies: readonly string[];
+}
+
+/**
+ * MinIO has one role per OpenID provider, so all accounts share the policies in its `role_policy`. It cannot update a
+ * policy conditionally. Each account therefore has a policy of its own, which holds its record and statements and is
+ * attached to nobody. The role policies are derived from these, and every writer compares them again after its write,
+ * so the last one repairs what concurrent writers have overwritten.
+ */
+export class MinioRoles implements RoleStore {
+  readonly oidc: OidcSettings | undefined;
+  /** MinIO changes its providers only in a restart, and each response takes a second to decrypt. */
+  #provider: Promise<Provider> | undefined;
+
+  constructor(
+    private readonly context: BackendContext,
+    private readonly api: AdminApi,
+  ) {
+    this.oidc = context.config.oidc;
+  }
+
+  isSupported(): Promise<boolean> {
+    return Promise.resolve(true);
+  }
+
+  async requireTrusted(trust: Trust): Promise<void> {
+    await this.#providerFor(trust);
+  }
+
+  async recordOf(role: string): Promise<Tags | undefined> {
+    const query = { name: role, v: "2" };
+    const policy = await unlessGone(
+      this.api.call({ method: "GET", path: `${ADMIN}/info-canned-policy`, query }),
+    );
+    return policy === undefined ? undefined : decodeRecord(JSON.stringify(policy));
+  }
+
+  async create(role: string, record: Tags): Promise<boolean> {
+    // MinIO overwrites an existing policy without an error.
+    if ((await this.recordOf(role)) !== undefined) return false;
+    await this.#put(role, policyDocument(recordStatement(record)));
+    return true;
+  }
+
+  async setPermissions(role: string, permissions: readonly Permission[], record: Tags): Promise<Role> {
+    const trust = trustIn(record);
+    const { roleArn, rolePolicies } = await this.#providerFor(trust);
+    const allowed = statementsOf(jsonObject(minioPolicy(permissions, [])));
+    const statements = (target: string) => [recordStatement(record), ...restrictTo(trust, allowed, target)];
+    await this.#exclusively(async () => {
+      const policies = await this.#policies();
+      requireUnused(policies, rolePolicies);
+      // Moving to another policy would interrupt the access.
+      const current = targetsOf(policies.get(role)).filter((name) => rolePolicies.includes(name));
+      const target = [...new Set([...current, ...rolePolicies])].find((name) =>
+        fits(new Map(policies).set(role, statements(name)), name),
+      );
+      if (target === undefined) {
+        throw new DriverError(
+          "failed-precondition",
+          `MinIO's role policies are full (${rolePolicies.join(", ")}); add a name to its role_policy, then ` +
+            "restart MinIO and the driver",
+        );
+      }
+      await this.#put(role, policyDocument(...statements(target)));
+      await this.#publish();
+    });
+    return { arn: roleArn, id: role };
+  }
+
+  /** The account's policy holds the record, so it is deleted last. Its statements may outlive a manual deletion. */
+  async remove(role: string): Promise<void> {
+    const record = await this.recordOf(role);
+    await this.#exclusively(async () => {
+      if (record !== undefined) await this.#put(role, policyDocument(recordStatement(record)));
+      await this.#publish();
+    });
+    if (record === undefined) return;
+    const query = { name: role };
+    await unlessGone(this.api.call({ method: "DELETE", path: `${ADMIN}/remove-canned-policy`, query }));
+  }
+
+  async #publish(): Promise<void> {
+    for (let round = 0; round < MAX_ROUNDS; round++) {
+      const changes = outdated(await this.#policies());
+      if (changes.length === 0) return;
+      for (const [name, document] of changes) await this.#put(name, document);
+    }
+    throw new DriverError("aborted", "MinIO's role policies keep changing; try again");
+  }
+
+  #exclusively(task: () => Promise<void>): Promise<void> {
+    return this.context.lock.run("role policies", task);
+  }
+
+  async #policies(): Promise<Policies> {
+    const listed = await this.api.call({ method: "GET", path: `${ADMIN}/list-canned-policies` });
+    return new Map(members(listed).map(([name, policy]) => [name, statementsOf(policy)]));
+  }
+
+  async #put(name: string, body: string): Promise<void> {
+    await this.api.call({ method: "PUT", path: `${ADMIN}/add-canned-policy`, query: { name }, body });
+  }
+
+  /** Accounts of an earlier issuer or audience are granted again before anything else changes them. */
+  async #providerFor({ issuer, audience }: Trust): Promise<Provider> {
+    if (issuer !== this.oidc?.issuer || audience !== this.oidc.audience) {
+      throw new DriverError(
+        "failed-precondition",
+        `the account was granted for ${issuer} and the audience "${audience}", which the driver no longer uses; replace the access`,
+      );
+    }
+    return (this.#provider ??= this.#findProvider(this.oidc).catch((error: unknown) => {
+      this.#provider = undefined;
+      throw error;
+    }));
+  }
+
+  async #findProvider({ issuer, audience }: OidcSettings): Promise<Provider> {
+    const { secretAccessKey } = await this.context.store.s3.config.credentials();
+    const get = (name: string) =>
+      this.api.call({ method: "GET", path: `${ADMIN}/idp-config/${name}` }, (body) =>
+        decryptBody(secretAccessKey, body),
+      );
+    const configUrl = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
+    for (const provider of list((await get("openid")) ?? [])) {
+      const roleArn = member(provider, "roleARN");
+      if (typeof roleArn !== "string" || roleArn === "") continue;
+      const info = list(member(await get(`openid/${stringMember(provider, "name")}`), "info"));
+      const settings = new Map(info.map((entry) => [member(entry, "key"), stringMember(entry, "value")]));
+      if (settings.get("config_url") !== configUrl || settings.get("client_id") !== audience) continue;
+      const names = (settings.get("role_policy") ?? "").split(",").map((name) => name.trim());
+      return { roleArn, rolePolicies: names.filter((name) => name !== "") };
+    }
+    throw new DriverError(
+      "failed-precondition",
+      `MinIO has no active OpenID provider with config_url=${configUrl}, client_id=${audience} and a role_policy; ` +
+        "configure one, or correct S3_DRIVER_OIDC_ISSUER and S3_DRIVER_OIDC_AUDIENCE",
+    );
+  }
+}
+
+function statementsOf(policy: unknown): readonly RoleStatement[] {
+  return list(member(policy, "Statement") ?? []) as readonly RoleStatement[];
+}
+
+/** Another statement in a role policy would apply to every ServiceAccount, and the policy may have other users. */
+function requireUnused(policies: Policies, rolePolicies: readonly string[]): void {
+  const foreign = rolePolicies.find((name) => foreignStatements(policies, name).length > 0);
+  if (foreign === undefined) return;
+  throw new DriverError(
+    "failed-precondition",
+    `MinIO's role policy "${foreign}" has statements that the driver did not write; remove them, or set role_policy to unused names`,
+  );
+}
