@@ -126,7 +126,7 @@ export class KeyVerifier {
       this.warn(
         "BucketMissing",
         `Bucket ${this.access.bucketId} was not found (${result.detail}). It will not be recreated. ` +
-          "Restore it in the store, or remove it from the program and add it again to get an empty bucket.",
+          "Restore it in the store. If this stack created it, pulumi up --replace <URN of the bucket> creates an empty one.",
       );
     } else if (!this.isExpected(result)) {
       this.warn("KeyUnverified", `Could not verify the key (${result.detail}).`);

@@ -389,7 +389,7 @@ function irreversibleLock({ name }: BucketOutputs): CosiError {
 function missingBucket({ bucketId, name, driver, existingBucketId }: BucketOutputs): CosiError {
   const alternative =
     existingBucketId === undefined
-      ? "To start with an empty bucket, remove it from the program, run pulumi up, and add it again."
+      ? "To start with an empty bucket, run pulumi up --replace <URN of the bucket>."
       : "Otherwise, correct its id or remove it from the program.";
   return new CosiError(
     "BucketMissing",

@@ -87,7 +87,7 @@ interface BucketCodes {
   UnconfirmedCreate: never;
   /** The deployment was created, but failed or did not become ready in time. Check the driver or raise `readyTimeoutSeconds`, then run `pulumi up`. */
   DeploymentNotReady: never;
-  /** The store no longer has the bucket. Restore it and run `pulumi up`. For a new, empty bucket, remove the resource from the program, run `pulumi up`, and add it again. */
+  /** The store no longer has the bucket. Restore it, or [replace it with an empty one](recovery.md#a-bucket-was-deleted-in-the-store). */
   BucketMissing: never;
   /** The store rejected the value of a setting. The bucket exists. Change or remove the setting and run `pulumi up`. */
   SettingRejected: never;

@@ -58,7 +58,7 @@ describe("bucket settings with the Pulumi CLI", function () {
     for (const server of servers) await server.stop();
   });
 
-  it("completes a killed update, reverts drift and reports a missing bucket", async function () {
+  it("completes a killed update, reverts drift and replaces a missing bucket on request", async function () {
     let fateOf: FaultProxy["fateOf"] = () => "pass";
     const store = await startStoreOrSkip(this, "seaweedfs");
     servers.unshift(store);
@@ -102,8 +102,15 @@ describe("bucket settings with the Pulumi CLI", function () {
     await s3.deleteBucket({ Bucket: "core" });
     assertCode(await stack.succeed(["refresh", "--yes", "--skip-preview"]), "BucketMissing", "core");
     const failed = await stack.fail([...up, "--continue-on-error"]);
-    assertCode(failed, "BucketMissing", "core");
+    assertCode(failed, "BucketMissing", "core", "pulumi up --replace");
     assert.deepEqual(await Promise.all((await names()).map(expiryOf)), [30, 30, 30]);
+
+    await stack.succeed([
+      ...up,
+      "--replace",
+      "urn:pulumi:test::program::pulumi-nodejs:dynamic/cosi:Bucket::core",
+    ]);
+    assert.equal(await expiryOf("core"), 30);
   });
 
   it("reports what an adoption overwrites, and what stays after the id is corrected [DATA-013]", async function () {
