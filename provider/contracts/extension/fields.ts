@@ -34,7 +34,7 @@ export const firstCapabilities = [
 ] as const;
 
 /** The features of the extension service that depend on the driver and its store. */
-export const capabilities = [...firstCapabilities, ...rightsParameters] as const;
+export const capabilities = [...firstCapabilities, ...rightsParameters, "roles"] as const;
 
 export type Capability = (typeof capabilities)[number];
 

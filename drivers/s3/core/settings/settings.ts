@@ -22,13 +22,15 @@ export class Settings {
     private readonly driver: string,
   ) {}
 
-  /** Without `probe`, sends no request and includes the features that depend on the store's configuration. */
+  /** Without `probe`, includes the features that depend on the store's configuration, and asks it only about roles. */
   async capabilities({ probe = true } = {}): Promise<Capability[]> {
     const unsupported = {
       ...this.backend.unsupported,
       ...(probe && (await this.backend.probeUnsupported?.())),
     };
-    return capabilities.filter((name) => unsupported[name] === undefined);
+    const { roles } = this.backend;
+    const hasRoles = roles?.oidc !== undefined && (await roles.isSupported());
+    return capabilities.filter((name) => (name === "roles" ? hasRoles : unsupported[name] === undefined));
   }
 
   get(id: string, fields: readonly SettingField[]): Promise<BucketSettings> {
