@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 
+import { storesOfTests } from "../setup/required-tools";
 import type { Report } from "../toolchain/tool-source";
 import { withFreePorts } from "./free-ports";
 import { givenStore } from "./given-store";
@@ -11,16 +12,26 @@ import { garage } from "./stores/garage";
 import { minio } from "./stores/minio";
 import { seaweedfs, seaweedfs418 } from "./stores/seaweedfs";
 
-const RECIPES = { seaweedfs, "seaweedfs-4.18": seaweedfs418, minio, garage, ceph };
+const RECIPES = {
+  seaweedfs,
+  "seaweedfs-4.18": seaweedfs418,
+  minio,
+  garage,
+  ceph: ceph("ceph"),
+  "ceph-18": ceph("ceph-18"),
+  "ceph-20": ceph("ceph-20"),
+};
 
 export type StoreName = keyof typeof RECIPES;
 
-export const STORE_NAMES = Object.keys(RECIPES) as readonly StoreName[];
+/** The stores that the store suite and the benchmark run on. */
+export const STORE_NAMES = storesOfTests("test", process.env);
 
 /** Validates the value of a `--store` option. */
 export function parseStoreName(value: string): StoreName {
-  const name = STORE_NAMES.find((known) => known === value);
-  if (name === undefined) throw new Error(`Unknown store "${value}". Use one of: ${STORE_NAMES.join(", ")}.`);
+  const names = Object.keys(RECIPES) as readonly StoreName[];
+  const name = names.find((known) => known === value);
+  if (name === undefined) throw new Error(`Unknown store "${value}". Use one of: ${names.join(", ")}.`);
   return name;
 }
 

@@ -1,5 +1,5 @@
 import { provideConsumers } from "../consumers/provide-consumers";
-import { provideCeph } from "../local/stores/ceph-programs";
+import { isCephRelease, provideCeph } from "../local/stores/ceph-programs";
 import type { Tool } from "../toolchain/tool";
 import type { Report } from "../toolchain/tool-source";
 import { provideTool, ToolUnavailableError } from "../toolchain/toolchain";
@@ -61,8 +61,8 @@ function buildMinutes(name: Requirement): number | undefined {
 /** @returns The name, version and source, for the progress line. */
 async function provide(name: Requirement, report: Report, build: boolean): Promise<string> {
   if (name === "package-managers") return provideConsumers().then(() => "pnpm, Yarn and Node.js 24");
-  const { version, source } = await (name === "ceph"
-    ? provideCeph(report)
+  const { version, source } = await (isCephRelease(name)
+    ? provideCeph(name, report)
     : provideTool(name, { report, build }));
   return `${name} ${version} (${source})`;
 }

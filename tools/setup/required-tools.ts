@@ -1,9 +1,10 @@
 import type { Tier } from "../../test/tiers";
 import type { StoreName } from "../local/store";
+import type { CephRelease } from "../local/stores/ceph-programs";
 import type { ToolName } from "../toolchain/toolchain";
 
 /** A program of the toolchain, or a set of programs that has its own installer. */
-export type Requirement = ToolName | "ceph" | "package-managers";
+export type Requirement = ToolName | CephRelease | "package-managers";
 
 type Environment = Readonly<NodeJS.ProcessEnv>;
 
@@ -13,7 +14,26 @@ export const storeTools = {
   minio: "minio",
   garage: "garage",
   ceph: "ceph",
+  "ceph-18": "ceph-18",
+  "ceph-20": "ceph-20",
 } as const satisfies Record<StoreName, Requirement>;
+
+/** Selects the stores of the store suite, separated by commas. */
+export const storesVariable = "PULUMI_COSI_TEST_STORES";
+
+const DEFAULT_STORES: readonly StoreName[] = ["seaweedfs", "seaweedfs-4.18", "minio", "garage", "ceph"];
+
+/** The stores that the store suite runs on. */
+export function storesOfTests(tier: Tier, environment: Environment): readonly StoreName[] {
+  const selected = environment[storesVariable] ?? "";
+  if (selected === "") return tier === "test:full" ? [...DEFAULT_STORES, "ceph-20"] : DEFAULT_STORES;
+  const known = Object.keys(storeTools) as StoreName[];
+  return selected.split(",").map((value) => {
+    const name = known.find((other) => other === value.trim());
+    if (name !== undefined) return name;
+    throw new Error(`Unknown store "${value}" in ${storesVariable}. Use any of: ${known.join(", ")}.`);
+  });
+}
 
 /** Some platforms cannot provide these. Outside CI, the tests that use them are then skipped. */
 export const optionalTools: readonly Requirement[] = [
@@ -21,14 +41,17 @@ export const optionalTools: readonly Requirement[] = [
   "minio",
   "garage",
   "ceph",
+  "ceph-18",
+  "ceph-20",
   "socat",
   "rclone",
 ];
 
 /** The tools that a test tier uses. Some tests start their own servers even if the user supplies a cluster or store. */
-export function toolsOfTests(tier: Tier): readonly Requirement[] {
+export function toolsOfTests(tier: Tier, environment: Environment = {}): readonly Requirement[] {
   if (tier === "test:unit") return [];
-  const always: Requirement[] = [...toolsOfDemo({}), ...Object.values(storeTools), "socat"];
+  const stores = new Set([...DEFAULT_STORES, ...storesOfTests(tier, environment)]);
+  const always: Requirement[] = [...toolsOfDemo({}), ...[...stores].map((name) => storeTools[name]), "socat"];
   if (tier === "test") return always;
   return [
     ...always,

@@ -9,7 +9,7 @@ import { runMocha } from "./mocha-run";
 import { sumOf, type Outcome } from "./outcome";
 import { step } from "./progress.mjs";
 import { provideTools } from "./provide-tools";
-import { optionalTools, toolsOfTests } from "./required-tools";
+import { optionalTools, storesOfTests, storesVariable, toolsOfTests } from "./required-tools";
 import { lastLines, runChild } from "./run-child.mjs";
 
 interface Check {
@@ -52,9 +52,13 @@ export function lastLinesOf({ passed, failed, failures }: Outcome): string {
 
 /** Installs the tools of the tiers, and restricts the tests to them. */
 async function provideForTests(tiers: readonly Tier[]): Promise<void> {
-  const names = [...new Set(tiers.flatMap((tier) => toolsOfTests(tier)))];
+  const names = [...new Set(tiers.flatMap((tier) => toolsOfTests(tier, process.env)))];
   await provideTools(names, process.env["CI"] === "true" ? [] : optionalTools);
   process.env[providedToolsVariable] = names.join(",");
+  process.env[storesVariable] = storesOfTests(
+    tiers.includes("test:full") ? "test:full" : "test",
+    process.env,
+  ).join(",");
 }
 
 async function runNamed(root: string, files: readonly string[]): Promise<Outcome> {

@@ -4,7 +4,7 @@ import { provideConsumers } from "../../../tools/consumers/provide-consumers";
 import { provideCeph } from "../../../tools/local/stores/ceph-programs";
 import { chooseDemoStore } from "../../../tools/setup/demo-store";
 import { buildNotice } from "../../../tools/setup/provide-tools";
-import { optionalTools, toolsOfDemo, toolsOfTests } from "../../../tools/setup/required-tools";
+import { optionalTools, storesOfTests, toolsOfDemo, toolsOfTests } from "../../../tools/setup/required-tools";
 import { mayInstall, providedToolsVariable } from "../../../tools/toolchain/inside-tests";
 import { provideTool, ToolUnavailableError } from "../../../tools/toolchain/toolchain";
 import { tools } from "../../../tools/toolchain/tools";
@@ -13,7 +13,7 @@ describe("the tools installed before the tests", () => {
   it("include every tool and store for test:full", () => {
     assert.deepEqual(
       toolsOfTests("test:full").toSorted(),
-      [...Object.keys(tools), "ceph", "package-managers"].sort(),
+      [...Object.keys(tools), "ceph", "ceph-20", "package-managers"].sort(),
     );
   });
 
@@ -26,6 +26,17 @@ describe("the tools installed before the tests", () => {
       withoutRelease.filter((name) => toolsOfTests("test").includes(name) && !optionalTools.includes(name)),
       [],
     );
+  });
+
+  it("include Ceph 20 only for test:full, and Ceph 18 only if it is selected", () => {
+    const cephs = (names: readonly string[]) => names.filter((name) => name.startsWith("ceph"));
+    assert.deepEqual(cephs(toolsOfTests("test")), ["ceph"]);
+    assert.deepEqual(cephs(storesOfTests("test", {})), ["ceph"]);
+    assert.deepEqual(cephs(storesOfTests("test:full", {})), ["ceph", "ceph-20"]);
+    const selected = { PULUMI_COSI_TEST_STORES: "ceph-18" };
+    assert.deepEqual(storesOfTests("test:full", selected), ["ceph-18"]);
+    assert.deepEqual(cephs(toolsOfTests("test", selected)), ["ceph", "ceph-18"]);
+    assert.throws(() => storesOfTests("test", { PULUMI_COSI_TEST_STORES: "ceph-19" }), /"ceph-19".*ceph-20/);
   });
 
   it("announce the total time of the builds", () => {

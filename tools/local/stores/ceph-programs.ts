@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process";
-import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { machine } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 
-import { lastLines, runChild } from "../../setup/run-child.mjs";
+import { unpackPackages, type Suite } from "../../toolchain/apt-packages";
 import { addEntry } from "../../toolchain/cache-entry";
 import { cacheFolder } from "../../toolchain/cache-folder";
 import { mayInstall } from "../../toolchain/inside-tests";
@@ -13,6 +13,19 @@ import type { Report } from "../../toolchain/tool-source";
 
 const PACKAGES = ["ceph-mon", "ceph-osd", "radosgw"];
 const PROGRAMS = ["radosgw", "radosgw-admin", "ceph-mon", "ceph-osd", "ceph"];
+
+/** The Debian suite of each release. `ceph` is whichever release the system has or offers. */
+const SUITES = {
+  ceph: undefined,
+  "ceph-18": { name: "trixie", major: 18 },
+  "ceph-20": { name: "sid", major: 20 },
+} satisfies Record<string, Suite | undefined>;
+
+export type CephRelease = keyof typeof SUITES;
+
+export function isCephRelease(name: string): name is CephRelease {
+  return Object.hasOwn(SUITES, name);
+}
 
 /** A working installation of Ceph. */
 export interface CephPrograms {
@@ -30,19 +43,25 @@ export interface CephPrograms {
  *
  * @throws ToolUnavailableError when none of these works.
  */
-export async function provideCeph(report: Report = () => undefined): Promise<CephPrograms> {
-  const mayDownload = mayInstall("ceph");
-  const entry = join(cacheFolder(), "tools", "ceph", machine());
+export async function provideCeph(
+  release: CephRelease = "ceph",
+  report: Report = () => undefined,
+): Promise<CephPrograms> {
+  const mayDownload = mayInstall(release);
+  const suite = SUITES[release];
+  const title = suite === undefined ? "Ceph" : `Ceph ${suite.major}`;
+  const entry = join(cacheFolder(), "tools", release, machine());
   const installed = { env: { PATH: process.env["PATH"] }, settings: {} };
-  const unpacked = unpackedIn(entry);
+  const unpacked = unpackedIn(entry, suite);
   for (const [source, programs] of [
     ["yours", installed],
     ["cache", unpacked],
   ] as const) {
     const version = await versionOf(programs.env).catch(() => undefined);
-    if (version !== undefined) return { ...programs, source, version };
+    if (version?.startsWith(suite === undefined ? "" : `${suite.major}.`))
+      return { ...programs, source, version };
   }
-  if (!mayDownload) throw new ToolUnavailableError("Ceph is neither on PATH nor in the cache.");
+  if (!mayDownload) throw new ToolUnavailableError(`${title} is neither on PATH nor in the cache.`);
   try {
     await addEntry(entry, {
       find: () =>
@@ -52,33 +71,40 @@ export async function provideCeph(report: Report = () => undefined): Promise<Cep
         ),
       make: async (folder) => {
         report(`downloading ${PACKAGES.join(", ")} with apt-get into ${entry}`);
-        await unpackPackages(folder);
-        await versionOf(unpackedIn(folder).env);
+        // The last two are named so that the plugins are unpacked even if the system has a Ceph client.
+        await unpackPackages(folder, [...PACKAGES, "ceph-base", "ceph-common"], suite);
+        if (suite !== undefined) await writeLaunchers(folder);
+        await versionOf(unpackedIn(folder, suite).env);
       },
       onWait: (pid) => {
-        report(`waiting for another run (pid ${pid}) that provides Ceph`);
+        report(`waiting for another run (pid ${pid}) that provides ${title}`);
       },
     });
     return { ...unpacked, source: "apt", version: await versionOf(unpacked.env) };
   } catch (error) {
     throw new ToolUnavailableError(
-      "Ceph is neither on PATH nor in the cache, and its packages could not be unpacked: " +
-        `${error instanceof Error ? error.message : String(error)}\nInstall ${PACKAGES.join(", ")}, or use Debian.`,
+      `${title} is neither on PATH nor in the cache, and its packages could not be unpacked: ` +
+        `${error instanceof Error ? error.message : String(error)}\n` +
+        (suite === undefined
+          ? `Install ${PACKAGES.join(", ")}, or use Debian.`
+          : `Install ${title}, or use Debian and name a suite that has it in tools/local/stores/ceph-programs.ts.`),
       { cause: error },
     );
   }
 }
 
-function unpackedIn(root: string): Pick<CephPrograms, "env" | "settings"> {
-  const triplet = `${machine()}-linux-gnu`;
-  const lib = join(root, "usr", "lib", triplet);
+const TRIPLET = `${machine()}-linux-gnu`;
+
+function unpackedIn(root: string, suite: Suite | undefined): Pick<CephPrograms, "env" | "settings"> {
+  const lib = join(root, "usr", "lib", TRIPLET);
+  const path = (first: string) => [first, "/usr/bin", "/bin"].join(delimiter);
+  const libraries = [lib, join(lib, "ceph"), join(root, "usr", "lib"), join(root, "lib", TRIPLET)];
   return {
     env: {
-      PATH: [join(root, "usr", "bin"), "/usr/bin", "/bin"].join(delimiter),
-      LD_LIBRARY_PATH: [lib, join(lib, "ceph"), join(root, "usr", "lib"), join(root, "lib", triplet)].join(
-        delimiter,
-      ),
       PYTHONPATH: join(root, "usr", "lib", "python3", "dist-packages"),
+      ...(suite === undefined
+        ? { PATH: path(join(root, "usr", "bin")), LD_LIBRARY_PATH: libraries.join(delimiter) }
+        : { PATH: path(join(root, "launchers")), PYTHONHOME: join(root, "usr") }),
     },
     settings: {
       "plugin dir": join(lib, "ceph"),
@@ -96,45 +122,22 @@ async function versionOf(env: Readonly<NodeJS.ProcessEnv>): Promise<string> {
   return /\d+\.\d+\.\d+/.exec(gateway?.stdout ?? "")?.[0] ?? "unknown";
 }
 
-/** Unpacks Ceph and the dependencies that the system lacks. apt verifies their signatures. */
-async function unpackPackages(root: string): Promise<void> {
-  const work = join(root, "apt");
-  const [lists, archives] = [join(work, "lists"), join(work, "archives")];
-  for (const folder of [lists, archives]) await mkdir(join(folder, "partial"), { recursive: true });
-  const config = join(work, "apt.conf");
-  // These hooks refresh or clean system-wide caches.
-  await writeFile(config, "#clear APT::Update;\n#clear Acquire::IndexTargets::deb::DEP-11;\n");
-  const options = [
-    `--config-file=${config}`,
-    `--option=Dir::State::Lists=${lists}`,
-    `--option=Dir::Cache=${work}`,
-    `--option=Dir::Cache::Archives=${archives}`,
-    "--option=Acquire::Languages=none",
-    "--option=Acquire::Retries=3",
-    // The dpkg database is only read, and its lock requires root.
-    "--option=Debug::NoLocking=true",
-  ];
-  const log = join(work, "log");
-  const run = async (command: string, ...args: string[]) => {
-    const { code } = await runChild(command, args, { log });
-    if (code !== 0) throw new Error(`${command} failed:\n${await lastLines(log)}`);
-  };
-  await run("apt-get", ...options, "update");
-  await run(
-    "apt-get",
-    ...options,
-    "install",
-    "--download-only",
-    "--reinstall",
-    "--no-install-recommends",
-    "--yes",
-    ...PACKAGES,
-    // Named so that the plugins are unpacked even if the system has a Ceph client.
-    "ceph-base",
-    "ceph-common",
-  );
-  for (const file of await readdir(archives)) {
-    if (file.endsWith(".deb")) await run("dpkg-deb", "--extract", join(archives, file), root);
+/** Programs of another suite need its C library, so a script starts each through that suite's dynamic loader. */
+async function writeLaunchers(root: string): Promise<void> {
+  const lib = `usr/lib/${TRIPLET}`;
+  const loader = (await readdir(join(root, lib))).find((file) => file.startsWith("ld-linux"));
+  if (loader === undefined) throw new Error(`The packages have no dynamic loader in ${lib}.`);
+  const libraries = [lib, `${lib}/ceph`, `${lib}/libproxy`, "usr/lib"]
+    .map((folder) => `$root/${folder}`)
+    .join(":");
+  await mkdir(join(root, "launchers"));
+  for (const name of [...PROGRAMS, "monmaptool"]) {
+    const command = (name === "ceph" ? ["python3", name] : [name]).map((file) => `"$root/usr/bin/${file}"`);
+    await writeFile(
+      join(root, "launchers", name),
+      `#!/bin/sh\nroot="\${0%/*}/.."\n` +
+        `exec "$root/${lib}/${loader}" --library-path "${libraries}" ${command.join(" ")} "$@"\n`,
+      { mode: 0o755 },
+    );
   }
-  await rm(work, { recursive: true });
 }

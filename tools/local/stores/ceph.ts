@@ -1,21 +1,24 @@
 import { execFile } from "node:child_process";
-import { randomUUID } from "node:crypto";
+import { randomBytes, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdir, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-import { provideCeph } from "./ceph-programs";
+import { provideCeph, type CephRelease } from "./ceph-programs";
 import type { StoreRecipe } from "./recipe";
 
+/** The ID of the only key for `aws:kms` encryption. */
+export const CEPH_KMS_KEY = "test-key";
+
 /** One monitor, one in-memory OSD and the gateway. It needs neither a block device nor a manager daemon. */
-export const ceph: StoreRecipe = {
+export const ceph = (release: CephRelease): StoreRecipe => ({
   product: "Ceph RGW",
   backend: "ceph",
   ports: 2,
   async start({ folder, ports: [s3Port = 0, monitorPort = 0], access, start, report }) {
-    const programs = await provideCeph(report);
+    const programs = await provideCeph(release, report);
     const [fsid, osd] = [randomUUID(), randomUUID()];
     const monitor = `[v2:127.0.0.1:${monitorPort}]`;
     const settings = {
@@ -46,6 +49,10 @@ export const ceph: StoreRecipe = {
       "rgw data": folder,
       "rgw frontends": `beast endpoint=127.0.0.1:${s3Port} tcp_nodelay=1`,
       "rgw thread pool size": 32,
+      // The test backend for SSE-KMS reads its keys from this file.
+      "rgw crypt require ssl": false,
+      "rgw crypt s3 kms backend": "testing",
+      "rgw crypt s3 kms encryption keys": `${CEPH_KMS_KEY}=${randomBytes(32).toString("base64")}`,
     };
     const env = { ...programs.env, HOME: folder, CEPH_CONF: join(folder, "ceph.conf") };
     const lines = Object.entries(settings).map(([key, value]) => `${key} = ${String(value)}\n`);
@@ -78,7 +85,7 @@ export const ceph: StoreRecipe = {
     );
     return { version: programs.version };
   },
-};
+});
 
 async function acceptsConnections(port: number): Promise<boolean> {
   const socket = connect(port, "127.0.0.1");
