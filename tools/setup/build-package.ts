@@ -16,6 +16,7 @@ const SOURCES = [
   "drivers",
   "cli",
   "policy",
+  "testing",
   "tsconfig.json",
   "tsconfig.build.json",
   "package.json",
