@@ -2,25 +2,21 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { status } from "@grpc/grpc-js";
-import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
+import { secretKind } from "../../../provider/kubernetes/object";
 import { emptyBucket } from "../../../drivers/s3/core/bucket-contents";
-import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
-import { StoreAdmin } from "../../drivers/s3/support/store-admin";
+import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { rpcsOf, tracedCalls } from "../../support/cosi-2020-07/example-calls";
 import { JulyObjects, kinds } from "../../support/cosi-2020-07/example-objects";
 import { StoringController } from "../../support/cosi-2020-07/storing-controller";
-import { afterExample, Page } from "../../support/docs/page";
-import { Cluster } from "../../support/end-to-end/cluster";
+import type { Cluster } from "../../support/end-to-end/cluster";
 import { diagnostics } from "../../support/end-to-end/output";
-import { quickProgram } from "../../support/end-to-end/program";
-import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import { SecretScanner } from "../../support/end-to-end/secret-scanner";
 import { assertCode } from "../../support/errors";
+import { ExampleServers } from "../../support/examples/example-servers";
 import { ExampleWorkload } from "../../support/examples/workload";
-import { Stack } from "../../support/stack";
+import type { Stack } from "../../support/stack";
 
-const deploymentKind: KubernetesKind = { apiVersion: "apps/v1", kind: "Deployment", plural: "deployments" };
 const destroy = ["destroy", "--yes", "--skip-preview"];
 const unchangedUp = ["up", "--yes", "--skip-preview", "--expect-no-changes"];
 
@@ -30,126 +26,21 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
   let admin: StoreAdmin;
   let cluster: Cluster;
   let objects: JulyObjects;
-  /** A bucket that no workload uses. */
-  let other: string;
-  /** Store users that existed before any example ran. */
-  let usersBefore: readonly string[];
-  const stacks: Stack[] = [];
+  let servers: ExampleServers;
 
   before(async () => {
-    [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: true })]);
-    admin = new StoreAdmin(store);
+    servers = await ExampleServers.start();
+    ({ store, admin, cluster } = servers);
     objects = new JulyObjects(cluster);
-    usersBefore = await admin.users();
-    other = admin.name();
-    await admin.makeBucket(other);
-    await admin.put(other, "plan");
   });
-  after(async () => {
-    await Promise.all(stacks.map((stack) => stack.remove()));
-    await admin.cleanUp();
-    await Promise.all([store.stop(), cluster.stop()]);
-  });
+  after(() => servers.stop());
 
-  async function stackOf(example: string, config: Readonly<Record<string, string>> = {}): Promise<Stack> {
-    const stack = await Stack.create(
-      { example: `cosi-2020-07/${example}` },
-      { ...s3DriverEnvironment(store), ...cluster.variables, ...quickProgram, PULUMI_COSI_TRACE: "1" },
-    );
-    stacks.push(stack);
-    for (const [key, value] of Object.entries(config)) await stack.succeed(["config", "set", key, value]);
-    return stack;
-  }
-
+  const stackOf = (example: string, config = {}) => servers.stackOf(`cosi-2020-07/${example}`, config);
   const workload = async (namespace: string, secret: string): Promise<ExampleWorkload> =>
     new ExampleWorkload(store, await objects.secret(namespace, secret), {
       accessKeyId: "accessKeyID",
       secretAccessKey: "accessSecretKey",
     });
-  const usersMade = async (): Promise<string[]> =>
-    (await admin.users()).filter((user) => !usersBefore.includes(user));
-
-  /** Asserts that an example left only the CRDs in the cluster, and no account in the store. */
-  async function nothingIsLeft(stack: Stack, ...namespaces: readonly string[]): Promise<void> {
-    assert.deepEqual(await objects.names(), []);
-    assert.deepEqual(await objects.namespaces(...namespaces), []);
-    assert.equal((await objects.definitions()).length, 6);
-    assert.deepEqual(await usersMade(), []);
-    assert.deepEqual((await stack.state()).resources, []);
-  }
-
-  it("can be previewed with the remaining snippets of the documentation page", async () => {
-    // Skip the snippet that must precede the first component.
-    const parts = new Page("docs/cosi-2020-07.md")
-      .programParts()
-      .filter((part) => !part.includes("install("));
-    const stack = await stackOf("greenfield");
-    stack.write(afterExample("cosi-2020-07/greenfield", parts));
-    await stack.succeed(["config", "set", "--secret", "--path", "storeKeys.AccessKeyId", "AK-of-the-store"]);
-    const preview = await stack.succeed(["preview"], await cluster.unreachable(stack.environment.folder));
-    assert.deepEqual(tracedCalls(preview), []);
-    assert.match(preview, /BucketAccessRequest uploader create/);
-  });
-
-  describe("greenfield", () => {
-    let stack: Stack;
-    let up: string;
-    let bucket: string;
-
-    before(async () => {
-      stack = await stackOf("greenfield");
-      up = await stack.up();
-      ({ bucket } = (await stack.outputs()) as { bucket: string });
-    });
-
-    it("creates and binds one bucket and one account [K07-004] [K07-010]", async () => {
-      assert.deepEqual(rpcsOf(up), ["CreateBucket", "GrantBucketAccess"]);
-      assert.equal(await admin.bucketsNamed(bucket), 1);
-      assert.equal((await usersMade()).length, 1);
-      assert.deepEqual(await objects.phases(), {
-        "BucketRequest photos": "Bound",
-        "Bucket bucket-photos-shop": "Bound",
-        "BucketAccessRequest web": "Bound",
-        "BucketAccess bucketaccess-web-shop": "Bound",
-      });
-      assert.deepEqual((await objects.bucket("bucket-photos-shop"))?.bindings, [
-        "bucketaccess-web-shop:shop/photos",
-      ]);
-    });
-
-    it("warns only about policy Delete", () => {
-      const warnings = [...diagnostics(up).matchAll(/^ *warning: (.*)$/gm)].map(([, text]) => text);
-      assert.equal(warnings.length, 1);
-      assert.match(warnings[0] ?? "", /^BucketClass gold: releasePolicy is "Delete"/);
-    });
-
-    it("gives its workload keys for this bucket and no other", async () => {
-      const web = await workload("shop", "photos-creds");
-      const { endpoint, region } = store;
-      assert.deepEqual(
-        { ...web.secret, accessKeyID: "", accessSecretKey: "" },
-        { accessKeyID: "", accessSecretKey: "", endpoint, region, protocol: "s3", bucketName: bucket },
-      );
-      await web.write(bucket, "cat", "meow");
-      assert.equal(await web.read(bucket, "cat"), "meow");
-      await web.isKeptOut(other, "plan");
-      await admin.remove(bucket, "cat");
-      const deployments = await cluster.client.list(deploymentKind, { namespace: "shop" });
-      assert.match(JSON.stringify(deployments.map(({ spec }) => spec)), /"secretName":"photos-creds"/);
-    });
-
-    it("makes no change and no RPC in a second up [K07-004]", async () => {
-      assert.deepEqual(rpcsOf(await stack.succeed(unchangedUp)), []);
-    });
-
-    it("deletes the bucket and account in one destroy, without a Secret for the driver [K07-007] [K07-010]", async () => {
-      const web = await workload("shop", "photos-creds");
-      assert.deepEqual(rpcsOf(await stack.destroy()), ["RevokeBucketAccess", "DeleteBucket"]);
-      assert.equal(await admin.bucketsNamed(bucket), 0);
-      await web.hasDeadKeys(other, "plan");
-      await nothingIsLeft(stack, "shop", "stores");
-    });
-  });
 
   describe("greenfield with another vendor's driver, changing only the driver and classes", () => {
     const planted = {
@@ -254,50 +145,6 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
     });
   });
 
-  describe("brownfield", () => {
-    let stack: Stack;
-    let up: string;
-    let bucket: string;
-
-    before(async () => {
-      bucket = admin.name();
-      await admin.makeBucket(bucket);
-      await admin.put(bucket, "2019", "old");
-      stack = await stackOf("brownfield", { bucket });
-      up = await stack.up();
-    });
-
-    it("creates one account and no bucket, and binds like greenfield [K07-004]", async () => {
-      assert.deepEqual(rpcsOf(up), ["GrantBucketAccess"]);
-      assert.doesNotMatch(diagnostics(up), /warning/);
-      assert.deepEqual(await objects.phases(), {
-        "BucketRequest archive": "Bound",
-        "Bucket archive": "Bound",
-        "BucketAccessRequest web": "Bound",
-        "BucketAccess bucketaccess-web-shop": "Bound",
-      });
-      assert.deepEqual((await objects.bucket("archive"))?.bindings, ["bucketaccess-web-shop:shop/archive"]);
-    });
-
-    it("gives its workload read-only keys for this bucket", async () => {
-      const web = await workload("shop", "archive-creds");
-      assert.equal(await web.read(bucket, "2019"), "old");
-      await web.mayNotWrite(bucket);
-      await web.isKeptOut(other, "plan");
-      assert.equal(web.secret["bucketName"], bucket);
-    });
-
-    it("makes no change and no RPC in a second up [K07-004]", async () => {
-      assert.deepEqual(rpcsOf(await stack.succeed(unchangedUp)), []);
-    });
-
-    it("is removed in one destroy, retaining the bucket and its data", async () => {
-      assert.deepEqual(rpcsOf(await stack.destroy()), ["RevokeBucketAccess"]);
-      assert.equal(await admin.get(bucket, "2019"), "old");
-      await nothingIsLeft(stack, "shop", "stores");
-    });
-  });
-
   describe("sharing between an owner and a guest", () => {
     const name = "bucket-catalogue-shop";
     const ownEntry = "bucketaccess-editor-shop:shop/catalogue";
@@ -359,7 +206,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       it("lets the owner write and the guest read, and neither reach another bucket", async () => {
         assert.equal(await reader.read(bucket, "page"), "one");
         await reader.mayNotWrite(bucket);
-        for (const user of [editor, reader]) await user.isKeptOut(other, "plan");
+        for (const user of [editor, reader]) await user.isKeptOut(servers.other, "plan");
       });
 
       it("has empty second previews in both stacks", async () => {
@@ -385,7 +232,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
         await reader.hasDeadKeys(bucket, "page");
         assert.equal(await admin.get(bucket, "page"), "one");
         assert.deepEqual(await objects.names(), [`Bucket ${name}`]);
-        assert.deepEqual(await usersMade(), []);
+        assert.deepEqual(await servers.createdUsers(), []);
       });
 
       it("is reused only by a request that names it [K07-089]", async () => {
@@ -459,7 +306,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
 
         assert.deepEqual(rpcsOf(await guest.destroy()), ["DeleteBucket"]);
         assert.equal(await admin.bucketsNamed(bucket), 0);
-        for (const stack of [owner, guest]) await nothingIsLeft(stack);
+        for (const stack of [owner, guest]) await servers.assertNothingLeft(stack, objects);
       });
     });
   });

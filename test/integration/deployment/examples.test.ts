@@ -3,16 +3,16 @@ import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { startPostgres } from "../../../tools/local/postgres";
 import type { Postgres } from "../../../tools/local/postgres-access";
-import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
-import { StoreAdmin } from "../../drivers/s3/support/store-admin";
+import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { afterExample, Page } from "../../support/docs/page";
 import { assertPicture } from "../../support/docs/picture";
-import { Cluster, deploymentKinds, objectStorageKinds } from "../../support/end-to-end/cluster";
+import { type Cluster, deploymentKinds, objectStorageKinds } from "../../support/end-to-end/cluster";
 import { diagnostics, tracedRpcs } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
 import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import { assertCode } from "../../support/errors";
+import { ExampleServers } from "../../support/examples/example-servers";
 import { ExampleObjects } from "../../support/examples/objects";
 import { ExampleWorkload } from "../../support/examples/workload";
 import { insufficientPrivilege, PostgresContents, queryAs, refusedLogin } from "../../support/postgres/query";
@@ -35,43 +35,24 @@ describe("the example of a bucket and a database, on real backends and a real AP
   let contents: PostgresContents;
   let objects: ExampleObjects;
   let stack: Stack;
-  /** Store users that existed before any example ran. */
-  let usersBefore: readonly string[];
+  let servers: ExampleServers;
   /** The environment of the workload's container. */
   let env: Environment;
   let up: string;
   let events: readonly string[];
 
   before(async () => {
-    [store, postgres, cluster] = await Promise.all([
-      startStore(),
-      startPostgres(),
-      Cluster.start({ controllerManager: true }),
-    ]);
-    admin = new StoreAdmin(store);
+    [servers, postgres] = await Promise.all([ExampleServers.start(), startPostgres()]);
+    ({ store, admin, cluster } = servers);
     contents = await PostgresContents.of(postgres);
     objects = new ExampleObjects(cluster, [...deploymentKinds, ...objectStorageKinds]);
-    usersBefore = await admin.users();
-    stack = await Stack.create(
-      { example },
-      {
-        ...s3DriverEnvironment(store),
-        ...postgres.environment,
-        ...cluster.variables,
-        ...quickProgram,
-        PULUMI_COSI_TRACE: "1",
-      },
-    );
+    stack = await servers.stackOf(example, {}, { ...s3DriverEnvironment(store), ...postgres.environment });
     const timeline = await Timeline.start(cluster.client, cluster.plane.kubeconfig, "default", watched);
     up = await stack.up();
     events = await timeline.texts();
     env = await environment();
   });
-  after(async () => {
-    await stack.remove();
-    await admin.cleanUp();
-    await Promise.all([store.stop(), postgres.stop(), cluster.stop()]);
-  });
+  after(() => Promise.all([servers.stop(), postgres.stop()]));
 
   const workload = async (): Promise<KubernetesObject> => {
     const [found] = await cluster.client.list(workloadKind, { namespace: "shop" });
@@ -140,10 +121,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
   });
 
   it("denies the workload access to other resources", async () => {
-    const other = admin.name();
-    await admin.makeBucket(other);
-    await admin.put(other, "plan");
-    await bucketClient().isKeptOut(other, "plan");
+    await bucketClient().isKeptOut(servers.other, "plan");
     for (const statement of ["CREATE DATABASE mine", "CREATE ROLE me", "SELECT * FROM pg_authid"]) {
       await assert.rejects(queryAs(env, statement), { code: insufficientPrivilege }, statement);
     }
@@ -213,15 +191,10 @@ describe("the example of a bucket and a database, on real backends and a real AP
     await stack.destroy();
     assert.deepEqual(await contents.databases(), []);
     assert.deepEqual(await contents.roles(), []);
-    assert.deepEqual(
-      (await admin.users()).filter((user) => !usersBefore.includes(user)),
-      [],
-    );
     assert.equal(await admin.bucketsNamed(env["BUCKET_NAME"] ?? ""), 0);
-    assert.deepEqual(await objects.names(), []);
+    await servers.assertNothingLeft(stack, objects);
     assert.deepEqual(await objects.namespaces("shop"), []);
     assert.equal((await objects.definitions()).length, 10);
-    assert.deepEqual((await stack.state()).resources, []);
   });
 });
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { ListObjectsV2Command } from "@aws-sdk/client-s3";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 
@@ -30,6 +31,18 @@ export class ExampleWorkload {
 
   read(bucket: string, key: string): Promise<string | undefined> {
     return this.#client.get(bucket, key);
+  }
+
+  /** Asserts that the workload can use and then delete an object. */
+  async writeListAndDelete(bucket: string, key: string): Promise<void> {
+    const isListed = async () => {
+      const { Contents = [] } = await this.#client.s3.send(new ListObjectsV2Command({ Bucket: bucket }));
+      return Contents.some(({ Key }) => Key === key);
+    };
+    await this.write(bucket, key, "meow");
+    assert.deepEqual([await this.read(bucket, key), await isListed()], ["meow", true]);
+    await this.#client.remove(bucket, key);
+    assert.equal(await isListed(), false);
   }
 
   /** Asserts that reads and writes are denied. */
