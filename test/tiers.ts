@@ -25,8 +25,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "integration/independent/caller",
     "integration/independent/driver-s3",
     // Exhaustive fault matrices and conformance runs.
-    ...within("integration", "cosi-2020-02/api-faults cosi-2020-07/api-faults deployment/api-faults"),
-    "integration/objectbucket/api-faults",
+    "integration/faults/api-faults",
     ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),
     // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
     "integration/stores/interruptions",
@@ -46,9 +45,10 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration/cosi-2020-07", "examples failures many program resource-name"),
     ...within("integration/deployment", "bare by-hand examples static"),
     "integration/driver-pod/example",
+    "integration/examples/models",
     ...within("integration/driver-config", "guarded-program rejected-create two-stores"),
     ...within("integration/kubernetes", "components list-growth objectbucket/storage-class"),
-    ...within("integration/objectbucket", "adopted-program examples import-claims"),
+    ...within("integration/objectbucket", "adopted-program import-claims"),
     ...within("integration/stores", "access bench conformance inventory pulumi settings-program"),
     ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),
     ...within("integration/workflows", "failed replace rotation-continued rotation-program"),

@@ -117,7 +117,7 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
   async function assertUndisturbed(): Promise<void> {
     const claim = await world.stack();
     assertEnded(await claim.stack.up());
-    await world.assertGranted(claim);
+    await world.assertBound(claim);
     assertEnded(await claim.stack.destroy());
     await world.assertNothingLeft(claim);
     assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
@@ -165,7 +165,7 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
     };
     const claim = await world.stack();
     assertEnded(await claim.stack.up());
-    await world.assertGranted(claim);
+    await world.assertBound(claim);
     for (const kind of [bucketClaimKind, bucketKind, bucketAccessKind]) {
       const objects = await client.list(kind, kind === bucketKind ? {} : { namespace: claim.namespace });
       const found = objects.flatMap(({ metadata }) => Object.keys(metadata.annotations ?? {}));
@@ -204,7 +204,7 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
       world.driver.forget();
       assertEnded(await claim.stack[next]());
       assert.deepEqual(world.driver.rpcs(), repeated);
-      if (next === "up") await world.assertGranted(claim);
+      if (next === "up") await world.assertBound(claim);
       else await world.assertNothingLeft(claim);
     });
   }

@@ -42,7 +42,7 @@ describe("a cluster that rejects new Secrets (objectstorage.k8s.io/v1alpha1)", f
     await lift();
     assertEnded(await made.stack.up());
     assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-    await world.assertGranted(made);
+    await world.assertBound(made);
     // An existing Secret needs no additional quota.
     const full = await fillQuota(world.cluster.client, made.namespace);
     assertEnded(await made.stack.up());
@@ -64,7 +64,7 @@ describe("a cluster that rejects new Secrets (objectstorage.k8s.io/v1alpha1)", f
     }
     assertEnded(await made.stack.up());
     assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-    await world.assertGranted(made);
+    await world.assertBound(made);
     assertEnded(await made.stack.destroy());
     await world.assertNothingLeft(made);
   });

@@ -67,7 +67,7 @@ describe("deleting the object of a backend resource that is missing from the sta
       assert.deepEqual(bucket?.metadata.finalizers, [finalizers.bucket]);
       assert.deepEqual(world.driver.rpcs(), ["revoke"]);
       assertEnded(await claim.stack.up());
-      await world.assertGranted(claim);
+      await world.assertBound(claim);
       assertEnded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
     });
@@ -122,7 +122,7 @@ describe("deleting the object of a backend resource that is missing from the sta
       assertCode(message, "UntrackedResource", `BucketAccess ${claim.namespace}/rw`, "not revoked");
       assert.match(message, /\[UntrackedResource\].*`pulumi up`/);
       assertEnded(await claim.stack.up());
-      await world.assertGranted(claim);
+      await world.assertBound(claim);
       assertEnded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
     });

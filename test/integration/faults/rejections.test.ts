@@ -5,144 +5,17 @@ import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha
 import { assertCode } from "../../support/errors";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { ClaimWorld } from "../../support/faults/claim-world";
-import { assertEnded, type RunResult } from "../../support/faults/small-stack";
-import { forbidden, noteWrites, textOf } from "../../support/faults/write-faults";
-import type { Rpc } from "../../support/workflows/storing-driver";
+import { isWrite, writesOf, type Write } from "../../support/faults/recorded-writes";
+import { assertEnded, type RunResult, type SmallStack } from "../../support/faults/small-stack";
+import { conflict, forbidden, textOf } from "../../support/faults/write-faults";
 
-/** A write of the workflow. */
-interface Write {
-  /** A description, such as "up, before it protects the claim". */
-  readonly what: string;
-  readonly request: RegExp;
-  /** The resource that fails if the write is rejected. */
-  readonly stopsAt: string;
-  /** The command's RPCs before the write. */
-  readonly sent: readonly Rpc[];
-}
-
-/** The writes of `up`, in order. Excludes custom resources, which our providers do not write. */
-const upWrites: readonly Write[] = [
-  {
-    what: "the claim's finalizer",
-    request: /^PATCH \S+\/photos .*claim-protection/,
-    stopsAt: "binding",
-    sent: [],
-  },
-  { what: "the Bucket", request: /^POST \S+\/buckets /, stopsAt: "binding", sent: [] },
-  {
-    what: "the bucket's name in the claim's status",
-    request: /^PATCH \S+\/photos\/status .*"bucketReady":false/,
-    stopsAt: "bucket",
-    sent: [],
-  },
-  { what: "the mark of the create", request: /^PATCH \S+ .*create-sent":"/, stopsAt: "bucket", sent: [] },
-  {
-    what: "the Bucket's status",
-    request: /^PATCH \S+\/buckets\/\S+\/status .*"bucketReady":true/,
-    stopsAt: "bucket",
-    sent: ["create"],
-  },
-  {
-    what: "the claim's status",
-    request: /^PATCH \S+\/photos\/status .*"bucketReady":true/,
-    stopsAt: "bucket",
-    sent: ["create"],
-  },
-  {
-    what: "the BucketAccess's finalizer",
-    request: /^PATCH \S+\/rw .*access-protection/,
-    stopsAt: "access",
-    sent: ["create"],
-  },
-  {
-    what: "the Bucket's second finalizer",
-    request: /^PATCH \S+\/buckets\/\S+ .*access-bucket-protection/,
-    stopsAt: "access",
-    sent: ["create"],
-  },
-  {
-    what: "the account in the BucketAccess's status",
-    request: /^PATCH \S+\/rw\/status .*"accountID":"/,
-    stopsAt: "access",
-    sent: ["create", "grant"],
-  },
-  { what: "the Secret", request: /^POST \S+\/secrets /, stopsAt: "Secret", sent: ["create", "grant"] },
-  {
-    what: "that access is granted",
-    request: /^PATCH \S+\/rw\/status .*"accessGranted":true/,
-    stopsAt: "Secret",
-    sent: ["create", "grant"],
-  },
-];
-
-/** The writes of `destroy`, in order. */
-const destroyWrites: readonly Write[] = [
-  {
-    what: "that access is no longer granted",
-    request: /^PATCH \S+\/rw\/status .*"status":\{"accessGranted":false/,
-    stopsAt: "Secret",
-    sent: [],
-  },
-  { what: "the Secret's finalizer", request: /^PATCH \S+\/secrets\/rw-creds /, stopsAt: "Secret", sent: [] },
-  { what: "the Secret", request: /^DELETE \S+\/secrets\/rw-creds /, stopsAt: "Secret", sent: [] },
-  {
-    what: "the mark of the revoke",
-    request: /^PATCH \S+ .*revoke-sent":"true"/,
-    stopsAt: "access",
-    sent: [],
-  },
-  {
-    what: "the account in the BucketAccess's status",
-    request: /^PATCH \S+\/rw\/status .*"accountID":null/,
-    stopsAt: "access",
-    sent: ["revoke"],
-  },
-  {
-    what: "the BucketAccess's finalizer",
-    request: /^PATCH \S+\/rw .*"finalizers":\[\]/,
-    stopsAt: "access",
-    sent: ["revoke"],
-  },
-  {
-    what: "the Bucket's second finalizer",
-    request: /^PATCH \S+\/buckets\/\S+ .*"finalizers":\["[^"]*\/bucket-protection"\]/,
-    stopsAt: "access",
-    sent: ["revoke"],
-  },
-  {
-    what: "the mark of the revoke that is done",
-    request: /^PATCH \S+ .*revoke-sent":null/,
-    stopsAt: "access",
-    sent: ["revoke"],
-  },
-  {
-    what: "the Bucket's finalizer",
-    request: /^PATCH \S+\/buckets\/\S+ .*"finalizers":\[\]/,
-    stopsAt: "bucket",
-    sent: ["revoke", "delete"],
-  },
-  {
-    what: "the Bucket",
-    request: /^DELETE \S+\/buckets\/\S+ /,
-    stopsAt: "binding",
-    sent: ["revoke", "delete"],
-  },
-  {
-    what: "the claim's finalizer",
-    request: /^PATCH \S+\/photos .*"finalizers":\[\]/,
-    stopsAt: "binding",
-    sent: ["revoke", "delete"],
-  },
-];
+const upWrites = writesOf("objectstorage greenfield", "up");
+const destroyWrites = writesOf("objectstorage greenfield", "destroy");
 
 /** API server error responses. */
 const refusals: readonly Refusal[] = [
   forbidden,
-  {
-    code: 409,
-    reason: "Conflict",
-    message: "Operation cannot be fulfilled: the object has been modified; please apply your changes",
-  },
+  conflict,
   {
     code: 422,
     reason: "Invalid",
@@ -172,36 +45,16 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
   });
 
   /** Rejects every further attempt of a write. */
-  function refuse({ request }: Write, refusal: Refusal): void {
-    world.api.at = (point) => (point.stage === "before" && request.test(textOf(point)) ? refusal : undefined);
+  function refuse({ stack }: { stack: SmallStack }, write: Write, refusal: Refusal): void {
+    world.api.at = (point) =>
+      point.stage === "before" && isWrite(write, point, stack) ? refusal : undefined;
   }
-
-  it("has a test case for every write", async () => {
-    const written: string[] = [];
-    noteWrites(world.api, written);
-    const claim = await world.stack();
-    for (const [command, writes] of [
-      ["up", upWrites],
-      ["destroy", destroyWrites],
-    ] as const) {
-      written.length = 0;
-      assertEnded(await claim.stack[command]());
-      const rules = written.map((text) =>
-        writes.filter(({ request }) => request.test(text)).map(({ what }) => what),
-      );
-      assert.deepEqual(
-        rules,
-        writes.map(({ what }) => [what]),
-        command,
-      );
-    }
-  });
 
   it("a rejected write stops up with the server's message before the next RPC, and a rerun resumes", async () => {
     const claim = await world.stack();
     for (const write of upWrites) {
       for (const refusal of refusals) {
-        refuse(write, refusal);
+        refuse(claim, write, refusal);
         assertRefused(await claim.stack.up(), write, refusal);
         assert.deepEqual(world.driver.rpcs(), write.sent, `${write.what}, ${refusal.code}`);
       }
@@ -209,7 +62,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
     world.api.at = () => undefined;
     assertEnded(await claim.stack.up());
     assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-    await world.assertGranted(claim);
+    await world.assertBound(claim);
   });
 
   it("a rejected write stops destroy with the server's message before the next RPC, and a rerun resumes", async () => {
@@ -226,7 +79,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
     for (const write of destroyWrites) {
       for (const refusal of refusals) {
         world.driver.forget();
-        refuse(write, refusal);
+        refuse(claim, write, refusal);
         assertRefused(await claim.stack.destroy(), write, refusal);
         // An earlier run's RPCs may be repeated, but no later RPC may be sent.
         const sent = world.driver.rpcs();
@@ -249,7 +102,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
       world.reset();
       const claim = await world.stack();
       assertEnded(await claim.stack.up());
-      refuse(write, forbidden);
+      refuse(claim, write, forbidden);
       assertRefused(await claim.stack.destroy(), write, forbidden);
       assert.deepEqual(world.driver.liveKeys(), []);
       world.api.at = () => undefined;
@@ -258,7 +111,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
       assert.match(message, /\[CredentialsRevoked\].*`pulumi up --refresh`/);
       assertEnded(await claim.stack.refresh());
       assertEnded(await claim.stack.up());
-      await world.assertGranted(claim);
+      await world.assertBound(claim);
       assertEnded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
     }
@@ -340,27 +193,16 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
     for (const value of quoted) assert.ok(!message.includes(value), message);
   });
 
-  for (const write of upWrites) {
-    it(`on up, ${write.what}: a destroy after it leaves nothing`, async () => {
-      const claim = await world.stack();
-      refuse(write, forbidden);
-      assertRefused(await claim.stack.up(), write, forbidden);
-      world.api.at = () => undefined;
-      assertEnded(await claim.stack.destroy());
-      await world.assertNothingLeft(claim);
-    });
-  }
-
   for (const write of destroyWrites.filter(({ sent }) => sent.length === 0)) {
     it(`on destroy, ${write.what}: an up after it restores the access without an RPC`, async () => {
       const claim = await world.stack();
       assertEnded(await claim.stack.up());
-      refuse(write, forbidden);
+      refuse(claim, write, forbidden);
       assertRefused(await claim.stack.destroy(), write, forbidden);
       world.api.at = () => undefined;
       assertEnded(await claim.stack.up());
       assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-      await world.assertGranted(claim);
+      await world.assertBound(claim);
       assertEnded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
     });

@@ -4,8 +4,7 @@ import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-
 import { secretKind } from "../../../provider/kubernetes/object";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimWorld, type ClaimStack } from "../../support/objectbucket/claim-world";
-import { writesOf } from "../../support/objectbucket/claim-writes";
-import { textOf } from "../../support/faults/write-faults";
+import { isWrite, writesOf } from "../../support/faults/recorded-writes";
 
 /** The expected error: a possible deletion and how to proceed, or the driver's error for a missing bucket. */
 const wayOn = /(?:\[CredentialsRevoked\]|\[DeletionIncomplete\]|NOT_FOUND: no such bucket).*pulumi up/;
@@ -34,12 +33,17 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       world.reset();
     });
 
-    for (const { what, request, stage } of momentsAtCalls()) {
+    for (const write of momentsAtCalls()) {
+      const { what, stage } = write;
       for (const isRefreshed of [false, true]) {
         const run = isRefreshed ? "refresh and up" : "up";
         it(`never publishes a revoked key: ${run}, killed ${stage} ${what}`, async () => {
           const made = await world.claimFor(claimCase, "destroy");
-          await world.kill(made, "destroy", (point) => point.stage === stage && request.test(textOf(point)));
+          await world.kill(
+            made,
+            "destroy",
+            (point) => point.stage === stage && isWrite(write, point, made.stack),
+          );
           if (isRefreshed) assertEnded(await made.stack.refresh());
           const { stoppedAt, message } = await made.stack.up();
           await assertNoDeadKeys(made);
@@ -53,7 +57,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
 
     /** Kill points before and after the write that records each call. The state records neither. */
     function momentsAtCalls() {
-      const writes = writesOf("destroy", claimCase);
+      const writes = writesOf(`objectbucket ${claimCase}`, "destroy");
       return writes.flatMap((write, index) => {
         const isAfterCall = write.sent.length > (writes[index - 1]?.sent.length ?? 0);
         return isAfterCall ? (["before", "after"] as const).map((stage) => ({ ...write, stage })) : [];

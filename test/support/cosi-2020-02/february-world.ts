@@ -13,7 +13,7 @@ import { ClusterProxy } from "../faults/cluster-proxy";
 import { programObject } from "../faults/program-object";
 import { SmallStack, type ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
-import { StoringHandler, type Rpc } from "./storing-handler";
+import { StoringHandler } from "./storing-handler";
 import { closeConnections } from "../run";
 import {
   bucketProvider,
@@ -22,13 +22,8 @@ import {
   februarySourceSecretProvider as sourceProvider,
 } from "../providers";
 
-/** The cases that call the driver, with the RPCs that issue and revoke credentials. */
-export const calledCases = {
-  greenfield: { begin: "create", end: "delete" },
-  brownfield: { begin: "grant", end: "revoke" },
-} as const satisfies Record<string, { readonly begin: Rpc; readonly end: Rpc }>;
-
-export type CalledCase = keyof typeof calledCases;
+/** The cases that call the driver. */
+export type CalledCase = "greenfield" | "brownfield";
 
 /** A stack with one Bucket, and its namespaces. */
 export interface BucketStack {

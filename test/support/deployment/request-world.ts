@@ -26,25 +26,13 @@ import { FakeDriver } from "../fake-driver";
 import type { ApiProxy } from "../faults/api-proxy";
 import { ClusterProxy } from "../faults/cluster-proxy";
 import { programObject } from "../faults/program-object";
-import { RequestDeadlines } from "../faults/request-deadlines";
-import { assertEnded, SmallStack, type ProgramResource } from "../faults/small-stack";
+import { SmallStack, type ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
 import { closeConnections } from "../run";
 import { quickSettings } from "../settings";
-import { StoringDriver, type Rpc } from "../workflows/storing-driver";
+import { StoringDriver } from "../workflows/storing-driver";
 
-/** The provisioning cases, with the RPCs of each command. */
-export const requestCases = {
-  greenfield: { up: ["create", "grant"], destroy: ["revoke", "delete"] },
-  static: { up: ["grant"], destroy: ["revoke"] },
-} as const satisfies Record<string, Record<RequestCommand, readonly Rpc[]>>;
-
-export type RequestCase = keyof typeof requestCases;
-
-export type RequestCommand = "up" | "destroy";
-
-/** In execution order. */
-export const requestCommands: readonly RequestCommand[] = ["up", "destroy"];
+export type RequestCase = "greenfield" | "static";
 
 /** A stack with one request and one access, and its namespace. */
 export interface RequestStack {
@@ -67,8 +55,6 @@ const existingId = "ledger-2019";
  * platform.plural.sh/v1alpha1 components. Writes that `@pulumi/kubernetes` would send bypass the proxy.
  */
 export class RequestWorld {
-  readonly #deadlines = new RequestDeadlines();
-
   private constructor(
     readonly cluster: Cluster,
     readonly driver: StoringDriver,
@@ -88,7 +74,6 @@ export class RequestWorld {
   }
 
   async stop(): Promise<void> {
-    this.#deadlines.restore();
     await closeConnections();
     this.driver.fake.stop();
     await this.proxy.stop();
@@ -100,23 +85,11 @@ export class RequestWorld {
     return { requestCase, namespace, stack: new SmallStack(this.#program(requestCase, namespace)) };
   }
 
-  /** A stack that is ready for the command. For `up`, its state is empty. */
-  async stackFor(requestCase: RequestCase, command: RequestCommand): Promise<RequestStack> {
-    const made = await this.stack(requestCase);
-    if (command === "destroy") assertEnded(await made.stack.up());
-    return made;
-  }
-
-  /** Asserts the same result as an uninterrupted command. */
-  assertDone(made: RequestStack, command: RequestCommand): Promise<void> {
-    return command === "up" ? this.assertGranted(made) : this.assertNothingLeft(made);
-  }
-
   /**
    * Asserts one new deployment (none if static), one login that matches the state and the Secret, and
    * matching objects.
    */
-  async assertGranted({ stack, requestCase, namespace }: RequestStack): Promise<void> {
+  async assertBound({ stack, requestCase, namespace }: RequestStack): Promise<void> {
     const { deploymentName } = stack.outputs("binding");
     const made = requestCase === "greenfield" ? [deploymentName] : [];
     assert.deepEqual([...this.driver.buckets.keys()], made);
@@ -149,12 +122,6 @@ export class RequestWorld {
     assert.deepEqual([...stack.state().keys()], []);
     assert.deepEqual([this.driver.buckets.size, this.driver.accounts.size], [0, 0]);
     assert.deepEqual(await this.cluster.client.list(secretKind, { namespace }), []);
-  }
-
-  /** Simulates a hung server by expiring the request deadlines immediately. */
-  never(): Promise<never> {
-    this.#deadlines.pass();
-    return new Promise(() => undefined);
   }
 
   /** Removes a test's hooks and leftovers. */

@@ -75,7 +75,7 @@ export class ClaimWorld {
   }
 
   /** Asserts one bucket, and one key that matches the state and the Secret. */
-  async assertGranted({ stack, namespace }: ClaimStack): Promise<void> {
+  async assertBound({ stack, namespace }: ClaimStack): Promise<void> {
     assert.deepEqual(this.holds(), { buckets: 1, keys: 1 });
     assert.deepEqual(this.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
     const secret = await this.cluster.client.get(secretKind, { namespace, name: secretName });

@@ -49,6 +49,8 @@ export function assertEnded({ stoppedAt, message }: RunResult, what = ""): void 
  * the resources in order, and stops at the first failure.
  */
 export class SmallStack {
+  /** The resource that the current run is processing. */
+  running: string | undefined;
   readonly #resources: readonly (ProgramResource & { readonly lifecycle: Lifecycle })[];
   readonly #entries = new Map<string, Entry>();
 
@@ -148,6 +150,7 @@ export class SmallStack {
     let stopped = { stoppedAt: undefined as string | undefined, message: "" };
     const warnings = await printed(async () => {
       for (const resource of resources) {
+        this.running = resource.name;
         try {
           await step(resource);
         } catch (error) {

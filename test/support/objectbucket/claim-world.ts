@@ -26,6 +26,7 @@ import { StoringHandler } from "../cosi-2020-02/storing-handler";
 import type { Answer } from "../fake-driver";
 import type { ApiPoint, ApiProxy, Refusal } from "../faults/api-proxy";
 import { ClusterProxy } from "../faults/cluster-proxy";
+import type { Command } from "../faults/recorded-writes";
 import { RequestDeadlines } from "../faults/request-deadlines";
 import { assertEnded, SmallStack, type ProgramResource, type RunResult } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
@@ -34,21 +35,11 @@ import { StoringDriver, type Rpc } from "../workflows/storing-driver";
 import { claimProgram } from "./claim-program";
 import { installObjectBuckets } from "./claim-workflow";
 
-/** The provisioning cases, with the RPCs of each command. */
-export const claimCases = {
-  greenfield: { up: ["create", "grant"], update: ["create"], destroy: ["revoke", "delete"] },
-  brownfield: { up: ["grant"], update: [], destroy: ["revoke"] },
-  // For a contract whose create also issues the account.
-  "bucket with account": { up: ["create"], update: [], destroy: ["delete"] },
-} as const satisfies Record<string, Record<ClaimCommand, readonly Rpc[]>>;
-
-export type ClaimCase = keyof typeof claimCases;
-
-/** `update` is an `up` with an edited program. */
-export type ClaimCommand = "up" | "update" | "destroy";
+/** "bucket with account" is for a contract whose create also issues the account. */
+export type ClaimCase = "greenfield" | "brownfield" | "bucket with account";
 
 /** In execution order. */
-export const claimCommands: readonly ClaimCommand[] = ["up", "update", "destroy"];
+export const claimCommands: readonly Command[] = ["up", "update", "destroy"];
 
 /** The destroy message for a claim whose bucket or account is missing from the state. */
 export const unknownBackend = /\[UntrackedResource\] ObjectBucketClaim .*`pulumi up`/;
@@ -154,7 +145,7 @@ export class ClaimWorld {
    * A stack that is ready for the command: empty for `up`, otherwise bound. For `update`, the program is
    * edited.
    */
-  async claimFor(claimCase: ClaimCase, command: ClaimCommand): Promise<ClaimStack> {
+  async claimFor(claimCase: ClaimCase, command: Command): Promise<ClaimStack> {
     const made = await this.stack(claimCase);
     if (command !== "up") assertEnded(await made.stack.up());
     if (command === "update") this.edit(made);
@@ -162,7 +153,7 @@ export class ClaimWorld {
   }
 
   /** Runs a command. For `update`, edit the program first. */
-  run({ stack }: ClaimStack, command: ClaimCommand): Promise<RunResult> {
+  run({ stack }: ClaimStack, command: Command): Promise<RunResult> {
     return command === "destroy" ? stack.destroy() : stack.up();
   }
 
@@ -177,7 +168,7 @@ export class ClaimWorld {
    *
    * @throws Error if the kill point is never reached.
    */
-  async kill(made: ClaimStack, command: ClaimCommand, isMoment: (point: ApiPoint) => boolean): Promise<void> {
+  async kill(made: ClaimStack, command: Command, isMoment: (point: ApiPoint) => boolean): Promise<void> {
     let state: SmallStack | undefined;
     this.api.at = (point) => {
       if (state !== undefined) return neverWritten;
@@ -199,7 +190,7 @@ export class ClaimWorld {
    * @param maxObjects The bucket setting. Defaults to a new value in cases where an update calls the driver.
    */
   edit(made: ClaimStack, maxObjects?: string): void {
-    const isSent = claimCases[made.claimCase].update.length > 0;
+    const isSent = made.claimCase === "greenfield";
     const other = isSent ? "2000" : firstChoice.maxObjects;
     made.choice = { note: "of the user, later", maxObjects: maxObjects ?? other };
     made.stack = made.stack.withProgram(this.#program(made.claimCase, made.namespace, made.choice));
@@ -287,7 +278,7 @@ export class ClaimWorld {
   }
 
   /** Asserts the result of a command, and that a destroy then leaves nothing behind. */
-  async assertDone(made: ClaimStack, command: ClaimCommand): Promise<void> {
+  async assertDone(made: ClaimStack, command: Command): Promise<void> {
     if (command !== "destroy") {
       await this.assertBound(made);
       assertEnded(await made.stack.destroy());
