@@ -19,6 +19,12 @@ export interface ControlPlaneOptions {
    * @default true
    */
   readonly controllerManager?: boolean;
+  /**
+   * Makes the server's own URL the issuer of ServiceAccount tokens, so that a local store can fetch its keys.
+   *
+   * @default false
+   */
+  readonly localIssuer?: boolean;
 }
 
 /**
@@ -37,6 +43,8 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
 /** A private control plane that this process started. */
 export interface LocalControlPlane extends ControlPlane {
   readonly etcdUrl: string;
+  /** Path of the server's certificate and its authority. */
+  readonly caFile: string;
 }
 
 /** Starts a new control plane, even if the environment names an existing cluster. */
@@ -65,11 +73,11 @@ async function startLocal(
     started.push(await startEtcd(folder.path, etcdUrl, `http://127.0.0.1:${peerPort}`));
     const token = randomBytes(24).toString("hex");
     const server = `https://127.0.0.1:${securePort}`;
-    started.push(await startApiServer(folder.path, etcdUrl, securePort, token));
+    started.push(await startApiServer(folder.path, etcdUrl, securePort, token, options));
     const kubeconfig = await writeKubeconfig(folder.path, server, token);
     if (options.controllerManager ?? true)
       started.push(await startControllerManager(folder.path, kubeconfig));
-    return { kubeconfig, server, token, etcdUrl, local: true, stop };
+    return { kubeconfig, server, token, etcdUrl, caFile: certificate(folder.path), local: true, stop };
   } catch (error) {
     await stop();
     throw error;
@@ -101,6 +109,7 @@ async function startApiServer(
   etcdUrl: string,
   port: number,
   token: string,
+  { localIssuer = false }: ControlPlaneOptions,
 ): Promise<ManagedProcess> {
   const { path, version } = await provideTool("kube-apiserver");
   const serviceAccountKey = join(folder, "service-account.key");
@@ -123,7 +132,7 @@ async function startApiServer(
       "--authorization-mode=RBAC",
       `--service-account-key-file=${serviceAccountKey}`,
       `--service-account-signing-key-file=${serviceAccountKey}`,
-      "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
+      `--service-account-issuer=${localIssuer ? url : "https://kubernetes.default.svc.cluster.local"}`,
       "--service-cluster-ip-range=10.0.0.0/24",
       // It would add a token volume to each pod, and no pod runs.
       "--disable-admission-plugins=ServiceAccount",

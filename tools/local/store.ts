@@ -44,12 +44,14 @@ export async function startStore(): Promise<Store> {
  * Starts an empty single-node store on 127.0.0.1. Several can run side by side.
  *
  * @param region Only MinIO enforces it.
+ * @param variables Added to the environment of its processes.
  * @throws ToolUnavailableError when its programs are not available on this platform.
  */
 export function startLocalStore(
   name: StoreName,
   report: Report = () => undefined,
   region = "us-east-1",
+  variables: Readonly<Record<string, string>> = {},
 ): Promise<LocalStore> {
   const recipe = RECIPES[name];
   return withFreePorts(recipe.ports, async (ports) => {
@@ -72,8 +74,11 @@ export function startLocalStore(
         access,
         report,
         start: async (options) => {
+          const env = { ...(options.env ?? process.env), ...variables };
           // The data is discarded, and a graceful shutdown takes up to ten seconds.
-          newestFirst.unshift(await startProcess({ ...options, folder: folder.path, stopSignal: "SIGKILL" }));
+          newestFirst.unshift(
+            await startProcess({ ...options, env, folder: folder.path, stopSignal: "SIGKILL" }),
+          );
         },
       });
       return {
