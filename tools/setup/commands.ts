@@ -31,7 +31,7 @@ export async function runCommand(command: string, args: readonly string[], root:
       await provideTools(toolsOfSoak(process.env));
       return runScript("tools/soak/main.ts", args, root);
     case "bench":
-      await provideTools(toolsOfBench(process.env));
+      await provideTools([...toolsOfBench(process.env), "pulumi-language-yaml"]);
       return runScript("bench/main.ts", args, root);
     case "bench:controller":
       return runScript("bench/controller/main.ts", args, root);

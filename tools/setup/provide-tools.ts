@@ -1,4 +1,5 @@
 import { provideConsumers } from "../consumers/provide-consumers";
+import { provideGoPackages, providePythonPackages } from "../languages/provide-packages";
 import { isCephRelease, provideCeph } from "../local/stores/ceph-programs";
 import type { Tool } from "../toolchain/tool";
 import type { Report } from "../toolchain/tool-source";
@@ -61,6 +62,8 @@ function buildMinutes(name: Requirement): number | undefined {
 /** @returns The name, version and source, for the progress line. */
 async function provide(name: Requirement, report: Report, build: boolean): Promise<string> {
   if (name === "package-managers") return provideConsumers().then(() => "pnpm, Yarn and Node.js 24");
+  if (name === "python-packages") return providePythonPackages().then(() => "Pulumi's Python SDK");
+  if (name === "go-packages") return provideGoPackages().then(() => "Pulumi's Go SDK");
   const { version, source } = await (isCephRelease(name)
     ? provideCeph(name, report)
     : provideTool(name, { report, build }));

@@ -4,7 +4,7 @@ import type { CephRelease } from "../local/stores/ceph-programs";
 import type { ToolName } from "../toolchain/toolchain";
 
 /** A program of the toolchain, or a set of programs that has its own installer. */
-export type Requirement = ToolName | CephRelease | "package-managers";
+export type Requirement = ToolName | CephRelease | "package-managers" | "python-packages" | "go-packages";
 
 type Environment = Readonly<NodeJS.ProcessEnv>;
 
@@ -51,13 +51,23 @@ export const optionalTools: readonly Requirement[] = [
 export function toolsOfTests(tier: Tier, environment: Environment = {}): readonly Requirement[] {
   if (tier === "test:unit") return [];
   const stores = new Set([...DEFAULT_STORES, ...storesOfTests(tier, environment)]);
-  const always: Requirement[] = [...toolsOfDemo({}), ...[...stores].map((name) => storeTools[name]), "socat"];
+  const always: Requirement[] = [
+    ...toolsOfDemo({}),
+    ...[...stores].map((name) => storeTools[name]),
+    "socat",
+    "pulumi-language-yaml",
+  ];
   if (tier === "test") return always;
   return [
     ...always,
     "rclone",
     "package-managers",
-    "pulumi-language-yaml",
+    "pulumi-language-python",
+    "pulumi-language-go",
+    "python3",
+    "python-packages",
+    "go-packages",
+    "sdk-generator",
     "actionlint",
     "cosi-recorder",
     "cosi-recorder-v0.1",

@@ -84,6 +84,13 @@ async function build(job: Build): Promise<void> {
     tool.go.embedded === undefined ? module : await copyWithEmbedded(job, tool.go.embedded, module, work);
   const output = join(folder, tool.name);
   await go(job, source, work, ["build", "-o", output, "-ldflags", tool.go.ldflags, tool.go.package]);
+  const { beside } = tool.go;
+  if (beside !== undefined) {
+    await copyFile(
+      join(await folderOf(job, beside.module, work), beside.file),
+      join(folder, basename(beside.file)),
+    );
+  }
   await rm(work, { recursive: true, force: true });
 }
 
@@ -95,6 +102,15 @@ async function go(job: Build, cwd: string, work: string, args: readonly string[]
   throw new Error(`go ${args[0] ?? ""} failed (exit code ${code ?? "none"}):\n${output}`);
 }
 
+/** Downloads a module that the tool's module requires, and returns its folder in Go's cache. */
+async function folderOf(job: Build, required: string, work: string): Promise<string> {
+  const cwd = join(job.modules, job.tool.go.module);
+  await go(job, cwd, work, ["mod", "download", required]);
+  const list = ["list", "-m", "-f", "{{.Dir}}", required];
+  const { stdout } = await promisify(execFile)("go", list, { cwd, env: { ...job.env } });
+  return stdout.trim();
+}
+
 /** Copies the module and its embedded files, so that neither the repository nor Go's cache is modified. */
 async function copyWithEmbedded(
   job: Build,
@@ -104,14 +120,10 @@ async function copyWithEmbedded(
 ): Promise<string> {
   const source = join(work, "source");
   await cp(module, source, { recursive: true });
-  await go(job, module, work, ["mod", "download", embedded.module]);
-  const { stdout } = await promisify(execFile)("go", ["list", "-m", "-f", "{{.Dir}}", embedded.module], {
-    cwd: module,
-    env: { ...job.env },
-  });
+  const required = await folderOf(job, embedded.module, work);
   for (const file of embedded.files) {
     const target = join(source, basename(file));
-    await copyFile(join(stdout.trim(), file), target);
+    await copyFile(join(required, file), target);
     // Go's module cache is read-only, and a copy keeps the mode.
     await chmod(target, 0o644);
   }

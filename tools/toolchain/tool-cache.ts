@@ -73,6 +73,7 @@ export class ToolCache {
         JSON.stringify(goBuildEnvironment),
         process.platform,
         process.arch,
+        ...Object.values(tool.go.beside ?? {}),
       ],
     );
     return join(this.folder, "tools", tool.name, `${tool.version}-${hash}`);

@@ -21,6 +21,8 @@ export interface GoRecipe {
     /** A JSON file among them whose top-level `version` becomes the tool's version. */
     readonly versioned: string;
   };
+  /** A file of a required module that the program needs in its own folder. Its path is relative to the module's root. */
+  readonly beside?: { readonly module: string; readonly file: string };
 }
 
 /** A tool's package on conda-forge. */

@@ -55,7 +55,6 @@ export const tools = {
       minutes: 1,
     },
   },
-  // Runs the program that the page on other languages shows.
   "pulumi-language-yaml": {
     name: "pulumi-language-yaml",
     version: "1.25.0",
@@ -67,6 +66,31 @@ export const tools = {
       package: "github.com/pulumi/pulumi-yaml/cmd/pulumi-language-yaml",
       ldflags: "-s -w",
       minutes: 2,
+    },
+  },
+  "pulumi-language-python": {
+    name: "pulumi-language-python",
+    version: "3.62.0",
+    user: { kind: "beside", tool: "pulumi", place: userPulumi },
+    release: pulumiRelease(PULUMI),
+    go: {
+      module: "pulumi-language-python-go",
+      package: "github.com/pulumi/pulumi/sdk/v3/python/cmd/pulumi-language-python",
+      ldflags: "-s -w",
+      minutes: 1,
+      beside: { module: "github.com/pulumi/pulumi/sdk/v3", file: "python/cmd/pulumi-language-python-exec" },
+    },
+  },
+  "pulumi-language-go": {
+    name: "pulumi-language-go",
+    version: "3.62.0",
+    user: { kind: "beside", tool: "pulumi", place: userPulumi },
+    release: pulumiRelease(PULUMI),
+    go: {
+      module: "pulumi-language-python-go",
+      package: "github.com/pulumi/pulumi/sdk/v3/go/pulumi-language-go",
+      ldflags: "-s -w",
+      minutes: 1,
     },
   },
   "pulumi-resource-kubernetes": {
@@ -178,6 +202,14 @@ export const tools = {
     release: () => ({ absent: "it is released only as source code" }),
     conda: { package: "socat", version: "1.8.1.3" },
   },
+  // Runs the Python example.
+  python3: {
+    name: "python3",
+    version: "3.12.15",
+    user: { kind: "path", versionArguments: ["--version"], minimum: "3.11" },
+    release: () => ({ absent: "no download with a checksum is pinned" }),
+    conda: { package: "python", version: "3.12.15" },
+  },
   // Validates the workflow files that users copy.
   actionlint: {
     name: "actionlint",
@@ -214,6 +246,14 @@ export const tools = {
     user: { kind: "own" },
     release: noRelease,
     go: { module: "bucket-operator", package: ".", ldflags: "-s -w", minutes: 3 },
+  },
+  // Calls Pulumi's generators for Python and Go. The version is theirs.
+  "sdk-generator": {
+    name: "sdk-generator",
+    version: PULUMI,
+    user: { kind: "own" },
+    release: noRelease,
+    go: { module: "sdk-generator", package: ".", ldflags: "-s -w", minutes: 3 },
   },
 } as const satisfies Record<string, Tool>;
 

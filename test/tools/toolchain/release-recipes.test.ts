@@ -18,6 +18,14 @@ pulumi-language-yaml linux-x64: https://github.com/pulumi/pulumi/releases/downlo
 pulumi-language-yaml linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
 pulumi-language-yaml darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
 pulumi-language-yaml darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
+pulumi-language-python linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
+pulumi-language-python linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
+pulumi-language-python darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
+pulumi-language-python darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
+pulumi-language-go linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
+pulumi-language-go linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
+pulumi-language-go darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
+pulumi-language-go darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
 pulumi-resource-kubernetes linux-x64: https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-resource-kubernetes-v4.25.0-linux-amd64.tar.gz (tar.gz, pulumi-resource-kubernetes), sha256 in https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-kubernetes_4.25.0_checksums.txt
 pulumi-resource-kubernetes linux-arm64: https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-resource-kubernetes-v4.25.0-linux-arm64.tar.gz (tar.gz, pulumi-resource-kubernetes), sha256 in https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-kubernetes_4.25.0_checksums.txt
 pulumi-resource-kubernetes darwin-x64: https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-resource-kubernetes-v4.25.0-darwin-amd64.tar.gz (tar.gz, pulumi-resource-kubernetes), sha256 in https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-kubernetes_4.25.0_checksums.txt
@@ -58,6 +66,10 @@ socat linux-x64: it is released only as source code
 socat linux-arm64: it is released only as source code
 socat darwin-x64: it is released only as source code
 socat darwin-arm64: it is released only as source code
+python3 linux-x64: no download with a checksum is pinned
+python3 linux-arm64: no download with a checksum is pinned
+python3 darwin-x64: no download with a checksum is pinned
+python3 darwin-arm64: no download with a checksum is pinned
 actionlint linux-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint linux-arm64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_arm64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint darwin-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_darwin_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
@@ -74,6 +86,10 @@ bucket-operator linux-x64: it is a program of this repository
 bucket-operator linux-arm64: it is a program of this repository
 bucket-operator darwin-x64: it is a program of this repository
 bucket-operator darwin-arm64: it is a program of this repository
+sdk-generator linux-x64: it is a program of this repository
+sdk-generator linux-arm64: it is a program of this repository
+sdk-generator darwin-x64: it is a program of this repository
+sdk-generator darwin-arm64: it is a program of this repository
 `;
 
 describe("tool releases", () => {
@@ -101,8 +117,8 @@ describe("tool releases", () => {
 
   it("use one archive for the CLI and its language hosts", () => {
     for (const platform of platforms) {
-      for (const host of ["pulumi-language-nodejs", "pulumi-language-yaml"] as const) {
-        assert.deepEqual(tools[host].release(platform), tools.pulumi.release(platform));
+      for (const host of ["nodejs", "yaml", "python", "go"] as const) {
+        assert.deepEqual(tools[`pulumi-language-${host}`].release(platform), tools.pulumi.release(platform));
       }
     }
   });

@@ -31,6 +31,9 @@ export const pulumiRelease =
         pulumi: "pulumi/pulumi",
         "pulumi-language-nodejs": "pulumi/pulumi-language-nodejs",
         "pulumi-language-yaml": "pulumi/pulumi-language-yaml",
+        "pulumi-language-python": "pulumi/pulumi-language-python",
+        "pulumi-language-python-exec": "pulumi/pulumi-language-python-exec",
+        "pulumi-language-go": "pulumi/pulumi-language-go",
       },
       versionCheck: { program: "pulumi", arguments: ["version"] },
     };

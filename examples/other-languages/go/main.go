@@ -1,0 +1,45 @@
+package main
+
+import (
+	"example.com/pulumi-cosi/sdk/go/cosi"
+	"github.com/pulumi/pulumi/sdk/v3/go/pulumi"
+	"github.com/pulumi/pulumi/sdk/v3/go/pulumi/config"
+)
+
+func main() {
+	pulumi.Run(func(ctx *pulumi.Context) error {
+		cfg := config.New(ctx, "")
+
+		store, err := cosi.NewDriver(ctx, "store", &cosi.DriverArgs{
+			Command: pulumi.ToStringArray([]string{"cosi-driver-s3"}),
+		})
+		if err != nil {
+			return err
+		}
+
+		photos, err := cosi.NewAppBucket(ctx, "photos", &cosi.AppBucketArgs{
+			Namespace:      pulumi.String("default"),
+			Driver:         store.Reference,
+			BucketName:     pulumi.String(cfg.Require("bucketName")),
+			DeletionPolicy: cosi.DeletionPolicyDelete,
+			Rotation:       &cosi.BucketAccessRotationArgs{Trigger: pulumi.String(cfg.Require("keyVersion"))},
+		})
+		if err != nil {
+			return err
+		}
+
+		thumbnailer, err := cosi.NewAppBucketAccess(ctx, "thumbnailer", &cosi.AppBucketAccessArgs{
+			Bucket:     photos,
+			AccessMode: cosi.AccessModeRo,
+		})
+		if err != nil {
+			return err
+		}
+
+		ctx.Export("bucket", photos.BucketName)
+		ctx.Export("secretName", photos.SecretName)
+		ctx.Export("thumbnailerSecretName", thumbnailer.SecretName)
+		ctx.Export("secretAccessKey", photos.SecretAccessKey)
+		return nil
+	})
+}

@@ -1,0 +1,22 @@
+import pulumi
+import pulumi_cosi as cosi
+
+config = pulumi.Config()
+
+store = cosi.Driver("store", command=["cosi-driver-s3"])
+
+photos = cosi.AppBucket(
+    "photos",
+    namespace="default",
+    driver=store.reference,
+    bucket_name=config.require("bucketName"),
+    deletion_policy=cosi.DeletionPolicy.DELETE,
+    rotation={"trigger": config.require("keyVersion")},
+)
+
+thumbnailer = cosi.AppBucketAccess("thumbnailer", bucket=photos, access_mode=cosi.AccessMode.RO)
+
+pulumi.export("bucket", photos.bucket_name)
+pulumi.export("secretName", photos.secret_name)
+pulumi.export("thumbnailerSecretName", thumbnailer.secret_name)
+pulumi.export("secretAccessKey", photos.secret_access_key)

@@ -1,0 +1,69 @@
+import { execFile } from "node:child_process";
+import { delimiter, join } from "node:path";
+import { promisify } from "node:util";
+
+import { contentHash } from "../setup/content-hash.mjs";
+import { lastLines, runChild, type ChildOptions } from "../setup/run-child.mjs";
+import { addEntry } from "../toolchain/cache-entry";
+import { cacheFolder } from "../toolchain/cache-folder";
+import { mayInstall } from "../toolchain/inside-tests";
+import { goBuildEnvironment } from "../toolchain/tool-cache";
+import { provideTool } from "../toolchain/toolchain";
+import { isExecutable } from "../toolchain/user-source";
+
+/**
+ * Installs this folder's requirements.txt into a virtual environment in the cache.
+ *
+ * @returns the folder of the environment.
+ * @throws Error with the output of venv or pip.
+ */
+export async function providePythonPackages(): Promise<string> {
+  const mayDownload = mayInstall("python-packages");
+  const python = await provideTool("python3");
+  const hash = await contentHash(__dirname, ["requirements.txt"], [python.path, python.version]);
+  const entry = join(cacheFolder(), "python", hash);
+  return addEntry(entry, {
+    find: async () => ((await isExecutable(join(entry, "bin", "python"))) ? entry : undefined),
+    make: async (folder) => {
+      if (!mayDownload) throw new Error("The Python packages are not in the cache. Run `npm run test:full`.");
+      await run(python.path, ["-m", "venv", folder], "python-packages");
+      const install = ["install", "--no-deps", "--requirement", join(__dirname, "requirements.txt")];
+      await run(join(folder, "bin", "python"), ["-m", "pip", ...install], "python-packages");
+    },
+    onWait: () => undefined,
+  });
+}
+
+/**
+ * Downloads and compiles the packages that the Go example pins, into Go's own caches. The flags are those of the
+ * toolchain's builds, so a build of the Pulumi CLI has already compiled most of them.
+ *
+ * @returns the variables with which `go` uses these caches, with any HOME and without a network.
+ * @throws Error with the output of `go`.
+ */
+export async function provideGoPackages(): Promise<Record<string, string>> {
+  const cwd = join(__dirname, "..", "..", "examples", "other-languages", "go");
+  const options = { cwd, env: { ...process.env, ...goBuildEnvironment } };
+  if (mayInstall("go-packages")) {
+    await run("go", ["build", "github.com/pulumi/pulumi/sdk/v3/go/pulumi/config"], "go-packages", options);
+  }
+  const { stdout } = await promisify(execFile)("go", ["env", "GOROOT", "GOCACHE", "GOMODCACHE"], options);
+  const [root = "", GOCACHE = "", GOMODCACHE = ""] = stdout.split("\n");
+  const { CGO_ENABLED, GOFLAGS, GOWORK } = goBuildEnvironment;
+  const PATH = [join(root, "bin"), process.env["PATH"]].join(delimiter);
+  return { CGO_ENABLED, GOFLAGS, GOWORK, GOCACHE, GOMODCACHE, GOPROXY: "off", GOTOOLCHAIN: "local", PATH };
+}
+
+async function run(
+  command: string,
+  args: readonly string[],
+  name: string,
+  options: ChildOptions = {},
+): Promise<void> {
+  const log = join(cacheFolder(), "logs", `${name}.log`);
+  const { code } = await runChild(command, args, { ...options, log });
+  if (code === 0) return;
+  throw new Error(
+    `${command} ${args.join(" ")} failed (exit code ${code ?? "none"}):\n${await lastLines(log)}`,
+  );
+}
