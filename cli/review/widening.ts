@@ -4,6 +4,7 @@ import type { Finding } from "./finding";
 import { moreBuckets, otherClass, widerModes } from "./mode";
 import type { PlannedState, PlannedStep } from "./preview";
 import { describeStep, driverOf } from "./resources";
+import { otherServiceAccount } from "./service-account";
 import { containsHidden, readable, readableText } from "./values";
 
 /** Reports more anonymous access, wider access modes and additional permitted namespaces. */
@@ -29,10 +30,12 @@ function anonymousFindings(step: PlannedStep, steps: readonly PlannedStep[]): Fi
 }
 
 function modeFindings(step: PlannedStep): Finding[] {
-  return [...widerModes(step), ...moreBuckets(step), ...otherClass(step)].map((wider) => ({
-    ...common(step),
-    ...wider,
-  }));
+  return [...widerModes(step), ...moreBuckets(step), ...otherClass(step), ...otherServiceAccount(step)].map(
+    (wider) => ({
+      ...common(step),
+      ...wider,
+    }),
+  );
 }
 
 function namespaceFindings(step: PlannedStep): Finding[] {

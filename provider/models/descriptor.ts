@@ -84,6 +84,8 @@ export interface Fields {
   readonly bucketPolicy?: readonly string[];
   /** The namespace that receives credentials. */
   readonly secretNamespace?: readonly string[];
+  /** The ServiceAccount that gets access without credentials. */
+  readonly serviceAccount?: readonly string[];
   /** Credentials are only written if one of these is set. @default they always are */
   readonly secretRequires?: readonly string[];
 }

@@ -37,7 +37,12 @@ const coreResources: ModelDescriptor["resources"] = {
   BucketAccess: {
     node: { role: "access", kind: "account" },
     manages: "account",
-    fields: { driver, targetDriver: ["bucket.driver.driverName"], additionalBuckets: ["additionalBuckets"] },
+    fields: {
+      driver,
+      targetDriver: ["bucket.driver.driverName"],
+      additionalBuckets: ["additionalBuckets"],
+      serviceAccount: ["serviceAccount"],
+    },
   },
   Deployment: {
     node: { role: "bucket", kind: "deployment" },

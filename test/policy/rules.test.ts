@@ -481,6 +481,13 @@ describe("the rule cosi-credentials-in-named-namespaces", () => {
           bucketClaims: [{ bucketClaimName: "photos", accessMode: "ReadOnly", accessSecretName: "creds" }],
         }),
       ],
+      "access for a ServiceAccount": [
+        {
+          type: "cosi:index:BucketAccess",
+          props: { serviceAccount: { namespace: "kube-system", name: "app" } },
+        },
+        /serviceAccount\.namespace is "kube-system"/,
+      ],
       "a patch of an access": [inDefault(objectOf("BucketAccessPatch"), { credentialsSecretName: "creds" })],
     },
     passed: {
@@ -508,6 +515,13 @@ describe("the rule cosi-credentials-in-named-namespaces", () => {
           serviceAccountName: "shop",
         },
       ),
+      "its account": {
+        type: "pulumi-nodejs:dynamic/cosi:BucketAccess",
+        props: {
+          driver: { contract: "cosi-2020-07" },
+          serviceAccount: { namespace: "default", name: "shop" },
+        },
+      },
       "a Certificate below an access": {
         ...inDefault("kubernetes:cert-manager.io/v1:Certificate", { secretName: "tls" }),
         parents: ["cosi:objectstorage:BucketAccess"],
