@@ -24,6 +24,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "integration/controller/real-operator",
     "integration/independent/caller",
     "integration/independent/driver-s3",
+    "integration/languages/sdks",
     // Exhaustive fault matrices and conformance runs.
     "integration/faults/api-faults",
     ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),

@@ -2,17 +2,44 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Stack as LocalStack } from "../../../tools/local/stack";
-import { provideTool } from "../../../tools/toolchain/toolchain";
 import { obligingDriver, secretKey } from "../../support/cosi-v1alpha1";
-import { Page } from "../../support/docs/page";
 import { quickProgram } from "../../support/end-to-end/program";
 import type { FakeDriver } from "../../support/fake-driver";
+import { languageVariables } from "../../support/languages/project";
 import { Stack } from "../../support/stack";
 
 const repository = path.join(__dirname, "..", "..", "..");
-/** The complete program from the documentation page. */
-const [, shown = ""] =
-  /^<!-- run -->\n```yaml\n([\s\S]*?)^```/m.exec(new Page("docs/other-languages.md").text) ?? [];
+const core = (endpoint: string, project: string) => `name: ${project}
+runtime: yaml
+plugins:
+  providers:
+    - name: cosi
+      path: node_modules/.bin
+resources:
+  store:
+    type: cosi:Driver
+    properties:
+      endpoint: ${endpoint}
+  photos:
+    type: cosi:Bucket
+    properties:
+      driver: \${store.reference}
+      deletionPolicy: Delete
+    options:
+      deleteBeforeReplace: true
+  photos-rw:
+    type: cosi:BucketAccess
+    properties:
+      bucket: \${photos.reference}
+    options:
+      deleteBeforeReplace: true
+outputs:
+  bucket: \${photos.bucketId}
+  endpoint: \${photos-rw.endpoint}
+  region: \${photos-rw.region}
+  accessKeyId: \${photos-rw.accessKeyId}
+  accessSecretKey: \${photos-rw.accessSecretKey}
+`;
 
 /** The same program before migration, with dynamic resources. */
 const dynamic = `
@@ -31,32 +58,21 @@ function installPlugin({ folder }: Pick<Stack, "folder">): void {
   fs.symlinkSync(program, path.join(bin, "pulumi-resource-cosi"));
 }
 
-/** Variables with which Pulumi finds its host for YAML. */
-async function hostVariables(): Promise<Record<string, string>> {
-  const host = await provideTool("pulumi-language-yaml");
-  return { PATH: [path.dirname(host.path), process.env["PATH"]].join(path.delimiter) };
-}
-
-/** Puts the documented program and its plugin into a stack's folder. */
-function writeShown(stack: Stack, { endpoint }: FakeDriver, project: string): void {
+/** Puts the program and its plugin into a stack's folder. */
+function writeCore(stack: Stack, { endpoint }: FakeDriver, project: string): void {
   installPlugin(stack);
-  // Uses a running driver so that the test can inspect its requests.
-  const found = shown
-    .replace("command: [cosi-driver-s3]", `endpoint: ${endpoint}`)
-    .replace("name: shop", `name: ${project}`);
-  assert.ok(found.includes(endpoint) && found.includes(`name: ${project}`));
-  fs.writeFileSync(path.join(stack.folder, "Pulumi.yaml"), found);
+  fs.writeFileSync(path.join(stack.folder, "Pulumi.yaml"), core(endpoint, project));
 }
 
-describe("the documented YAML program", function () {
+describe("a YAML program of core resources", function () {
   this.timeout(300_000);
   let driver: FakeDriver;
   let stack: Stack;
 
   before(async () => {
     driver = await obligingDriver().start();
-    stack = await Stack.create({ source: "" }, await hostVariables());
-    writeShown(stack, driver, "shop");
+    stack = await Stack.create({ source: "" }, await languageVariables("yaml"));
+    writeCore(stack, driver, "shop");
     // The project differs from the one that the stack was created for.
     await stack.succeed(["stack", "init", "test"]);
     stack.know("the account's key", secretKey);
@@ -90,7 +106,7 @@ describe("the documented YAML program", function () {
       await moved.succeed(["stack", "init", "some-other-name"]);
       await moved.up();
       const made = old.paths().length;
-      writeShown(moved, old, "program");
+      writeCore(moved, old, "program");
       assert.doesNotMatch(await moved.succeed(["preview"]), /to (create|delete|replace)/);
       await moved.up();
       assert.deepEqual(old.paths().slice(made), ["DriverGetInfo"]);
@@ -119,7 +135,7 @@ describe("a program in YAML whose drivers have secret settings", function () {
   before(async () => {
     driver = await obligingDriver().start();
     // The shell's value, which the Driver's environment overrides.
-    Object.assign(variables, await hostVariables(), { STUB_BUCKET: "made-in-the-shell" });
+    Object.assign(variables, await languageVariables("yaml"), { STUB_BUCKET: "made-in-the-shell" });
     stack = await LocalStack.create({ source: "" }, variables);
     variables["STUB_REPORT"] = path.join(stack.environment.folder, "starts");
     installPlugin(stack);
