@@ -66,9 +66,10 @@ export function policyPartition({ region, iamEndpoint }: StoreLocation): string 
 
 /**
  * The signing region of IAM requests. With an explicit endpoint, the SDK signs for the configured region, but AWS
- * accepts only one region per partition.
+ * accepts only one region per partition, and so does Wasabi.
  */
 export function iamRegion({ region, iamEndpoint }: StoreLocation): string {
+  if (URL.parse(iamEndpoint ?? "")?.hostname.endsWith(".wasabisys.com") === true) return COMMON.iamRegion;
   return isAmazonIam(iamEndpoint) ? partitionOf(region).iamRegion : region;
 }
 

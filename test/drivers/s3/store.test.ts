@@ -81,6 +81,11 @@ describe("clients of the store", () => {
       "iam.us-gov.amazonaws.com us-gov-west-1/iam",
     ],
     ["eu-west-1", { S3_DRIVER_S3_ENDPOINT: "https://store.example.org" }, "store.example.org eu-west-1/iam"],
+    [
+      "eu-central-1",
+      { S3_DRIVER_IAM_ENDPOINT: "https://iam.wasabisys.com" },
+      "iam.wasabisys.com us-east-1/iam",
+    ],
     ["cn-1", { S3_DRIVER_S3_ENDPOINT: "https://store.example.org" }, "store.example.org cn-1/iam"],
   ] as const) {
     it(`reach ${iam} from ${region} with ${Object.entries(env).join().replace(",", " ")}`, async () => {
