@@ -9,6 +9,7 @@ type Hints = Partial<Record<Verb, string>> & { readonly other: string };
 
 const log = "the driver's log";
 const checkLog = `Check ${log}.`;
+const retry = "Fix the reported problem, then retry.";
 const checkDriver = "Check that the driver is running and can reach its store.";
 /** These requests come from the state or have no arguments, so the user cannot correct them. */
 const storedRequestHints = {
@@ -152,14 +153,14 @@ export async function withOutput(
   if (code === status.UNAUTHENTICATED && output.credentialsAdvice !== undefined) {
     return { ...failure, hint: output.credentialsAdvice };
   }
-  if (code === status.FAILED_PRECONDITION && output.withInputNames !== undefined) {
-    const rewritten = output.withInputNames(reason);
-    if (rewritten !== reason)
-      return { ...failure, reason: rewritten, hint: "Correct the Driver and run pulumi up." };
+  const rewritten = output.withInputNames?.(reason) ?? reason;
+  if (rewritten !== reason) {
+    const hint = code === status.FAILED_PRECONDITION ? "Correct the Driver and run pulumi up." : retry;
+    return { ...failure, reason: rewritten, hint };
   }
   const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).terms, verb);
   if (hintForChildProcess(advice, []) === undefined) return failure;
-  if (output.hidesLog) return { ...failure, hint: "Fix the reported problem, then retry." };
+  if (output.hidesLog) return { ...failure, hint: retry };
   const lines = (await output.lastLines()).slice(-shownLines);
   const hint = hintForChildProcess(advice, lines) ?? advice;
   if (lines.length === 0) return { ...failure, hint };
