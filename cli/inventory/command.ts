@@ -95,6 +95,9 @@ async function list(
     scan.incomplete === undefined ? [] : `The list of ${noun} is incomplete: ${scan.incomplete}.`,
   );
   incomplete.forEach(warn);
+  const { records } = store.backend.unsupported;
+  if (records !== undefined)
+    warn(`Buckets count as foreign unless a state has them, and none as orphaned: ${records}.`);
   const unreadable = [...buckets, ...accounts].filter(({ problem }) => problem !== undefined).length;
   if (unreadable > 0)
     warn(

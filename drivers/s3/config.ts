@@ -19,7 +19,7 @@ import { type SocketConfig, readSocketConfig } from "../common/server/socket-con
 import { amazonS3Url, isAtAmazon } from "./aws-partition";
 import { storeUrl } from "./store-url";
 
-const BACKENDS = ["iam", "minio", "garage", "ceph"] as const;
+const BACKENDS = ["iam", "minio", "garage", "ceph", "s3"] as const;
 
 /** Selects and configures the API that manages the store's users. */
 export interface BackendConfig {

@@ -22,7 +22,7 @@ const program = {
     AWS_ACCESS_KEY_ID: "Administrator's access key ID",
     AWS_SECRET_ACCESS_KEY: "Administrator's secret key",
     S3_DRIVER_S3_ENDPOINT: "URL of the S3 API (default: Amazon S3)",
-    S3_DRIVER_BACKEND: "iam, minio, garage or ceph (default: detected)",
+    S3_DRIVER_BACKEND: "iam, minio, garage, ceph, or s3 for buckets only (default: detected)",
     S3_DRIVER_ADMIN_ENDPOINT: "URL of Garage's admin API",
     S3_DRIVER_ADMIN_TOKEN: "Garage's admin token, instead of access keys",
     S3_DRIVER_LOG_LEVEL: "error, info or debug (default: info)",

@@ -1,7 +1,7 @@
 import { isRecord } from "../util/values";
 
-/** The admin API through which `cosi-driver-s3` manages accounts. */
-export type S3Backend = "iam" | "minio" | "garage" | "ceph";
+/** The admin API through which `cosi-driver-s3` manages accounts. `s3` is none: it manages only buckets. */
+export type S3Backend = "iam" | "minio" | "garage" | "ceph" | "s3";
 
 /** The variable of `cosi-driver-s3` for each setting. */
 export const s3Variables = {

@@ -47,6 +47,12 @@ export class OwnerGuard {
     return this.#owners.bucket.size > 0;
   }
 
+  /** True if the caller expects to own a bucket that this call has found without an owner. */
+  isUnverified(bucket: string): boolean {
+    const found = this.#owners.bucket;
+    return this.expected?.buckets.includes(bucket) === true && found.has(bucket) && !found.get(bucket);
+  }
+
   /** Notes the record of an existing bucket or account. */
   note(kind: OwnedKind, id: string, owner: Owner): void {
     this.#owners[kind].set(id, owner);

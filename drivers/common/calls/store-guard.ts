@@ -19,6 +19,8 @@ export interface StoreProbe {
 /** The caller for which a bucket or account was created, if the store has a record of that. */
 export interface Ownership {
   readonly owner: string | undefined;
+  /** The store has no place for a record. */
+  readonly cannotBeRecorded?: boolean;
 }
 
 /** Callers keep this as JSON in their state. */
@@ -103,7 +105,8 @@ export class StoreGuard {
     const bucket = await this.store.bucket(bucketId);
     // An adopted bucket has no record of the caller. New credentials at the same address only have to find it.
     const isAdopted = accountId === undefined && expected?.buckets.includes(bucketId) === false;
-    return isOwn(bucket) || (sameAddress && isAdopted && bucket !== undefined);
+    const needsNoRecord = isAdopted || (accountId === undefined && bucket?.cannotBeRecorded === true);
+    return isOwn(bucket) || (sameAddress && needsNoRecord && bucket !== undefined);
   }
 
   #identityWith(id: string | undefined): StoreIdentity {

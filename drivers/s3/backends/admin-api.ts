@@ -22,10 +22,23 @@ class AdminError extends Error {
   readonly $metadata: { readonly httpStatusCode: number };
 
   constructor(status: number, body: string) {
-    const { Code, code = Code, Message, message = Message } = jsonObject(body) ?? {};
+    const element = (name: string) => new RegExp(`<Error>.*<${name}>([^<]*)<`, "s").exec(body)?.[1];
+    // RustFS reports errors in XML.
+    const fields = jsonObject(body) ?? { Code: element("Code"), Message: element("Message") };
+    const { Code, code = Code, Message, message = Message } = fields;
     super(typeof message === "string" ? message : "");
     this.name = typeof code === "string" ? code : "UnexpectedResponse";
     this.$metadata = { httpStatusCode: status };
+  }
+}
+
+/** A page or a 404 from a proxy, which proves nothing about the store. */
+export class NotFromStoreError extends DriverError {
+  constructor(endpoint: string, path: string) {
+    super(
+      "unavailable",
+      `the response of ${endpoint} to ${path} is not from a store; check that the store is running and routed there`,
+    );
   }
 }
 
@@ -59,7 +72,7 @@ export class AdminApi {
   /**
    * Returns the body of the response to a GET request, also of a rejection.
    *
-   * @throws DriverError `unavailable` for a page or a 404 that is not from a store, because it proves nothing.
+   * @throws NotFromStoreError
    */
   async probe(path: string, query: AdminRequest["query"] = {}): Promise<string> {
     const { status, received } = await this.#send(
@@ -70,11 +83,7 @@ export class AdminApi {
     const isPage = status < 400 || status === 404;
     const { Code, code = Code } = jsonObject(body) ?? {};
     if (!isPage || typeof code === "string" || /<(Error|\w+Result)\b/.test(body)) return body;
-    throw new DriverError(
-      "unavailable",
-      `the response of ${this.endpoint} to ${path} is not from a store; check that the store is running and ` +
-        "routed there, or set S3_DRIVER_BACKEND=iam if it has no admin API",
-    );
+    throw new NotFromStoreError(this.endpoint, path);
   }
 
   #send(
@@ -86,6 +95,7 @@ export class AdminApi {
       const { protocol, hostname, host, port } = new URL(this.endpoint);
       const headers: Record<string, string> = { host };
       if (method !== "GET") headers["content-length"] = String(Buffer.byteLength(body ?? ""));
+      if (Buffer.isBuffer(body)) headers["content-type"] = "application/octet-stream";
       if (typeof this.authentication === "object")
         headers["authorization"] = `Bearer ${this.authentication.token}`;
       const unsigned = {

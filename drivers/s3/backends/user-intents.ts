@@ -1,4 +1,6 @@
+import { DriverError } from "../../common/driver-error";
 import type { CreateIntents, UserStore } from "../core/backend";
+import { kindOf, reasonOf } from "../core/store-error";
 import { TAG } from "../core/tags";
 import { intentUserName } from "../core/user-names";
 
@@ -18,12 +20,20 @@ export function userIntents(users: UserStore, driver: string): CreateIntents {
     async write(bucket, record) {
       const user = intentUserName(driver, bucket);
       const intent = { ...record, [TAG.bucket]: bucket };
-      if (await users.create(user, intent)) return false;
+      if (await users.create(user, intent).catch(recommendPlain)) return false;
       await users.setRecord(user, intent);
       return true;
     },
-    read: (bucket) => users.recordOf(intentUserName(driver, bucket), true),
+    read: (bucket) => users.recordOf(intentUserName(driver, bucket), true).catch(recommendPlain),
     complete: drop,
     drop,
   };
+}
+
+/** The intent is the first request of a create that needs more than an S3 key. */
+function recommendPlain(error: unknown): never {
+  const kind = kindOf(error);
+  if (kind !== "permission-denied" && kind !== "failed-precondition") throw error;
+  const advice = "to manage buckets with only an S3 key, set S3_DRIVER_BACKEND=s3";
+  throw new DriverError(kind, `${reasonOf(error)}; ${advice}`, { cause: error });
 }

@@ -4,6 +4,7 @@ import type { OidcSettings } from "../../../provider/contracts/extension/roles";
 import type { Listing } from "./listing";
 import type { AccessMode } from "./parameters";
 import type { BucketSettings } from "./settings/bucket-settings";
+import type { Rule } from "./settings/lifecycle-rules";
 import type { Tags } from "./tags";
 import type { Trust } from "./trust";
 
@@ -22,6 +23,10 @@ export interface Backend {
   readonly owners?: BucketOwners;
   /** The features that the store lacks, each with the reason shown to users. */
   readonly unsupported: Readonly<Partial<Record<Feature, string>>>;
+  /** True if a bucket that the driver created may have no record. `unsupported.records` then tells why. */
+  readonly recordsAreOptional?: boolean;
+  /** Absent if the store takes lifecycle rules as S3 does. */
+  readonly lifecycleDialect?: LifecycleDialect;
   /** Asks the store about features that depend on its version or configuration. */
   probeUnsupported?(): Promise<Backend["unsupported"]>;
   /** True if the store fixes the expiry of an object when it is written. */
@@ -34,7 +39,21 @@ export interface Backend {
 
 /** A bucket feature that not every store has. */
 export type Feature =
-  Capability | "owner" | "transitions" | "policyForKeys" | "corsOriginLists" | "corsOriginPatterns";
+  | Capability
+  | "records"
+  | "owner"
+  | "transitions"
+  | "policyForKeys"
+  | "corsOriginLists"
+  | "corsOriginPatterns";
+
+/** The lifecycle rules of a store that keeps them in another form, and has no disabled rules to try them with. */
+export interface LifecycleDialect {
+  /** Explains why the store might not enforce the rules exactly. */
+  problem(rules: readonly Rule[]): string | undefined;
+  toStore(rules: readonly Rule[]): Rule[];
+  fromStore(rules: readonly Rule[]): Rule[];
+}
 
 /** The limits of a bucket. At least one is given. */
 export type Limits = Pick<BucketSettings, "quota" | "maxObjects">;

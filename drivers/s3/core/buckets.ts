@@ -78,7 +78,8 @@ export class Buckets {
 
   /**
    * Deletes a bucket that the driver created, and revokes the access of its `bucketOwner`. Succeeds if the bucket does
-   * not exist. With `emptyOnDelete`, it is first emptied in a background job that repeated calls join.
+   * not exist. With `emptyOnDelete`, it is first emptied in a background job that repeated calls join. In a store
+   * without records, deletes any bucket that is empty.
    *
    * @param owner - the `bucketOwner` in the request. Its access is revoked even if the bucket no longer exists.
    * @throws DriverError `failed-precondition`, without changing anything, if the bucket is foreign or not empty;
@@ -298,6 +299,12 @@ export class Buckets {
     if (tags === undefined) {
       if (owner) await this.backend.owners?.revoke(owner, id);
       await this.backend.intents.drop(id);
+      return undefined;
+    }
+    const { records } = this.backend.unsupported;
+    if (records !== undefined && isUnclaimed(tags)) {
+      // Only the caller knows who created it, which is not enough to delete an object.
+      await this.#deleteEmpty(id, undefined, `${records}, so the driver never deletes objects; remove them`);
       return undefined;
     }
     if (

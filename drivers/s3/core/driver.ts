@@ -103,8 +103,12 @@ export function createDriver(
         update: async (...args) => (await connect()).settings.update(...args),
       },
       storeId: untilSuccess(() => awsAccountId(store, config)),
-      holdsBucket: async (id) =>
-        canBeBucket(id) ? ownership(await (await connect()).backend.buckets.recordOf(id)) : undefined,
+      async holdsBucket(id) {
+        if (!canBeBucket(id)) return undefined;
+        const { buckets, unsupported } = (await connect()).backend;
+        const found = ownership(await buckets.recordOf(id));
+        return found && { ...found, cannotBeRecorded: unsupported.records !== undefined };
+      },
       holdsAccount: async (id) => ownership(await accountStore((await connect()).backend, id).recordOf(id)),
       withKeys,
       stop: () => emptyings.stop(),

@@ -94,6 +94,8 @@ export function guardedBackend(backend: Backend): Backend {
     intents,
     listing: backend.listing,
     unsupported: backend.unsupported,
+    recordsAreOptional: backend.recordsAreOptional,
+    lifecycleDialect: backend.lifecycleDialect,
     probeUnsupported: backend.probeUnsupported?.bind(backend),
     expiresByTtl: backend.expiresByTtl?.bind(backend),
     getQuota: (bucket) => backend.getQuota(bucket),

@@ -11,7 +11,8 @@ import type { S3Backend } from "../../driver/s3-settings";
  */
 export interface S3StoreArgs {
   /**
-   * Admin API of the store: `iam` (AWS, SeaweedFS), `minio`, `garage` or `ceph`.
+   * Admin API of the store: `iam` (AWS, SeaweedFS), `minio` (also RustFS), `garage` or `ceph`. With `s3`, which is never
+   * detected, the driver uses only the S3 API, and each access needs an `existingAccount`.
    *
    * @default Detected from the store.
    */

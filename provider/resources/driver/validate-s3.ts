@@ -4,7 +4,7 @@ import type { CheckFailures } from "../../pulumi/check-failures";
 import { isRecord, isUnknown, withoutNulls } from "../../util/values";
 import type { DriverInputs } from "./state";
 
-const backends: readonly string[] = ["iam", "minio", "garage", "ceph"] satisfies S3Backend[];
+const backends: readonly string[] = ["iam", "minio", "garage", "ceph", "s3"] satisfies S3Backend[];
 
 const formats = [
   ["region", /^[\w-]+$/, "a region name such as us-east-1"],

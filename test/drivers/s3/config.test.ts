@@ -76,7 +76,7 @@ describe("configuration of the S3 driver", () => {
   });
 
   it("rejects invalid backend variables", () => {
-    refused({ S3_DRIVER_BACKEND: "s3" }, "S3_DRIVER_BACKEND", /iam, minio, garage, ceph/);
+    refused({ S3_DRIVER_BACKEND: "rgw" }, "S3_DRIVER_BACKEND", /iam, minio, garage, ceph, s3/);
     refused({ S3_DRIVER_IAM_PATH: "cosi" }, "S3_DRIVER_IAM_PATH", /slash/);
     refused({ S3_DRIVER_IAM_PERMISSIONS_BOUNDARY: "s3-only" }, "S3_DRIVER_IAM_PERMISSIONS_BOUNDARY", /ARN/);
   });

@@ -164,14 +164,34 @@ describe("the iam backend, on a fake store", () => {
       assert.match(await failure(create()), /^unavailable: .*404 that is not from the store/);
       assert.match(await failure(driver.buckets.delete("photos")), /^unavailable/);
       restart({ backend: undefined });
-      for (const path of ["/minio/admin", "/admin/user"]) {
-        fault = ({ url }) => (url.startsWith(path) ? { status: 404, body } : undefined);
-        assert.match(await failure(create()), /^unavailable: .*is not from a store/);
-      }
+      assert.match(await failure(create()), /^unavailable: .*is not from a store.*S3_DRIVER_BACKEND/);
       fault = () => undefined;
       assert.equal(await failure(create()), "none");
     });
+
+    it(`is detected by its IAM API if ${ingress} always hides the admin paths`, async () => {
+      restart({ backend: undefined });
+      const hidden = ({ url }: StoreRequest) => (url.includes("/admin/") ? { status: 404, body } : undefined);
+      fault = (request) => (request.action ? storeError(403, "AccessDenied") : hidden(request));
+      assert.match(await failure(create()), /^unavailable: .*is not from a store/);
+      fault = hidden;
+      await create();
+      await grant();
+      assert.equal(small.keysByBucket()["photos"]?.length, 1);
+    });
   }
+
+  it("is not chosen for a Ceph gateway that starts between the admin requests and the IAM request", async () => {
+    restart({ backend: undefined });
+    let isStarted = false;
+    fault = ({ url, action }) => {
+      isStarted ||= action !== undefined;
+      if (!isStarted) return { status: 404, body: "" };
+      return url.startsWith("/admin/") ? { status: 403, body: '{"Code":"AccessDenied"}' } : undefined;
+    };
+    assert.notEqual(await failure(create()), "none");
+    assert.ok(!store.requests.some(({ action }) => action === "CreateUser"));
+  });
 
   it("trusts an intermediate CA without its root, and reports an untrusted certificate as a TLS failure", async () => {
     const root = new CertificateAuthority("root");

@@ -45,7 +45,7 @@ describe("the s3 input of a Driver", () => {
     [{}, "s3.region is required for Amazon S3"],
     [{ endpoint }, "s3 has no credentials"],
     [{ endpoint, accessKeyId: "admin" }, "s3.secretAccessKey is required"],
-    [{ ...minio, backend: "rgw" }, "s3.backend must be one of iam, minio, garage, ceph"],
+    [{ ...minio, backend: "rgw" }, "s3.backend must be one of iam, minio, garage, ceph, s3"],
     [{ ...minio, endpoint: "http://user:hidden@127.0.0.1" }, "s3.endpoint must be a URL"],
     [
       { ...minio, secretAccessKey: "hidden\n" },

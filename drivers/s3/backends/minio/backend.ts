@@ -1,34 +1,27 @@
 import { randomBytes } from "node:crypto";
 import { GetBucketLocationCommand } from "@aws-sdk/client-s3";
+import { DriverError } from "../../../common/driver-error";
 import type { Access, AccessKey, Backend, Permission, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
 import { isUnsupported, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { policyDocument, recordStatement } from "../access-policy";
-import { type AdminApi, type AdminRequest, member } from "../admin-api";
+import { member } from "../admin-api";
 import type { BackendContext } from "../context";
 import { FOREIGN, decodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
+import { type MinioApi, isUnknownRoute } from "./api";
 import { encryptBody } from "./encryption";
 import { minioListing } from "./listing";
 import { minioPolicy } from "./policy";
 import { MinioRoles } from "./roles";
 
-type Call = (
-  method: AdminRequest["method"],
-  name: string,
-  query: Record<string, string>,
-  body?: string | Buffer,
-) => Promise<unknown>;
-
-/** MinIO, through its admin API v3. */
-export function minioBackend(context: BackendContext, api: AdminApi): Backend {
+/** MinIO, through its admin API. */
+export function minioBackend(context: BackendContext, api: MinioApi): Backend {
   const { driver, store } = context;
-  const call: Call = (method, name, query, body) =>
-    api.call({ method, path: `/minio/admin/v3/${name}`, query, body });
-  const users = new MinioUsers(call, store);
+  const users = new MinioUsers(api, store);
   return {
     buckets: new MinioBuckets(store),
     intents: userIntents(users, driver),
@@ -44,18 +37,18 @@ export function minioBackend(context: BackendContext, api: AdminApi): Backend {
       abortIncompleteMultipartUploadDays: "MinIO ignores this lifecycle action",
     },
     probeUnsupported: () =>
-      call("GET", "kms/key/status", {}).then(
+      api.call("GET", "kms/key/status").then(
         () => ({}),
         (error: unknown) => (isUnsupported(error) ? { encryption: "MinIO has no KMS configured" } : {}),
       ),
     async getQuota(bucket) {
-      const quota = await call("GET", "get-bucket-quota", { bucket });
+      const quota = await api.call("GET", "get-bucket-quota", { bucket });
       // Older versions use the second name.
       return { maxSize: [member(quota, "size"), member(quota, "quota")].find(Boolean) };
     },
     async setQuota(bucket, { quota }) {
       if (quota === undefined) return;
-      await call(
+      await api.call(
         "PUT",
         "set-bucket-quota",
         { bucket },
@@ -80,14 +73,14 @@ class MinioBuckets extends TaggedBuckets {
  */
 class MinioUsers implements UserStore {
   constructor(
-    private readonly call: Call,
+    private readonly api: MinioApi,
     private readonly store: Store,
   ) {}
 
   async recordOf(user: string): Promise<Tags | undefined> {
     const policy = await this.#policyOf(user);
     if (policy !== undefined) return decodeRecord(JSON.stringify(policy));
-    const info = await unlessGone(this.call("GET", "user-info", { accessKey: plainUserName(user) }));
+    const info = await unlessGone(this.api.call("GET", "user-info", { accessKey: plainUserName(user) }));
     return info === undefined ? undefined : FOREIGN;
   }
 
@@ -99,7 +92,7 @@ class MinioUsers implements UserStore {
   }
 
   async setRecord(user: string, record: Tags): Promise<void> {
-    await this.call(
+    await this.api.call(
       "PUT",
       "add-canned-policy",
       { name: plainUserName(user) },
@@ -109,34 +102,70 @@ class MinioUsers implements UserStore {
 
   async setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void> {
     const policy = minioPolicy(permissions, [recordStatement(record)]);
-    await this.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
+    await this.api.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
   }
 
   async issueKey(user: string, access: Access): Promise<AccessKey> {
     const name = plainUserName(user);
     await this.setPermissions(user, [access], access.record);
     const secret = randomBytes(20).toString("hex");
-    const { secretAccessKey } = await this.store.s3.config.credentials();
-    const body = await encryptBody(secretAccessKey, JSON.stringify({ secretKey: secret, status: "enabled" }));
-    await this.call("PUT", "add-user", { accessKey: name }, body);
-    await this.call("PUT", "set-user-or-group-policy", {
-      policyName: name,
-      userOrGroup: name,
-      isGroup: "false",
-    });
+    const body = await this.#encrypted({ secretKey: secret, status: "enabled" });
+    await this.api.call("PUT", "add-user", { accessKey: name }, body).catch(explainLdap);
+    await this.#assignPolicy(name);
     return { id: name, secret };
   }
 
   async remove(user: string): Promise<void> {
-    await unlessGone(this.call("DELETE", "remove-user", { accessKey: plainUserName(user) }));
+    await unlessGone(this.api.call("DELETE", "remove-user", { accessKey: plainUserName(user) }));
     await this.removeUnused(user);
   }
 
   async removeUnused(user: string): Promise<void> {
-    await unlessGone(this.call("DELETE", "remove-canned-policy", { name: plainUserName(user) }));
+    await unlessGone(this.api.call("DELETE", "remove-canned-policy", { name: plainUserName(user) }));
+  }
+
+  /**
+   * Makes the policy of the same name the user's only one. The older request is tried first: it replaces all policies
+   * at once, while the server encrypts the response to an attach with Argon2id.
+   */
+  async #assignPolicy(user: string): Promise<void> {
+    try {
+      const query = { policyName: user, userOrGroup: user, isGroup: "false" };
+      await this.api.call("PUT", "set-user-or-group-policy", query);
+      return;
+    } catch (error) {
+      if (!isUnknownRoute(error)) throw error;
+    }
+    const names = member(await this.api.call("GET", "user-info", { accessKey: user }), "policyName");
+    const attached = typeof names === "string" ? names.split(",").filter(Boolean) : [];
+    const changes = {
+      // MinIO rejects a change that has no effect.
+      attach: attached.includes(user) ? [] : [user],
+      detach: attached.filter((name) => name !== user),
+    };
+    for (const [change, policies] of Object.entries(changes)) {
+      if (policies.length === 0) continue;
+      const body = await this.#encrypted({ user, policies });
+      await this.api.call("POST", `idp/builtin/policy/${change}`, {}, body, () => "");
+    }
+  }
+
+  async #encrypted(content: object): Promise<Buffer> {
+    const { secretAccessKey } = await this.store.s3.config.credentials();
+    return encryptBody(secretAccessKey, JSON.stringify(content));
   }
 
   #policyOf(user: string): Promise<unknown> {
-    return unlessGone(this.call("GET", "info-canned-policy", { name: plainUserName(user), v: "2" }));
+    return unlessGone(this.api.call("GET", "info-canned-policy", { name: plainUserName(user), v: "2" }));
   }
+}
+
+/** With this code, `add-user` is rejected for every administrator. */
+function explainLdap(error: unknown): never {
+  if (!(error instanceof Error && error.name === "XMinioIAMActionNotAllowed")) throw error;
+  throw new DriverError(
+    "failed-precondition",
+    "MinIO creates no users while LDAP is enabled; create a key in MinIO and pass it as existingAccount",
+    { cause: error },
+  );
 }

@@ -1,15 +1,16 @@
 import type { Listing } from "../../core/listing";
 import type { Store } from "../../core/store";
 import { isDriversUserName } from "../../core/user-names";
-import { type AdminApi, members } from "../admin-api";
+import { members } from "../admin-api";
 import { listS3Buckets } from "../listed-buckets";
 import { FOREIGN, decodeRecord } from "../record-text";
+import type { MinioApi } from "./api";
 import { decryptBody } from "./encryption";
 
 /** Lists users together with the driver's policies, which hold the records and exist before their users. */
-export function minioListing({ s3 }: Store, api: AdminApi): Listing {
+export function minioListing({ s3 }: Store, api: MinioApi): Listing {
   const get = (name: string, decode?: (body: Buffer) => Promise<string>) =>
-    api.call({ method: "GET", path: `/minio/admin/v3/${name}` }, decode).then(members);
+    api.call("GET", name, {}, undefined, decode).then(members);
   return {
     buckets: () => listS3Buckets(s3),
     async *users() {

@@ -6,9 +6,10 @@ import { unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { type Trust, trustIn } from "../../core/trust";
 import { policyDocument, recordStatement } from "../access-policy";
-import { type AdminApi, list, member, members, stringMember } from "../admin-api";
+import { list, member, members, stringMember } from "../admin-api";
 import type { BackendContext } from "../context";
 import { decodeRecord } from "../record-text";
+import type { MinioApi } from "./api";
 import { decryptBody } from "./encryption";
 import { minioPolicy } from "./policy";
 import {
@@ -20,8 +21,6 @@ import {
   restrictTo,
   targetsOf,
 } from "./role-policies";
-
-const ADMIN = "/minio/admin/v3";
 
 /** How often the role policies are written while other processes keep changing them. */
 const MAX_ROUNDS = 10;
@@ -45,7 +44,7 @@ export class MinioRoles implements RoleStore {
 
   constructor(
     private readonly context: BackendContext,
-    private readonly api: AdminApi,
+    private readonly api: MinioApi,
   ) {
     this.oidc = context.config.oidc;
   }
@@ -60,9 +59,7 @@ export class MinioRoles implements RoleStore {
 
   async recordOf(role: string): Promise<Tags | undefined> {
     const query = { name: role, v: "2" };
-    const policy = await unlessGone(
-      this.api.call({ method: "GET", path: `${ADMIN}/info-canned-policy`, query }),
-    );
+    const policy = await unlessGone(this.api.call("GET", "info-canned-policy", query));
     return policy === undefined ? undefined : decodeRecord(JSON.stringify(policy));
   }
 
@@ -108,7 +105,7 @@ export class MinioRoles implements RoleStore {
     });
     if (record === undefined) return;
     const query = { name: role };
-    await unlessGone(this.api.call({ method: "DELETE", path: `${ADMIN}/remove-canned-policy`, query }));
+    await unlessGone(this.api.call("DELETE", "remove-canned-policy", query));
   }
 
   async #publish(): Promise<void> {
@@ -125,12 +122,12 @@ export class MinioRoles implements RoleStore {
   }
 
   async #policies(): Promise<Policies> {
-    const listed = await this.api.call({ method: "GET", path: `${ADMIN}/list-canned-policies` });
+    const listed = await this.api.call("GET", "list-canned-policies");
     return new Map(members(listed).map(([name, policy]) => [name, statementsOf(policy)]));
   }
 
   async #put(name: string, body: string): Promise<void> {
-    await this.api.call({ method: "PUT", path: `${ADMIN}/add-canned-policy`, query: { name }, body });
+    await this.api.call("PUT", "add-canned-policy", { name }, body);
   }
 
   /** Accounts of an earlier issuer or audience are granted again before anything else changes them. */
@@ -150,9 +147,7 @@ export class MinioRoles implements RoleStore {
   async #findProvider({ issuer, audience }: OidcSettings): Promise<Provider> {
     const { secretAccessKey } = await this.context.store.s3.config.credentials();
     const get = (name: string) =>
-      this.api.call({ method: "GET", path: `${ADMIN}/idp-config/${name}` }, (body) =>
-        decryptBody(secretAccessKey, body),
-      );
+      this.api.call("GET", `idp-config/${name}`, {}, undefined, (body) => decryptBody(secretAccessKey, body));
     const configUrl = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
     for (const provider of list((await get("openid")) ?? [])) {
       const roleArn = member(provider, "roleARN");

@@ -104,8 +104,14 @@ export const ACCESSORS: { readonly [Field in SettingField]: Accessor<StoreSettin
   },
 
   lifecycleRules: {
-    read: ({ s3, Bucket }) => getLifecycle(s3, Bucket),
-    write: ({ s3, Bucket }, { lifecycleRules }) => putLifecycle(s3, Bucket, lifecycleRules),
+    async read({ s3, backend, Bucket }) {
+      const stored = await getLifecycle(s3, Bucket);
+      return { ...stored, rules: backend.lifecycleDialect?.fromStore(stored.rules) ?? stored.rules };
+    },
+    write({ s3, backend, Bucket }, { lifecycleRules: wanted }) {
+      const rules = backend.lifecycleDialect?.toStore(wanted.rules) ?? wanted.rules;
+      return putLifecycle(s3, Bucket, { ...wanted, rules });
+    },
   },
 
   corsRules: {

@@ -6,6 +6,7 @@ import { isRejection, kindOf, reasonOf, rejectionReason } from "../store-error";
 import { ACCESSORS, type OpenBucket, type StoreSettings, toWireSettings } from "./accessors";
 import { lostMembers, sameRules } from "./lifecycle-rules";
 import { settingProblem, settingWarnings } from "./store-limits";
+import { unverifiedProblem } from "./unverified-bucket";
 
 /** Pauses before a written setting is read back. Bucket configuration is eventually consistent on AWS. */
 const READ_BACK_MS = [0, 100, 400, 1500, 3000, 5000];
@@ -84,8 +85,10 @@ async function replace(
 ): Promise<string[]> {
   if (field === "objectLock" && wanted.objectLock === undefined)
     throw invalid(field, "object lock cannot be disabled");
+  const problem = unverifiedProblem(bucket, field, wanted, previous);
+  if (problem !== undefined) throw invalid(field, problem);
   const written = [previous];
-  for (const value of stagesOf(field, wanted)) {
+  for (const value of bucket.backend.lifecycleDialect ? [wanted] : stagesOf(field, wanted)) {
     try {
       await explained(field, invalid, ACCESSORS[field].write(bucket, value));
     } catch (error) {

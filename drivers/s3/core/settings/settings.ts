@@ -57,7 +57,7 @@ export class Settings {
     if (field === "tags" && Object.keys(wanted.tags).some(isReservedTag))
       return 'keys that start with "cosi-" or "aws:" are reserved';
     if (field === "emptyOnDelete" && wanted.emptyOnDelete === true && record[TAG.driver] !== this.driver)
-      return "this driver did not create the bucket and never deletes it";
+      return this.backend.unsupported.records ?? "this driver did not create the bucket and never deletes it";
     return undefined;
   }
 

@@ -20,7 +20,7 @@ const RULE_FEATURES: readonly (readonly [Feature, (rule: Rule) => unknown])[] = 
 
 /** Explains why the store is known to be unable to enforce a value. */
 export function settingProblem(
-  { unsupported }: Backend,
+  { unsupported, lifecycleDialect }: Backend,
   field: SettingField,
   wanted: StoreSettings,
 ): string | undefined {
@@ -28,7 +28,10 @@ export function settingProblem(
   const needed = RULE_FEATURES.filter(([, isUsed]) => rules.some(isUsed)).map(([feature]) => feature);
   const origins = field === "corsRules" ? wanted.corsRules.flatMap((rule) => rule.allowedOrigins) : [];
   if (origins.some((origin) => origin !== "*" && origin.includes("*"))) needed.push("corsOriginPatterns");
-  return [field, ...needed].map((feature) => unsupported[feature]).find(Boolean);
+  return (
+    [field, ...needed].map((feature) => unsupported[feature]).find(Boolean) ??
+    lifecycleDialect?.problem(rules)
+  );
 }
 
 /** The limits of the store that users must know about a value that it has accepted. */

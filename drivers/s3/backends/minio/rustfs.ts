@@ -1,0 +1,46 @@
+import { DriverError, type ErrorKind } from "../../../common/driver-error";
+import type { Backend } from "../../core/backend";
+import { reasonOf } from "../../core/store-error";
+import type { AdminApi } from "../admin-api";
+import type { BackendContext } from "../context";
+import { MinioApi } from "./api";
+import { minioBackend } from "./backend";
+
+/** RustFS reports these permanent conditions as InternalError, with status 500. */
+const KIND_BY_MESSAGE: readonly (readonly [RegExp, ErrorKind])[] = [
+  [/\b(policy|user \S+) does not exist$/, "not-found"],
+  [/\bpolicy in use$/, "failed-precondition"],
+];
+
+/** RustFS, which serves MinIO's admin API v3 with other errors. Written from its source, and not tested against it. */
+export function rustfsBackend(context: BackendContext, admin: AdminApi): Backend {
+  const api = new MinioApi(admin, (error) => {
+    if (!(error instanceof Error)) return error;
+    const [, byMessage] = KIND_BY_MESSAGE.find(([pattern]) => pattern.test(error.message)) ?? [];
+    const kind = error.name === "NoSuchResource" ? "not-found" : byMessage;
+    return kind === undefined ? error : new DriverError(kind, reasonOf(error), { cause: error });
+  });
+  const { buckets, intents, users, listing, ...minio } = minioBackend(context, api);
+  return {
+    buckets,
+    intents,
+    users,
+    listing,
+    getQuota: (bucket) => minio.getQuota(bucket),
+    setQuota: (bucket, limits) => minio.setQuota(bucket, limits),
+    unsupported: {
+      owner: "bucket owners are not supported on RustFS",
+      maxObjects: "RustFS has no object quota",
+      website: "websites are supported only on Amazon S3 and Garage",
+    },
+    // Unlike MinIO's `kms/key/status`, this needs no key ID.
+    probeUnsupported: () =>
+      api.call("GET", "kms/status").then(
+        () => ({}),
+        (error: unknown) =>
+          reasonOf(error).includes("KMS service not initialized")
+            ? { encryption: "RustFS has no KMS configured" }
+            : {},
+      ),
+  };
+}

@@ -1,0 +1,64 @@
+import { Readable } from "node:stream";
+import { DriverError } from "../../../common/driver-error";
+import type { Backend, UserStore } from "../../core/backend";
+import type { BackendContext } from "../context";
+import { listS3Buckets } from "../listed-buckets";
+import { PlainBuckets } from "./buckets";
+import { hostedStore } from "./hosted-stores";
+import { sendOnlyContentMd5 } from "./requests";
+
+const NO_USERS = "the s3 backend has no API for users and keys";
+const NO_QUOTAS = "the S3 API has no quotas";
+
+/** Any store, with nothing but an S3 key. It manages buckets and their settings, but no accounts. */
+export function plainBackend(context: BackendContext): Backend {
+  const { s3 } = context.store;
+  const hosted = hostedStore(context.config.s3Endpoint);
+  sendOnlyContentMd5(s3);
+  const buckets = new PlainBuckets(context, hosted, {
+    owner: NO_USERS,
+    additionalBuckets: NO_USERS,
+    prefix: NO_USERS,
+    allowDelete: NO_USERS,
+    allowRetention: NO_USERS,
+    maxSize: NO_QUOTAS,
+    maxObjects: NO_QUOTAS,
+    corsOriginLists: "some stores return all origins of a rule in one header, which browsers reject",
+    ...hosted.unsupported,
+  });
+  return {
+    buckets,
+    intents: buckets.intents,
+    users: noUsers,
+    listing: {
+      buckets: () => listS3Buckets(s3),
+      users: () => Readable.from([{ entries: [], incomplete: NO_USERS }]),
+    },
+    unsupported: buckets.unsupported,
+    recordsAreOptional: true,
+    ...(hosted.lifecycleDialect && { lifecycleDialect: hosted.lifecycleDialect }),
+    getQuota: () => Promise.resolve({}),
+    setQuota: () => Promise.reject(new DriverError("invalid-argument", NO_QUOTAS)),
+  };
+}
+
+/** A revoke fails too: another backend may have issued the key, and it would stay valid. */
+function rejectAccount(): Promise<never> {
+  return Promise.reject(
+    new DriverError(
+      "failed-precondition",
+      `${NO_USERS}, so it cannot issue or revoke one; create the key in the store and pass it as existingAccount, ` +
+        "or change S3_DRIVER_BACKEND",
+    ),
+  );
+}
+
+const noUsers: UserStore = {
+  recordOf: rejectAccount,
+  create: rejectAccount,
+  setRecord: rejectAccount,
+  issueKey: rejectAccount,
+  setPermissions: rejectAccount,
+  remove: rejectAccount,
+  removeUnused: rejectAccount,
+};
