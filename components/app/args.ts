@@ -1,7 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AccessMode } from "../../provider/contracts/contract";
 import type { BucketSettings } from "../../provider/contracts/extension/settings";
-import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
+import type {
+  BucketAccessRotation,
+  ExistingBucketAccount,
+} from "../../provider/resources/bucket-access/bucket-access";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -56,6 +59,13 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    * @default the driver's defaults
    */
   accessParameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * With `driver`: a key that you created in the store. It is written to the Secret, and never changed or revoked.
+   * Required with `s3.backend: "s3"`.
+   *
+   * @default the driver issues a key
+   */
+  existingAccount?: ExistingBucketAccount;
   /**
    * When to rotate the key. The old one is revoked after the Secret and its workloads are updated. Not with
    * `storageClassName`.

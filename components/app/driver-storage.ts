@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
+import { rightsParameters } from "../../provider/contracts/extension/key-rights";
 import { BucketAccess, type AdditionalBucket } from "../../provider/resources/bucket-access/bucket-access";
 import { Bucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
@@ -50,6 +51,12 @@ export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driv
 }
 
 function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
+  validateNow(scope, () => {
+    // The rights of an existing key are set in the store, so these would promise what nothing enforces.
+    const rights = ["accessMode", "accessParameters", ...rightsParameters] as const;
+    const given = rights.find((name) => args[name] !== undefined);
+    if (args.existingAccount !== undefined && given !== undefined) throw bothSet("existingAccount", given);
+  });
   const additionalBuckets = (args.additionalBuckets ?? []).map((entry, index) =>
     validateNow(scope, () => additionalBucket(entry, index)),
   );
@@ -62,7 +69,7 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
       ...accessParameters(scope, args),
       ...(additionalBuckets.length === 0 ? {} : { additionalBuckets }),
       // `verifyCredentials` connects as the workload does.
-      ...select(args, ["rotation", "region", "endpointOverride", "caBundle", "pathStyle"]),
+      ...select(args, ["existingAccount", "rotation", "region", "endpointOverride", "caBundle", "pathStyle"]),
     },
     {
       parent: scope.component,

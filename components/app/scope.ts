@@ -67,6 +67,7 @@ const limits: Readonly<Partial<Record<keyof AppBucketArgs | keyof AppBucketAcces
   parameters: setByClass,
   settings: { sources: ["driver"], reason: "the controller does not apply settings" },
   existingBucketId: { sources: ["driver"], reason: "the controller creates the bucket" },
+  existingAccount: { sources: ["driver"], reason: "the controller issues the key" },
   takeOwnershipFrom: { sources: ["driver"], reason: "the controller creates the bucket" },
   additionalBuckets: { sources: ["driver"], reason: "the controller grants one bucket per key" },
   clusterUid: { sources: ["driver"], reason: "the clusterUid option of install() confirms a move" },

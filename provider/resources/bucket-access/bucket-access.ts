@@ -37,7 +37,7 @@ export interface BucketAccessRotation {
   everyDays?: pulumi.Input<number>;
 }
 
-/** An account created outside Pulumi. The driver is never called for it. A rotation switches to a newly granted account. */
+/** An account created outside Pulumi. The driver never changes it. A rotation switches to a newly granted account. */
 export interface ExistingBucketAccount {
   /** Id of the account at the driver, or at the store. */
   accountId: pulumi.Input<string>;

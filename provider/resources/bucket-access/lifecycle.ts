@@ -49,6 +49,7 @@ import { errorDetail, withCode, CosiError } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
 import { followStoreAddress } from "./store-address";
+import { withStoreAddress } from "./adopted-address";
 
 export async function create(
   ctx: RunContext,
@@ -103,7 +104,7 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     return regrant(ctx, inputs, accountId);
   }
   if (await needsReissue(ctx, olds, inputs)) return reissue(ctx, inputs, account);
-  const current = adoptedAccount(inputs) ?? {
+  const current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
     granted: followStoreAddress(granted, olds.driver, inputs.driver),
   };
@@ -283,7 +284,7 @@ async function grant(
   const { name } = inputs;
   const resource = describeResource(inputs.logicalName, inputs.parent);
   const retiring = ctx.rotations.retiring(resource);
-  const existing = adoptedAccount(inputs);
+  const existing = await withStoreAddress(ctx, inputs, adoptedAccount(inputs));
   const isAdopted = existing !== undefined;
   const rotates = inputs.rotation !== undefined || isAdopted;
   const requested = { name, rotates, adopted: isAdopted, inState, retiring };

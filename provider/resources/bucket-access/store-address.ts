@@ -7,7 +7,7 @@ type DriverSettings = Pick<DriverReference, "s3" | "environment">;
 /** A setting of the bundled driver, if the program configures it. */
 export function storeSetting(
   { s3, environment }: DriverSettings,
-  name: "endpoint" | "clientEndpoint" | "caFile",
+  name: "backend" | "endpoint" | "clientEndpoint" | "caFile",
 ): string | undefined {
   return s3?.[name] ?? environment?.[s3Variables[name]];
 }

@@ -2,12 +2,14 @@ import { DriverError } from "../../../drivers/common/driver-error";
 import { checkParameters } from "../../../drivers/s3/core/parameters";
 import { rightsParameters } from "../../contracts/extension/key-rights";
 import { s3NameProblem } from "../../contracts/fields/s3-name";
+import { knownContract } from "../../contracts/registry";
 import type { DriverReference } from "../../driver/reference";
 import type { S3Settings } from "../../driver/s3-settings";
 import { modelName as objectBucketModel } from "../../models/objectbucket/kinds";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
+import { storeSetting } from "../bucket-access/store-address";
 
 /** The inputs of a bucket or an access that its create or grant request is built from. */
 interface RequestInputs {
@@ -17,6 +19,7 @@ interface RequestInputs {
   readonly secretParameters?: boolean;
   readonly existingBucketId?: string;
   readonly existingAccount?: unknown;
+  readonly rotation?: unknown;
   readonly objects?: { readonly model: string };
 }
 
@@ -34,7 +37,9 @@ export function withS3Validation<Inputs extends RequestInputs, Outputs>(
       const result = await provider.check(olds, news);
       if (result.inputs === undefined || (result.failures ?? []).length > 0) return result;
       const failures = new CheckFailures();
-      validate(failures, kind, olds, plain(result.inputs) as RequestInputs);
+      const inputs = plain(result.inputs) as RequestInputs;
+      validate(failures, kind, olds, inputs);
+      if (storeSetting(inputs.driver, "backend") === "s3") rejectNewKey(failures, kind, inputs);
       return failures.result(result.inputs);
     },
   };
@@ -67,6 +72,22 @@ function validate(
     // The driver's message can quote the value.
     const masked = `parameters: key ${JSON.stringify(key)}: the S3 driver rejects this key or its secret value`;
     failures.add("", secretParameters ? masked : problem);
+  }
+}
+
+/** The `s3` backend has no API for keys. */
+function rejectNewKey(failures: CheckFailures, kind: "bucket" | "access", inputs: RequestInputs): void {
+  const { driver, existingAccount, rotation } = inputs;
+  const reject = (advice: string): void => {
+    failures.add("", `A Driver with the backend "s3" cannot issue keys. ${advice}`, "UnsupportedFeature");
+  };
+  if (kind === "bucket") {
+    if (knownContract(driver.contract)?.grantsAtCreate === true)
+      reject(`The contract ${driver.contract} needs one for each bucket. Use cosi.v1alpha1.`);
+  } else if (existingAccount === undefined) {
+    reject("Create a key in the store and pass it as existingAccount.");
+  } else if (rotation !== undefined && !isUnknown(rotation)) {
+    reject("Remove rotation. To rotate, create a key in the store and change existingAccount.");
   }
 }
 

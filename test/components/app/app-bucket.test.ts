@@ -83,6 +83,19 @@ describe("AppBucket", () => {
     });
   }
 
+  it("passes an existing key to its access as a secret, and rejects rights that nothing would enforce", async () => {
+    const existingAccount = { accountId: "shop", accessKeyId: "AKIA", accessSecretKey: "s3cr3t" };
+    const withKey = (more: object) => () =>
+      new cosi.AppBucket("photos", { namespace, existingAccount, ...more });
+    const registered = await declare(() => withKey({ driver: newDriver() })());
+    const given = only(registered, "BucketAccess").inputs["existingAccount"];
+    assert.deepEqual(plain(given), existingAccount);
+    assert.notDeepEqual(given, existingAccount);
+    const readOnly = await errorOf(() => withKey({ driver: newDriver(), accessMode: "ro" })());
+    assertCode(readOnly, "InvalidArgument", /existingAccount.*accessMode/);
+    assertCode(await errorOf(withKey(sources.storageClassName())), "UnsupportedBySource", /existingAccount/);
+  });
+
   it("registers four resources with a driver, and no CRDs", async () => {
     const registered = await declare(() => new cosi.AppBucket("photos", { namespace, driver: newDriver() }));
     assert.deepEqual(registered.map(({ type }) => type.replace(/.*:/, "")).sort(), [

@@ -4,8 +4,9 @@ import { answers, obligingDriver, paths, s3Secrets } from "../../support/cosi-v1
 import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun, closeConnections } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { startSmallStoreDriver } from "../../support/stores/small-store-driver";
 import { bucketAccessProvider as accessProvider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
@@ -37,6 +38,57 @@ describe("an access with an existing account", () => {
   afterEach(async () => {
     await closeConnections();
     driver.stop();
+  });
+
+  it("is required in the preview of the s3 backend, which issues no keys", async () => {
+    const failuresOf = async (settings: object, changes: Properties) => {
+      beginRun();
+      const plain = {
+        seed: "seed",
+        contract: "cosi.v1alpha1",
+        driverName: "s3.pulumi-cosi.dev",
+        ...settings,
+      };
+      return (await access.check({}, inputs({ driver: plain, ...changes }))).failures.join();
+    };
+    for (const settings of [
+      { s3: { backend: "s3", endpoint: "https://s3.example.org", credentialsFromEnv: "STORE" } },
+      { command: ["cosi-driver-s3"], environment: { S3_DRIVER_BACKEND: "s3" } },
+    ]) {
+      assert.equal(await failuresOf(settings, {}), "");
+      assert.equal(await failuresOf(settings, { existingAccount: unknown }), "");
+      const newKey = await failuresOf(settings, { existingAccount: undefined });
+      assert.match(newKey, /UnsupportedFeature.*pass it as existingAccount/);
+      assert.match(await failuresOf(settings, { rotation: { everyDays: 30 } }), /Remove rotation/);
+    }
+  });
+
+  it("gets the address of the store from the bundled driver, and keeps it while that is down [DATA-014]", async () => {
+    const bundled = await startSmallStoreDriver();
+    const reference = { ...bundled.reference, retryBudgetSeconds: 1 };
+    const nextRun = () => {
+      beginRun();
+      ctx.extensionDrivers.add(reference.seed);
+    };
+    nextRun();
+    const addressOf = ({ endpoint, region }: Properties) => [endpoint, region];
+    let outputs: Properties;
+    try {
+      ({ outputs } = await access.create(inputs({ driver: reference })));
+      nextRun();
+      const own = { driver: reference, defaultEndpoint: "https://own.example.org" };
+      const declared = await access.update(outputs, inputs(own));
+      assert.deepEqual(addressOf(declared), ["https://own.example.org", "eu-test-1"]);
+    } finally {
+      await bundled.stop();
+    }
+    assert.match(addressOf(outputs).join(), /^http:\/\/127\.0\.0\.1:\d+,eu-test-1$/);
+    nextRun();
+    const warnings = await printed(async () => {
+      const renewed = { driver: reference, existingAccount: { ...existingAccount, accessSecretKey: "new" } };
+      assert.deepEqual(addressOf(await access.update(outputs, inputs(renewed))), addressOf(outputs));
+    });
+    assert.match(warnings.join(), /did not report the address/);
   });
 
   it("outputs its credentials as secrets and never calls the driver", async () => {
