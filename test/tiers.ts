@@ -50,7 +50,10 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration/driver-config", "guarded-program rejected-create two-stores"),
     ...within("integration/kubernetes", "components list-growth objectbucket/storage-class"),
     ...within("integration/objectbucket", "adopted-program import-claims"),
-    ...within("integration/stores", "access bench conformance inventory pulumi settings-program"),
+    ...within(
+      "integration/stores",
+      "access bench conformance inventory plain-program pulumi settings-program",
+    ),
     ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),
     ...within("integration/workflows", "failed replace rotation-continued rotation-program"),
   ],
