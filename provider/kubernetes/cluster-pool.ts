@@ -7,7 +7,7 @@ import type { KubernetesTarget } from "./target";
 import { openTransport } from "./transport";
 
 /** The stack's `kubernetes:*` configuration. Empty values are `undefined`. */
-interface StackConfig {
+export interface StackConfig {
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
   readonly clusterIdentifier?: string | undefined;
@@ -36,6 +36,11 @@ export class ClusterPool {
 
   stackConfig(): StackConfig {
     return this.#config;
+  }
+
+  /** Takes the configuration that another process received. */
+  useStackConfig(config: StackConfig): void {
+    this.#config = config;
   }
 
   /** Applies the stack's defaults to a target. Fields that remain `undefined` come from the environment. */

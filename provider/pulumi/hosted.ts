@@ -1,12 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { exitWithEngine, engineAddress } from "../util/host-process";
+import { exitWithEngine, engineAddress, hostEngineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";
 import { rejectSourceChange } from "./app-source";
 import { withProperties } from "./failed";
 import { hasHidden } from "./internal-properties";
+import { PluginLink, type ForwardedCall } from "./plugin-link";
 import { requireKnownFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
-import { withoutNulls } from "../util/values";
+import { readRecord, readString, withoutNulls } from "../util/values";
 import type { RunContext } from "../run/context";
 import { errorForHost } from "./sdk-workarounds";
 
@@ -20,9 +21,55 @@ export type CompleteProvider<Inputs, Outputs> = Required<
 
 /**
  * Adapts a provider to Pulumi's host. Passes the stack's configuration to the cluster pool, decodes and encodes the
- * stored properties, treats `null` inputs as omitted, formats errors, and exits when the engine does.
+ * stored properties, treats `null` inputs as omitted, formats errors, and exits when the engine does. If the run
+ * has a plugin, the calls run there.
  */
 export function hosted<Inputs extends object, Outputs extends object>(
+  ctx: RunContext,
+  provider: CompleteProvider<Inputs, Outputs>,
+): CompleteProvider<Inputs, Outputs> {
+  const own = inThisProcess(ctx, provider);
+  const engine = hostEngineAddress();
+  return engine === undefined ? own : inPluginIfAny(ctx, (link ??= new PluginLink(engine)), own);
+}
+
+/** All providers of a process must choose the same place. */
+let link: PluginLink | undefined;
+
+function inPluginIfAny<Inputs extends object, Outputs extends object>(
+  ctx: RunContext,
+  plugin: PluginLink,
+  own: CompleteProvider<Inputs, Outputs>,
+): CompleteProvider<Inputs, Outputs> {
+  const forward =
+    <Args extends unknown[], Result>(
+      method: ForwardedCall["method"],
+      local: (...args: Args) => Promise<Result>,
+    ) =>
+    async (...args: Args): Promise<Result> => {
+      exitWithEngine();
+      // The last argument is the newest set of properties.
+      const source = readString(readRecord(args.at(-1))["__provider"]);
+      const [, file] = /"pulumi-cosi\/provider\/([\w/-]+)"/.exec(source) ?? [];
+      if (file === undefined) return local(...args);
+      const call = { file, method, args, config: ctx.clusters.stackConfig() };
+      const reply = await plugin.call<Result>(call).catch((error: unknown) => {
+        throw errorForHost(error, ctx.log.secrets);
+      });
+      return reply === undefined ? local(...args) : reply.result;
+    };
+  return {
+    ...own,
+    check: forward("check", own.check),
+    diff: forward("diff", own.diff),
+    create: forward("create", own.create),
+    read: forward("read", own.read),
+    update: forward("update", own.update),
+    delete: forward("delete", own.delete),
+  };
+}
+
+function inThisProcess<Inputs extends object, Outputs extends object>(
   ctx: RunContext,
   provider: CompleteProvider<Inputs, Outputs>,
 ): CompleteProvider<Inputs, Outputs> {

@@ -19,7 +19,11 @@ export function engineArgument(args: readonly string[] = process.argv.slice(2)):
  * host.
  */
 export function engineAddress(): string | undefined {
-  if (pluginEngineAddress !== undefined) return pluginEngineAddress;
+  return pluginEngineAddress ?? hostEngineAddress();
+}
+
+/** The engine's gRPC address if this process is Pulumi's dynamic provider host. */
+export function hostEngineAddress(): string | undefined {
   const [, script] = process.argv;
   return script !== undefined && /[\\/]cmd[\\/]dynamic-provider/.test(script) ? engineArgument() : undefined;
 }

@@ -27,8 +27,7 @@ export type Endpoint = SocketEndpoint | NetworkEndpoint;
 export const maximumSocketPathBytes = os.platform() === "darwin" ? 103 : 107;
 
 /** Creates a private folder and returns a socket path in it. Falls back to /tmp if TMPDIR is too long. */
-export function createSocketPath(): string {
-  const name = "driver.sock";
+export function createSocketPath(name = "driver.sock"): string {
   const parent = resolve(os.tmpdir());
   const fits = Buffer.byteLength(join(parent, "cosi-XXXXXX", name)) <= maximumSocketPathBytes;
   return join(fs.mkdtempSync(join(fits ? parent : "/tmp", "cosi-")), name);

@@ -55,6 +55,8 @@ interface DriverCodes {
   EmptyDriverId: never;
   /** Files of the package are missing. Reinstall pulumi-cosi. */
   IncompleteInstallation: never;
+  /** The process of the components' resources cannot reach `pulumi-resource-cosi`. Make sure that `TMPDIR` is writable, and run the same command again. */
+  PluginUnreachable: never;
 }
 
 /** Buckets */
