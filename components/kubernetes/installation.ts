@@ -107,6 +107,8 @@ interface Entry {
 
 /** The installations of one module, one per program, cluster and mode. */
 export class Installations {
+  /** False in the plugin, which receives the components in no fixed order, so that names cannot depend on it. */
+  static isOrdered = true;
   /** Keyed by program, because several can run in one process. */
   readonly #programs = new WeakMap<object, Entry[]>();
   readonly #module: string;
@@ -209,13 +211,21 @@ export class Installations {
   }
 
   /** The default names are in released states and must not change. */
-  #resourceName({ resourceName, context }: DefinitionsArgs, mode: Mode): string {
-    const taken = this.#entries().map(({ name }) => name);
-    const position = this.#entries().filter(({ installation }) => installation.mode === mode).length + 1;
+  #defaultName(args: ClusterArgs, mode: Mode, taken: readonly string[]): string {
+    const { kubeconfig, context } = args;
     const base = mode === "direct" ? this.#module : `${this.#module}-controller`;
-    const byDefault = position === 1 ? base : `${base}-${typeof context === "string" ? context : position}`;
-    const name: unknown =
-      resourceName ?? (taken.includes(byDefault) ? `${byDefault}-${position}` : byDefault);
+    if (!Installations.isOrdered) {
+      const [otherMode] = kubeconfig === undefined && context === undefined ? [] : this.#find(args);
+      return otherMode === undefined ? base : `${otherMode.name}-${mode}`;
+    }
+    const position = this.#entries().filter(({ installation }) => installation.mode === mode).length + 1;
+    const name = position === 1 ? base : `${base}-${typeof context === "string" ? context : position}`;
+    return taken.includes(name) ? `${name}-${position}` : name;
+  }
+
+  #resourceName(args: DefinitionsArgs, mode: Mode): string {
+    const taken = this.#entries().map(({ name }) => name);
+    const name: unknown = args.resourceName ?? this.#defaultName(args, mode, taken);
     if (typeof name !== "string" || name === "") {
       throw installError(`${this.#module}.install: resourceName must be a non-empty string, not an output.`);
     }

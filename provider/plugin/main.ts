@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** `pulumi-resource-cosi` serves the core resources to other languages. It prints its loopback port for the engine. */
+/** `pulumi-resource-cosi` serves the core resources and the components to other languages. It prints its loopback port for the engine. */
 import * as grpc from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { engineArgument, serveEngine } from "../util/host-process";
@@ -17,7 +17,11 @@ async function serve(ctx: RunContext): Promise<number> {
   const server = new grpc.Server(unlimited);
   server.addService(
     ResourceProviderService,
-    providerService(ctx, version, JSON.stringify({ ...schema, version })),
+    providerService(ctx, version, JSON.stringify({ ...schema, version }), async (...args) => {
+      // A stack of core resources does not load them.
+      const { Constructor } = await import("../../components/plugin/construct.js");
+      return new Constructor(...args);
+    }),
   );
   return new Promise((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", grpc.ServerCredentials.createInsecure(), (error, port) => {

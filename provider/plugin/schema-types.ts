@@ -1,7 +1,10 @@
 import type { ObjectType, ValueType } from "../pulumi/inputs/described";
+import { CosiError } from "../util/errors";
 import schema from "./schema.json";
 
-interface SchemaType {
+export interface SchemaType {
+  /** The value cannot be an output. */
+  readonly plain?: boolean;
   readonly type?: string;
   readonly $ref?: string;
   readonly items?: SchemaType;
@@ -9,14 +12,17 @@ interface SchemaType {
 }
 
 /** An object type or an enum. */
-interface NamedType extends SchemaType {
+export interface NamedType extends SchemaType {
   readonly properties?: Readonly<Record<string, SchemaType>>;
   readonly required?: readonly string[];
 }
 
-interface DescribedResource {
+export interface DescribedResource {
+  readonly isComponent?: boolean;
   readonly inputProperties: Readonly<Record<string, SchemaType>>;
   readonly requiredInputs: readonly string[];
+  /** The outputs. */
+  readonly properties?: Readonly<Record<string, SchemaType>>;
 }
 
 const types: Readonly<Record<string, NamedType>> = schema.types;
@@ -29,13 +35,25 @@ export function inputsOfResource(type: string): ObjectType {
   return { properties: resolveAll(found.inputProperties), required: found.requiredInputs };
 }
 
-/** Inlines `$ref`. A type from another schema accepts any value. */
-function resolved({ $ref, ...own }: NamedType): ValueType {
-  if ($ref !== undefined) {
-    const named = types[$ref.replace(/^#\/types\//, "")];
-    return named === undefined ? {} : resolved(named);
-  }
-  const { type, items, additionalProperties, properties, required } = own;
+/** Looks up a component by its type token. */
+export function componentOfToken(token: string): DescribedResource {
+  const found = resources[token];
+  if (found?.isComponent === true) return found;
+  const known = Object.keys(resources).filter((one) => resources[one]?.isComponent);
+  throw new CosiError(
+    "InvalidArgument",
+    `Unknown component type ${JSON.stringify(token)}. Use one of ${known.join(", ")}.`,
+  );
+}
+
+/** Follows `$ref`. A type from another schema accepts any value. */
+export function namedType(type: SchemaType): NamedType {
+  return type.$ref === undefined ? type : (types[type.$ref.replace(/^#\/types\//, "")] ?? {});
+}
+
+/** Inlines `$ref`. */
+function resolved(given: SchemaType): ValueType {
+  const { type, items, additionalProperties, properties, required } = namedType(given);
   return {
     ...(type === undefined ? {} : { type }),
     ...(items === undefined ? {} : { items: resolved(items) }),

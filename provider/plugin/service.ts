@@ -3,11 +3,13 @@ import { PluginInfo, type PluginAttach } from "@pulumi/pulumi/proto/plugin_pb";
 import type { IResourceProviderServer } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as messages from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
-import { serveEngine } from "../util/host-process";
+import { engineAddress, serveEngine } from "../util/host-process";
 import { plainProperties } from "../util/values";
 import { NoOpReplacements } from "./no-op-replacements";
+import { ForwardedCalls } from "./forwarded-calls";
 import { EngineLog } from "./engine-log";
 import { kindOf } from "./kinds";
+import { driverKind } from "./kinds/driver";
 import { fromStruct, toStruct } from "./properties";
 import * as calls from "./resource-calls";
 import { rootsOf } from "./detailed-diff";
@@ -18,7 +20,7 @@ import { Status } from "@pulumi/pulumi/proto/status_pb";
 import { Any } from "google-protobuf/google/protobuf/any_pb";
 import { errorText } from "../util/error-text";
 import { FailedResourceError } from "../pulumi/failed";
-import { isExpected } from "../util/errors";
+import { errorDetail, isExpected } from "../util/errors";
 
 type Unary<Request, Reply> = grpc.handleUnaryCall<Request, Reply>;
 
@@ -54,33 +56,56 @@ function connectEngine(address: string): void {
   if (address !== "") serveEngine(address);
 }
 
+/** Serves the components of one preview or update. */
+export interface Components {
+  construct(request: messages.ConstructRequest): Promise<messages.ConstructResponse>;
+}
+
+/** @param previewed The references of the Drivers that a preview creates or updates, by URN. */
+type ComponentLoader = (engine: string, previewed: ReadonlyMap<string, unknown>) => Promise<Components>;
+
 /** Implements Pulumi's provider protocol on top of the dynamic providers. */
 export function providerService(
   ctx: RunContext,
   version: string,
   schema: string,
-  log: EngineLog = new EngineLog(),
+  loadComponents: ComponentLoader,
 ): IResourceProviderServer {
+  const log = new EngineLog();
+  const reportingBugs = <Reply>(urn: string, reply: () => Promise<Reply>): Promise<Reply> =>
+    log.during(urn, () =>
+      reply().catch((error: unknown) => {
+        if (error instanceof Error && !isExpected(error)) ctx.log.info(error.stack ?? "");
+        throw error;
+      }),
+    );
   const resourceCall = <Request extends ResourceRequest, Reply>(
     reply: (request: Request) => Promise<Reply>,
-  ): Unary<Request, Reply> =>
-    unary((request) =>
-      log.during(request.getUrn(), () =>
-        reply(request).catch((error: unknown) => {
-          if (error instanceof Error && !isExpected(error)) ctx.log.info(error.stack ?? "");
-          throw error;
-        }),
-      ),
-    );
+  ): Unary<Request, Reply> => unary((request) => reportingBugs(request.getUrn(), () => reply(request)));
+  const forwarded = new ForwardedCalls(ctx);
+  // A stack of core resources works without it.
+  const attractOrWarn = () =>
+    forwarded.attract().catch((error: unknown) => {
+      ctx.log.warn("plugin", "cosi", errorDetail(error));
+    });
+  let firstCheck: Promise<void> | undefined;
+  let components: Promise<Components> | undefined;
+  const previewed = new Map<string, unknown>();
   const noOpReplacements = new NoOpReplacements(ctx);
   ctx.log.redirect(log.show);
   return {
-    // Resource references and output values are not supported.
+    // The engine sends output values only to `construct`, and a resource as its id or URN.
     handshake: unary((request: messages.ProviderHandshakeRequest) => {
       connectEngine(request.getEngineAddress());
-      return new messages.ProviderHandshakeResponse().setAcceptSecrets(true);
+      return new messages.ProviderHandshakeResponse().setAcceptSecrets(true).setAcceptOutputs(true);
     }),
-    configure: unary(() => new messages.ConfigureResponse().setAcceptsecrets(true).setSupportspreview(true)),
+    configure: unary(async () => {
+      await attractOrWarn();
+      return new messages.ConfigureResponse()
+        .setAcceptsecrets(true)
+        .setAcceptoutputs(true)
+        .setSupportspreview(true);
+    }),
     // Used when the plugin was started manually for debugging.
     attach: unary((request: PluginAttach) => {
       connectEngine(request.getAddress());
@@ -104,6 +129,8 @@ export function providerService(
     ),
 
     check: resourceCall(async (request: messages.CheckRequest) => {
+      // This instance runs the program. Another one may have been configured since, for resources in the state.
+      await (firstCheck ??= attractOrWarn());
       const { inputs, failures } = await calls.check(
         ctx,
         kindOfRequest(request),
@@ -145,7 +172,9 @@ export function providerService(
       const kind = kindOfRequest(request);
       const inputs = fromStruct(request.getProperties());
       if (request.getPreview()) {
-        return new messages.CreateResponse().setProperties(toStruct(calls.previewOfCreate(kind, inputs)));
+        const outputs = calls.previewOfCreate(kind, inputs);
+        if (kind === driverKind) previewed.set(request.getUrn(), outputs["reference"]);
+        return new messages.CreateResponse().setProperties(toStruct(outputs));
       }
       const { id, outputs } = await calls.create(ctx, kind, inputs);
       noOpReplacements.recordCreate(request.getUrn(), id);
@@ -171,6 +200,7 @@ export function providerService(
       const outputs = request.getPreview()
         ? calls.previewOfUpdate(kind, olds, news)
         : await calls.update(ctx, kind, request.getId(), olds, news);
+      if (kind === driverKind && request.getPreview()) previewed.set(request.getUrn(), outputs["reference"]);
       return new messages.UpdateResponse().setProperties(toStruct(outputs));
     }),
 
@@ -188,7 +218,13 @@ export function providerService(
       return new Empty();
     }),
 
-    construct: unimplemented("components for other languages"),
+    construct: unary((request: messages.ConstructRequest) =>
+      reportingBugs("", async () => {
+        components ??= forwarded.attract().then(() => loadComponents(engineAddress() ?? "", previewed));
+        return (await components).construct(request);
+      }),
+    ),
+
     invoke: unimplemented("functions"),
     call: unimplemented("methods"),
     parameterize: unimplemented("parameters"),

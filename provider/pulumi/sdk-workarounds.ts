@@ -1,9 +1,19 @@
 // Code that relies on undocumented behavior of @pulumi/pulumi. Review it when upgrading the SDK, along with
 // `engineAddress` in util/host-process.ts, which the driver and Kubernetes layers need.
+import { AsyncLocalStorage } from "node:async_hooks";
+import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { isGrpcError } from "@pulumi/pulumi/errors";
 import { unknown } from "@pulumi/pulumi/output";
+import type { ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
+import { DependencyResource } from "@pulumi/pulumi/resource";
+import * as sdkResource from "@pulumi/pulumi/runtime/resource";
+import * as sdkSettings from "@pulumi/pulumi/runtime/settings";
+import * as sdkState from "@pulumi/pulumi/runtime/state";
+import { errorText } from "../util/error-text";
 import { isExpected } from "../util/errors";
 import type { SecretMask } from "../util/secrets/secret-mask";
+import { isUnknown } from "../util/values";
 import { FailedResourceError } from "./failed";
 
 /** A preview returns a dynamic resource's inputs as its outputs, so a value that `create` computes is `null` there. */
@@ -44,4 +54,144 @@ export function errorForHost(thrown: unknown, secrets: SecretMask): Error {
     toString: { value: () => "pulumi-cosi" },
     ...(error instanceof FailedResourceError ? { reasons: { value: [message] } } : {}),
   }) as Error;
+}
+
+// The rest serves the plugin's `Construct`. The SDK's own server resets the runtime for each call, which would not let
+// components share resources or take each other as arguments.
+
+/** The state of the SDK's runtime. */
+interface Store {
+  readonly settings: object;
+}
+
+/** Functions that the SDK exports without declarations. */
+const sdk = { ...sdkResource, ...sdkSettings, ...sdkState } as unknown as {
+  getStore(): Store;
+  withLocalStorage<Result>(run: () => Result): Result;
+  awaitFeatureSupport(): Promise<void>;
+  waitForRPCs(): Promise<void>;
+  hookBindingFromProto(hooks: unknown): pulumi.ResourceHookBinding | undefined;
+};
+
+/** Stands for a resource that another process registered. */
+export function resourceWithUrn(urn: string): pulumi.Resource {
+  return new DependencyResource(urn);
+}
+
+/** Passes for a resource of the given type, but registers nothing and has no URN. */
+export class UnregisteredResource extends pulumi.CustomResource {
+  constructor(type: string) {
+    super(type, "", {}, {}, true);
+  }
+}
+
+/** An output with a value from the engine. @param dependencies URNs. */
+export function outputWith(
+  value: unknown,
+  isSecret: boolean,
+  dependencies: readonly string[],
+): pulumi.Output<unknown> {
+  const resources = dependencies.map(resourceWithUrn);
+  const Output = pulumi.Output as unknown as new (...parts: unknown[]) => pulumi.Output<undefined>;
+  const marks = new Output(
+    resources,
+    Promise.resolve(undefined),
+    Promise.resolve(!isUnknown(value)),
+    Promise.resolve(isSecret),
+    Promise.resolve(resources),
+  );
+  return pulumi.all([marks, isUnknown(value) ? undefined : value]).apply(([, known]) => known);
+}
+
+/** The hooks that the program has registered with the engine. */
+export function hooksOf(request: ConstructRequest): pulumi.ResourceHookBinding | undefined {
+  return sdk.hookBindingFromProto(request.getResourceHooks());
+}
+
+/** The outputs of a component for the engine, with the URNs that each depends on. */
+export async function serializeOutputs(
+  component: pulumi.Resource,
+  outputs: pulumi.Inputs,
+): Promise<{ urn: string; state: Record<string, unknown>; dependencies: Map<string, string[]> }> {
+  const urnOf = async ({ urn }: pulumi.Resource) => (await valueWithoutDependencies(urn)) ?? "";
+  const [state, resources] = await pulumi.runtime.serializeResourceProperties("construct", outputs);
+  const dependencies = new Map<string, string[]>();
+  for (const [name, all] of resources) dependencies.set(name, await Promise.all([...all].map(urnOf)));
+  return { urn: await urnOf(component), state, dependencies };
+}
+
+/** Runs the constructors of one program's components. Create one per process. */
+export class ComponentRuntime {
+  readonly #call = new AsyncLocalStorage<(error: unknown) => void>();
+  /** The calls that have not succeeded. */
+  readonly #unfinished = new Set<(error: unknown) => void>();
+  #shared: Promise<Store> | undefined;
+
+  constructor(private readonly engine: string) {
+    // An error inside an output surfaces only here, and its resource is never registered.
+    process.on("unhandledRejection", (error) => {
+      // The engine is shutting down, and has reported why.
+      if (error instanceof Error && isGrpcError(error)) return;
+      if (this.#unfinished.size === 0) throw error;
+      const own = this.#call.getStore();
+      for (const fail of own !== undefined && this.#unfinished.has(own) ? [own] : this.#unfinished)
+        fail(error);
+    });
+  }
+
+  /**
+   * Resolves once every resource that `construct` declares is registered, so that the component's dependents wait for
+   * its children. Rejects if one cannot be, because the engine would delete it after a successful update.
+   */
+  async run<Result>(request: ConstructRequest, construct: () => Promise<Result>): Promise<Result> {
+    const shared = await (this.#shared ??= this.#start(request));
+    return new Promise((resolve, reject) => {
+      let hasFailed = false;
+      const fail = (error: unknown) => {
+        hasFailed = true;
+        // The SDK prefixes the message once for each resource that reads the output.
+        const message = errorText(error).replace(/^(error serializing property ".*?": )+/, "");
+        reject(error instanceof Error && !isExpected(message) ? error : new Error(message));
+      };
+      const register = async () => {
+        // The call shares everything but the list of its RPCs.
+        Object.assign(sdk.getStore(), shared, {
+          settings: { ...shared.settings, rpcDone: Promise.resolve() },
+        });
+        const result = await construct();
+        await sdk.waitForRPCs();
+        // A failed registration ends its RPC before Node.js reports the rejection.
+        await setImmediate();
+        if (!hasFailed) this.#unfinished.delete(fail);
+        return result;
+      };
+      this.#unfinished.add(fail);
+      this.#call.run(fail, () => {
+        sdk.withLocalStorage(register).then(resolve, fail);
+      });
+    });
+  }
+
+  #start(request: ConstructRequest): Promise<Store> {
+    return sdk.withLocalStorage(async () => {
+      const [project, stack] = [request.getProject(), request.getStack()];
+      sdkSettings.resetOptions(
+        project,
+        stack,
+        request.getParallel(),
+        this.engine,
+        request.getMonitorendpoint(),
+        request.getDryrun(),
+        request.getOrganization(),
+      );
+      await sdk.awaitFeatureSupport();
+      // Connects once for all calls.
+      sdkSettings.getEngine();
+      const config = Object.fromEntries(request.getConfigMap().toArray());
+      pulumi.runtime.setAllConfig(config, request.getConfigsecretkeysList());
+      // Resources without a parent belong to the stack, as in a TypeScript program.
+      const root = `urn:pulumi:${stack}::${project}::pulumi:pulumi:Stack::${project}-${stack}`;
+      return Object.assign(sdk.getStore(), { stackResource: resourceWithUrn(root) });
+    });
+  }
 }

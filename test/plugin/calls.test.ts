@@ -123,7 +123,7 @@ describe("the plugin's provider protocol", function () {
 
   it("aborts no call on cancel, and reports unsupported methods as unimplemented", async () => {
     await plugin.cancel();
-    for (const method of ["construct", "invoke", "call", "parameterize"] as const) {
+    for (const method of ["invoke", "call", "parameterize"] as const) {
       assert.equal(await plugin.codeOf(method), grpc.status.UNIMPLEMENTED, method);
     }
     assert.equal(await plugin.mappings(), "");

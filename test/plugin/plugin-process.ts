@@ -100,10 +100,19 @@ export class PluginProcess {
     return reply.getChanges();
   }
 
+  /** Adds the inputs to the request. */
+  async construct(request: messages.ConstructRequest, inputs: Properties) {
+    const reply = await unary<messages.ConstructResponse>((done) =>
+      this.client.construct(request.setInputs(toStruct(inputs)), done),
+    );
+    const dependenciesOf = (output: string) =>
+      reply.getStatedependenciesMap().get(output)?.getUrnsList() ?? [];
+    return { urn: reply.getUrn(), outputs: fromStruct(reply.getState()), dependenciesOf };
+  }
+
   /** Returns the gRPC code of a method that the plugin may not implement. */
-  async codeOf(method: "construct" | "invoke" | "call" | "parameterize"): Promise<grpc.status | undefined> {
+  async codeOf(method: "invoke" | "call" | "parameterize"): Promise<grpc.status | undefined> {
     const requests = {
-      construct: (done: Done) => this.client.construct(new messages.ConstructRequest(), done),
       invoke: (done: Done) => this.client.invoke(new messages.InvokeRequest(), done),
       call: (done: Done) => this.client.call(new messages.CallRequest(), done),
       parameterize: (done: Done) => this.client.parameterize(new messages.ParameterizeRequest(), done),

@@ -1,0 +1,96 @@
+import { namedType, type DescribedResource, type SchemaType } from "../../provider/plugin/schema-types";
+import { pathTo, suggestName } from "../../provider/pulumi/inputs/value-problems";
+import { isRecord, isUnknown } from "../../provider/util/values";
+import { ProblemError } from "../kubernetes/validation";
+import type { Constructed } from "./catalog";
+import { Installation } from "./installations";
+import type { ReferencedDrivers } from "./referenced-driver";
+import { holdsOutput, toInput, unwrap, type Marked } from "./wire-values";
+
+const resourcePrefix = "#/resources/";
+
+/** Converts the inputs of one component to the arguments of its class, as the schema describes them. */
+export class ArgumentReader {
+  /** The components among the inputs. */
+  readonly references: Constructed[] = [];
+  /** The dependencies of the arguments that cannot be outputs. */
+  readonly dependencies: string[] = [];
+
+  /** @param constructed The components of this run, by URN. */
+  constructor(
+    private readonly constructed: ReadonlyMap<string, Constructed>,
+    private readonly drivers: ReferencedDrivers,
+  ) {}
+
+  read(
+    { inputProperties }: DescribedResource,
+    inputs: Readonly<Record<string, unknown>>,
+    dependenciesOf: (input: string) => readonly string[],
+  ): Record<string, unknown> {
+    const args: Record<string, unknown> = {};
+    for (const [name, value] of Object.entries(inputs)) {
+      const input = { value, isSecret: false, dependencies: holdsOutput(value) ? [] : dependenciesOf(name) };
+      if (unwrap(input).value === null) continue;
+      const type = Object.hasOwn(inputProperties, name) ? inputProperties[name] : undefined;
+      if (type === undefined) throw unknownInput(name, Object.keys(inputProperties));
+      if (name === "driver") args[name] = this.drivers.of(name, input);
+      else if (name === "installation") args[name] = this.#installation(input);
+      else args[name] = this.#value(name, input, type);
+    }
+    return args;
+  }
+
+  #value(path: string, input: Marked, type: SchemaType | undefined): unknown {
+    if (type?.$ref?.startsWith(resourcePrefix))
+      return this.#component(path, input, `a ${type.$ref.slice(resourcePrefix.length)}`);
+    if (type?.plain !== true) return toInput(input);
+    const { value, ...marks } = unwrap(input);
+    const { items, properties, additionalProperties } = namedType(type);
+    // The members of a list or an object take over its secrecy and dependencies.
+    const member = (at: string, one: unknown, of: SchemaType | undefined) =>
+      one === null ? undefined : this.#value(at, { ...marks, value: one }, of);
+    if (Array.isArray(value)) return value.map((one, index) => member(`${path}[${index}]`, one, items));
+    if (isRecord(value)) {
+      const entries = Object.entries(value).filter(([, one]) => one !== null);
+      return Object.fromEntries(
+        entries.map(([key, one]) => [
+          key,
+          member(pathTo(path, key), one, properties?.[key] ?? additionalProperties),
+        ]),
+      );
+    }
+    if (marks.isSecret || isUnknown(value)) {
+      throw new ProblemError(
+        `${path} is ${marks.isSecret ? "secret" : "unknown"}, but it decides which resources are created. Use a plain value.`,
+      );
+    }
+    this.dependencies.push(...marks.dependencies);
+    return value;
+  }
+
+  /** The engine sends a component as its URN. The class validates the type. */
+  #component(path: string, input: Marked, wanted: string): unknown {
+    const { value } = unwrap(input);
+    const found = typeof value === "string" ? this.constructed.get(value) : undefined;
+    if (found === undefined) {
+      throw new ProblemError(
+        `${path} must be ${wanted} of this program that uses the same provider. Pass the resource, not one of its outputs.`,
+      );
+    }
+    this.references.push(found);
+    return found.component;
+  }
+
+  #installation(input: Marked): Installation {
+    const component = this.#component("installation", input, "an Installation");
+    if (component instanceof Installation) return component;
+    throw new ProblemError("installation is another kind of component. Pass an Installation.");
+  }
+}
+
+function unknownInput(name: string, names: readonly string[]): ProblemError {
+  const advice = ["kubeconfig", "context"].includes(name)
+    ? "Set it on an Installation, and pass that as installation."
+    : suggestName(name, names);
+  return new ProblemError(`${name} is not a known argument. ${advice}`);
+}

@@ -1,0 +1,81 @@
+import { createRequire } from "node:module";
+import * as path from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { ConstructResponse, type ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
+import { fromStruct, toStruct } from "../../provider/plugin/properties";
+import { componentOfToken } from "../../provider/plugin/schema-types";
+import { ComponentRuntime, serializeOutputs } from "../../provider/pulumi/sdk-workarounds";
+import { CosiError } from "../../provider/util/errors";
+import { packageVersion } from "../../provider/util/package-info";
+import { readRecord } from "../../provider/util/values";
+import { ArgumentReader } from "./arguments";
+import { Catalog, type Constructed } from "./catalog";
+import { OptionReader } from "./options";
+import { ReferencedDrivers } from "./referenced-driver";
+
+/** Implements the plugin's `Construct` for one preview or update, with the components' own classes. */
+export class Constructor {
+  readonly #constructed = new Map<string, Constructed>();
+  readonly #catalog = new Catalog();
+  readonly #options = new OptionReader(this.#constructed);
+  readonly #drivers: ReferencedDrivers;
+  readonly #runtime: ComponentRuntime;
+
+  /** @param previewed The references of the Drivers that a preview creates or updates, by URN. */
+  constructor(engine: string, previewed: ReadonlyMap<string, unknown>) {
+    requireInstalledInProject();
+    this.#drivers = new ReferencedDrivers(previewed);
+    this.#runtime = new ComponentRuntime(engine);
+  }
+
+  async construct(request: ConstructRequest): Promise<ConstructResponse> {
+    const outputs = Object.keys(componentOfToken(request.getType()).properties ?? {});
+    const secret = request.getAdditionalsecretoutputsList();
+    return this.#runtime.run(request, async () => {
+      const constructed = this.#create(request);
+      const values = outputs.map((name) => {
+        const value: unknown = Reflect.get(constructed.component, name);
+        return [name, secret.includes(name) ? pulumi.secret(value) : value] as const;
+      });
+      const { urn, state, dependencies } = await serializeOutputs(
+        constructed.component,
+        Object.fromEntries(values),
+      );
+      this.#constructed.set(urn, constructed);
+      const response = new ConstructResponse().setUrn(urn).setState(toStruct(state));
+      for (const [name, urns] of dependencies)
+        response
+          .getStatedependenciesMap()
+          .set(name, new ConstructResponse.PropertyDependencies().setUrnsList(urns));
+      return response;
+    });
+  }
+
+  #create(request: ConstructRequest): Constructed {
+    const [type, name] = [request.getType(), request.getName()];
+    const reader = new ArgumentReader(this.#constructed, this.#drivers);
+    const args = reader.read(
+      componentOfToken(type),
+      fromStruct(request.getInputs()),
+      (input) => request.getInputdependenciesMap().get(input)?.getUrnsList() ?? [],
+    );
+    const opts = this.#options.read(request, reader.dependencies);
+    return this.#catalog.create({ type, name, args, opts, references: reader.references });
+  }
+}
+
+/** The children are dynamic resources, whose host loads the package from the program's folder. */
+function requireInstalledInProject(): void {
+  let version: unknown;
+  try {
+    version = readRecord(createRequire(path.resolve("index.js"))("pulumi-cosi/package.json"))["version"];
+  } catch {
+    // Reported below.
+  }
+  if (version === packageVersion()) return;
+  throw new CosiError(
+    "IncompleteInstallation",
+    `Components need pulumi-cosi ${packageVersion()}, the version of the plugin, in the program's node_modules. ` +
+      `Install it with npm in ${process.cwd()}.`,
+  );
+}

@@ -1,0 +1,73 @@
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import type { Alias } from "@pulumi/pulumi/proto/alias_pb";
+import type { ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
+import { parseUrn } from "../../provider/plugin/urn";
+import { hooksOf, resourceWithUrn } from "../../provider/pulumi/sdk-workarounds";
+import { split } from "../../provider/util/select";
+import type { Constructed } from "./catalog";
+import { toInput, unmarked } from "./wire-values";
+
+/** Converts the options of a request to those that a TypeScript program would pass. */
+export class OptionReader {
+  /** Components share one copy of a provider, which they find by identity. */
+  readonly #providers = new Map<string, k8s.Provider>();
+
+  /** @param constructed The components of this run, by URN. */
+  constructor(private readonly constructed: ReadonlyMap<string, Constructed>) {}
+
+  /** @param alsoDependsOn URNs. */
+  read(request: ConstructRequest, alsoDependsOn: readonly string[]): pulumi.ComponentResourceOptions {
+    const resource = (urn: string) => this.constructed.get(urn)?.component ?? resourceWithUrn(urn);
+    const [parent, deletedWith] = [request.getParent(), request.getDeletedwith()];
+    const provider = request.getProvidersMap().get("kubernetes");
+    const trigger = request.getReplacementTrigger();
+    const timeouts = request.getCustomtimeouts()?.toObject();
+    const hooks = hooksOf(request);
+    return {
+      aliases: request.getAliasesList().map(aliasOf),
+      dependsOn: [...explicitDependencies(request), ...alsoDependsOn].map(resource),
+      ignoreChanges: request.getIgnorechangesList(),
+      replaceOnChanges: request.getReplaceonchangesList(),
+      replaceWith: request.getReplaceWithList().map(resource),
+      ...(parent === "" ? {} : { parent: resource(parent) }),
+      ...(deletedWith === "" ? {} : { deletedWith: resource(deletedWith) }),
+      ...(provider === undefined ? {} : { providers: [this.#provider(provider)] }),
+      ...(request.hasProtect() ? { protect: request.getProtect() === true } : {}),
+      ...(request.hasRetainondelete() ? { retainOnDelete: request.getRetainondelete() === true } : {}),
+      ...(trigger === undefined
+        ? {}
+        : { replacementTrigger: toInput({ ...unmarked, value: trigger.toJavaScript() }) }),
+      ...(timeouts === undefined ? {} : { customTimeouts: timeouts }),
+      ...(hooks === undefined ? {} : { hooks }),
+    };
+  }
+
+  /** @param reference `<urn>::<id>`. */
+  #provider(reference: string): k8s.Provider {
+    const urn = reference.slice(0, reference.lastIndexOf("::"));
+    const provider = this.#providers.get(urn) ?? new k8s.Provider(parseUrn(urn).name, {}, { urn });
+    this.#providers.set(urn, provider);
+    return provider;
+  }
+}
+
+/**
+ * The request also lists the dependencies of the inputs, which only the children that read them should have. Otherwise
+ * deleting a namespace with its dependents would delete the bucket.
+ */
+function explicitDependencies(request: ConstructRequest): string[] {
+  const ofInputs = new Set<string>();
+  request.getInputdependenciesMap().forEach((input) => {
+    for (const urn of input.getUrnsList()) ofInputs.add(urn);
+  });
+  return request.getDependenciesList().filter((urn) => !ofInputs.has(urn));
+}
+
+function aliasOf(alias: Alias): pulumi.URN | pulumi.Alias {
+  const spec = alias.getSpec();
+  if (spec === undefined) return alias.getUrn();
+  const { name, type, stack, project, parenturn: parent, noparent } = spec.toObject();
+  const [given] = split({ name, type, stack, project, parent }, (_key, value) => value !== "");
+  return noparent ? { ...given, parent: pulumi.rootStackResource } : given;
+}
