@@ -44,6 +44,7 @@ export function driverArguments({ config, driverName }: OpenStore, env: Environm
     iamEndpoint: given("iamEndpoint"),
     iamPath: config.iamPath,
     permissionsBoundary: config.permissionsBoundary,
+    oidc: config.oidc,
     pathStyle: given("pathStyle") === undefined ? undefined : config.pathStyle,
     caFile: caFile && path.resolve(caFile),
     // Only Amazon S3 may omit the source of its credentials.

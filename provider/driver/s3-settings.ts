@@ -1,3 +1,4 @@
+import { oidcVariables, type OidcSettings } from "../contracts/extension/roles";
 import { isRecord } from "../util/values";
 
 /** The admin API through which `cosi-driver-s3` manages accounts. `s3` is none: it manages only buckets. */
@@ -22,12 +23,18 @@ export const s3Variables = {
   caFile: "S3_DRIVER_CA_FILE",
 } as const;
 
+/** Each input below `s3` with its variable. */
+export const s3Inputs: readonly (readonly [input: string, variable: string])[] = [
+  ...Object.entries(s3Variables),
+  ...Object.entries(oidcVariables).map(([key, variable]) => [`oidc.${key}`, variable] as const),
+];
+
 /** Replaces the driver's variables in a message with the `s3` inputs, because a Driver with `s3` ignores the variables. */
 export function withInputNames(message: string): string {
   return message.replace(
     /\b((?:S3_DRIVER|AWS)_\w+)(?:=([\w-]+))?/g,
     (text, variable: string, value?: string) => {
-      const input = Object.entries(s3Variables).find(([, name]) => name === variable)?.[0];
+      const input = s3Inputs.find(([, name]) => name === variable)?.[0];
       if (input === undefined) return text;
       return value === undefined ? `s3.${input}` : `s3.${input} to "${value}"`;
     },
@@ -38,6 +45,7 @@ export function withInputNames(message: string): string {
 export type S3Settings = Partial<
   Record<Exclude<keyof typeof s3Variables, "pathStyle"> | "credentialsFromEnv", string> & {
     pathStyle: boolean;
+    oidc: OidcSettings;
   }
 >;
 

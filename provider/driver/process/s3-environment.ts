@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { oidcKeys, oidcVariables } from "../../contracts/extension/roles";
 import { canonical, withoutNulls } from "../../util/values";
 import { ConnectFailure } from "../connect/connect-failure";
 import { credentialSuffixes, s3Variables, type S3Settings } from "../s3-settings";
@@ -16,7 +17,7 @@ const neutralVariables = ["AWS_EC2_METADATA_DISABLED", "S3_DRIVER_LOG_LEVEL"];
  * @throws ConnectFailure if a variable with credentials is missing.
  */
 export function s3Environment(given: S3Settings): Record<string, string | undefined> {
-  const s3 = withoutNulls(given);
+  const { oidc, ...s3 } = withoutNulls(given);
   const credentials = credentialsOf(s3);
   const usesSdkChain = overridePrefix(s3) === undefined;
   const missing = usesSdkChain ? [] : requiredCredentials(s3).filter((key) => credentials[key] === undefined);
@@ -46,6 +47,7 @@ export function s3Environment(given: S3Settings): Record<string, string | undefi
   for (const [key, name] of Object.entries(s3Variables)) {
     if (values[key] !== undefined) environment[name] = String(values[key]);
   }
+  if (oidc !== undefined) for (const key of oidcKeys) environment[oidcVariables[key]] = oidc[key];
   return environment;
 }
 

@@ -19,15 +19,8 @@ export const api: ClaimedApi = {
   terms: { claim: "claim", bucket: "bucket" },
   nameInput: "bucketName",
   bucketProblem: bucketInfoProblem,
-  grantWarnings: (objects, bucketId) => [
-    ...serviceAccountWarnings(objects),
-    ...bucketNameWarnings(objects, bucketId),
-  ],
+  grantWarnings: bucketNameWarnings,
 };
-
-function serviceAccountWarnings({ serviceAccountName = null }: AccessObjects): string[] {
-  return serviceAccountName === null ? [] : [serviceAccountWarning(serviceAccountName)];
-}
 
 /** OS1-040. */
 function bucketNameWarnings({ bucket, bucketInfoName }: AccessObjects, bucketId: string): string[] {

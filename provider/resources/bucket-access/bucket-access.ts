@@ -100,8 +100,8 @@ export interface BucketAccessArgs extends BucketSecretOptions {
    */
   policyActions?: pulumi.Input<PolicyActions>;
   /**
-   * The service account to authorize. Requires the contract `cosi-2020-07` and the authentication type `IAM`. A change
-   * replaces the access.
+   * The ServiceAccount that gets access without a key. Requires the authentication type `IAM`, and a Driver with
+   * `s3.oidc` or the contract `cosi-2020-07`. A change replaces the access.
    *
    * @default none
    */

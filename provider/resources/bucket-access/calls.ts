@@ -26,6 +26,7 @@ import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./key-verifier";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { lineageOf } from "./rotation";
+import { requiresRoles, serviceAccountParameters } from "./service-account";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
 import { select } from "../../util/select";
 
@@ -70,6 +71,7 @@ export async function requireExtensionSupport(ctx: RunContext, inputs: CheckedIn
   const needed = [
     ...(inputs.additionalBuckets === undefined ? [] : (["additionalBuckets"] as const)),
     ...enforcedRights(inputs),
+    ...(requiresRoles(inputs) ? (["roles"] as const) : []),
   ];
   await requireCapabilities(ctx, inputs.driver, callTarget(ctx, inputs), needed);
 }
@@ -99,9 +101,13 @@ async function sendGrant(
   const retrying = (what: string): void => lifecycle?.retrying(what);
   const owner = ownerOf(inputs.driver, inputs.objects?.kubernetes.stackId);
   const target = { ...callTarget(ctx, inputs), owner, retrying };
+  const named = await serviceAccountParameters(ctx, inputs, target).catch((error: unknown) => {
+    throw earlierAttempt ? failedAccess(inputs, null, errorText(error)) : error;
+  });
   let result: CallResult<GrantedAccess>;
   try {
-    const { bucketId, bucketInfo = null, name, authenticationType, parameters = {} } = inputs;
+    const { bucketId, bucketInfo = null, name, authenticationType } = inputs;
+    const parameters = { ...inputs.parameters, ...named };
     const terms = select(inputs, ["policyActions", "serviceAccount"]);
     const request = { bucketId, bucketInfo, name, authenticationType, parameters, secrets, ...terms };
     result = await connect(ctx, inputs.driver).client.grantAccess(request, target);

@@ -48,6 +48,7 @@ import {
 import { errorDetail, withCode, CosiError } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
+import { isTrustChanged } from "./service-account";
 import { followStoreAddress } from "./store-address";
 import { withStoreAddress } from "./adopted-address";
 
@@ -104,6 +105,8 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     return regrant(ctx, inputs, accountId);
   }
   if (await needsReissue(ctx, olds, inputs)) return reissue(ctx, inputs, account);
+  // The driver keeps the old role unless the store knows the new issuer.
+  if (isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, { revokesFirst: false });
   const current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
     granted: followStoreAddress(granted, olds.driver, inputs.driver),
@@ -128,12 +131,17 @@ async function needsReissue(ctx: RunContext, olds: AccessOutputs, inputs: Checke
  * Replaces a dead key while the Kubernetes objects stay bound. After an interruption the state still reports the dead
  * key, so the next update repeats this.
  */
-async function reissue(ctx: RunContext, inputs: CheckedInputs, old: KnownAccount): Promise<KnownAccount> {
+async function reissue(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  old: KnownAccount,
+  { revokesFirst = true } = {},
+): Promise<KnownAccount> {
   await lifecycleOf(ctx, inputs)?.requireGrantable();
   ctx.objectUsage.use(inputs.objects);
   await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, false);
   // Some drivers would return the dead key again. NOT_FOUND is fine: the account may have been deleted with its key.
-  await revokeAccess(ctx, inputs, old, true);
+  if (revokesFirst) await revokeAccess(ctx, inputs, old, true);
   const account = { ...(await grantAccess(ctx, inputs, false)), grantedAt: new Date().toISOString() };
   ctx.accounts.keep(ownedAccount(inputs, account.accountId));
   await restoreObjects(ctx, inputs, account);

@@ -40,6 +40,7 @@ import { classInputs, warnOfClassDrift } from "./class-drift";
 import { secretOptionNames, validateSecretOptions } from "./secret-data";
 import { LayoutError } from "./secret-layouts";
 import { warnOfSharedAccount } from "./account";
+import { checkServiceAccount } from "./service-account";
 import { guardReplacement } from "./replacement";
 
 const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
@@ -89,8 +90,9 @@ export function check(
       permissionsMapProblem({ driver: inputs.driver, policyActions: policyActions ?? null }),
   );
   failures.validate("serviceAccount", inputs.serviceAccount ?? undefined, () =>
-    unsupportedFieldProblem(inputs),
+    inputs.driver.contract === "cosi.v1alpha1" ? undefined : unsupportedFieldProblem(inputs),
   );
+  checkServiceAccount(ctx, failures, inputs, news.rotation !== undefined);
   const wrongContract = contractProblem(inputs.driver, resourceKind, true);
   if (wrongContract !== undefined) failures.add("driver", wrongContract);
   validateBucket(failures, inputs);
@@ -289,7 +291,9 @@ function normalizeAuthenticationType(type: AuthenticationType | undefined): Auth
 function computeName(inputs: AccessInputs): string {
   const { driver, parent, bucketName, authenticationType, parameters } = inputs;
   const identity = { parent, driverName: driver.driverName, bucketName, authenticationType, parameters };
-  return generatedName(inputs, identity);
+  // The names of cosi-2020-07 never depended on the ServiceAccount.
+  const serviceAccount = driver.contract === "cosi.v1alpha1" ? (inputs.serviceAccount ?? null) : null;
+  return generatedName(inputs, serviceAccount === null ? identity : { ...identity, serviceAccount });
 }
 
 /** An access holds no data, so every replacement is allowed. */

@@ -87,7 +87,7 @@ export function recordedUnsupported(
   return problem && `${problem} If the driver was upgraded, run pulumi up once with ${recheckVariable}=1.`;
 }
 
-/** Asks the driver for its capabilities, once per run. @throws CosiError if it lacks one that is needed. */
+/** @throws CosiError if the driver lacks a capability that is needed. */
 export async function requireCapabilities(
   ctx: RunContext,
   driver: DriverReference,
@@ -95,6 +95,17 @@ export async function requireCapabilities(
   needed: readonly Feature[],
 ): Promise<void> {
   if (needed.length === 0) return;
+  const problem = describeUnsupported(driver, await reportedCapabilities(ctx, driver, target), needed);
+  if (problem !== undefined)
+    throw new CosiError("UnsupportedFeature", `Cannot configure ${target.subject}. ${problem}`);
+}
+
+/** Asks the driver for its capabilities, once per run. */
+export function reportedCapabilities(
+  ctx: RunContext,
+  driver: DriverReference,
+  target: CallTarget,
+): Promise<readonly string[]> {
   const connection = connect(ctx, driver);
   const reported =
     ctx.reportedCapabilities.get(connection) ??
@@ -109,9 +120,7 @@ export async function requireCapabilities(
         },
       );
   ctx.reportedCapabilities.set(connection, reported);
-  const problem = describeUnsupported(driver, await reported, needed);
-  if (problem !== undefined)
-    throw new CosiError("UnsupportedFeature", `Cannot configure ${target.subject}. ${problem}`);
+  return reported;
 }
 
 function describeUnsupported(
@@ -129,5 +138,8 @@ function describeUnsupported(
     missing.includes("policy") && supported.includes("website")
       ? " To publish the bucket, use website instead of publicRead."
       : "";
-  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}`;
+  const roles = missing.includes("roles")
+    ? " Access for a ServiceAccount requires cosi-driver-s3 with an OIDC issuer, and SeaweedFS 4.53, MinIO or Amazon S3."
+    : "";
+  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}${roles}`;
 }

@@ -109,4 +109,11 @@ export interface S3StoreArgs {
    * @default The authorities that Node.js trusts.
    */
   caFile?: pulumi.Input<string>;
+  /**
+   * The cluster's issuer of ServiceAccount tokens, and the audience of the tokens that Pods present. It enables access
+   * without keys on SeaweedFS, MinIO and Amazon S3 (untested). Register both at the store first.
+   *
+   * @default none
+   */
+  oidc?: pulumi.Input<{ issuer: pulumi.Input<string>; audience: pulumi.Input<string> }>;
 }

@@ -1,5 +1,6 @@
+import { oidcFormats, oidcKeys } from "../../contracts/extension/roles";
 import { knownContract } from "../../contracts/registry";
-import { isAmazonEndpoint, s3Variables, type S3Backend, type S3Settings } from "../../driver/s3-settings";
+import { isAmazonEndpoint, s3Inputs, type S3Backend, type S3Settings } from "../../driver/s3-settings";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { isRecord, isUnknown, withoutNulls } from "../../util/values";
 import type { DriverInputs } from "./state";
@@ -30,7 +31,7 @@ export function validateS3(failures: CheckFailures, inputs: DriverInputs): void 
   if ((knownContract(inputs.contract)?.endpointVariable ?? "COSI_ENDPOINT") !== "COSI_ENDPOINT") {
     failures.add("contract", "must be a COSI contract when s3 is set");
   }
-  for (const [key, variable] of Object.entries(s3Variables)) {
+  for (const [key, variable] of s3Inputs) {
     if (isRecord(inputs.environment) && variable in inputs.environment) {
       failures.add("environment", `sets ${variable}: use s3.${key} instead`);
     }
@@ -50,6 +51,12 @@ function validateValues(failures: CheckFailures, s3: S3Settings): void {
       const isOrigin = url !== null && /^https?:$/.test(url.protocol) && url.href === `${url.origin}/`;
       return isOrigin ? undefined : "must be a URL of the form https://host[:port] or http://host[:port]";
     });
+  }
+  for (const key of oidcKeys) {
+    const [format, expected] = oidcFormats[key];
+    failures.validate(`s3.oidc.${key}`, s3.oidc?.[key], (value) =>
+      format.test(value) ? undefined : `must be ${expected}`,
+    );
   }
   for (const [key, format, expected] of formats) {
     failures.validate(`s3.${key}`, s3[key], (value) =>
@@ -99,6 +106,9 @@ function validateCombination(failures: CheckFailures, s3: S3Settings): void {
   } else if (isAmazon) {
     need("region", "for Amazon S3; for another store, set s3.endpoint");
   }
+
+  if (isGarage || s3.backend === "ceph" || s3.backend === "s3")
+    reject(["oidc"], "applies only to SeaweedFS, MinIO and Amazon S3");
 
   const sources = ["accessKeyId", "adminToken", "credentialsFromEnv", "profile"] as const;
   const chosen = sources.filter(isSet);

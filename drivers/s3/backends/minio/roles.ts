@@ -149,14 +149,14 @@ export class MinioRoles implements RoleStore {
     const get = (name: string) =>
       this.api.call("GET", `idp-config/${name}`, {}, undefined, (body) => decryptBody(secretAccessKey, body));
     const configUrl = `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
-    for (const provider of list((await get("openid")) ?? [])) {
-      const roleArn = member(provider, "roleARN");
-      if (typeof roleArn !== "string" || roleArn === "") continue;
-      const info = list(member(await get(`openid/${stringMember(provider, "name")}`), "info"));
-      const settings = new Map(info.map((entry) => [member(entry, "key"), stringMember(entry, "value")]));
-      if (settings.get("config_url") !== configUrl || settings.get("client_id") !== audience) continue;
-      const names = (settings.get("role_policy") ?? "").split(",").map((name) => name.trim());
-      return { roleArn, rolePolicies: names.filter((name) => name !== "") };
+    for await (const name of providerNames(() => get("openid"))) {
+      const info = list(member(await get(`openid/${name}`), "info") ?? []);
+      const settings = new Map(info.map((entry) => [member(entry, "key"), member(entry, "value")]));
+      // Only an active provider has a role.
+      const [roleArn, names] = [settings.get("roleARN"), settings.get("role_policy")];
+      if (typeof roleArn !== "string" || typeof names !== "string") continue;
+      if (settings.get("config_url") === configUrl && settings.get("client_id") === audience)
+        return { roleArn, rolePolicies: names.match(/[^\s,]+/g) ?? [] };
     }
     throw new DriverError(
       "failed-precondition",
@@ -164,6 +164,13 @@ export class MinioRoles implements RoleStore {
         "configure one, or correct S3_DRIVER_OIDC_ISSUER and S3_DRIVER_OIDC_AUDIENCE",
     );
   }
+}
+
+/** Starts with the default provider, which usually saves the list. */
+async function* providerNames(listAll: () => Promise<unknown>): AsyncIterable<string> {
+  yield "_";
+  const names = list(await listAll()).map((provider) => stringMember(provider, "name"));
+  yield* names.filter((name) => name !== "_");
 }
 
 function statementsOf(policy: unknown): readonly RoleStatement[] {

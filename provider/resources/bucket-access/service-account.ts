@@ -1,0 +1,100 @@
+import type { CallTarget } from "../../contracts/contract";
+import {
+  oidcKeys,
+  oidcVariables,
+  serviceAccountFormats,
+  serviceAccountParameter,
+} from "../../contracts/extension/roles";
+import type { DriverReference } from "../../driver/reference";
+import type { CheckFailures } from "../../pulumi/check-failures";
+import type { RunContext } from "../../run/context";
+import { isRecord, isUnknown, sameValue } from "../../util/values";
+import { isBundledS3Driver, recordedUnsupported, reportedCapabilities } from "../driver/capabilities";
+import { modelNamed } from "../model-registry";
+import type { AccessInputs } from "./inputs";
+
+/** COSI's grant has no field for a ServiceAccount. Drivers with the capability `roles` read it from a parameter. */
+function isKeyless({ driver, authenticationType }: AccessInputs): boolean {
+  return driver.contract === "cosi.v1alpha1" && authenticationType === "IAM";
+}
+
+function serviceAccountOf({ serviceAccount, objects }: AccessInputs): AccessInputs["serviceAccount"] {
+  const name = objects?.serviceAccountName ?? null;
+  return (
+    serviceAccount ??
+    (objects === undefined || name === null ? null : { namespace: objects.access.namespace, name })
+  );
+}
+
+/** False for the BucketAccess object of another driver, which may find the ServiceAccount in its own way. */
+export function requiresRoles(inputs: AccessInputs): boolean {
+  return isKeyless(inputs) && ((inputs.serviceAccount ?? null) !== null || isBundledS3Driver(inputs.driver));
+}
+
+/** @param isRotated The program sets `rotation`. */
+export function checkServiceAccount(
+  ctx: RunContext,
+  failures: CheckFailures,
+  inputs: AccessInputs,
+  isRotated: boolean,
+): void {
+  const { driver, authenticationType } = inputs;
+  if (driver.contract === "cosi.v1alpha1" && authenticationType === "Key") {
+    failures.validate(
+      "serviceAccount",
+      inputs.serviceAccount ?? undefined,
+      () => 'requires authenticationType "IAM".',
+    );
+  }
+  if (!requiresRoles(inputs)) return;
+  const account = serviceAccountOf(inputs) ?? null;
+  if (account === null) {
+    if (!isUnknown(inputs.objects))
+      failures.add("serviceAccount", 'is required with authenticationType "IAM".');
+  } else if (!isUnknown(account)) {
+    for (const key of ["namespace", "name"] as const) {
+      const [format, expected] = serviceAccountFormats[key];
+      failures.validate(`serviceAccount.${key}`, account[key], (value) =>
+        format.test(value) ? undefined : `is ${JSON.stringify(value)}, but must be ${expected}.`,
+      );
+    }
+  }
+  if (isRotated) failures.add("rotation", "does not apply to a ServiceAccount, which has no key. Remove it.");
+  const unsupported =
+    isRecord(driver.s3) && (driver.s3.oidc ?? null) === null
+      ? "Access for a ServiceAccount requires s3.oidc on the Driver, and SeaweedFS, MinIO or Amazon S3."
+      : recordedUnsupported(ctx, driver, ["roles"]);
+  if (unsupported !== undefined) failures.add("", unsupported, "UnsupportedFeature");
+}
+
+/** The parameter that names the ServiceAccount. OS1-028: warns if the driver cannot receive it. */
+export async function serviceAccountParameters(
+  ctx: RunContext,
+  inputs: AccessInputs,
+  target: CallTarget,
+): Promise<Record<string, string>> {
+  const { driver, objects } = inputs;
+  const account = serviceAccountOf(inputs) ?? null;
+  if (!isKeyless(inputs) || account === null) return {};
+  const { namespace, name } = account;
+  if (
+    objects === undefined ||
+    requiresRoles(inputs) ||
+    (await reportedCapabilities(ctx, driver, target)).includes("roles")
+  )
+    return { [serviceAccountParameter]: `${namespace}/${name}` };
+  ctx.log.warn(
+    modelNamed(objects.model).requests.access,
+    `${namespace}/${objects.access.name}`,
+    `the driver cannot see the ServiceAccount ${name}, because the grant request has no field for it. ` +
+      "Pass it in the parameters of the BucketAccessClass.",
+  );
+  return {};
+}
+
+/** True if the role still trusts the issuer or audience that the program gave the bundled driver before. */
+export function isTrustChanged(olds: AccessInputs, news: AccessInputs): boolean {
+  const oidcOf = ({ s3, environment }: DriverReference) =>
+    oidcKeys.map((key) => s3?.oidc?.[key] ?? environment?.[oidcVariables[key]]);
+  return isKeyless(news) && !sameValue(oidcOf(olds.driver), oidcOf(news.driver));
+}

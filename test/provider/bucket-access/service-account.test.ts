@@ -1,0 +1,114 @@
+import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
+import { bundledDriverName } from "../../../provider/contracts/driver-name";
+import { obligingDriver, paths } from "../../support/cosi-v1alpha1";
+import { assertCode, errorWith } from "../../support/errors";
+import { Lifecycle, type Properties } from "../../support/lifecycle";
+import { bucketAccessProvider, driverProvider } from "../../support/providers";
+import { beginRun, closeConnections, ctx } from "../../support/run";
+import { driverReference } from "../../support/settings";
+
+describe("access for a ServiceAccount", () => {
+  const access = new Lifecycle(bucketAccessProvider);
+  const store = { endpoint: "http://127.0.0.1:1", credentialsFromEnv: "STORE" };
+  const oidc = { issuer: "https://oidc.example.com/id/1", audience: "cosi-sts" };
+  const seed = "0".repeat(32);
+  const driverWith = (s3: object) => ({ contract: "cosi.v1alpha1", driverName: bundledDriverName, seed, s3 });
+  const inputs = (changes: Properties = {}) => ({
+    driver: driverWith({ ...store, oidc }),
+    logicalName: "photos",
+    bucketName: "photos",
+    bucketId: "photos",
+    authenticationType: "IAM",
+    serviceAccount: { namespace: "shop", name: "app" },
+    ...changes,
+  });
+  const check = (changes?: Properties) => {
+    beginRun();
+    return access.check({}, inputs(changes));
+  };
+
+  it("passes the preview, also with unknown values", async () => {
+    const unknown = pulumi.runtime.unknownValue;
+    for (const changes of [
+      {},
+      { serviceAccount: unknown },
+      { serviceAccount: { namespace: unknown, name: "app" } },
+      { driver: driverWith({ ...store, oidc: unknown }) },
+    ])
+      assert.deepEqual((await check(changes)).failures, []);
+  });
+
+  for (const [what, changes, code, text] of [
+    [
+      "a missing ServiceAccount",
+      { serviceAccount: undefined },
+      "InvalidArgument",
+      "serviceAccount is required",
+    ],
+    [
+      "a wildcard",
+      { serviceAccount: { namespace: "shop", name: "*" } },
+      "InvalidArgument",
+      "serviceAccount.name",
+    ],
+    ["a key", { authenticationType: "Key" }, "InvalidArgument", "IAM"],
+    ["a rotation", { rotation: { everyDays: 30 } }, "InvalidArgument", "rotation"],
+    ["a Driver without an issuer", { driver: driverWith(store) }, "UnsupportedFeature", "s3.oidc"],
+  ] as const) {
+    it(`fails the preview for ${what}`, async () => {
+      assertCode((await check(changes)).failures.join(), code, text);
+    });
+  }
+
+  it("fails the preview on a store without roles", async () => {
+    beginRun();
+    ctx.recordedCapabilities.set(seed, ["tags"]);
+    assertCode((await access.check({}, inputs())).failures.join(), "UnsupportedFeature", "roles");
+  });
+
+  it("is replaced by an account with another name when the ServiceAccount changes", async () => {
+    const { inputs: olds } = await check();
+    for (const serviceAccount of [
+      { namespace: "blog", name: "app" },
+      { namespace: "shop", name: "web" },
+    ]) {
+      assert.notEqual((await check({ serviceAccount })).inputs["name"], olds["name"]);
+      const state = { ...olds, accountId: "role", granted: null };
+      assert.deepEqual((await access.diff(state, { ...olds, serviceAccount })).replaces, ["serviceAccount"]);
+    }
+  });
+
+  it("is not requested from a fake driver that would ignore the ServiceAccount", async () => {
+    beginRun();
+    const driver = obligingDriver();
+    await driver.start();
+    try {
+      await assert.rejects(
+        access.create(inputs({ driver: driverReference(driver.endpoint) })),
+        errorWith("UnsupportedFeature", "roles"),
+      );
+      assert.ok(!driver.calls.some(({ path }) => path === paths.grant));
+    } finally {
+      await closeConnections();
+      driver.stop();
+    }
+  });
+
+  it("validates s3.oidc on the Driver", async () => {
+    const failures = async (s3: object) => {
+      beginRun();
+      const news = { logicalName: "store", contract: "cosi.v1alpha1", s3: { ...store, ...s3 } };
+      return (await new Lifecycle(driverProvider).check({}, news)).failures.join();
+    };
+    assert.equal(await failures({ oidc }), "");
+    assertCode(
+      await failures({ oidc: { ...oidc, issuer: "oidc.example.com" } }),
+      "InvalidArgument",
+      "s3.oidc.issuer",
+    );
+    assertCode(await failures({ oidc: { ...oidc, audience: "*" } }), "InvalidArgument", "s3.oidc.audience");
+    assertCode(await failures({ oidc: { issuer: oidc.issuer } }), "InvalidArgument", "audience");
+    assertCode(await failures({ oidc, backend: "s3" }), "InvalidArgument", "s3.oidc");
+  });
+});
