@@ -28,7 +28,11 @@ export type {
   Protocol,
   ProviderContext,
 } from "./provider/contracts/contract";
-export type { CredentialProtocol, Credentials } from "./provider/contracts/credentials/credentials";
+export type {
+  CredentialProtocol,
+  Credentials,
+  WebIdentity,
+} from "./provider/contracts/credentials/credentials";
 export { Driver, type DriverArgs } from "./provider/resources/driver/driver";
 export type { DriverPodArgs } from "./provider/resources/driver/driver-pod";
 export type { DriverTls } from "./provider/resources/driver/driver-tls";

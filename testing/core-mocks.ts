@@ -92,18 +92,33 @@ export const bucketAccess: ResourceMock = (resource) =>
     const chosen = (key: string) => stringAt(given, key) ?? stringAt(given, "existingAccount", key);
     if (given["protocol"] === "Azure")
       return { granted: { protocol: "Azure", secrets: { accessToken: chosen("accessToken") ?? secretKey } } };
-    const secrets = {
-      accessKeyID: chosen("accessKeyId") ?? accessKeyId,
-      accessSecretKey: chosen("accessSecretKey") ?? secretKey,
+    const address = {
       endpoint: stringAt(given, "endpoint") ?? stringAt(given, "defaultEndpoint") ?? store.endpoint,
       region: stringAt(given, "region") ?? stringAt(given, "defaultRegion") ?? store.region,
     };
-    const isIssued = stringAt(given, "driver", "contract") === "cosi-2020-07";
-    return {
-      granted: { protocol: given["protocol"] === "GCS" ? "GCS" : "S3", secrets },
-      ...(isIssued ? { issued: [{ kind: "generic", values: secrets }] } : {}),
+    const secrets = {
+      accessKeyID: chosen("accessKeyId") ?? accessKeyId,
+      accessSecretKey: chosen("accessSecretKey") ?? secretKey,
+      ...address,
     };
+    const protocol = given["protocol"] === "GCS" ? "GCS" : "S3";
+    if (stringAt(given, "driver", "contract") === "cosi-2020-07")
+      return { granted: { protocol, secrets }, issued: [{ kind: "generic", values: secrets }] };
+    if (protocol === "GCS") return { granted: { protocol, secrets, extra: secrets } };
+    if (!getsRole(given)) return { granted: { protocol, secrets } };
+    const role = {
+      roleArn: `arn:aws:iam::000000000000:role/${accessKeyId.toLowerCase()}`,
+      stsEndpoint: address.endpoint,
+      audience: stringAt(given, "driver", "s3", "oidc", "audience") ?? "sts.example.test",
+    };
+    return { granted: { protocol, secrets: { ...address, ...role } } };
   });
+
+/** The ServiceAccount of a claim's access only reaches the bundled driver. */
+function getsRole(given: MockedResource["given"]): boolean {
+  const ofClaim = stringAt(given, "objects", "serviceAccountName") !== null;
+  return given["serviceAccount"] !== undefined || (ofClaim && fieldAt(given, "driver", "s3") !== undefined);
+}
 
 /** Returns the keys of the bundled PostgreSQL driver. */
 export const deploymentAccess: ResourceMock = (resource) =>

@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
-import { ComponentResource } from "../kubernetes/component-resource";
 import { ProblemError, validateNow } from "../kubernetes/validation";
 import type { AppBucket } from "./app-bucket";
+import { AppWorkload } from "./app-workload";
 import type { AppBucketAccessArgs } from "./args";
 import { createScope, requireArguments, requireSupported } from "./scope";
 import { standardKeys, workloadSecret } from "./workload-secret";
@@ -20,30 +20,9 @@ import { standardKeys, workloadSecret } from "./workload-secret";
  * });
  * ```
  */
-export class AppBucketAccess extends ComponentResource {
+export class AppBucketAccess extends AppWorkload {
   /** @internal */
   static readonly __pulumiType = "cosi:index:AppBucketAccess";
-
-  /** Name of the main bucket at the store. */
-  readonly bucketName: pulumi.Output<string>;
-  /** For the `envFrom` of a container. */
-  declare readonly envFrom: pulumi.Output<{ secretRef: { name: string } }[]>;
-  /** For the annotations of a Pod template. They change with the Secret, which restarts the Pods. */
-  declare readonly podAnnotations: pulumi.Output<Record<string, string>>;
-  /** Namespace of the Secret. */
-  declare readonly namespace: pulumi.Output<string>;
-  /** Name of the Secret. Known once the Secret is written. */
-  declare readonly secretName: pulumi.Output<string>;
-  /** The value in `podAnnotations`. */
-  declare readonly checksum: pulumi.Output<string>;
-  /** URL of the store. */
-  declare readonly endpoint: pulumi.Output<string>;
-  /** Region of the store. */
-  declare readonly region: pulumi.Output<string>;
-  /** Secret. */
-  declare readonly accessKeyId: pulumi.Output<string>;
-  /** Secret. */
-  declare readonly secretAccessKey: pulumi.Output<string>;
 
   constructor(name: string, args: AppBucketAccessArgs, opts?: pulumi.ComponentResourceOptions) {
     super(AppBucketAccess.__pulumiType, name, opts);
@@ -66,14 +45,13 @@ export class AppBucketAccess extends ComponentResource {
     const cluster = Object.keys(own).length === 0 ? ofBucket.cluster : own;
     const scope = createScope(named, { namespace: given.namespace ?? ofBucket.namespace, cluster }, opts);
     const declareSecret = workloadSecret(scope, given, variables);
-    this.bucketName = storage.bucketName;
-    Object.assign(this, declareSecret(storage.grant(scope, given)));
+    Object.assign(this, { bucketName: storage.bucketName }, declareSecret(storage.grant(scope, given)));
     this.registerOutputs({ bucketName: this.bucketName, secretName: this.secretName });
   }
 }
 
 /** The variable that names each bucket, starting with the main one. Empty for a single bucket. */
-function bucketVariables({ bucket, additionalBuckets = [] }: AppBucketAccessArgs): string[] {
+function bucketVariables({ bucket, additionalBuckets = [], ...args }: AppBucketAccessArgs): string[] {
   if (!Array.isArray(additionalBuckets))
     throw new ProblemError("additionalBuckets must be a plain list, not an output.");
   if (additionalBuckets.length === 0) return [];
@@ -85,7 +63,7 @@ function bucketVariables({ bucket, additionalBuckets = [] }: AppBucketAccessArgs
       throw new ProblemError(
         `${subject} must be a plain string of letters, digits and "_" that does not start with a digit.`,
       );
-    if (variables.includes(variable) || standardKeys.includes(variable)) {
+    if (variables.includes(variable) || standardKeys(args).includes(variable)) {
       throw new ProblemError(
         `${subject} is "${variable}", which the Secret already has. List each bucket once, or set another variable.`,
       );

@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
-import { ComponentResource } from "../kubernetes/component-resource";
 import { requireExactlyOne, validateNow } from "../kubernetes/validation";
+import { AppWorkload } from "./app-workload";
 import type { AppBucketArgs } from "./args";
 import { bucketClassStorage, storageClassStorage } from "./class-storage";
 import { driverStorage } from "./driver-storage";
@@ -15,7 +15,8 @@ import { workloadSecret } from "./workload-secret";
  *
  * The bucket comes from a `driver`, from the cluster's COSI controller (`bucketClassName`) or from a bucket operator
  * (`storageClassName`). The Secret has the same keys in each case: `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`,
- * `AWS_REGION`, `AWS_DEFAULT_REGION`, `AWS_ENDPOINT_URL_S3`, `BUCKET_NAME` and `S3_FORCE_PATH_STYLE`.
+ * `AWS_REGION`, `AWS_DEFAULT_REGION`, `AWS_ENDPOINT_URL_S3`, `BUCKET_NAME` and `S3_FORCE_PATH_STYLE`. With
+ * `serviceAccountName`, `AWS_ROLE_ARN`, `AWS_WEB_IDENTITY_TOKEN_FILE` and `AWS_ENDPOINT_URL_STS` replace the key.
  *
  * @example
  * ```ts
@@ -23,30 +24,10 @@ import { workloadSecret } from "./workload-secret";
  * // In the Pod template: envFrom: photos.envFrom, and annotations: photos.podAnnotations
  * ```
  */
-export class AppBucket extends ComponentResource {
+export class AppBucket extends AppWorkload {
   /** @internal */
   static readonly __pulumiType = "cosi:index:AppBucket";
 
-  /** Name of the bucket at the store. */
-  readonly bucketName: pulumi.Output<string>;
-  /** For the `envFrom` of a container. */
-  declare readonly envFrom: pulumi.Output<{ secretRef: { name: string } }[]>;
-  /** For the annotations of a Pod template. They change with the Secret, which restarts the Pods. */
-  declare readonly podAnnotations: pulumi.Output<Record<string, string>>;
-  /** Namespace of the Secret. */
-  declare readonly namespace: pulumi.Output<string>;
-  /** Name of the Secret. Known once the Secret is written. */
-  declare readonly secretName: pulumi.Output<string>;
-  /** The value in `podAnnotations`. */
-  declare readonly checksum: pulumi.Output<string>;
-  /** URL of the store. */
-  declare readonly endpoint: pulumi.Output<string>;
-  /** Region of the store. */
-  declare readonly region: pulumi.Output<string>;
-  /** Secret. */
-  declare readonly accessKeyId: pulumi.Output<string>;
-  /** Secret. */
-  declare readonly secretAccessKey: pulumi.Output<string>;
   /** @internal */
   readonly scope: AppScope;
   /** @internal */
@@ -69,8 +50,11 @@ export class AppBucket extends ComponentResource {
     if (given.driver !== undefined) this.storage = driverStorage(scope, given, given.driver);
     else if (source === "bucketClassName") this.storage = bucketClassStorage(scope, given);
     else this.storage = storageClassStorage(scope, given);
-    this.bucketName = this.storage.bucketName;
-    Object.assign(this, declareSecret(this.storage.grant(scope, given)));
+    Object.assign(
+      this,
+      { bucketName: this.storage.bucketName },
+      declareSecret(this.storage.grant(scope, given)),
+    );
     this.registerOutputs({ bucketName: this.bucketName, secretName: this.secretName });
   }
 }

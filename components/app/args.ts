@@ -54,6 +54,13 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    */
   allowRetention?: pulumi.Input<boolean>;
   /**
+   * With `driver`: gives this ServiceAccount of the namespace access without a key. Pods must run as it, and need the
+   * outputs `volumes` and `volumeMounts`. Requires `cosi-driver-s3` with `s3.oidc`. A change replaces the access.
+   *
+   * @default the workload gets a key
+   */
+  serviceAccountName?: pulumi.Input<string>;
+  /**
    * With `driver`: driver-specific parameters of the key. A change replaces it.
    *
    * @default the driver's defaults

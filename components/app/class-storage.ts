@@ -139,5 +139,6 @@ function grantOf(
     region: pulumi.unsecret(credentials.region),
     accessKeyId: credentials.accessKeyId,
     accessSecretKey: credentials.accessSecretKey,
+    credentials,
   };
 }

@@ -7,7 +7,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { select, split } from "../../provider/util/select";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { protectKubeconfig } from "../kubernetes/providers";
-import { bothSet, ProblemError, validateNow } from "../kubernetes/validation";
+import { bothSet, objectNameInput, ProblemError, validateNow } from "../kubernetes/validation";
 import { accessParameters } from "./access-parameters";
 import type { AdditionalAppBucket, AppBucketArgs } from "./args";
 import type { AppScope } from "./scope";
@@ -67,18 +67,27 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
       protocol: "S3",
       originNamespace: scope.namespace,
       ...accessParameters(scope, args),
+      ...(args.serviceAccountName === undefined
+        ? {}
+        : {
+            authenticationType: "IAM",
+            serviceAccount: {
+              namespace: scope.namespace,
+              name: objectNameInput(scope, "serviceAccountName", args.serviceAccountName),
+            },
+          }),
       ...(additionalBuckets.length === 0 ? {} : { additionalBuckets }),
       // `verifyCredentials` connects as the workload does.
       ...select(args, ["existingAccount", "rotation", "region", "endpointOverride", "caBundle", "pathStyle"]),
     },
     {
       parent: scope.component,
-      transformations: [onlyOutputs("endpoint", "region", "accessKeyId", "accessSecretKey")],
+      transformations: [onlyOutputs("endpoint", "region", "accessKeyId", "accessSecretKey", "credentials")],
       ...ignoreChangesFor(scope, sameNames("rotation")),
     },
   );
   const { kubeconfig, context } = scope.cluster;
-  const { endpoint, region, accessKeyId, accessSecretKey } = access;
+  const { endpoint, region, accessKeyId, accessSecretKey, credentials } = access;
   return {
     target: { kubeconfig: protectKubeconfig(kubeconfig), context, stackId: stackId(bucket.driverResource()) },
     bucketName: access.bucketId,
@@ -87,6 +96,7 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
     region,
     accessKeyId,
     accessSecretKey,
+    credentials,
   };
 }
 

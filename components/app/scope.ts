@@ -65,6 +65,7 @@ const limits: Readonly<Partial<Record<keyof AppBucketArgs | keyof AppBucketAcces
   accessParameters: setByClass,
   deletionPolicy: setByClass,
   parameters: setByClass,
+  serviceAccountName: { sources: ["driver"], reason: "the controller's Secret has no place for a role" },
   settings: { sources: ["driver"], reason: "the controller does not apply settings" },
   existingBucketId: { sources: ["driver"], reason: "the controller creates the bucket" },
   existingAccount: { sources: ["driver"], reason: "the controller issues the key" },

@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Credentials } from "../../provider/contracts/credentials/credentials";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { AppSource } from "../../provider/pulumi/app-source";
 import type { DeepInput } from "../../provider/pulumi/resource";
@@ -33,6 +34,7 @@ export interface Grant {
   readonly region: pulumi.Output<string | null>;
   readonly accessKeyId: pulumi.Output<string | null>;
   readonly accessSecretKey: pulumi.Output<string | null>;
+  readonly credentials: pulumi.Output<Credentials>;
 }
 
 /** The aliases of the first child of `source`. See `rejectSourceChange`. */

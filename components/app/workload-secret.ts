@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Credentials } from "../../provider/contracts/credentials/credentials";
 import { computedName, maximumNameLength } from "../../provider/contracts/fields/naming";
 import { parseStoreUrl } from "../../provider/resources/bucket-access/secret-data";
 import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
@@ -8,39 +9,32 @@ import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { stackName } from "../kubernetes/installation";
 import { objectNameInput, validateInput } from "../kubernetes/validation";
 import { extraKeys } from "../secrets/extra-keys";
-import { checksumOf, secretCustomizer } from "../secrets/secret-content";
-import type { AppBucket } from "./app-bucket";
+import { checksumOf, s3Connection, secretCustomizer, withDriverKeys } from "../secrets/secret-content";
+import { tokenOutputs } from "../secrets/token-volume";
+import type { WorkloadOutputs } from "./app-workload";
 import type { AppAccessArgs } from "./args";
 import type { AppScope } from "./scope";
 import type { Grant } from "./storage";
 
-/** The outputs that describe a workload's key and Secret. */
-export type WorkloadOutputs = Pick<
-  AppBucket,
-  | "envFrom"
-  | "podAnnotations"
-  | "namespace"
-  | "secretName"
-  | "checksum"
-  | "endpoint"
-  | "region"
-  | "accessKeyId"
-  | "secretAccessKey"
->;
-
 /** S3 clients need a region for their signatures, and stores without regions accept this one. */
 const defaultRegion = "us-east-1";
 
-/** The keys that every Secret has. */
-export const standardKeys: readonly string[] = [
-  "AWS_ACCESS_KEY_ID",
-  "AWS_SECRET_ACCESS_KEY",
-  "AWS_REGION",
-  "AWS_DEFAULT_REGION",
-  "AWS_ENDPOINT_URL_S3",
-  "BUCKET_NAME",
-  "S3_FORCE_PATH_STYLE",
-];
+/** The keys that the Secret has without any option. */
+export function standardKeys({ serviceAccountName }: AppAccessArgs): string[] {
+  return [
+    ...(serviceAccountName === undefined
+      ? []
+      : ["AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_ENDPOINT_URL_STS"]),
+    // Reserved with a role too, because SDKs would prefer the key.
+    "AWS_ACCESS_KEY_ID",
+    "AWS_SECRET_ACCESS_KEY",
+    "AWS_REGION",
+    "AWS_DEFAULT_REGION",
+    "AWS_ENDPOINT_URL_S3",
+    "BUCKET_NAME",
+    "S3_FORCE_PATH_STYLE",
+  ];
+}
 
 /**
  * Validates the Secret's arguments, and returns the function that declares it for a key of any source.
@@ -53,25 +47,42 @@ export function workloadSecret(
   variables: readonly string[] = [],
 ): (grant: Grant) => WorkloadOutputs {
   const name = objectNameInput(scope, "secretName", args.secretName ?? scope.logicalName);
-  const customize = secretCustomizer(scope, args, { reservedKeys: [...standardKeys, ...variables] });
+  const keyless = args.serviceAccountName !== undefined;
+  const customize = secretCustomizer(scope, args, {
+    reservedKeys: [...standardKeys(args), ...variables],
+    ...(keyless ? { expected: { keyless } } : {}),
+  });
   return (grant) => {
-    const connection = connectionOf(scope, args, grant);
-    const { endpoint, region, accessKeyId, secretAccessKey } = connection;
+    const { endpoint, region, accessKeyId, secretAccessKey } = connectionOf(scope, args, grant);
+    const own = { endpoint, region, accessKeyId, accessSecretKey: secretAccessKey };
+    const credentials = validateInput<[Credentials, pulumi.Unwrap<typeof own>], Credentials>(
+      scope,
+      [grant.credentials, own],
+      ([granted, known]) => {
+        if (!keyless) return { ...granted, ...known, protocol: "S3" };
+        if (granted.webIdentity !== undefined)
+          return { ...granted, ...known, accessKeyId: null, accessSecretKey: null };
+        throw new LayoutError(
+          "The driver returned no role. Remove serviceAccountName, or use cosi-driver-s3.",
+        );
+      },
+    );
     const base = pulumi
-      .all([pulumi.output(connection), args.pathStyle, grant.additionalBucketNames])
-      .apply(([known, pathStyle, others = []]) => {
-        const credentials = { ...known, ...s3, accessSecretKey: known.secretAccessKey };
-        const names = [known.bucketName, ...others];
+      .all([grant.bucketName, credentials, args.pathStyle, grant.additionalBucketNames])
+      .apply(([bucketId, known, pathStyle, others = []]) => {
+        const names = [bucketId, ...others];
         return {
           ...extraKeys(
             ["aws-environment", "path-style"],
-            { bucketId: known.bucketName, credentials },
+            { bucketId, credentials: known, authenticationType: keyless ? "IAM" : "Key" },
             pathStyle,
           ),
           ...Object.fromEntries(variables.map((variable, index) => [variable, names[index] ?? ""])),
         };
       });
-    const { data } = customize({ data: base, checksum: pulumi.output(null), connection });
+    const connection = () => s3Connection(grant.bucketName, credentials);
+    const customized = customize({ data: base, checksum: pulumi.output(null), connection });
+    const data = withDriverKeys(customized.data, credentials);
     const secret = new AppSecret(
       scope.logicalName,
       {
@@ -103,21 +114,20 @@ export function workloadSecret(
       region,
       accessKeyId,
       secretAccessKey,
+      credentials,
+      ...tokenOutputs(secret.name, keyless ? credentials : undefined),
     };
   };
 }
-
-const s3 = { protocol: "S3", accessToken: null, expiry: null } as const;
 
 /** Fills in what sources report differently, and rejects a key that the workload could not use. */
 function connectionOf(scope: AppScope, args: AppAccessArgs, grant: Grant) {
   const key = (value: pulumi.Output<string | null>) =>
     validateInput<string | null, string>(scope, value, (known) => {
-      if (nonEmpty(known) !== undefined) return known ?? "";
+      if (nonEmpty(known) !== undefined || args.serviceAccountName !== undefined) return known ?? "";
       throw new LayoutError("The source returned no S3 key. Use a driver or class that issues S3 keys.");
     });
   return {
-    bucketName: grant.bucketName,
     endpoint: validateInput<(string | null | undefined)[], string>(
       scope,
       [args.endpointOverride, grant.endpoint],

@@ -313,7 +313,9 @@ function provision(
   { binding, bucket, matched, plainClass, prefix, protocol, bucketClassName }: ResolvedInputs,
   { driver, sourceNamespace }: { driver: Driver; sourceNamespace: pulumi.Output<string> },
 ): { driverBucket: DriverBucket; source: SourceSecret; checksum: pulumi.Output<string | null> } {
-  const customize = secretCustomizer(scope, args);
+  const customize = secretCustomizer(scope, args, {
+    expected: { protocols: protocol.apply((known) => [protocolOf(known)]) },
+  });
   const { component, logicalName } = scope;
   const options = { parent: component };
   const driverInputs = pulumi

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { IssuedCredential } from "../../provider/contracts/contract";
 import type { AccessObjects } from "../../provider/lifecycle/model";
+import { protocolOf } from "../../provider/models/cosi-proposals/protocols";
 import { AccessRequestBinding } from "../../provider/models/cosi-2020-07/access-request-binding";
 import { BucketBinding } from "../../provider/models/cosi-2020-07/bucket-binding";
 import { accessNameOf, namespaceOfProvisioner } from "../../provider/models/cosi-2020-07/names";
@@ -387,7 +388,9 @@ function writeSecrets(
   args: BucketAccessRequestArgs,
   { accessSecretName, request, access, provisioner, account, bucketId, keys, connection }: SecretParts,
 ): { source: Secret; copy: Secret; checksum: pulumi.Output<string | null> } {
-  const customize = secretCustomizer(scope, args);
+  const customize = secretCustomizer(scope, args, {
+    expected: { protocols: args.bucketRequest?.protocol.apply((known) => [protocolOf(known)]) },
+  });
   const { data, checksum } = customize({
     data:
       args.connectionKeys === true

@@ -28,6 +28,9 @@ export class InvalidArgumentError extends pulumi.ResourceError {
   ) {
     super(withCode(code, `${component.constructor.name} ${name}: ${problem}`), component, true);
     this.name = "InvalidArgumentError";
+    // Pulumi would prefix it with "error serializing property" and an input of a child that users never wrote.
+    const { message } = this;
+    Object.defineProperty(this, "message", { get: () => message, set: () => undefined });
   }
 
   /** Pulumi inspects every error. Inspecting the component and all its resources would take minutes. */

@@ -78,8 +78,8 @@ export function bind(
     checksum: granted.checksum,
     connection: () =>
       pulumi
-        .all([keys, connection])
-        .apply(([account, known]) => ({ ...account, ...known, endpoint: known.endpoint.url })),
+        .all([keys, connection, granted.extra?.()])
+        .apply(([account, known, extra]) => ({ ...account, ...known, extra, endpoint: known.endpoint.url })),
   });
   const secret = new Secret(
     logicalName,

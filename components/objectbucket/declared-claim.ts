@@ -43,6 +43,8 @@ export interface Granted {
   readonly bucketName: pulumi.Output<string | null>;
   readonly accessKeyId: pulumi.Output<string>;
   readonly secretAccessKey: pulumi.Output<string>;
+  /** The driver's other values, for templates. */
+  readonly extra?: () => pulumi.Output<Record<string, string> | undefined>;
   readonly endpoint: pulumi.Output<string | null>;
   readonly region: pulumi.Output<string | null>;
   /** Changes with the keys. */

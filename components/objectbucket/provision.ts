@@ -192,6 +192,7 @@ function grant(
     accountId: account.accountId,
     accessKeyId: account.accessKeyId.apply(orEmpty),
     secretAccessKey: account.accessSecretKey.apply(orEmpty),
+    extra: () => account.credentials.apply((known) => known.extra),
     endpoint: account.endpoint,
     region: account.region,
     checksum: account.checksum,

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
-import { api, serviceAccountWarning } from "../../provider/models/objectstorage-v1alpha1/api";
+import type { CredentialProtocol, Credentials } from "../../provider/contracts/credentials/credentials";
+import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import {
   BucketAccess as DriverAccess,
@@ -33,16 +33,17 @@ import {
 } from "../kubernetes/validation";
 import { bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
 import { extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
-import { s3Connection, secretCustomizer, type SecretContentArgs } from "../secrets/secret-content";
+import { s3Connection, withDriverKeys, type SecretContentArgs } from "../secrets/secret-content";
+import { tokenOutputs, type TokenVolume, type TokenVolumeMount } from "../secrets/token-volume";
 import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketClaim } from "./bucket-claim";
 import { controlledAccess } from "./controller-mode";
 import { createScope } from "./installation";
-import { accessProtocol, credentialProtocol } from "./protocols";
-import { secretData } from "./secret-data";
+import { accessProtocol, credentialProtocol, possibleProtocols } from "./protocols";
+import { accessCustomizer, secretData } from "./secret-data";
 
 /** The protocols that the BucketInfo format of COSI v0.2.2 supports. */
-const secretProtocols: CredentialProtocol[] = ["S3", "Azure"];
+const bucketInfoProtocols: CredentialProtocol[] = ["S3", "Azure"];
 
 /** {@link BucketAccessOptions} with a class declared in this program. */
 export interface BucketAccessArgs extends BucketAccessOptions {
@@ -90,7 +91,8 @@ export interface BucketAccessOptions extends MetadataArgs, ClusterArgs, Controll
    */
   protocol?: pulumi.Input<Suggested<ApiProtocol>>;
   /**
-   * ServiceAccount that gets access; required with authentication type `IAM`.
+   * ServiceAccount that gets access; required with authentication type `IAM`. If the driver returns a role, the Secret
+   * has the variables of `aws-environment`, and Pods need the outputs `volumes` and `volumeMounts`.
    *
    * @default none
    */
@@ -156,6 +158,7 @@ export interface AccessOutputs extends Pick<BucketAccess, "secretName" | "checks
   readonly account: Pick<
     BucketAccess,
     | "accountId"
+    | "credentials"
     | "accessKeyId"
     | "accessSecretKey"
     | "endpoint"
@@ -187,6 +190,12 @@ export class BucketAccess extends ComponentResource {
   readonly accountId: pulumi.Output<string>;
   /** Name of the Secret that workloads use. Known once the Secret is written. */
   readonly secretName: pulumi.Output<string>;
+  /** Everything that the driver returned. In controller mode, the content of `BucketInfo`. Secret. */
+  readonly credentials: pulumi.Output<Credentials>;
+  /** For the `volumes` of a Pod: the token of its ServiceAccount. Empty unless the driver returns a role. */
+  readonly volumes: pulumi.Output<TokenVolume[]>;
+  /** For the `volumeMounts` of a container. Empty unless the driver returns a role. */
+  readonly volumeMounts: pulumi.Output<TokenVolumeMount[]>;
   /** S3: access key. Secret. */
   readonly accessKeyId: pulumi.Output<string | null>;
   /** S3: secret key. Secret. */
@@ -242,6 +251,13 @@ export class BucketAccess extends ComponentResource {
         : directAccess(scope, args, parts, protocol);
     this.accountId = account.accountId;
     this.secretName = secretName;
+    this.credentials = account.credentials;
+    const token = tokenOutputs(
+      secretName,
+      args.serviceAccountName === undefined ? undefined : account.credentials,
+    );
+    this.volumes = token.volumes;
+    this.volumeMounts = token.volumeMounts;
     this.accessKeyId = account.accessKeyId;
     this.accessSecretKey = account.accessSecretKey;
     this.endpoint = account.endpoint;
@@ -281,14 +297,10 @@ function directAccess(
   >(
     scope,
     [requested, bucketAccessClass.authenticationType, args.serviceAccountName],
-    ([{ value, warnings }, authenticationType, serviceAccountName]) => {
-      requireStorableKeys(value, authenticationType);
-      const serviceAccount = requireServiceAccount(authenticationType, serviceAccountName);
-      return {
-        serviceAccount,
-        warnings: serviceAccount === null ? warnings : [...warnings, serviceAccountWarning(serviceAccount)],
-      };
-    },
+    ([{ warnings }, authenticationType, serviceAccountName]) => ({
+      serviceAccount: requireServiceAccount(authenticationType, serviceAccountName),
+      warnings,
+    }),
   );
   const drivers = requireSameDriver(scope, [bucketAccessClass.driverName, claim.driverName], {
     accessClass: "bucketAccessClass",
@@ -296,7 +308,11 @@ function directAccess(
   });
   const protocol = args.protocol === undefined ? undefined : requested.value;
 
-  const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
+  const protocols = possibleProtocols(requested.value, bucketClaim.protocols);
+  // Other drivers may return a key whatever the authentication type.
+  const isBundled = claim.bucket.driverResource().reference()["s3"] !== undefined;
+  const keyless = isBundled && checked.apply(({ serviceAccount }) => serviceAccount !== null);
+  const customize = accessCustomizer(scope, args, { protocols, keyless });
   const additional = additionalBucketsOf(scope, args);
   return writeAccess(scope, {
     api,
@@ -319,7 +335,10 @@ function directAccess(
     warnings: pulumi.all([checked, drivers]).apply(([known]) => known.warnings),
     objects: {
       bucketInfoName: args.bucketInfoName ?? "object",
-      secretProtocols,
+      // The keys of GCS are written beside BucketInfo.
+      secretProtocols: protocols.apply((known): CredentialProtocol[] =>
+        known.includes("GCP") ? [...bucketInfoProtocols, "GCS"] : bucketInfoProtocols,
+      ),
       serviceAccountName: checked.apply((known) => known.serviceAccount),
     },
     grant: (objects, uid, options) =>
@@ -343,18 +362,10 @@ function directAccess(
       const { bucketName } = bucketClaim;
       const granted = { accessUid: uid, bucketName, bucketId, authenticationType, credentials };
       const data = secretData(scope, args, granted);
-      return customize({ data, checksum, connection: () => s3Connection(bucketId, credentials) });
+      const content = customize({ data, checksum, connection: () => s3Connection(bucketId, credentials) });
+      return { ...content, data: withDriverKeys(content.data, credentials) };
     },
   });
-}
-
-/** BucketInfo cannot hold GCP keys. IAM authentication needs none. */
-function requireStorableKeys(protocol: string | undefined, authenticationType: string): void {
-  if (protocol !== "GCP" || authenticationType !== "Key") return;
-  throw new ProblemError(
-    'protocol is "GCP", but BucketInfo can only hold S3 and Azure keys. ' +
-      "Use one of these protocols, or a class with authenticationType IAM.",
-  );
 }
 
 /** OS1-028. */

@@ -14,11 +14,12 @@ import {
 } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
-import { objectNameInput, ProblemError, validateNow } from "../kubernetes/validation";
-import { secretCustomizer } from "../secrets/secret-content";
+import { objectNameInput, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import { s3Connection } from "../secrets/secret-content";
 import type { AccessOutputs, BucketAccessOptions } from "./bucket-access";
 import type { BucketClaim, BucketClaimArgs } from "./bucket-claim";
-import { secretData } from "./secret-data";
+import { possibleProtocols } from "./protocols";
+import { accessCustomizer, secretData } from "./secret-data";
 
 export function controlledClaim(
   scope: ObjectScope,
@@ -92,7 +93,20 @@ export function controlledAccess(
       );
     }
   });
-  const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
+  const protocols = validateInput<string[], string[]>(
+    scope,
+    possibleProtocols(protocol, bucketClaim.protocols),
+    (known) => {
+      // IAM authentication needs a ServiceAccount, and no keys.
+      if (args.serviceAccountName !== undefined || known.some((name) => name !== "GCP")) return known;
+      throw new ProblemError(
+        'The protocol is "GCP", but the COSI sidecar writes only S3 and Azure keys to the Secret. Use one of these ' +
+          "protocols, a class with authenticationType IAM, or direct mode.",
+        "UnsupportedInMode",
+      );
+    },
+  );
+  const customize = accessCustomizer(scope, args, { protocols });
   const credentialsSecretName = objectNameInput(scope, "credentialsSecretName", args.credentialsSecretName);
   const workloadSecretName = secretArguments.some((name) => args[name] !== undefined)
     ? objectNameInput(scope, "secretName", args.secretName ?? workloadName(credentialsSecretName))
@@ -109,7 +123,8 @@ export function controlledAccess(
           bucketAccessClass?.className ??
           objectNameInput(scope, "bucketAccessClassName", args.bucketAccessClassName),
         credentialsSecretName,
-        protocol,
+        // The access is not created if the validation fails.
+        protocol: protocols.apply(() => protocol),
         serviceAccountName: args.serviceAccountName,
       },
       rotation,
@@ -133,7 +148,8 @@ export function controlledAccess(
     region,
     expiry: pulumi.unsecret(credentials.expiry),
   };
-  const account = { ...fields, accountId: access.accountId, grantedAt: access.grantedAt };
+  const all = pulumi.output({ ...fields, protocol: credentials.protocol });
+  const account = { ...fields, credentials: all, accountId: access.accountId, grantedAt: access.grantedAt };
   if (workloadSecretName === undefined)
     return { account, secretName: access.secretName, checksum: access.checksum };
 
@@ -143,19 +159,12 @@ export function controlledAccess(
     bucketName,
     bucketId,
     authenticationType,
-    credentials: { ...fields, protocol: credentials.protocol },
+    credentials: all,
   };
   const { data, checksum } = customize({
     data: secretData(scope, args, granted),
     checksum: access.checksum,
-    connection: () => ({
-      bucketName: bucketId,
-      endpoint,
-      region,
-      accessKeyId,
-      secretAccessKey: accessSecretKey,
-      accessToken,
-    }),
+    connection: () => s3Connection(bucketId, all),
   });
   const secret = new Secret(
     scope.logicalName,

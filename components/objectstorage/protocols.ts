@@ -1,3 +1,4 @@
+import * as pulumi from "@pulumi/pulumi";
 import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
 import { normalised, ProblemError, quoted, type Normalised } from "../kubernetes/validation";
 
@@ -29,6 +30,14 @@ export function accessProtocol(
   throw new ProblemError(
     `protocol is ${JSON.stringify(text)}, but the claim has ${quoted(supported)}. Use one of these or remove protocol.`,
   );
+}
+
+/** The protocols that the credentials of an access can have. */
+export function possibleProtocols(
+  requested: pulumi.Output<string | undefined>,
+  supported: pulumi.Output<string[]>,
+): pulumi.Output<string[]> {
+  return pulumi.all([requested, supported]).apply(([one, all]) => (one === undefined ? all : [one]));
 }
 
 /** Maps an API protocol to its name in the driver's credentials. */

@@ -1,6 +1,5 @@
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
 import { apiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
-import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
 
 /** The values from which the Secret of a COSI BucketAccess is generated. */
 export interface GrantedAccess {
@@ -25,17 +24,11 @@ export interface BucketInfoOptions {
 }
 
 /**
- * Generates the `BucketInfo` key exactly as the sidecar of COSI v0.2.2 does, with `spec.bucketID` appended.
- *
- * @throws LayoutError for GCS keys, which the format does not support.
+ * Generates the `BucketInfo` key exactly as the sidecar of COSI v0.2.2 does, with `spec.bucketID` appended. The
+ * format has no member for GCS.
  */
 export function bucketInfo(access: GrantedAccess, options: BucketInfoOptions = {}): Record<string, string> {
   const { credentials, bucketId } = access;
-  if (credentials.protocol === "GCS" && access.authenticationType === "Key") {
-    throw new LayoutError(
-      "BucketInfo supports only S3 and Azure keys, but the driver returned GCS keys. Use another protocol.",
-    );
-  }
   const document = {
     metadata: { name: `bc-${access.accessUid}`, creationTimestamp: null },
     spec: {

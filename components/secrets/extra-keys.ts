@@ -1,4 +1,5 @@
 import { isAmazonEndpoint } from "../../provider/driver/s3-settings";
+import { requireS3, tokenFile } from "../../provider/resources/bucket-access/secret-data";
 import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
 import type { GrantedAccess } from "./bucket-info";
 
@@ -7,10 +8,10 @@ export type ExtraKeys = "aws-environment" | "path-style";
 
 export const extraKeysNames: readonly string[] = ["aws-environment", "path-style"] satisfies ExtraKeys[];
 
-type BucketCredentials = Pick<GrantedAccess, "bucketId" | "credentials">;
+type BucketCredentials = Pick<GrantedAccess, "bucketId" | "credentials" | "authenticationType">;
 
 /**
- * Generates the named sets of keys.
+ * Generates the named sets of keys. A role implies `aws-environment`, because `BucketInfo` cannot hold it.
  *
  * @throws LayoutError if the credentials are not S3 credentials or lack a value.
  */
@@ -19,31 +20,39 @@ export function extraKeys(
   access: BucketCredentials,
   pathStyle?: boolean,
 ): Record<string, string> {
-  const { protocol, endpoint } = access.credentials;
-  if (names.length > 0 && protocol !== "S3") {
-    throw new LayoutError(
-      `extraKeys requires S3 credentials, but the protocol is ${protocol}. Remove extraKeys.`,
-    );
-  }
+  const { protocol, endpoint, webIdentity } = access.credentials;
+  if (names.length > 0) requireS3("extraKeys", [protocol]);
   const byPath = pathStyle ?? (endpoint !== null && !isAmazonEndpoint(endpoint));
   return {
-    ...(names.includes("aws-environment") ? awsEnvironment(access) : {}),
+    ...(names.includes("aws-environment") || webIdentity !== undefined ? awsEnvironment(access) : {}),
     // The AWS SDKs have no variable for this (aws-sdk-js-v3#7136), so the workload passes it to its client.
     ...(names.includes("path-style") ? { S3_FORCE_PATH_STYLE: String(byPath) } : {}),
   };
 }
 
 /** The variables that the AWS SDKs read, plus `BUCKET_NAME`. */
-export function awsEnvironment({ credentials, bucketId }: BucketCredentials): Record<string, string> {
+export function awsEnvironment({
+  credentials,
+  bucketId,
+  authenticationType,
+}: BucketCredentials): Record<string, string> {
+  const { webIdentity, accessKeyId } = credentials;
   const required = (name: "accessKeyId" | "accessSecretKey" | "region"): string => {
     const value = credentials[name];
     if (value !== null) return value;
-    const remedy = name === "region" ? "Set region on the access." : "Use the authentication type Key.";
+    const remedy = name === "region" ? "Set region on the access." : "Check the driver.";
     throw new LayoutError(`"aws-environment" needs ${name}, which the driver did not return. ${remedy}`);
   };
   return {
-    AWS_ACCESS_KEY_ID: required("accessKeyId"),
-    AWS_SECRET_ACCESS_KEY: required("accessSecretKey"),
+    ...(authenticationType === "IAM" && accessKeyId === null
+      ? {}
+      : { AWS_ACCESS_KEY_ID: required("accessKeyId"), AWS_SECRET_ACCESS_KEY: required("accessSecretKey") }),
+    ...(webIdentity && {
+      AWS_ROLE_ARN: webIdentity.roleArn,
+      AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile,
+      // Without it, an SDK would send the token to Amazon.
+      AWS_ENDPOINT_URL_STS: webIdentity.stsEndpoint,
+    }),
     AWS_REGION: required("region"),
     // The SDK for Python reads only this variable.
     AWS_DEFAULT_REGION: required("region"),

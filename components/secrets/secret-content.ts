@@ -2,12 +2,14 @@ import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import {
+  extraSecretData,
   hasSecretOptions,
   renderSecretData,
   secretConnection,
   secretOptionNames,
   validateSecretOptions,
   type BucketSecretOptions,
+  type ExpectedCredentials,
   type SecretConnection,
   type SecretKeyOptions,
   type SecretOptions,
@@ -58,7 +60,11 @@ export function customizesSecret(args: SecretContentArgs): boolean {
 export function secretCustomizer(
   scope: NamedComponent,
   args: BucketSecretOptions,
-  model: { readonly reservedKeys?: readonly string[]; readonly driverDefined?: boolean } = {},
+  model: {
+    readonly reservedKeys?: readonly string[];
+    readonly driverDefined?: boolean;
+    readonly expected?: DeepInput<ExpectedCredentials>;
+  } = {},
 ): SecretCustomizer {
   if (!hasSecretOptions(args)) return (base) => base;
   const given = select(args, secretOptionNames) as DeepInput<SecretOptions>;
@@ -66,14 +72,32 @@ export function secretCustomizer(
     validateSecretOptions(resolved, model.reservedKeys, model.driverDefined);
     return resolved;
   });
+  // Separate, so that an unknown protocol does not delay the other checks.
+  const fitting = validateInput<[SecretOptions, ExpectedCredentials | undefined], SecretOptions>(
+    scope,
+    [options, model.expected],
+    ([resolved, expected]) => {
+      if (expected !== undefined)
+        validateSecretOptions(resolved, model.reservedKeys, model.driverDefined, expected);
+      return resolved;
+    },
+  );
   return (base) => {
     const connection = typeof base.connection === "function" ? base.connection() : base.connection;
     const data = validateInput<
       [SecretOptions, Record<string, string>, SecretConnection | undefined],
       Record<string, string>
-    >(scope, [options, base.data, connection], (resolved) => renderSecretData(...resolved));
+    >(scope, [fitting, base.data, connection], (resolved) => renderSecretData(...resolved));
     return { data, checksum: checksumOf(data) };
   };
+}
+
+/** Adds the driver's other values under their own keys, unless the Secret already has those. */
+export function withDriverKeys(
+  data: pulumi.Output<Record<string, string>>,
+  credentials: pulumi.Output<Credentials>,
+): pulumi.Output<Record<string, string>> {
+  return pulumi.all([data, credentials]).apply(([own, granted]) => ({ ...extraSecretData(granted), ...own }));
 }
 
 /** A hash of a Secret's data that is not itself secret. */

@@ -18,10 +18,11 @@ export function keepObjects<T extends Objects>(olds: T | undefined, news: T | un
     ...Object.fromEntries(kept),
     kubernetes: keepTarget(olds.kubernetes, news.kubernetes),
   };
-  // Only a create reads this setting, so changing it must not update an existing resource.
-  const createOnly = "conflictingDeployment";
-  if (createOnly in olds) Reflect.set(objects, createOnly, olds[createOnly]);
-  else Reflect.deleteProperty(objects, createOnly);
+  // These settings guard a create, so changing them must not update an existing resource.
+  for (const createOnly of ["conflictingDeployment", "secretProtocols"]) {
+    if (createOnly in olds) Reflect.set(objects, createOnly, olds[createOnly]);
+    else Reflect.deleteProperty(objects, createOnly);
+  }
   return objects;
 }
 

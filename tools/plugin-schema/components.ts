@@ -88,7 +88,13 @@ function componentOf(token: string, declared: ts.ClassDeclaration, types: Schema
 /** The public properties of type `Output`. The others exist only in TypeScript. */
 function outputsOf(declared: ts.ClassDeclaration, usage: Usage, types: SchemaTypes): Members {
   const outputs: Members = { properties: {}, required: [] };
-  for (const member of declared.members.filter(ts.isPropertyDeclaration)) {
+  // Inherited members count, except those of Pulumi's base classes.
+  const members = types.checker
+    .getTypeAtLocation(declared)
+    .getProperties()
+    .flatMap(({ declarations = [] }) => declarations.filter(ts.isPropertyDeclaration))
+    .filter((member) => !member.getSourceFile().isDeclarationFile);
+  for (const member of members) {
     if (member.type === undefined || !isOutput(member.type) || isInternal(member)) continue;
     if (ts.isPrivateIdentifier(member.name)) continue;
     const name = member.name.getText();

@@ -16,4 +16,21 @@ export interface Credentials {
   accessToken: string | null;
   /** Azure: expiry of the token in RFC 3339 format, or `null` if unknown. */
   expiry: string | null;
+  /** S3 without a key: the role that the ServiceAccount's token is exchanged for. */
+  webIdentity?: WebIdentity;
+  /**
+   * The other values that the driver returned, by the driver's keys. This includes all of GCS. Keys of another entry
+   * than the protocol's are `<entry>.<key>`. Absent if there are none.
+   */
+  extra?: Record<string, string>;
+}
+
+/** The arguments of the STS call `AssumeRoleWithWebIdentity`. */
+export interface WebIdentity {
+  /** The role to assume. */
+  roleArn: string;
+  /** URL of the store's STS API. */
+  stsEndpoint: string;
+  /** The audience that the ServiceAccount's token must have. */
+  audience: string;
 }

@@ -3,7 +3,8 @@ import type { Logger } from "../../util/logger";
 import { isRecord, secretOutput } from "../../util/values";
 
 /** Matches driver keys such as `bucketName` and Secret keys such as `AWS_ENDPOINT_URL_S3`. */
-const addressKey = /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername|bucket|pathstyle)$/;
+const addressKey =
+  /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername|bucket|pathstyle|rolearn|roleid|audience|expiryts)$/;
 
 /** Matches the last word of keys such as `PGHOST`, `dbPort` and `sslmode`. */
 const locationWord = /^(?:pg)?(?:host|hostname|hostaddr|port|database|dbname|sslmode)$/;
@@ -11,7 +12,7 @@ const locationWord = /^(?:pg)?(?:host|hostname|hostaddr|port|database|dbname|ssl
 /** Splits `dbPort`, `DB_PORT` and `db.port` alike. */
 const wordBoundary = /[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])/;
 
-/** True for a credential key that only locates a bucket or database. Masking it would make messages unreadable. */
+/** True for a credential key that only locates a bucket, database or role, or dates a token. Masking it would make messages unreadable. */
 export function isAddressKey(key: string): boolean {
   const last = key
     .split(wordBoundary)

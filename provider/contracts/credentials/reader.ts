@@ -1,5 +1,5 @@
 import { entryNames, protocols, type AuthenticationType, type BucketInfo } from "../contract";
-import type { CredentialProtocol, Credentials } from "./credentials";
+import type { CredentialProtocol, Credentials, WebIdentity } from "./credentials";
 import { CosiError } from "../../util/errors";
 
 /** The credentials of one protocol, as the driver returned them. */
@@ -7,6 +7,8 @@ export interface GrantedSecrets {
   protocol: CredentialProtocol;
   /** Includes keys that no layout uses. */
   secrets: Record<string, string>;
+  /** See {@link Credentials.extra}. It is stored at the grant, so that an upgrade changes no existing Secret. */
+  extra?: Record<string, string>;
 }
 
 /** Credentials of a contract without protocols: named entries, each a map of keys. */
@@ -76,13 +78,12 @@ export function pickCredentials(
  * @throws UnusableCredentialsError if a required key is missing.
  */
 export function readCredentials(
-  { protocol, secrets }: GrantedSecrets,
+  { protocol, secrets, extra }: GrantedSecrets,
   authenticationType: AuthenticationType,
   defaults: CredentialDefaults,
 ): Credentials {
-  const values = new Map(Object.entries(secrets).map(([key, value]) => [key.toLowerCase(), value]));
-  const value = (key: string): string | null =>
-    nonEmpty(secrets[key]) ?? nonEmpty(values.get(key.toLowerCase()));
+  const value = (key: string): string | null => valueOf(secrets, key);
+  const webIdentity = webIdentityOf({ protocol, secrets });
   const expiry = value("expiryTs");
   const infoRegion = defaults.bucketInfo?.protocol === "S3" ? defaults.bucketInfo.region : undefined;
   const credentials: Credentials = {
@@ -93,9 +94,48 @@ export function readCredentials(
     region: value("region") ?? nonEmpty(infoRegion) ?? nonEmpty(defaults.region),
     accessToken: value("accessToken"),
     expiry: expiry === null ? null : readExpiry(expiry),
+    ...(webIdentity === undefined ? {} : { webIdentity }),
+    ...(extra === undefined ? {} : { extra }),
   };
   if (authenticationType === "Key") requireKeys(credentials, Object.keys(secrets));
   return credentials;
+}
+
+function valueOf(secrets: GrantedSecrets["secrets"], key: string): string | null {
+  const spelled = Object.entries(secrets).findLast(([name]) => name.toLowerCase() === key.toLowerCase());
+  return nonEmpty(secrets[key]) ?? nonEmpty(spelled?.[1]);
+}
+
+const webIdentityKeys = ["roleArn", "stsEndpoint", "audience"];
+
+function webIdentityOf({ protocol, secrets }: GrantedSecrets): WebIdentity | undefined {
+  if (protocol !== "S3" || valueOf(secrets, "accessKeyID") !== null) return undefined;
+  const [roleArn, stsEndpoint, audience] = webIdentityKeys.map((key) => valueOf(secrets, key));
+  return roleArn && stsEndpoint && audience ? { roleArn, stsEndpoint, audience } : undefined;
+}
+
+/** The keys that COSI defines for each protocol. */
+const standardKeys: Readonly<Record<CredentialProtocol, readonly string[]>> = {
+  S3: ["accessKeyID", "accessSecretKey", "endpoint", "region"],
+  Azure: ["accessToken", "expiryTs"],
+  GCS: [],
+};
+
+/** Adds the values of a response that COSI does not define, including those of its other entries. */
+export function withExtraValues(
+  picked: GrantedSecrets,
+  entries: ReadonlyMap<string, ReadonlyMap<string, string>>,
+): GrantedSecrets {
+  const { protocol, secrets } = picked;
+  const known = [...standardKeys[protocol], ...(webIdentityOf(picked) === undefined ? [] : webIdentityKeys)];
+  const own = Object.entries(secrets).filter(
+    ([key]) => !known.some((name) => name.toLowerCase() === key.toLowerCase()),
+  );
+  const others = [...entries]
+    .filter(([entry]) => entry !== entryNames[protocol])
+    .flatMap(([entry, values]) => [...values].map(([key, value]) => [`${entry}.${key}`, value] as const));
+  const extra = [...others, ...own].filter(([, value]) => value !== "");
+  return extra.length === 0 ? picked : { ...picked, extra: Object.fromEntries(extra) };
 }
 
 function requireKeys(credentials: Credentials, found: readonly string[]): void {

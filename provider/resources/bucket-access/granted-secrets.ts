@@ -1,5 +1,6 @@
 import { allSecrets, needsNoKeys, requireAnyValue, type IssuedCredentials } from "./account";
 import type { CheckedInputs } from "./inputs";
+import { secretKeyProblem } from "./secret-data";
 import { credentialsOf, type AccessOutputs } from "./state";
 import type { GrantedAccess } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
@@ -8,6 +9,7 @@ import {
   pickCredentials,
   secretEntries,
   UnusableCredentialsError,
+  withExtraValues,
   type GrantedCredentials,
 } from "../../contracts/credentials/reader";
 import { rememberCredentials } from "../../contracts/credentials/masking";
@@ -32,8 +34,11 @@ export function usableSecrets(
     keysOptional && inputs.protocol === undefined
       ? allSecrets(credentials, inputs.bucketInfo?.protocol ?? "S3")
       : pickCredentials(credentials, inputs.protocol, inputs.objects?.secretProtocols ?? undefined);
-  if (keysOptional && inputs.authenticationType === "Key") requireAnyValue(granted);
-  return granted;
+  // No key of GCS is required by name, but a Secret without any would be useless.
+  const needsAny = keysOptional || (granted.protocol === "GCS" && inputs.objects !== undefined);
+  if (needsAny && inputs.authenticationType === "Key") requireAnyValue(granted);
+  // The output `issued` already has all values.
+  return keysOptional ? granted : withExtraValues(granted, credentials);
 }
 
 /** DEP-045, DEP-088: keeps all entries unchanged. */
@@ -58,7 +63,11 @@ export function maskGranted(ctx: RunContext, outputs: AccessOutputs): void {
   const { name, bucketId, bucketName, accountId, granted } = outputs;
   const issued = outputs.issued ?? [];
   const given =
-    granted === null ? [] : "entries" in granted ? Object.values(granted.entries) : [granted.secrets];
+    granted === null
+      ? []
+      : "entries" in granted
+        ? Object.values(granted.entries)
+        : [granted.secrets, granted.extra ?? {}];
   for (const values of [...given, ...issued.map((credential) => credential.values)]) {
     rememberCredentials(ctx.log, values, [name, bucketId, bucketName, accountId]);
   }
@@ -77,6 +86,12 @@ export function warnOfMissingValues(
 ): void {
   if ("entries" in granted) return;
   const credentials = credentialsOf(inputs, granted, account);
+  for (const key of inputs.objects === undefined ? [] : Object.keys(granted.extra ?? {})) {
+    const problem = secretKeyProblem(key);
+    if (problem === undefined) continue;
+    const text = `the driver's key ${JSON.stringify(key)} is not written to the Secret, whose keys ${problem}`;
+    ctx.log.warn("access", inputs.name, `${text}. Rename it with secretKeys.`);
+  }
   // A workload that gets its keys elsewhere gets the endpoint there too.
   if (needsNoKeys(inputs, account.issued) && credentials.accessKeyId === null) return;
   for (const gap of credentialWarnings(credentials, granted)) ctx.log.warn("access", inputs.name, gap);

@@ -23,7 +23,8 @@ export interface SecretKeyOptions {
   /**
    * Maps keys of your choice to variables: `{ S3_KEY: "accessKeyId" }`. A bucket has the variables `accessKeyId`,
    * `secretAccessKey`, `accessToken`, `bucketName`, `region`, `endpointUrl`, `host`, `port`, `hostPort`, `ssl`, `insecure`
-   * and `pathStyle`. A deployment has the keys that its driver returns. Both have `caBundle` and `caFile`.
+   * and `pathStyle`, and where they apply `expiry`, `roleArn`, `stsEndpoint`, `audience` and `tokenFile`. Any other
+   * value that its driver returns is `extra.<key>`. A deployment has the keys that its driver returns. Both have `caBundle` and `caFile`.
    *
    * @default none
    */
@@ -73,14 +74,27 @@ export interface SecretOptions {
 /** How a client reaches a bucket. `null` and `""` mean that the value is not available. */
 export type SecretConnection = Partial<
   Record<
-    "bucketName" | "endpoint" | "region" | "accessKeyId" | "secretAccessKey" | "accessToken",
+    "bucketName" | "endpoint" | "region" | "accessKeyId" | "secretAccessKey" | "accessToken" | "expiry",
     string | null | undefined
   >
->;
+> & { [Key in "webIdentity" | "extra"]?: Credentials[Key] | undefined };
+
+/** What a preview knows about the credentials that will be granted. */
+export interface ExpectedCredentials {
+  /** The possible protocols. @default any */
+  readonly protocols?: readonly string[] | undefined;
+  /** The access gets a role and no key. @default false */
+  readonly keyless?: boolean | undefined;
+}
+
+/** Where Pods mount the token of their ServiceAccount. It is written to Secrets, so never change it. */
+export const tokenFile = "/var/run/secrets/pulumi-cosi/serviceaccount/token";
 
 type Values = Readonly<Record<string, string | null | undefined>>;
 
 const caKey = "ca.crt";
+
+const extraPrefix = "extra.";
 
 const filters = new Map<string, (value: string) => string>([
   ["json", quoteString],
@@ -131,16 +145,37 @@ export function validateSecretOptions(
   given: SecretOptions,
   reservedKeys: readonly string[] = [],
   driverDefined = false,
+  { protocols, keyless = false }: ExpectedCredentials = {},
 ): void {
   const options = withoutNulls(given);
   for (const name of secretOptionNames) {
     const problem = options[name] === undefined ? undefined : validators[name](options[name]);
     if (problem !== undefined) throw new LayoutError(`${name} ${problem.replace(/\.$/, "")}.`);
   }
+  for (const name of options.secretLayouts ?? []) requireS3(`The layout "${name}"`, protocols);
   const sample = Object.entries(bucketValues(options, { endpoint: "https://store.invalid" }));
   const values = Object.fromEntries(sample.map(([name, value]) => [name, value ?? name]));
   const reserved = Object.fromEntries(reservedKeys.map((key) => [key, ""]));
-  render(options, reserved, values, driverDefined ? "sample" : undefined);
+  const absent = keyless ? { accessKeyId: null, secretAccessKey: null } : {};
+  render(
+    options,
+    reserved,
+    { ...values, ...absent },
+    (name) => driverDefined || name.startsWith(extraPrefix),
+  );
+}
+
+/** @throws LayoutError if S3 is not among the possible protocols. */
+export function requireS3(source: string, protocols: readonly string[] = ["S3"]): void {
+  if (protocols.includes("S3")) return;
+  throw new LayoutError(
+    `${source} requires S3 credentials, but the protocol is ${protocols.join(" or ")}. Remove it, and use secretKeys or secretTemplates.`,
+  );
+}
+
+/** The driver's other values as keys of a Secret. The grant warns about those that Kubernetes would reject. */
+export function extraSecretData({ extra = {} }: Pick<SecretConnection, "extra">): Record<string, string> {
+  return Object.fromEntries(Object.entries(extra).filter(([key]) => secretKeyProblem(key) === undefined));
 }
 
 /**
@@ -191,7 +226,16 @@ function keyMapProblem(map: unknown): string | undefined {
 }
 
 function bucketValues(options: SecretOptions, connection: SecretConnection): Values {
-  const { accessKeyId, secretAccessKey, accessToken, bucketName, region } = connection;
+  const {
+    accessKeyId,
+    secretAccessKey,
+    accessToken,
+    bucketName,
+    region,
+    expiry,
+    webIdentity,
+    extra = {},
+  } = connection;
   const url = parseStoreUrl(options.endpointOverride ?? connection.endpoint);
   const ssl = url?.protocol === "https:";
   return {
@@ -207,21 +251,28 @@ function bucketValues(options: SecretOptions, connection: SecretConnection): Val
     ssl: url && String(ssl),
     insecure: url && String(!ssl),
     pathStyle: String(options.pathStyle ?? (url !== undefined && !isAmazonEndpoint(url.href))),
+    expiry,
+    roleArn: webIdentity?.roleArn ?? extra["roleArn"],
+    stsEndpoint: webIdentity?.stsEndpoint,
+    audience: webIdentity?.audience,
+    tokenFile: webIdentity && tokenFile,
+    ...Object.fromEntries(Object.entries(extra).map(([key, value]) => [extraPrefix + key, value])),
   };
 }
 
+/** @param isPending True for a variable that only the grant will define. */
 function render(
   options: SecretOptions,
   base: Readonly<Record<string, string>>,
   values: Values,
-  fallback?: string,
+  isPending: (name: string) => boolean = () => false,
 ): Record<string, string> {
   const { caBundle, secretMountPath, secretLayouts = [], secretKeys = {}, secretTemplates = {} } = options;
   const caFile =
     caBundle === undefined || secretMountPath === undefined ? undefined : posix.join(secretMountPath, caKey);
   const data = new Map(Object.entries(base));
   const add = (source: string, generate: (variables: Variables) => Record<string, string>): void => {
-    const variables = variablesFor(source, { ...values, caBundle, caFile }, fallback);
+    const variables = variablesFor(source, { ...values, caBundle, caFile }, isPending);
     for (const [key, value] of Object.entries(generate(variables))) {
       if ((data.get(key) ?? value) !== value) {
         throw new LayoutError(
@@ -243,25 +294,29 @@ function render(
   return Object.fromEntries(data);
 }
 
-function variablesFor(source: string, values: Values, fallback: string | undefined): Variables {
+function variablesFor(source: string, values: Values, isPending: (name: string) => boolean): Variables {
   return {
     has: (name) => (values[name] ?? "") !== "",
     get: (name) => {
       if (!Object.hasOwn(values, name)) {
-        if (fallback !== undefined) return fallback;
+        if (isPending(name)) return "sample";
         // The name is not quoted: it may be a secret that was passed in place of a variable name.
+        const others = "expiry" in values ? ` Other values of the driver are ${extraPrefix}<key>.` : "";
         throw new LayoutError(
-          `${source} uses an unknown variable. Use one of: ${Object.keys(values).join(", ")}.`,
+          `${source} uses an unknown variable. Use one of: ${Object.keys(values).join(", ")}.${others}`,
         );
       }
       const value = values[name] ?? "";
-      if (value === "") throw new LayoutError(`${source} needs ${name}, which has no value. ${remedy(name)}`);
+      if (value === "")
+        throw new LayoutError(`${source} needs ${name}, which has no value. ${remedy(name, values)}`);
       return value;
     },
   };
 }
 
-function remedy(variable: string): string {
+function remedy(variable: string, values: Values): string {
+  if (["accessKeyId", "secretAccessKey"].includes(variable) && values["tokenFile"] !== undefined)
+    return "An access through a ServiceAccount has no key. Remove it, or use an access with a key.";
   if (variable === "caFile")
     return "Set caBundle, and set secretMountPath to where workloads mount the Secret.";
   if (variable === "caBundle" || variable === "region") return `Set ${variable}.`;

@@ -8,6 +8,8 @@ import { CosiError } from "../../util/errors";
  * - `thanos`: the key `objstore.yml`.
  * - `rclone`: the key `rclone.conf`, with the remotes `store:` and `bucket:`.
  * - `service-binding`: one key per value, following the Service Binding specification.
+ *
+ * Without a key, only `aws-credentials` and `rclone` work. rclone then also needs the Secret's `AWS_*` variables.
  */
 export type SecretLayout = "aws-credentials" | "velero" | "thanos" | "rclone" | "service-binding";
 
@@ -59,14 +61,17 @@ function awsProfile(values: Variables): string[] {
 
 function awsCredentials(values: Variables): Record<string, string> {
   const entry = (key: string, name: string): string => awsEntry(values, key, name);
+  const keyless = isKeyless(values);
+  const role = () => [entry("role_arn", "roleArn"), entry("web_identity_token_file", "tokenFile")];
   return {
     cloud: lines(
-      ...awsProfile(values),
+      ...(keyless ? ["[default]", ...role(), "services = store"] : awsProfile(values)),
       values.has("region") && entry("region", "region"),
       // endpoint_url applies to all services, and on AWS Velero also calls EC2 with this file.
       !usesDefaultAwsEndpoint(values) && entry("endpoint_url", "endpointUrl"),
       values.has("caBundle") && entry("ca_bundle", "caFile"),
       values.get("pathStyle") === "true" && "s3 =\n  addressing_style = path",
+      keyless && `\n[services store]\nsts =\n  ${entry("endpoint_url", "stsEndpoint")}`,
     ),
   };
 }
@@ -106,8 +111,9 @@ function rclone(values: Variables): Record<string, string> {
       "[store]",
       "type = s3",
       `provider = ${isAws ? "AWS" : "Other"}`,
-      entry("access_key_id", "accessKeyId"),
-      entry("secret_access_key", "secretAccessKey"),
+      ...(isKeyless(values)
+        ? ["env_auth = true"]
+        : [entry("access_key_id", "accessKeyId"), entry("secret_access_key", "secretAccessKey")]),
       !isAws && entry("endpoint", "endpointUrl"),
       values.has("region") && entry("region", "region"),
       entry("force_path_style", "pathStyle"),
@@ -136,6 +142,10 @@ function serviceBinding(values: Variables): Record<string, string> {
     ...(values.has("region") ? { region: values.get("region") } : {}),
     ...(values.has("caBundle") ? { certificates: values.get("caBundle") } : {}),
   };
+}
+
+function isKeyless(values: Variables): boolean {
+  return values.has("tokenFile") && !values.has("accessKeyId");
 }
 
 function usesDefaultAwsEndpoint(values: Variables): boolean {

@@ -103,7 +103,12 @@ export function credentialsOf(
     region: defaultRegion,
     bucketInfo,
   });
-  return { ...credentials, endpoint: inputs.endpointOverride ?? credentials.endpoint };
+  const endpoint = inputs.endpointOverride ?? credentials.endpoint;
+  const { webIdentity } = credentials;
+  // A store that serves STS at its S3 address does so at the workloads' address too.
+  if (endpoint === null || webIdentity?.stsEndpoint !== credentials.endpoint)
+    return { ...credentials, endpoint };
+  return { ...credentials, endpoint, webIdentity: { ...webIdentity, stsEndpoint: endpoint } };
 }
 
 /** The `secretData` output. Components generate their Secrets themselves. @throws LayoutError */

@@ -29,9 +29,12 @@ export function followStoreAddress(
     after.s3 !== undefined ||
     storeSetting(after, "clientEndpoint") !== undefined ||
     stored === clientEndpoint(before);
-  return isDeclared && stored !== endpoint
-    ? { ...granted, secrets: { ...granted.secrets, endpoint } }
-    : granted;
+  if (!isDeclared || stored === endpoint) return granted;
+  const servesSts = stored !== undefined && normalize(granted.secrets["stsEndpoint"]) === stored;
+  return {
+    ...granted,
+    secrets: { ...granted.secrets, endpoint, ...(servesSts ? { stsEndpoint: endpoint } : {}) },
+  };
 }
 
 function clientEndpoint(driver: DriverSettings): string | undefined {

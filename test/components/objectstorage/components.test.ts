@@ -394,11 +394,6 @@ describe("the arguments of the components", function () {
       /\[InvalidArgument\] .*serviceAccountName is missing.* authenticationType IAM/,
     ],
     [
-      "keys of a protocol that the Secret has no place for",
-      { claim: { protocols: ["S3", "GCP"] }, access: { protocol: "GCP" } },
-      /\[InvalidArgument\] .*protocol is "GCP".* S3 and Azure/,
-    ],
-    [
       "an unknown set of further keys",
       { access: { extraKeys: untyped(["aws"]) } },
       /BucketAccess photos-rw: extraKeys is "aws".* "aws-environment"/,
@@ -491,14 +486,6 @@ describe("the arguments of the components", function () {
       (registered) => (specOf(custom(registered, "BucketClaim")) as { protocols: string[] }).protocols,
       ["S3", "GCP"],
       'protocols "GCS" is written as "GCP"',
-    ],
-    [
-      "IAM, whose ServiceAccount the driver cannot see",
-      { accessClass: { authenticationType: "IAM" }, access: { serviceAccountName: "web" } },
-      (registered) =>
-        (specOf(custom(registered, "BucketAccess")) as { serviceAccountName: string }).serviceAccountName,
-      "web",
-      "the driver cannot see the ServiceAccount web",
     ],
   ];
   for (const [what, changes, read, expected, warning] of corrected) {

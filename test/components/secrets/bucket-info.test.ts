@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { bucketInfo, type GrantedAccess } from "../../../components/secrets/bucket-info";
 import type { Credentials } from "../../../provider/contracts/credentials/credentials";
-import { errorWith } from "../../support/errors";
 import writtenByGo from "./bucket-info.fixtures.json";
 
 const nothing: Credentials = {
@@ -73,9 +72,5 @@ describe("the BucketInfo layout", () => {
       bucketInfo(access({ protocol: "GCS" }, { authenticationType: "IAM" }))["BucketInfo"] ?? "",
     ) as { spec: Record<string, unknown> };
     assert.deepEqual([spec["protocols"], spec["secretS3"], spec["secretAzure"]], [["GCP"], null, null]);
-  });
-
-  it("rejects credentials that it cannot represent", () => {
-    assert.throws(() => bucketInfo(access({ protocol: "GCS" })), errorWith("InvalidSecretContent", "GCS"));
   });
 });

@@ -81,6 +81,27 @@ describe("the credentials of a grant", () => {
     }
   });
 
+  it("are all in the output, the checksum and the templates, whatever the driver calls them", async () => {
+    const secretKeys = { KEY: "extra.accessSecret", OTHER: "extra.foo.bar" };
+    const checksums = new Set();
+    for (const accessSecret of ["first-secret", "second-secret"]) {
+      grants({ gcs: { accessID: "GOOG1", accessSecret, empty: "" }, foo: { bar: "baz" } });
+      const { outputs } = await access.create(inputs({ protocol: "GCS", secretKeys }));
+      const { extra } = outputs["credentials"] as Properties;
+      assert.deepEqual(extra, { accessID: "GOOG1", accessSecret, "foo.bar": "baz" });
+      assert.deepEqual(outputs["secretData"], { KEY: accessSecret, OTHER: "baz" });
+      checksums.add((await access.create(inputs())).outputs["checksum"]);
+    }
+    assert.equal(checksums.size, 2);
+  });
+
+  it("stay as an earlier release stored them, also after a refresh", async () => {
+    grants({ s3: s3Secrets() });
+    const { outputs } = await access.create(inputs());
+    const stored = { ...outputs, granted: { protocol: "S3", secrets: { ...s3Secrets(), bucketName: "b1" } } };
+    assert.deepEqual((await access.read(stored)).outputs, stored);
+  });
+
   it("may have any key name until it is used in a Secret [GRPC-126]", async () => {
     const odd = { ...s3Secrets(), "a b": secretKey };
     grants({ s3: odd });

@@ -1,0 +1,37 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { Credentials } from "../../provider/contracts/credentials/credentials";
+import { ComponentResource } from "../kubernetes/component-resource";
+import type { TokenVolume, TokenVolumeMount } from "../secrets/token-volume";
+
+/** The outputs with which a workload uses an `AppBucket` or an `AppBucketAccess`. */
+export abstract class AppWorkload extends ComponentResource {
+  /** Name of the bucket at the store. With `additionalBuckets`, of the main one. */
+  declare readonly bucketName: pulumi.Output<string>;
+  /** For the `envFrom` of a container. */
+  declare readonly envFrom: pulumi.Output<{ secretRef: { name: string } }[]>;
+  /** For the annotations of a Pod template. They change with the Secret, which restarts the Pods. */
+  declare readonly podAnnotations: pulumi.Output<Record<string, string>>;
+  /** For the `volumes` of a Pod: the token of its ServiceAccount. Empty without `serviceAccountName`. */
+  declare readonly volumes: pulumi.Output<TokenVolume[]>;
+  /** For the `volumeMounts` of a container. Empty without `serviceAccountName`. */
+  declare readonly volumeMounts: pulumi.Output<TokenVolumeMount[]>;
+  /** Namespace of the Secret. */
+  declare readonly namespace: pulumi.Output<string>;
+  /** Name of the Secret. Known once the Secret is written. */
+  declare readonly secretName: pulumi.Output<string>;
+  /** The value in `podAnnotations`. */
+  declare readonly checksum: pulumi.Output<string>;
+  /** URL of the store. */
+  declare readonly endpoint: pulumi.Output<string>;
+  /** Region of the store. */
+  declare readonly region: pulumi.Output<string>;
+  /** Empty with `serviceAccountName`. Secret. */
+  declare readonly accessKeyId: pulumi.Output<string>;
+  /** Empty with `serviceAccountName`. Secret. */
+  declare readonly secretAccessKey: pulumi.Output<string>;
+  /** Everything that the source returned. Secret. */
+  declare readonly credentials: pulumi.Output<Credentials>;
+}
+
+/** The outputs that describe a workload's key and Secret. @internal */
+export type WorkloadOutputs = Omit<AppWorkload, keyof ComponentResource | "bucketName">;
