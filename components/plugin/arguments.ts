@@ -44,8 +44,13 @@ export class ArgumentReader {
     if (type?.$ref?.startsWith(resourcePrefix))
       return this.#component(path, input, `a ${type.$ref.slice(resourcePrefix.length)}`);
     if (type?.plain !== true) return toInput(input);
-    const { value, ...marks } = unwrap(input);
+    const { value: given, ...marks } = unwrap(input);
     const { items, properties, additionalProperties } = namedType(type);
+    // An SDK that makes an object secret also makes it unknown if one member is.
+    const isUnknownObject = isUnknown(given) && properties !== undefined;
+    const value = isUnknownObject
+      ? Object.fromEntries(Object.keys(properties).map((key) => [key, given]))
+      : given;
     // The members of a list or an object take over its secrecy and dependencies.
     const member = (at: string, one: unknown, of: SchemaType | undefined) =>
       one === null ? undefined : this.#value(at, { ...marks, value: one }, of);
