@@ -3,6 +3,7 @@ import type { Capability } from "../../../provider/contracts/extension/fields";
 import type { OidcSettings } from "../../../provider/contracts/extension/roles";
 import type { Listing } from "./listing";
 import type { AccessMode } from "./parameters";
+import type { Accessors } from "./settings/accessors";
 import type { BucketSettings } from "./settings/bucket-settings";
 import type { Rule } from "./settings/lifecycle-rules";
 import type { Tags } from "./tags";
@@ -27,6 +28,8 @@ export interface Backend {
   readonly recordsAreOptional?: boolean;
   /** Absent if the store takes lifecycle rules as S3 does. */
   readonly lifecycleDialect?: LifecycleDialect;
+  /** Replaces how single settings are read and written. */
+  readonly accessors?: Partial<Accessors>;
   /** Asks the store about features that depend on its version or configuration. */
   probeUnsupported?(): Promise<Backend["unsupported"]>;
   /** True if the store fixes the expiry of an object when it is written. */

@@ -96,6 +96,8 @@ export function guardedBackend(backend: Backend): Backend {
     unsupported: backend.unsupported,
     recordsAreOptional: backend.recordsAreOptional,
     lifecycleDialect: backend.lifecycleDialect,
+    // They need the client that `withClient` guards.
+    accessors: backend.accessors,
     probeUnsupported: backend.probeUnsupported?.bind(backend),
     expiresByTtl: backend.expiresByTtl?.bind(backend),
     getQuota: (bucket) => backend.getQuota(bucket),

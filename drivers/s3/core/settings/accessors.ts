@@ -38,13 +38,21 @@ export interface OpenBucket {
   readonly backend: Backend;
 }
 
-interface Accessor<Value> {
+/** Reads and writes one setting. */
+export interface Accessor<Value> {
   read(bucket: OpenBucket): Promise<Value>;
   write(bucket: OpenBucket, settings: StoreSettings): Promise<unknown>;
 }
 
-/** How each setting is read from the store and written to it. Only `applySettings` writes. */
-export const ACCESSORS: { readonly [Field in SettingField]: Accessor<StoreSettings[Field]> } = {
+export type Accessors = { readonly [Field in SettingField]: Accessor<StoreSettings[Field]> };
+
+/** How a setting is read from a bucket's store and written to it. Only `applySettings` writes. */
+export function accessorOf({ backend }: OpenBucket, field: SettingField): Accessor<unknown> {
+  return backend.accessors?.[field] ?? ACCESSORS[field];
+}
+
+/** The accessors of most stores. */
+export const ACCESSORS: Accessors = {
   versioning: {
     read: async ({ s3, Bucket }) =>
       (await s3.send(new sdk.GetBucketVersioningCommand({ Bucket }))).Status === "Enabled",
@@ -194,14 +202,21 @@ export const ACCESSORS: { readonly [Field in SettingField]: Accessor<StoreSettin
   },
 
   policy: {
-    read: async ({ s3, Bucket }) =>
-      (await unlessUnset(s3.send(new sdk.GetBucketPolicyCommand({ Bucket }))))?.Policy ?? "",
-    write: ({ s3, Bucket }, { policy }) =>
-      policy === ""
-        ? unlessUnset(s3.send(new sdk.DeleteBucketPolicyCommand({ Bucket })))
-        : s3.send(new sdk.PutBucketPolicyCommand({ Bucket, Policy: policy })),
+    read: ({ s3, Bucket }) => getPolicy(s3, Bucket),
+    write: ({ s3, Bucket }, { policy }) => putPolicy(s3, Bucket, policy),
   },
 };
+
+/** Returns an empty text if the bucket has no policy. */
+export async function getPolicy(s3: sdk.S3Client, Bucket: string): Promise<string> {
+  return (await unlessUnset(s3.send(new sdk.GetBucketPolicyCommand({ Bucket }))))?.Policy ?? "";
+}
+
+/** An empty text deletes the policy. */
+export async function putPolicy(s3: sdk.S3Client, Bucket: string, Policy: string): Promise<void> {
+  if (Policy === "") await unlessUnset(s3.send(new sdk.DeleteBucketPolicyCommand({ Bucket })));
+  else await s3.send(new sdk.PutBucketPolicyCommand({ Bucket, Policy }));
+}
 
 async function readTags({ backend, Bucket }: OpenBucket, include: (key: string) => boolean): Promise<Tags> {
   const tags = await backend.buckets.recordOf(Bucket);

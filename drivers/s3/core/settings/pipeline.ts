@@ -3,7 +3,7 @@ import { type SettingField, sameSetting } from "../../../../provider/contracts/e
 import { samePolicyOutline } from "../../../../provider/contracts/extension/policy";
 import { DriverError } from "../../../common/driver-error";
 import { isRejection, kindOf, reasonOf, rejectionReason } from "../store-error";
-import { ACCESSORS, type OpenBucket, type StoreSettings, toWireSettings } from "./accessors";
+import { type OpenBucket, type StoreSettings, accessorOf, toWireSettings } from "./accessors";
 import { lostMembers, sameRules } from "./lifecycle-rules";
 import { settingProblem, settingWarnings } from "./store-limits";
 import { unverifiedProblem } from "./unverified-bucket";
@@ -42,7 +42,8 @@ export async function applySettings(bucket: OpenBucket, change: Change): Promise
       warnings.push(`${field} was written but not verified: ${reasonOf(error)}`);
       return undefined;
     });
-    if (previous === undefined) await explained(field, invalid, ACCESSORS[field].write(bucket, wanted));
+    if (previous === undefined)
+      await explained(field, invalid, accessorOf(bucket, field).write(bucket, wanted));
     else if (!isSame(field, wanted, previous))
       warnings.push(...(await replace(bucket, field, change, previous)));
     warnings.push(...(await settingWarnings(bucket.backend, field, wanted, previous ?? wanted)));
@@ -56,7 +57,7 @@ export async function read(
   field: SettingField,
   settings: StoreSettings,
 ): Promise<StoreSettings> {
-  return { ...settings, [field]: await ACCESSORS[field].read(bucket) };
+  return { ...settings, [field]: await accessorOf(bucket, field).read(bucket) };
 }
 
 /** Names the setting in the store's rejection of a request. */
@@ -90,7 +91,7 @@ async function replace(
   const written = [previous];
   for (const value of bucket.backend.lifecycleDialect ? [wanted] : stagesOf(field, wanted)) {
     try {
-      await explained(field, invalid, ACCESSORS[field].write(bucket, value));
+      await explained(field, invalid, accessorOf(bucket, field).write(bucket, value));
     } catch (error) {
       if (written.length > 1 && isRejection(error))
         await restore(bucket, field, previous, "the store rejected the value");
@@ -152,9 +153,11 @@ async function restore(
   const failure = `setting "${field}": ${reason}, and the earlier value could not be restored`;
   if (field === "objectLock" && previous.objectLock === undefined)
     throw new DriverError("internal", `${failure}: object lock cannot be disabled`);
-  await ACCESSORS[field].write(bucket, previous).catch((error: unknown) => {
-    throw unknownOutcome(failure, error);
-  });
+  await accessorOf(bucket, field)
+    .write(bucket, previous)
+    .catch((error: unknown) => {
+      throw unknownOutcome(failure, error);
+    });
 }
 
 /** After a rejection, the caller would assume that nothing was written, and would never remove the setting. */

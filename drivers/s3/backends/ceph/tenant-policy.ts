@@ -1,0 +1,45 @@
+import { DriverError } from "../../../common/driver-error";
+import { kindOf } from "../../core/store-error";
+import { list, member, members } from "../admin-api";
+import type { CephApi } from "./api";
+
+/** The attribute of a user that holds its inline policies. */
+const ATTRIBUTE = "user.rgw.user-policy";
+
+/**
+ * Makes a policy the only one of a user in a tenant, through the user's metadata. Ceph 20 still enforces such policies,
+ * but its IAM API rejects the `$` in the user's ID.
+ */
+export async function putTenantPolicy(
+  api: CephApi,
+  uid: string,
+  name: string,
+  policy: string,
+): Promise<void> {
+  try {
+    const entry = await api.call("GET", "metadata/user", { key: uid });
+    const data = Object.fromEntries(members(member(entry, "data")));
+    const others = list(data["attrs"]).filter((attribute) => member(attribute, "key") !== ATTRIBUTE);
+    const attrs = [...others, { key: ATTRIBUTE, val: encodeMap(name, policy).toString("base64") }];
+    const body = JSON.stringify({ ...Object.fromEntries(members(entry)), data: { ...data, attrs } });
+    await api.call("PUT", "metadata/user", { key: uid }, body);
+  } catch (error) {
+    if (kindOf(error) !== "permission-denied") throw error;
+    throw new DriverError(
+      "permission-denied",
+      "on this Ceph version, an administrator in a tenant also needs the capability metadata=*; add it with radosgw-admin caps add",
+      { cause: error },
+    );
+  }
+}
+
+/** Ceph's encoding of a map with one entry: the count, then each string after its length. */
+function encodeMap(key: string, value: string): Buffer {
+  const size = (count: number) => {
+    const bytes = Buffer.alloc(4);
+    bytes.writeUInt32LE(count);
+    return bytes;
+  };
+  const strings = [key, value].map((text) => Buffer.from(text));
+  return Buffer.concat([size(1), ...strings.flatMap((bytes) => [size(bytes.length), bytes])]);
+}
