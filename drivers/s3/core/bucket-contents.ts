@@ -1,5 +1,7 @@
+import { unescape } from "node:querystring";
 import {
   AbortMultipartUploadCommand,
+  DeleteObjectCommand,
   DeleteObjectsCommand,
   ListMultipartUploadsCommand,
   ListObjectVersionsCommand,
@@ -22,6 +24,9 @@ const CONFIRM_MS = 5_000;
 
 /** The maximum length of a store's error message for one object. */
 const MAX_REASON = 200;
+
+/** XML cannot represent these keys, or parsers change them. */
+const UNSAFE_IN_XML = /[\p{Cc}\ufffe\uffff]|^\s|\s$/u;
 
 /**
  * Describes the contents of a bucket, or returns undefined if it is empty. DeleteBucket is no safe test: some stores
@@ -86,7 +91,13 @@ export async function emptyBucket(
   }
 }
 
-async function deleteObjects(s3: S3Client, bucket: string, objects: ObjectIdentifier[]): Promise<void> {
+async function deleteObjects(s3: S3Client, bucket: string, all: ObjectIdentifier[]): Promise<void> {
+  const objects: ObjectIdentifier[] = [];
+  for (const object of all) {
+    if (!UNSAFE_IN_XML.test(object.Key ?? "")) objects.push(object);
+    else await s3.send(new DeleteObjectCommand({ Bucket: bucket, ...object }));
+  }
+  if (objects.length === 0) return;
   const { Errors = [] } = await s3.send(
     new DeleteObjectsCommand({ Bucket: bucket, Delete: { Objects: objects, Quiet: true } }),
   );
@@ -119,15 +130,33 @@ async function listVersions(
   request: ListObjectVersionsRequest,
 ): Promise<ListObjectVersionsOutput> {
   try {
-    return await s3.send(new ListObjectVersionsCommand(request));
+    const page = await s3.send(new ListObjectVersionsCommand({ ...request, EncodingType: "url" }));
+    const { key, entries } = decoderOf(page);
+    const [Versions, DeleteMarkers] = [entries(page.Versions), entries(page.DeleteMarkers)];
+    // Ceph 16 does not encode the marker.
+    const isPlain = [...Versions, ...DeleteMarkers].some(({ Key }) => Key === page.NextKeyMarker);
+    return {
+      ...page,
+      Versions,
+      DeleteMarkers,
+      NextKeyMarker: isPlain ? page.NextKeyMarker : key(page.NextKeyMarker),
+    };
   } catch (error) {
     if (!isUnsupported(error)) throw error;
   }
   const { Bucket, MaxKeys, KeyMarker: StartAfter } = request;
-  const { Contents = [], IsTruncated } = await s3.send(
-    new ListObjectsV2Command({ Bucket, MaxKeys, StartAfter }),
-  );
-  return { Versions: Contents.map(({ Key }) => ({ Key })), IsTruncated, NextKeyMarker: Contents.at(-1)?.Key };
+  const page = await s3.send(new ListObjectsV2Command({ Bucket, MaxKeys, StartAfter, EncodingType: "url" }));
+  const Versions = decoderOf(page).entries(page.Contents?.map(({ Key }) => ({ Key })));
+  return { Versions, IsTruncated: page.IsTruncated, NextKeyMarker: Versions.at(-1)?.Key };
+}
+
+/** Decodes the keys of a listing, if the store confirms that it has URL-encoded them. */
+function decoderOf({ EncodingType }: { readonly EncodingType?: string | undefined }) {
+  const key = (text: string | undefined) =>
+    text !== undefined && EncodingType === "url" ? unescape(text.replaceAll("+", " ")) : text;
+  const entries = <Entry extends { Key?: string | undefined }>(listed: readonly Entry[] = []) =>
+    listed.map((entry) => ({ ...entry, Key: key(entry.Key) }));
+  return { key, entries };
 }
 
 /** Versions and delete markers in pages of up to 1000, the limit of one delete request. */
@@ -143,6 +172,7 @@ async function* pagesOfVersions(s3: S3Client, bucket: string): AsyncGenerator<Ob
   } while (next?.KeyMarker);
 }
 
+/** This listing is not URL-encoded, because Ceph would not confirm that it is. */
 async function* uploadsOf(s3: S3Client, bucket: string): AsyncGenerator<MultipartUpload> {
   let next: { KeyMarker: string | undefined; UploadIdMarker: string | undefined } | undefined;
   do {

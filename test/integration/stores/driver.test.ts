@@ -206,6 +206,19 @@ for (const name of STORE_NAMES) {
       assert.deepEqual(await inventory(admin), before);
     });
 
+    // SeaweedFS cannot list such keys.
+    if (!name.startsWith("seaweedfs")) {
+      it("deletes objects and uploads whose keys XML cannot represent", async () => {
+        const Bucket = "control";
+        const s3 = s3Client(await seeded(Bucket, EMPTY_ON_DELETE));
+        for (const Key of ["a\x01b", "c\rd", "e\nf", " g "])
+          await s3.putObject({ Bucket, Key, Body: "data" });
+        for (const Key of ["h\x01i", "j k+l%20"]) await s3.createMultipartUpload({ Bucket, Key });
+        await client.deleteToTheEnd(Bucket);
+        assert.ok(!(await admin.buckets()).includes(Bucket));
+      });
+    }
+
     it(
       name === "garage" ? "rejects versioning and leaves nothing" : "deletes old versions with emptyOnDelete",
       async () => {
