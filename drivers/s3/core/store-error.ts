@@ -97,6 +97,7 @@ export function kindOf(error: unknown): ErrorKind {
   if (error instanceof DriverError) {
     return error.kind;
   }
+  if (isIamQuota(error)) return "failed-precondition";
   const known = kindOfCode(codeOf(error));
   if (known !== undefined) {
     return known;
@@ -111,6 +112,18 @@ export function kindOf(error: unknown): ErrorKind {
     return "unavailable";
   }
   return status === 429 ? "resource-exhausted" : status === 403 ? "permission-denied" : "internal";
+}
+
+/**
+ * True if IAM has no room for another user or a longer policy, which a retry does not change. The limit of two keys is
+ * not among these, because a key that was just deleted can still count.
+ */
+function isIamQuota(error: unknown): boolean {
+  return (
+    codeOf(error) === "LimitExceeded" &&
+    error instanceof Error &&
+    /UsersPerAccount|RolesPerAccount|policy size/i.test(error.message)
+  );
 }
 
 /** The names that the SDK and the admin client give to a response without an error code. */

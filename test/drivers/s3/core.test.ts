@@ -184,6 +184,14 @@ describe("store errors", () => {
     });
   }
 
+  it("are final for an IAM quota, but not for a key that may just have been deleted", () => {
+    const kind = (message: string) =>
+      kindOf(Object.assign(reply("LimitExceededException", 409), { message }));
+    assert.equal(kind("Maximum policy size of 2048 bytes exceeded for user cosi-app"), "failed-precondition");
+    assert.equal(kind("Cannot exceed quota for UsersPerAccount: 5000"), "failed-precondition");
+    assert.equal(kind("Cannot exceed quota for AccessKeysPerUser: 2"), "resource-exhausted");
+  });
+
   it("have the same kind under the name that the SDK gives them", () => {
     assert.equal(kindOf(reply("NoSuchEntityException", 404)), "not-found");
     assert.equal(kindOf(reply("EntityAlreadyExistsException", 409)), "already-exists");
