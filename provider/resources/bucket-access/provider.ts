@@ -26,7 +26,7 @@ export function createProvider(ctx: RunContext) {
     ctx,
     withTypeValidation<AccessInputs, AccessOutputs>(
       "BucketAccess",
-      withS3Validation("access", accessOperations(ctx, "cosi.Bucket")),
+      withS3Validation(ctx, "access", accessOperations(ctx, "cosi.Bucket")),
       {
         endpoint: "defaultEndpoint",
         region: "defaultRegion",

@@ -31,7 +31,7 @@ export function createProvider(ctx: RunContext) {
   const operations = withSettings(ctx, bucketOperations(ctx, bucketTerms));
   return hosted(
     ctx,
-    withTypeValidation("Bucket", withS3Validation("bucket", withBucketRecord(ctx, operations))),
+    withTypeValidation("Bucket", withS3Validation(ctx, "bucket", withBucketRecord(ctx, operations))),
   );
 }
 

@@ -4,10 +4,11 @@ import { rightsParameters } from "../../contracts/extension/key-rights";
 import { s3NameProblem } from "../../contracts/fields/s3-name";
 import { knownContract } from "../../contracts/registry";
 import type { DriverReference } from "../../driver/reference";
-import type { S3Settings } from "../../driver/s3-settings";
+import { isAmazonEndpoint, type S3Settings } from "../../driver/s3-settings";
 import { modelName as objectBucketModel } from "../../models/objectbucket/kinds";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { CompleteProvider } from "../../pulumi/hosted";
+import type { RunContext } from "../../run/context";
 import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
 import { storeSetting } from "../bucket-access/store-address";
 
@@ -28,6 +29,7 @@ interface RequestInputs {
  * Applies to a Driver with the `s3` input. Values that are already in the state are not validated.
  */
 export function withS3Validation<Inputs extends RequestInputs, Outputs>(
+  ctx: RunContext,
   kind: "bucket" | "access",
   provider: CompleteProvider<Inputs, Outputs>,
 ): CompleteProvider<Inputs, Outputs> {
@@ -38,7 +40,7 @@ export function withS3Validation<Inputs extends RequestInputs, Outputs>(
       if (result.inputs === undefined || (result.failures ?? []).length > 0) return result;
       const failures = new CheckFailures();
       const inputs = plain(result.inputs) as RequestInputs;
-      validate(failures, kind, olds, inputs);
+      validate(ctx, failures, kind, olds, inputs);
       if (storeSetting(inputs.driver, "backend") === "s3") rejectNewKey(failures, kind, inputs);
       return failures.result(result.inputs);
     },
@@ -46,6 +48,7 @@ export function withS3Validation<Inputs extends RequestInputs, Outputs>(
 }
 
 function validate(
+  ctx: RunContext,
   failures: CheckFailures,
   kind: "bucket" | "access",
   olds: Partial<RequestInputs>,
@@ -58,7 +61,7 @@ function validate(
   // An adopted bucket or account sends no request.
   if (inputs.existingBucketId !== undefined || inputs.existingAccount !== undefined) return;
   if (kind === "bucket" && name !== olds.name)
-    failures.validate("name", name, (value) => bucketNameProblem(value, s3));
+    failures.validate("name", name, (value) => bucketNameProblem(ctx, value, s3));
   for (const [key, value] of Object.entries(readStringMap(parameters))) {
     if (isUnknown(value) || value === olds.parameters?.[key]) continue;
     // The driver accepts and ignores it, because an object bucket claim has one map for its bucket and its key.
@@ -91,13 +94,20 @@ function rejectNewKey(failures: CheckFailures, kind: "bucket" | "access", inputs
   }
 }
 
-/** The driver leaves these rules to the store. Its own rules are looser than those of `nameProblem`. */
-function bucketNameProblem(name: string, { backend, adminEndpoint }: S3Settings): string | undefined {
-  const allowsAdjacentDots = adminEndpoint !== undefined;
-  const problem = s3NameProblem(name, { allowsAdjacentDots, allowsUpperCase: true });
-  if (problem !== undefined || backend === "ceph" || isUnknown(backend)) return problem;
-  const upperCase = s3NameProblem(name, { allowsAdjacentDots });
-  return upperCase && `${upperCase}. For a Ceph store with relaxed bucket names, set s3.backend to "ceph"`;
+/**
+ * The driver leaves these rules to the store. Ceph can be configured to allow upper case and adjacent dots, so they
+ * cause only a warning unless the store is known.
+ */
+function bucketNameProblem(ctx: RunContext, name: string, s3: S3Settings): string | undefined {
+  const { backend, endpoint, adminToken } = s3;
+  if (backend === "garage" || adminToken !== undefined)
+    return s3NameProblem(name, { allowsAdjacentDots: true });
+  const strict = s3NameProblem(name);
+  if (backend === "minio" || endpoint === undefined || isAmazonEndpoint(endpoint)) return strict;
+  const relaxed = s3NameProblem(name, { allowsAdjacentDots: true, allowsUpperCase: true });
+  if (strict !== undefined && relaxed === undefined && backend !== "ceph")
+    ctx.log.warn("bucket", name, `on most stores, the create fails: name ${strict}.`);
+  return relaxed;
 }
 
 function parameterProblem(key: string, value: string): string | undefined {

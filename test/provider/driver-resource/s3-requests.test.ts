@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
 import { assertCode } from "../../support/errors";
-import { Lifecycle, type Properties } from "../../support/lifecycle";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { bucketAccessProvider, bucketProvider } from "../../support/providers";
 import { beginRun } from "../../support/run";
 
@@ -23,10 +23,23 @@ describe("the preview of a resource whose Driver has the s3 input", () => {
     failures(bucketAccessProvider, { bucketName: "photos", bucketId: "photos", ...inputs }, isStored);
 
   it("rejects a bucket name that stores do not allow", async () => {
-    assertCode(await bucket({ name: "MyBucket" }), "InvalidArgument", /name is "MyBucket".*lower-case/);
+    for (const s3 of [{ ...minio, backend: "minio" }, garage, { region: "eu-west-1" }]) {
+      const text = await bucket({ name: "MyBucket", driver: { ...identity, s3 } });
+      assertCode(text, "InvalidArgument", /name is "MyBucket".*lower-case/);
+    }
     assertCode(await bucket({ name: "ab" }), "InvalidArgument", /name is "ab".*3 to 63/);
     assertCode(await bucket({ name: "10.0.0.1" }), "InvalidArgument", /IPv4/);
-    assertCode(await bucket({ name: "a..b" }), "InvalidArgument", /two dots/);
+    const onAws = { ...identity, s3: { region: "eu-west-1" } };
+    assertCode(await bucket({ name: "a..b", driver: onAws }), "InvalidArgument", /two dots/);
+  });
+
+  it("only warns of a name that a detected Ceph with relaxed names accepts", async () => {
+    for (const name of ["MyBucket", "a..b"]) {
+      const warnings = await printed(async () => {
+        assert.equal(await bucket({ name }), "");
+      });
+      assert.match(warnings.join(), /on most stores, the create fails: name is .*(lower-case|two dots)/);
+    }
   });
 
   it("accepts a name that the chosen store can allow", async () => {
