@@ -27,6 +27,8 @@ export interface LocalStore extends Store {
   readonly version: string;
   /** The folder of its data and logs. */
   readonly folder: string;
+  /** Kills its processes, and starts them again with the same data. */
+  readonly restart: () => Promise<void>;
   /** The matching value of `S3_DRIVER_BACKEND`. */
   readonly backend: "iam" | "minio" | "garage" | "ceph";
   /** Garage only. It has no S3 administrator: the store's access key starts without permissions. */

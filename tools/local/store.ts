@@ -63,6 +63,11 @@ export function startLocalStore(
       secretAccessKey: randomBytes(20).toString("hex"),
     };
     const newestFirst: ManagedProcess[] = [];
+    const starts: (() => Promise<void>)[] = [];
+    const restart = async () => {
+      for (const server of newestFirst.splice(0)) await server.stop();
+      for (const start of starts) await start();
+    };
     const stop = async () => {
       for (const server of newestFirst) await server.stop();
       await folder.remove();
@@ -75,10 +80,14 @@ export function startLocalStore(
         report,
         start: async (options) => {
           const env = { ...(options.env ?? process.env), ...variables };
-          // The data is discarded, and a graceful shutdown takes up to ten seconds.
-          newestFirst.unshift(
-            await startProcess({ ...options, env, folder: folder.path, stopSignal: "SIGKILL" }),
-          );
+          const start = async () => {
+            // The data is discarded, and a graceful shutdown takes up to ten seconds.
+            newestFirst.unshift(
+              await startProcess({ ...options, env, folder: folder.path, stopSignal: "SIGKILL" }),
+            );
+          };
+          starts.push(start);
+          await start();
         },
       });
       return {
@@ -88,6 +97,7 @@ export function startLocalStore(
         backend: recipe.backend,
         folder: folder.path,
         local: true,
+        restart,
         stop,
       };
     } catch (error) {

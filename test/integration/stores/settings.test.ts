@@ -9,6 +9,7 @@ import { connect } from "../../../provider/resources/driver/driver-reference";
 import { STORE_NAMES, type StoreName } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
+import { CEPH_KMS_KEY } from "../../../tools/local/stores/ceph";
 import { s3Client } from "../../../tools/local/stores/clients";
 import type { FaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { assertCode, errorWith } from "../../support/errors";
@@ -72,14 +73,24 @@ const features: [string, Settings, StoreName[]][] = [
     },
     ["minio"],
   ],
-  ["website", { website: { indexDocument: "index.html" } }, ["minio", "ceph", "seaweedfs", "seaweedfs-4.18"]],
+  [
+    "website",
+    { website: { indexDocument: "index.html" } },
+    ["minio", "ceph", "ceph-18", "ceph-20", "seaweedfs", "seaweedfs-4.18"],
+  ],
   ["maxSize", { quota: { maxSize: "1M" } }, ["seaweedfs-4.18"]],
   ["maxObjects", { quota: { maxObjects: 5 } }, ["minio", "seaweedfs", "seaweedfs-4.18"]],
   ["tags", { tags: { team: "web shop" } }, ["garage"]],
   ["policy", { policy: JSON.stringify({ Version: "2012-10-17", Statement: [publicRead] }) }, ["garage"]],
-  ["encryption", { encryption: { algorithm: "AES256" } }, ["minio", "garage", "ceph"]],
   ["emptyOnDelete", { emptyOnDelete: true }, []],
 ];
+
+/** The encryption that a store's recipe has a key for. */
+const encryptionOf = (store: StoreName) =>
+  store.startsWith("ceph")
+    ? ({ algorithm: "aws:kms", kmsKeyId: CEPH_KMS_KEY } as const)
+    : ({ algorithm: "AES256" } as const);
+const withoutEncryption: StoreName[] = ["minio", "garage", "ceph"];
 
 const tag = { Key: "keep", Value: "no" };
 
@@ -87,7 +98,7 @@ const tag = { Key: "keep", Value: "no" };
 const conditions: [string, object, StoreName[]][] = [
   ["a tag", { Filter: { Tag: tag } }, ["garage"]],
   ["a prefix and a tag", { Filter: { And: { Prefix: "a/", Tags: [tag] } } }, ["garage"]],
-  ["a size", { Filter: { ObjectSizeGreaterThan: 1000 } }, ["ceph"]],
+  ["a size", { Filter: { ObjectSizeGreaterThan: 1000 } }, ["ceph", "ceph-18"]],
 ];
 
 for (const storeName of STORE_NAMES) {
@@ -153,7 +164,9 @@ for (const storeName of STORE_NAMES) {
       for (const running of servers) await running.stop();
     });
 
-    for (const [feature, settings, lacking] of features) {
+    const encryption = encryptionOf(storeName);
+    const all = features.concat([["encryption", { encryption }, withoutEncryption]]);
+    for (const [feature, settings, lacking] of all) {
       if (lacking.includes(storeName)) {
         it(`rejects ${feature} before the bucket is created`, async () => {
           await assert.rejects(create(settings), errorWith("UnsupportedFeature", feature, name));
@@ -250,7 +263,7 @@ for (const storeName of STORE_NAMES) {
         const creating = create({ lifecycleRules: [{ id: "narrow", ...rule }] });
         if (lacking.some((other) => other === storeName))
           return assert.rejects(creating, errorWith("UnsupportedFeature", "newerNoncurrentVersions"));
-        if (storeName === "ceph") {
+        if (storeName === "ceph" || storeName === "ceph-18") {
           await assert.rejects(creating, errorWith("SettingRejected", "dropped", member));
           return assert.rejects(storedRules(), { name: "NoSuchLifecycleConfiguration" });
         }
@@ -297,7 +310,18 @@ for (const storeName of STORE_NAMES) {
       });
     }
 
-    if (storeName === "garage" || storeName === "ceph") {
+    if (!storeName.startsWith("seaweedfs")) {
+      it("rejects an upload above maxSize until the quota is removed", async () => {
+        const limited = await create({ quota: { maxSize: "8Ki" } });
+        const s3 = s3Client(await server.grant(name, name));
+        const put = () => s3.putObject({ Bucket: name, Key: "large", Body: "x".repeat(20_000) });
+        await assert.rejects(put(), /quota/i);
+        await update(limited, undefined);
+        await put();
+      });
+    }
+
+    if (storeName === "garage" || storeName.startsWith("ceph")) {
       it("enforces a quota that is set, raised, lowered below the usage and removed [CASE-P14]", async () => {
         const limit = (maxObjects: number) => ({ quota: { maxObjects } });
         let state = await create(limit(1));
@@ -383,6 +407,71 @@ for (const storeName of STORE_NAMES) {
         assert.equal(await status("/a"), 403);
         await update((await refresh(published)).state, { publicRead: true });
         assert.equal(await status("/private/a"), 200);
+      });
+    }
+
+    if (storeName === "garage") {
+      it("rejects the expiry of noncurrent versions before the bucket is created", async () => {
+        const creating = create({ lifecycleRules: [{ id: "old", noncurrentVersionExpirationDays: 1 }] });
+        await assert.rejects(creating, errorWith("UnsupportedFeature", "versioning"));
+        assert.equal(await exists(), false);
+      });
+    } else {
+      it("keeps an overwritten object while versioning is declared", async () => {
+        const versioned = await create({ versioning: true });
+        const s3 = s3Client(await server.grant(name, name));
+        const object = { Bucket: name, Key: "a" };
+        const { VersionId } = await s3.putObject({ ...object, Body: "first" });
+        await s3.putObject({ ...object, Body: "second" });
+        await update(versioned, undefined);
+        for (const Body of ["third", "fourth"]) await s3.putObject({ ...object, Body });
+        assert.equal(await (await s3.getObject({ ...object, VersionId })).Body?.transformToString(), "first");
+        assert.equal((await s3.listObjectVersions({ Bucket: name })).Versions?.length, 3);
+      });
+
+      it("lets not even the administrator delete a version under the default retention", async () => {
+        await create({ objectLock: { mode: "COMPLIANCE", days: 1 } });
+        const object = { Bucket: name, Key: "a" };
+        const key = s3Client(await server.grant(name, name));
+        const { VersionId } = await key.putObject({
+          ...object,
+          Body: "data",
+          ContentMD5: "jXd/OF09/siBXSD3SWAm3A==",
+        });
+        await assert.rejects(s3Client(store).deleteObject({ ...object, VersionId }), {
+          name: /AccessDenied|InvalidRequest/,
+        });
+        assert.equal((await key.headObject({ ...object, VersionId })).ContentLength, 4);
+      });
+
+      it("schedules the expiry of only the objects below a rule's prefix", async () => {
+        await create({ lifecycleRules: [{ id: "tmp", prefix: "tmp/", expirationDays: 3 }] });
+        const s3 = s3Client(store);
+        const daysLeft = async (Key: string) => {
+          await s3.putObject({ Bucket: name, Key, Body: "data" });
+          const { Expiration = "" } = await s3.headObject({ Bucket: name, Key });
+          const date = /expiry-date="([^"]+)"/.exec(Expiration)?.[1];
+          return date === undefined ? undefined : (Date.parse(date) - Date.now()) / 86_400_000;
+        };
+        const days = (await daysLeft("tmp/a")) ?? 0;
+        // Stores round up to midnight.
+        assert.ok(days > 2.9 && days <= 4, `The object expires in ${days} days.`);
+        assert.equal(await daysLeft("keep/a"), undefined);
+      });
+    }
+
+    if (!withoutEncryption.includes(storeName)) {
+      it("encrypts uploads while encryption is declared", async () => {
+        const encrypted = await create({ encryption });
+        const s3 = s3Client(await server.grant(name, name));
+        const upload = async (Key: string) => {
+          await s3.putObject({ Bucket: name, Key, Body: "data" });
+          const { ServerSideEncryption, Body } = await s3.getObject({ Bucket: name, Key });
+          return [ServerSideEncryption, await Body?.transformToString()];
+        };
+        assert.deepEqual(await upload("a"), [encryption.algorithm, "data"]);
+        await update(encrypted, undefined);
+        assert.deepEqual(await upload("b"), [undefined, "data"]);
       });
     }
 
