@@ -9,6 +9,7 @@ import { storeProbe } from "../../../drivers/s3/store-probe";
 import { driverEnvironment, type LocalStore, type StoreAccess } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { asOwner, configure, expiry, outcomeOf } from "../../drivers/s3/support/plain-calls";
+import { runInventory } from "../../support/stores/inventory";
 import { s3OnlyKey } from "../../support/stores/s3-only-key";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 
@@ -122,6 +123,18 @@ for (const name of ["minio", "ceph", "garage"] as const) {
       const advice = /^failed-precondition.*pass it as existingAccount/;
       assert.match(await outcomeOf(driver.accounts.grant("keyless", "app", NONE)), advice);
       assert.match(await outcomeOf(driver.accounts.revoke("keyless", "cosi-app-0")), advice);
+    });
+
+    it("lists the buckets in an inventory, and says what it cannot show", async () => {
+      await driver.buckets.create("listed", NONE, "aa");
+      const { code, out, err } = await runInventory([], { environment: environment() });
+      assert.match(
+        out,
+        hasTags ? /other-stack.*listed|listed.*other-stack/ : /foreign.*listed|listed.*foreign/,
+      );
+      assert.match(err, /list of accounts is incomplete: the s3 backend has no API for users/);
+      assert.equal(err.includes("none as orphaned: the store has no bucket tags"), !hasTags);
+      assert.equal(code, 1);
     });
 
     it("is recommended by the other backends", async () => {
