@@ -12,6 +12,7 @@ import type { RunContext } from "../run/context";
 import { errorText } from "../util/error-text";
 import { CosiError } from "../util/errors";
 import { engineAddress, exitWithEngine } from "../util/host-process";
+import type { EngineLog } from "./engine-log";
 
 type Provider = Record<ForwardedCall["method"], (...args: readonly unknown[]) => Promise<unknown>>;
 
@@ -22,7 +23,10 @@ export class ForwardedCalls {
   #listening: Promise<string> | undefined;
 
   /** @param ctx The process's context, to which the provider modules are bound. */
-  constructor(private readonly ctx: RunContext) {}
+  constructor(
+    private readonly ctx: RunContext,
+    private readonly log: EngineLog,
+  ) {}
 
   /** Directs the host to this process. The engine can start the plugin several times in a run. */
   async attract(): Promise<void> {
@@ -67,7 +71,8 @@ export class ForwardedCalls {
     try {
       this.ctx.clusters.useStackConfig(config);
       const { provider } = load(`pulumi-cosi/provider/${file}`) as { provider: Provider };
-      return { result: await provider[method](...args) };
+      // The host does not learn the URN, so messages appear under the stack.
+      return { result: await this.log.during("", () => provider[method](...args)) };
     } catch (error) {
       const failed =
         error instanceof FailedResourceError ? { id: error.id, properties: error.properties } : {};

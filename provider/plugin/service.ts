@@ -82,7 +82,7 @@ export function providerService(
   const resourceCall = <Request extends ResourceRequest, Reply>(
     reply: (request: Request) => Promise<Reply>,
   ): Unary<Request, Reply> => unary((request) => reportingBugs(request.getUrn(), () => reply(request)));
-  const forwarded = new ForwardedCalls(ctx);
+  const forwarded = new ForwardedCalls(ctx, log);
   // A stack of core resources works without it.
   const attractOrWarn = () =>
     forwarded.attract().catch((error: unknown) => {

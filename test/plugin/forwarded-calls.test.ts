@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -104,8 +103,7 @@ describe("a run with the plugin and the host of dynamic providers", function () 
     assert.deepEqual([id, properties["__provider"]], ["lost", __provider]);
 
     const before = fs.readdirSync(folder).length;
-    plugin.process.kill("SIGINT");
-    await once(plugin.process, "exit");
+    await plugin.kill();
     assert.equal(fs.readdirSync(folder).length, before - 2, "the plugin removes its link and its socket");
     await assert.rejects(host.delete(id, properties), { details: /^\[PluginUnreachable\] / });
     assert.doesNotMatch(host.errors, /\.js:\d+/);

@@ -230,12 +230,12 @@ export class PluginProcess {
     return this.process.exitCode === null && this.process.signalCode === null;
   }
 
-  /** Kills the process and waits for it to exit. */
+  /** Stops the process as the engine does, and waits for it to exit. */
   async kill(): Promise<void> {
     this.client.close();
     if (!this.runs) return;
     const ended = once(this.process, "exit");
-    this.process.kill("SIGKILL");
+    this.process.kill("SIGINT");
     await ended;
   }
 }
