@@ -52,6 +52,13 @@ function unimplemented<Request, Reply>(what: string): Unary<Request, Reply> {
 
 const kindOfRequest = (request: ResourceRequest) => kindOf(parseUrn(request.getUrn()).type);
 
+/** True for a new resource that names its bucket, which a component that this update deletes may hold. */
+function mayReplaceComponent(request: messages.CheckRequest): boolean {
+  const isNew = Object.keys(fromStruct(request.getOlds())).length === 0;
+  const news = fromStruct(request.getNews());
+  return isNew && ["name", "existingBucketId", "existingDeploymentId"].some((input) => input in news);
+}
+
 function connectEngine(address: string): void {
   if (address !== "") serveEngine(address);
 }
@@ -83,11 +90,6 @@ export function providerService(
     reply: (request: Request) => Promise<Reply>,
   ): Unary<Request, Reply> => unary((request) => reportingBugs(request.getUrn(), () => reply(request)));
   const forwarded = new ForwardedCalls(ctx, log);
-  // A stack of core resources works without it.
-  const attractOrWarn = () =>
-    forwarded.attract().catch((error: unknown) => {
-      ctx.log.warn("plugin", "cosi", errorDetail(error));
-    });
   let firstCheck: Promise<void> | undefined;
   let components: Promise<Components> | undefined;
   const previewed = new Map<string, unknown>();
@@ -100,7 +102,8 @@ export function providerService(
       return new messages.ProviderHandshakeResponse().setAcceptSecrets(true).setAcceptOutputs(true);
     }),
     configure: unary(async () => {
-      await attractOrWarn();
+      // `check` and `construct` report a failure.
+      await forwarded.attract().catch(() => undefined);
       return new messages.ConfigureResponse()
         .setAcceptsecrets(true)
         .setAcceptoutputs(true)
@@ -130,7 +133,10 @@ export function providerService(
 
     check: resourceCall(async (request: messages.CheckRequest) => {
       // This instance runs the program. Another one may have been configured since, for resources in the state.
-      await (firstCheck ??= attractOrWarn());
+      await (firstCheck ??= forwarded.attract()).catch((error: unknown) => {
+        if (mayReplaceComponent(request)) throw error;
+        ctx.log.warn("plugin", "cosi", errorDetail(error));
+      });
       const { inputs, failures } = await calls.check(
         ctx,
         kindOfRequest(request),

@@ -13,7 +13,6 @@ import * as v8 from "node:v8";
 import type { StackConfig } from "../kubernetes/cluster-pool";
 import { errorText } from "../util/error-text";
 import { CosiError } from "../util/errors";
-import { packageVersion } from "../util/package-info";
 import { digest } from "../util/values";
 import { FailedResourceError } from "./failed";
 
@@ -35,7 +34,7 @@ export type ForwardedReply = { readonly result: unknown } | { readonly error: Fo
 
 /** The symbolic link to the socket of a run's plugin. All plugins of a run get the same engine address. */
 export function linkPath(engine: string): string {
-  const run = digest([os.hostname(), process.getuid?.(), engine, packageVersion()]);
+  const run = digest([os.hostname(), process.getuid?.(), engine]);
   return path.join(os.tmpdir(), `pulumi-cosi-${run.slice(0, 22)}`);
 }
 

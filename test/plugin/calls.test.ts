@@ -72,11 +72,11 @@ describe("the plugin's provider protocol", function () {
     return plugin.make(readers, { bucket: outputs["reference"], ...inputs });
   };
 
-  it("advertises support for secrets and previews, but not resource references", async () => {
+  it("advertises support for secrets, previews and output values, but not resource references", async () => {
     const hands = await plugin.handshake(engine);
     assert.deepEqual(
       [hands.getAcceptSecrets(), hands.getAcceptResources(), hands.getAcceptOutputs()],
-      [true, false, false],
+      [true, false, true],
     );
     const configured = await plugin.configure();
     assert.deepEqual(

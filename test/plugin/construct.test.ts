@@ -3,10 +3,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { Alias } from "@pulumi/pulumi/proto/alias_pb";
 import { ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
 import schema from "../../provider/plugin/schema.json";
-import { plain, readRecord, secretOutput } from "../../provider/util/values";
+import { containsUnknown, plain, readRecord, secretOutput } from "../../provider/util/values";
 import type { Properties } from "../support/lifecycle";
 import { FakeMonitor, stackUrn } from "./fake-monitor";
-import { PluginProcess } from "./plugin-process";
+import { PluginProcess, program } from "./plugin-process";
 import { RecordingEngine } from "./recording-engine";
 
 const { unknownValue, specialSigKey, specialOutputValueSig } = pulumi.runtime;
@@ -217,6 +217,33 @@ describe("the plugin's components", function () {
       /^\[InvalidArgument\] AppBucket invalid: namespace [^\n]*$/,
     );
     await valid;
+  });
+
+  it("accepts a plain object that is unknown as a whole", async () => {
+    await construct("index:AppBucket", "given", { ...app, existingAccount: output({ secret: true }) });
+    assert.ok(containsUnknown(monitor.of("BucketAccess", "given").inputs["existingAccount"]));
+  });
+
+  it("rejects components in a project without the package, and without a writable TMPDIR", async () => {
+    const elsewhere = ["--import", "data:text/javascript,process.chdir('/')", program];
+    const [homeless, unlinked] = await Promise.all([
+      PluginProcess.start(engine, elsewhere),
+      PluginProcess.start(engine, [program], { TMPDIR: __filename }),
+    ]);
+    try {
+      await assertRejected(homeless.construct(new ConstructRequest(), {}), /^\[IncompleteInstallation\] /);
+      await assertRejected(unlinked.construct(new ConstructRequest(), {}), /^\[PluginUnreachable\] .*TMPDIR/);
+      // It could be the bucket of a component that is deleted in the other process.
+      const bucket = "urn:pulumi:test::shop::cosi:index:Bucket::moved";
+      await assertRejected(
+        unlinked.check(bucket, { driver: reference, name: "a" }),
+        /^\[PluginUnreachable\] /,
+      );
+      assert.deepEqual((await unlinked.check(bucket, { driver: reference })).failures, []);
+      assert.match(engine.told.pop()?.message ?? "", /Set TMPDIR/);
+    } finally {
+      await Promise.all([homeless.kill(), unlinked.kill()]);
+    }
   });
 
   const rejected: [string, string, Properties, RegExp][] = [
