@@ -1,3 +1,4 @@
+import { expiringToken } from "../../provider/contracts/credentials/expiry";
 import { isControlled } from "./controller";
 import { deletedOrReplacedUrns, retainingOption, type RetainingOption } from "./deletion";
 import type { Category, Finding } from "./finding";
@@ -61,7 +62,7 @@ function accessFindings(step: PlannedStep, context: PreviewContext): Finding[] {
       return [removal(step, context), ...(isAdopted(after) ? [] : [minted()])];
     case "update":
       if (hasNoAccount(before)) return [minted()];
-      return hasNoKeys(before) || isKeyRejected(before)
+      return hasNoKeys(before) || isKeyRejected(before) || renewalReason(step) !== undefined
         ? [finding(step, "credential-rotated", before, context)]
         : [];
     default:
@@ -99,6 +100,12 @@ function reusesName(step: PlannedStep): boolean {
 
 function isKeyRejected(state: PlannedState | undefined): boolean {
   return state?.outputs["keyRejected"] === true;
+}
+
+function renewalReason({ op, before, after }: PlannedStep): string | undefined {
+  const token = op === "update" && !isAdopted(after) ? expiringToken(before?.outputs ?? {}) : undefined;
+  if (token?.renews !== true) return undefined;
+  return `its token ${token.description}; the old account is revoked only after that time`;
 }
 
 function isRotation({ replaceReasons }: PlannedStep): boolean {
@@ -155,5 +162,6 @@ function explain(step: PlannedStep, category: Category, context: PreviewContext)
   const cause = category === "credential-left" ? retentionCause(step, context) : undefined;
   if (cause !== undefined) return retentionReasons[cause];
   if (step.op === "update" && isKeyRejected(step.before)) return "the store rejected its key";
-  return hasNoKeys(step.before) && step.op === "update" ? "its keys were lost" : reasonOf(step);
+  if (hasNoKeys(step.before) && step.op === "update") return "its keys were lost";
+  return renewalReason(step) ?? reasonOf(step);
 }

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { expiringToken } from "../../contracts/credentials/expiry";
 import { holdsSecret, isUnknown, plain, sameValue } from "../../util/values";
 import { type ResourceKind, untyped } from "../kind";
 import { driverReference, isUnknownDriver, bucketReference, unknownDriver } from "../references";
@@ -106,7 +107,7 @@ export function accessKind(
       (existingAccount ?? null) === null ? "the old account" : undefined,
     unchangedOutputs: (olds, news) => {
       if ((olds["accountId"] ?? null) === null || (olds["granted"] ?? null) === null) return [];
-      if (olds["keyRejected"] === true) return [];
+      if (olds["keyRejected"] === true || expiringToken(olds)?.renews === true) return [];
       const given = [...Object.values(renamedInputs), ...secretFlags.map(([, flag]) => flag)];
       const sources = [info, "authenticationType", "existingAccount", ...given, ...secretOptionNames];
       const isUnchanged = sources.every((key) => sameValue(olds[key], news[key]));

@@ -49,6 +49,23 @@ export interface GrantedAccount extends IssuedCredentials {
   granted: GrantedCredentials | null;
   /** RFC 3339. Absent in older states. */
   grantedAt?: string | null;
+  /** Absent until the renewal of an expiring token is attempted. */
+  renewal?: Renewal;
+}
+
+export interface Renewal {
+  /** The last renewal returned no token that lasts, so none is planned. */
+  readonly stalled: boolean;
+  readonly superseded: readonly SupersededAccount[];
+}
+
+/** An account of the access that is no longer handed out, and still has to be revoked. */
+export interface SupersededAccount {
+  /** The name with which an unconfirmed grant is repeated. */
+  readonly name: string;
+  /** `null` if the outcome of its grant is unknown. */
+  readonly accountId: string | null;
+  readonly expiry: string | null;
 }
 
 export type KnownAccount = GrantedAccount & { accountId: string };

@@ -12,8 +12,10 @@ import {
   withExtraValues,
   type GrantedCredentials,
 } from "../../contracts/credentials/reader";
+import { describeExpiry, isShortLived } from "../../contracts/credentials/expiry";
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import type { RunContext } from "../../run/context";
+import { withCode } from "../../util/errors";
 
 const noCredentials = "the driver returned no credentials, so workloads must use the platform's identity";
 
@@ -94,5 +96,9 @@ export function warnOfMissingValues(
   }
   // A workload that gets its keys elsewhere gets the endpoint there too.
   if (needsNoKeys(inputs, account.issued) && credentials.accessKeyId === null) return;
+  if (credentials.expiry !== null && isShortLived(credentials.expiry)) {
+    const text = `The new token ${describeExpiry(credentials.expiry)}. Check the driver's clock and token lifetime.`;
+    ctx.log.warn("access", inputs.name, withCode("TokenExpiring", text));
+  }
   for (const gap of credentialWarnings(credentials, granted)) ctx.log.warn("access", inputs.name, gap);
 }

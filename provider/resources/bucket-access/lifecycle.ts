@@ -10,6 +10,7 @@ import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
 import type { RetiringAccount } from "../../run/rotations";
 import { errorText } from "../../util/error-text";
+import { select } from "../../util/select";
 import { describeResource } from "../../util/type-token";
 import { deleteAtDriver } from "../bucket/calls";
 import { accessLifecycle } from "../model-registry";
@@ -49,6 +50,7 @@ import { errorDetail, withCode, CosiError } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
 import { isTrustChanged } from "./service-account";
+import { needsRenewal, renew, revokeExpired, revokeSuperseded } from "./renewal";
 import { followStoreAddress } from "./store-address";
 import { withStoreAddress } from "./adopted-address";
 
@@ -87,7 +89,13 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     if (requested) warnOfEarlierGrant(ctx, inputs);
     return grant(ctx, inputs, requested);
   }
-  const account = { accountId, granted, grantedAt: olds.grantedAt ?? null, ...issuedFields(olds) };
+  const account = {
+    accountId,
+    granted,
+    grantedAt: olds.grantedAt ?? null,
+    ...issuedFields(olds),
+    ...select(olds, ["renewal"]),
+  };
   if (granted === null) {
     // Revoke the unusable account first. Use the new inputs, because the driver may have moved.
     await lifecycleOf(ctx, inputs)?.requireGrantable();
@@ -107,16 +115,20 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   if (await needsReissue(ctx, olds, inputs)) return reissue(ctx, inputs, account);
   // The driver keeps the old role unless the store knows the new issuer.
   if (isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, { revokesFirst: false });
-  const current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
+  let current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
     granted: followStoreAddress(granted, olds.driver, inputs.driver),
   };
-  ctx.accounts.keep(ownedAccount(inputs, accountId));
   ctx.objectUsage.use(inputs.objects);
-  await revokeOrphans(ctx, { ...inputs, accountId }, false);
+  if (needsRenewal(olds, inputs)) {
+    await lifecycleOf(ctx, inputs)?.requireGrantable();
+    current = await renew(ctx, inputs, current);
+  }
+  ctx.accounts.keep(ownedAccount(inputs, current.accountId));
+  await revokeOrphans(ctx, { ...inputs, accountId: current.accountId }, false);
   await updateAdditionalBuckets(ctx, olds, inputs, current);
   await restoreObjects(ctx, inputs, current);
-  return current;
+  return revokeExpired(ctx, inputs, current);
 }
 
 /** True if the key is dead: the store was replaced without the account, or a refresh's finding is confirmed. */
@@ -140,6 +152,7 @@ async function reissue(
   await lifecycleOf(ctx, inputs)?.requireGrantable();
   ctx.objectUsage.use(inputs.objects);
   await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, false);
+  await revokeSuperseded(ctx, inputs, old);
   // Some drivers would return the dead key again. NOT_FOUND is fine: the account may have been deleted with its key.
   if (revokesFirst) await revokeAccess(ctx, inputs, old, true);
   const account = { ...(await grantAccess(ctx, inputs, false)), grantedAt: new Date().toISOString() };
@@ -206,6 +219,7 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<v
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
   await requireReplaceable(ctx, outputs);
+  await revokeSuperseded(ctx, outputs, outputs);
   if (isUsedElsewhere(ctx, outputs, outputs.accountId)) {
     // The new owner may use other objects. Release these, or their finalizers would block deletion.
     if (!ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) {
@@ -398,6 +412,7 @@ async function revokeBeforeRegrant(
   inputs: CheckedInputs,
   account: KnownAccount,
 ): Promise<void> {
+  await revokeSuperseded(ctx, inputs, account);
   try {
     await revokeStored(ctx, inputs, account);
   } catch (error) {

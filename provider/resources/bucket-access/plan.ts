@@ -37,10 +37,11 @@ import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
 import { checkEnforcedRights } from "./enforced-rights";
 import { checkAdditionalBuckets } from "./additional-buckets";
 import { classInputs, warnOfClassDrift } from "./class-drift";
-import { secretOptionNames, validateSecretOptions } from "./secret-data";
+import { secretOptionNames, validateSecretOptions, type ExpectedCredentials } from "./secret-data";
 import { LayoutError } from "./secret-layouts";
 import { warnOfSharedAccount } from "./account";
 import { checkServiceAccount } from "./service-account";
+import { plansRenewal } from "./renewal";
 import { guardReplacement } from "./replacement";
 
 const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
@@ -76,7 +77,15 @@ export function check(
   failures.validate("authenticationType", inputs.authenticationType, (value) =>
     choiceProblem(value, authenticationTypes),
   );
-  failures.validate("protocol", inputs.protocol, (value) => choiceProblem(value, protocols));
+  failures.validate(
+    "protocol",
+    inputs.protocol,
+    (value) =>
+      choiceProblem(value, protocols) ??
+      (value !== "S3" && isBundled(inputs.driver) && inputs.existingAccount === undefined
+        ? `is ${value}, but a Driver with the input s3 grants only S3 credentials. Use S3 or another driver.`
+        : undefined),
+  );
   failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
   const { policyActions } = inputs;
   failures.validate("parameters", inputs.parameters, (parameters) =>
@@ -157,11 +166,23 @@ function checkSecretOptions(failures: CheckFailures, inputs: AccessInputs): void
   const options = select(inputs, secretOptionNames);
   if (containsUnknown(options)) return;
   try {
-    validateSecretOptions(options);
+    validateSecretOptions(options, [], false, expectedCredentials(inputs));
   } catch (error) {
     if (!(error instanceof LayoutError)) throw error;
     failures.add("", error.detail, error.errorCode);
   }
+}
+
+function expectedCredentials({ protocol, authenticationType, driver }: AccessInputs): ExpectedCredentials {
+  return {
+    protocols: protocol === undefined || isUnknown(protocol) ? undefined : [protocol],
+    // Other drivers may return a key whatever the authentication type.
+    keyless: authenticationType === "IAM" && isBundled(driver),
+  };
+}
+
+function isBundled({ s3, contract }: AccessInputs["driver"]): boolean {
+  return isRecord(s3) && contract === "cosi.v1alpha1";
 }
 
 /** Protects an adopted account from being revoked by any resource that this run deletes. */
@@ -320,7 +341,9 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
     });
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
-  if (ctx.accounts.isRegistered(select(news, inputKeys))) {
+  // A refresh also calls diff, with the stored inputs.
+  const isDeclared = ctx.accounts.isRegistered(select(news, inputKeys));
+  if (isDeclared) {
     ctx.accounts.keep(ownedAccount(olds, olds.accountId), describeResource(olds.logicalName, olds.parent));
     ctx.objectUsage.use(olds.objects);
     if (olds.accountId !== null) warnOfSharedAccount(ctx, olds, olds.accountId);
@@ -333,6 +356,7 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
   if (containsUnknown(news.additionalBuckets)) staleBucketLists.add(lineageOf(olds));
   return {
     changes:
+      (isDeclared && plansRenewal(ctx, olds, news)) ||
       staleBucketLists.has(lineageOf(olds)) ||
       olds.granted === null ||
       (olds.drift ?? null) !== null ||

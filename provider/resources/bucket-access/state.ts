@@ -11,6 +11,7 @@ import { referenceOutput } from "../driver/driver-reference";
 import { FailedResourceError } from "../../pulumi/failed";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
 import { canonical, containsUnknown, secretOutput, digest } from "../../util/values";
+import { select } from "../../util/select";
 import { stateFormat } from "../../pulumi/state-format";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { OwnedObject } from "../../run/ownership";
@@ -145,6 +146,7 @@ export function outputsOf(inputs: CheckedInputs, account: GrantedAccount): Acces
     credentials: secretOutput(kept),
     ...(driverDefined ? {} : protocolOutputs(credentials, inputs)),
     grantedAt: account.grantedAt ?? null,
+    ...select(account, ["renewal"]),
     checksum:
       kept === null ? null : checksumOf(secretData === null ? kept : { ...kept, secretData }, account),
     ...(driverDefined || inputs.objects !== undefined ? {} : { secretData: secretOutput(secretData) }),

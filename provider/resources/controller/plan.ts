@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { expiringToken } from "../../contracts/credentials/expiry";
 import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { rejectModeChange } from "../../kubernetes/mode";
@@ -15,7 +16,7 @@ import {
   type DeletionDecision,
   type ObservedPolicy,
 } from "../../util/deletion-decision";
-import { CosiError } from "../../util/errors";
+import { CosiError, withCode } from "../../util/errors";
 import { isAppBucketUrn } from "../../util/type-token";
 import { canonical, containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
@@ -90,6 +91,14 @@ function keepDerivedPrefix(olds: Partial<ControlledInputs>, { resource, spec }: 
   return isDerived && generateBucketName !== null ? { ...spec, generateBucketName } : spec;
 }
 
+/** Only a rotation makes the controller grant again. */
+function warnOfExpiry(ctx: RunContext, access: ControlledOutputs): void {
+  const token = expiringToken({ expiry: access.credentials?.expiry, grantedAt: access.grantedAt });
+  if (token === undefined) return;
+  const text = `The token ${token.description}. Change rotation.trigger, and set rotation.everyDays below its lifetime.`;
+  ctx.log.warn("BucketAccess", pathOf(access), withCode("TokenExpiring", text));
+}
+
 export function diff(
   ctx: RunContext,
   model: ControlledKind,
@@ -118,6 +127,7 @@ export function diff(
     if (isDeclared) {
       ctx.controllerObjects.inUse.add(olds.uid);
       if (olds.claimUid !== undefined) ctx.controllerObjects.current.set(accessKey(olds), olds);
+      warnOfExpiry(ctx, olds);
       if (olds.deletionPolicy === "Delete" && news.classPolicy === "Retain")
         ctx.log.warn(model.kind.kind, pathOf(olds), retainIncomplete(olds.objectBucketName ?? ""));
     }

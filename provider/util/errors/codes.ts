@@ -115,6 +115,8 @@ interface AccessCodes {
   KeyStillValid: never;
   /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle` and the key's permission to list the bucket. */
   KeyUnverified: never;
+  /** Warning: a token has expired or expires soon. Run `pulumi up`; if that does not renew it, check the driver and change `rotation.trigger`. */
+  TokenExpiring: never;
   /** Warning: two accesses have the same account, so revoking one may invalidate both. Use one access, or names that the driver keeps apart. */
   SharedAccount: never;
 }

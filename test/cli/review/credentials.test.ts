@@ -16,6 +16,17 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.equal(minted?.category, "credential-minted");
     });
 
+    it("are reported as rotated if their token is renewed", () => {
+      const token = { accountId: "a-1", grantedAt: "2020-01-01T00:00:00Z", expiry: "2020-01-08T00:00:00Z" };
+      const updated = (changes: object) =>
+        findingsOf(step("update", access, "a", {}, {}, { outputs: { ...token, ...changes } }));
+      const [rotated] = updated({});
+      assert.equal(rotated?.category, "credential-rotated");
+      assert.match(rotated.why, /^its token expired at 2020-01-08T00:00:00Z/);
+      assert.deepEqual(updated({ expiry: "2999-01-01T00:00:00Z" }), []);
+      assert.deepEqual(updated({ renewal: { stalled: true } }), []);
+    });
+
     it("are reported as granted if adoption is unknown in the preview", () => {
       const created = (existingAccount: unknown) =>
         found(step("create", access, "a", undefined, { existingAccount }));

@@ -435,6 +435,7 @@ forEachContract("BucketAccess", (contract) => {
           region: "eu-2",
           accessToken: null,
           expiry: null,
+          extra: { extra: "kept" },
         });
         assert.deepEqual(full.outputs["granted"], { protocol: "S3", secrets: keys });
         const bucketInfo = { protocol: "S3", region: "eu-info", signatureVersion: "S3V4" };

@@ -95,6 +95,22 @@ describe("the credentials of a grant", () => {
     assert.equal(checksums.size, 2);
   });
 
+  it("fail the preview if the layout or the bundled driver does not fit the protocol", async () => {
+    const failuresOf = async (changes: Properties) =>
+      (await access.check({}, inputs(changes))).failures.join();
+    const secretLayouts = ["velero"];
+    assertCode(
+      await failuresOf({ protocol: "Azure", secretLayouts }),
+      "InvalidSecretContent",
+      /"velero".* Azure/,
+    );
+    const s3 = { endpoint: "http://127.0.0.1:9", oidc: { issuer: "https://issuer.test", audience: "store" } };
+    const bundled = { driver: { ...driverReference(driver.endpoint), s3 } };
+    assertCode(await failuresOf({ ...bundled, protocol: "GCS" }), "InvalidArgument", "only S3");
+    const role = { authenticationType: "IAM", serviceAccount: { namespace: "shop", name: "app" } };
+    assertCode(await failuresOf({ ...bundled, ...role, secretLayouts }), "InvalidSecretContent", "no key");
+  });
+
   it("stay as an earlier release stored them, also after a refresh", async () => {
     grants({ s3: s3Secrets() });
     const { outputs } = await access.create(inputs());

@@ -116,6 +116,7 @@ describe("Secret layouts and templates", () => {
     [{ secretLayouts: ["loki"] }, "loki"],
     [{ secretKeys: { "a b": "region" } }, '"a b"'],
     [{ secretKeys: { A: "toString" } }, "unknown variable"],
+    [{ secretTemplates: { a: "{{ accessID }}" } }, "extra.<key>"],
     [{ secretKeys: { BucketInfo: "region" } }, "BucketInfo"],
     [{ secretKeys: { cloud: "region" }, secretLayouts: ["aws-credentials"] }, "overwrite"],
     [{ secretTemplates: { a: "\n{{ region" } }, "Line 2"],

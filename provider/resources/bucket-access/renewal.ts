@@ -1,0 +1,134 @@
+// Renews expiring tokens. Unlike a rotation this is an update, so it also works for a protected access, and for one
+// that Pulumi would delete before replacing it. The old account stays valid until its token expires.
+import { expiringToken, isShortLived } from "../../contracts/credentials/expiry";
+import { computedName } from "../../contracts/fields/naming";
+import { FailedResourceError } from "../../pulumi/failed";
+import type { RunContext } from "../../run/context";
+import { isUsedByAnotherResource } from "../../run/deletion";
+import { errorDetail, withCode } from "../../util/errors";
+import { describeResource } from "../../util/type-token";
+import { nonEmpty, readString } from "../../util/values";
+import type { GrantedAccount, KnownAccount, SupersededAccount } from "./account";
+import { grantAccess, recoverAccount, revokeAccess } from "./calls";
+import { retainedAccount } from "./existing-account";
+import type { AccessInputs, CheckedInputs } from "./inputs";
+import { credentialsOf, failedAccess, ownedAccount, type AccessOutputs } from "./state";
+
+/** Warns of an expiring token, and returns true if an update renews it. */
+export function plansRenewal(ctx: RunContext, outputs: AccessOutputs, news: AccessInputs): boolean {
+  const token = expiringToken(outputs);
+  if (token === undefined) return false;
+  const renews = needsRenewal(outputs, news);
+  const advice = renews
+    ? "This update grants a new one."
+    : "It is not renewed automatically. Check the driver's token lifetime, then change rotation.trigger.";
+  ctx.log.warn(
+    "access",
+    outputs.name,
+    withCode("TokenExpiring", `The token ${token.description}. ${advice}`),
+  );
+  return renews;
+}
+
+/**
+ * Grants a new account, and records the one that workloads no longer get as superseded.
+ *
+ * @throws FailedResourceError that keeps `old` in the state, if the new account may exist.
+ */
+export async function renew(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  old: KnownAccount,
+): Promise<KnownAccount> {
+  const oldExpiry = expiryOf(inputs, old);
+  // A driver would return the old token for the old name. This one depends only on the state, so a retry repeats it.
+  const name = computedName(inputs.driver.seed, inputs.name, [old.grantedAt, oldExpiry]);
+  const earlier = old.renewal?.superseded ?? [];
+  const others = earlier.filter((account) => account.name !== name);
+  const resource = describeResource(inputs.logicalName, inputs.parent);
+  // If the driver returns the old account with unusable credentials, it must not be rolled back.
+  ctx.accounts.keep(ownedAccount(inputs, old.accountId), resource);
+  let granted: KnownAccount;
+  try {
+    granted = await grantAccess(ctx, { ...inputs, name }, others.length < earlier.length);
+  } catch (error) {
+    if (!(error instanceof FailedResourceError)) throw error;
+    const accountId = nonEmpty(readString(error.properties["accountId"])) ?? null;
+    const renewal = { stalled: false, superseded: [...others, { name, accountId, expiry: null }] };
+    throw failedAccess(inputs, { ...old, renewal }, error.message, error.cause);
+  }
+  ctx.accounts.recordStateName(inputs.driver, resource, undefined);
+  const expiry = expiryOf(inputs, granted);
+  const isLonger = expiry === null || Date.parse(expiry) > Date.parse(oldExpiry ?? "");
+  const fresh = { ...granted, grantedAt: new Date().toISOString() };
+  // A second grant for the same account may have invalidated its first token.
+  const [current, unused] =
+    isLonger || granted.accountId === old.accountId
+      ? [fresh, { name: inputs.name, accountId: old.accountId, expiry: oldExpiry }]
+      : [old, { name, accountId: granted.accountId, expiry }];
+  const superseded = [...others, unused].filter(({ accountId }) => accountId !== current.accountId);
+  const stalled = !isLonger || isShortLived(expiry);
+  if (stalled) {
+    const text = "The driver returned no token that lasts long enough, so it will not be asked again.";
+    ctx.log.warn(
+      "access",
+      inputs.name,
+      withCode("TokenExpiring", `${text} Fix it, then change rotation.trigger.`),
+    );
+  }
+  return { ...current, renewal: { stalled, superseded } };
+}
+
+/** True if the update of an access has to call {@link renew}. */
+export function needsRenewal(olds: AccessOutputs, inputs: AccessInputs): boolean {
+  const isAdopted = retainedAccount({ ...inputs, accountId: olds.accountId }) !== undefined;
+  return !isAdopted && expiringToken(olds)?.renews === true;
+}
+
+/** Revokes the superseded accounts whose tokens have expired. A failure is a warning, because they give no access. */
+export async function revokeExpired(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: KnownAccount,
+): Promise<KnownAccount> {
+  if (account.renewal === undefined) return account;
+  const resource = describeResource(inputs.logicalName, inputs.parent);
+  const superseded: SupersededAccount[] = [];
+  for (const entry of account.renewal.superseded) {
+    const { accountId, expiry } = entry;
+    const isExpired = accountId !== null && expiry !== null && Date.parse(expiry) <= Date.now();
+    if (!isExpired || ctx.accounts.usageOf(ownedAccount(inputs, accountId), resource) !== undefined) {
+      superseded.push(entry);
+      continue;
+    }
+    await revokeAccess(ctx, inputs, { accountId }, true).catch((error: unknown) => {
+      superseded.push(entry);
+      const text = `the expired account ${accountId} was not revoked. The next update retries. ${errorDetail(error)}`;
+      ctx.log.warn("access", inputs.name, text);
+    });
+  }
+  return { ...account, renewal: { ...account.renewal, superseded } };
+}
+
+/** Revokes all superseded accounts. Call it before the current account leaves the state, which lists them. */
+export async function revokeSuperseded(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  current: Pick<GrantedAccount, "accountId" | "renewal">,
+): Promise<void> {
+  for (const { name, accountId } of current.renewal?.superseded ?? []) {
+    const access = { ...inputs, name };
+    const account = accountId === null ? await recoverAccount(ctx, access) : { accountId };
+    if (account === null || account.accountId === current.accountId) continue;
+    const owned = ownedAccount(access, account.accountId);
+    if (isUsedByAnotherResource(ctx, ctx.accounts, owned, access, { kind: "access", action: "revoked" }))
+      continue;
+    // An interrupted run may have revoked it, so NOT_FOUND counts as success.
+    await revokeAccess(ctx, access, account, true);
+  }
+}
+
+function expiryOf(inputs: CheckedInputs, account: KnownAccount): string | null {
+  const { granted } = account;
+  return granted === null || "entries" in granted ? null : credentialsOf(inputs, granted, account).expiry;
+}
