@@ -17,15 +17,18 @@ export interface AdminRequest {
 /** SigV4 with the administrator's keys, a bearer token, or none. */
 type Authentication = "sigv4" | { readonly token: string } | "anonymous";
 
+/** Where errors are JSON, one in XML is from the S3 API and says nothing about a user. */
+type ErrorFormat = "json" | "xml";
+
 /** An error response, shaped like those of the AWS SDK so that both are classified alike. */
 class AdminError extends Error {
   readonly $metadata: { readonly httpStatusCode: number };
 
-  constructor(status: number, body: string) {
+  constructor(status: number, body: string, format: ErrorFormat) {
     const element = (name: string) => new RegExp(`<Error>.*<${name}>([^<]*)<`, "s").exec(body)?.[1];
-    // RustFS reports errors in XML.
-    const fields = jsonObject(body) ?? { Code: element("Code"), Message: element("Message") };
-    const { Code, code = Code, Message, message = Message } = fields;
+    const fields =
+      format === "xml" ? { Code: element("Code"), Message: element("Message") } : jsonObject(body);
+    const { Code, code = Code, Message, message = Message }: Record<string, unknown> = fields ?? {};
     super(typeof message === "string" ? message : "");
     this.name = typeof code === "string" ? code : "UnexpectedResponse";
     this.$metadata = { httpStatusCode: status };
@@ -49,6 +52,7 @@ export class AdminApi {
     readonly endpoint: string,
     private readonly authentication: Authentication,
     private readonly log: Log,
+    private readonly errorFormat: ErrorFormat = "json",
   ) {}
 
   /** Sends a request once. Returns the parsed response, or undefined if it is empty. */
@@ -117,7 +121,8 @@ export class AdminApi {
         response: { statusCode: number; body: Readable };
       };
       const received = await buffer(response.body);
-      if (!accept(response.statusCode)) throw new AdminError(response.statusCode, String(received));
+      if (!accept(response.statusCode))
+        throw new AdminError(response.statusCode, String(received), this.errorFormat);
       return { status: response.statusCode, received };
     });
   }

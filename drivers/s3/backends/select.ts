@@ -50,7 +50,7 @@ export async function selectBackend(context: BackendContext): Promise<Backend> {
   }
   log.debug("store detected", { backend: detected });
   if (detected === "iam") return iamBackend(context);
-  const api = new AdminApi(store, endpoint, "sigv4", log);
+  const api = new AdminApi(store, endpoint, "sigv4", log, detected === "rustfs" ? "xml" : "json");
   if (detected === "rustfs") return rustfsBackend(context, api);
   return detected === "minio" ? minioBackend(context, new MinioApi(api)) : cephBackend(context, api);
 }
