@@ -60,7 +60,11 @@ describe("the s3 backend, on a fake store", () => {
   const createElsewhere = (...keys: string[]) => fake.buckets.set("photos", { isVersioned: false, keys });
 
   it("rejects a bucket whose create was not confirmed [DATA-003]", async () => {
-    fault = (request) => (isCreate(request) ? fake.answer(request) && OUTAGE : undefined);
+    fault = (request) => {
+      if (!isCreate(request)) return undefined;
+      fake.answer(request);
+      return OUTAGE;
+    };
     assert.match(await create(), /^unavailable/);
     fault = () => undefined;
     assert.match(await create(), UNKNOWN_ORIGIN);
@@ -182,7 +186,10 @@ describe("the s3 backend, on a fake store", () => {
           const bucket = fake.buckets.get("photos");
           if (action === "upload") bucket?.keys.push("object");
           if (action === "restart" || action === "replace") restart();
-          if (action === "replace") creator = createElsewhere() && "outsider";
+          if (action === "replace") {
+            createElsewhere();
+            creator = "outsider";
+          }
           const call = {
             create: () => driver.buckets.create("photos", empties ? EMPTYING : NONE, owner),
             delete: () => asOwner(owner, "photos", () => driver.buckets.delete("photos")),

@@ -8,7 +8,11 @@ import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { storeProbe } from "../../../drivers/s3/store-probe";
 import { driverEnvironment, type LocalStore, type StoreAccess } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
+import { startFakeStore } from "../../drivers/s3/support/fake-store";
 import { asOwner, configure, expiry, outcomeOf } from "../../drivers/s3/support/plain-calls";
+import { Lifecycle } from "../../support/lifecycle";
+import { bucketProvider } from "../../support/providers";
+import { beginRun, closeConnections } from "../../support/run";
 import { runInventory } from "../../support/stores/inventory";
 import { s3OnlyKey } from "../../support/stores/s3-only-key";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -146,3 +150,27 @@ for (const name of ["minio", "ceph", "garage"] as const) {
     });
   });
 }
+
+describe("a Driver whose store is hidden by a fake proxy", function () {
+  this.timeout(120_000);
+
+  it("names s3.backend, not the driver's variable", async () => {
+    const proxy = await startFakeStore();
+    proxy.answer = () => ({ status: 404, body: "404 page not found" });
+    const driver = {
+      s3: { endpoint: proxy.endpoint, accessKeyId: "admin", secretAccessKey: "secret-of-admin" },
+      seed: "seed",
+      contract: "cosi.v1alpha1",
+      driverName: "s3.pulumi-cosi.dev",
+      retryBudgetSeconds: 0,
+    };
+    try {
+      beginRun();
+      const created = new Lifecycle(bucketProvider).create({ driver, logicalName: "photos" });
+      await assert.rejects(created, /if a proxy hides its admin API, set s3\.backend to iam or s3/);
+    } finally {
+      await closeConnections();
+      await proxy.stop();
+    }
+  });
+});
