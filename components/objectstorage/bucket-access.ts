@@ -310,7 +310,8 @@ function directAccess(
 
   const protocols = possibleProtocols(requested.value, bucketClaim.protocols);
   // Other drivers may return a key whatever the authentication type.
-  const isBundled = claim.bucket.driverResource().reference()["s3"] !== undefined;
+  const driver = claim.bucket.driverResource().reference();
+  const isBundled = driver["s3"] !== undefined && driver["contract"] !== "cosi-2020-07";
   const keyless = isBundled && checked.apply(({ serviceAccount }) => serviceAccount !== null);
   const customize = accessCustomizer(scope, args, { protocols, keyless });
   const additional = additionalBucketsOf(scope, args);

@@ -295,8 +295,8 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     it("with an Azure token expiry in Go or RFC 3339 format, otherwise null with a warning [OS1-044]", async () => {
       const unreadable = /invalid expiryTs/;
       const cases: readonly [string, string | null, RegExp | undefined][] = [
-        ["azure-go", "2027-01-01T21:34:05Z", undefined],
-        ["azure-rfc", "2027-01-02T03:04:05Z", undefined],
+        ["azure-go", "2127-01-01T21:34:05Z", undefined],
+        ["azure-rfc", "2127-01-02T03:04:05Z", undefined],
         ["azure-absent", null, /no expiryTs/],
         ["azure-unreadable", null, unreadable],
         ["azure-zero", null, unreadable],

@@ -109,7 +109,7 @@ describe("a first up of classes, claim, accesses and workload, on a cluster of i
       endpoint: "http://127.0.0.1:9",
       region: "eu-1",
       accessToken: "sv=2019&sig=token",
-      expiry: "2031-02-03T04:05:06Z",
+      expiry: "2131-02-03T04:05:06Z",
     });
     const shown = JSON.parse(await stack.succeed(["stack", "output", "--json"])) as Record<string, unknown>;
     const secrets = Object.keys(shown).filter((name) => shown[name] === "[secret]");
@@ -140,6 +140,6 @@ const expectedOrder = [
 ];
 
 function azureKeys({ name }: DriverGrantBucketAccessRequest) {
-  const secrets = { accessToken: "sv=2019&sig=token", expiryTs: "2031-02-03T04:05:06Z" };
+  const secrets = { accessToken: "sv=2019&sig=token", expiryTs: "2131-02-03T04:05:06Z" };
   return answers.granted(name, secrets, "azure");
 }

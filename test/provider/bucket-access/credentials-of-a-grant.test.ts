@@ -9,7 +9,7 @@ import { driverReference } from "../../support/settings";
 import { bucketAccessProvider as accessProvider, secretProvider } from "../../support/providers";
 
 const token = "sv=2024&sig=t0ken";
-const azure = { accessToken: token, expiryTs: "2027-01-02T03:04:05Z" };
+const azure = { accessToken: token, expiryTs: "2127-01-02T03:04:05Z" };
 
 describe("the credentials of a grant", () => {
   const access = new Lifecycle(accessProvider);

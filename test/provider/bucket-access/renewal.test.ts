@@ -4,12 +4,14 @@ import {
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
+import { bucketAccessKind } from "../../../provider/plugin/kinds/access";
+import { createProvider as controlledAccess } from "../../../provider/resources/controller/bucket-access";
 import { AccessStack } from "../../support/access-stack";
 import { answers, obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import { assertCode } from "../../support/errors";
 import type { Answer, FakeDriver } from "../../support/fake-driver";
-import { failedResource, printed, wire } from "../../support/lifecycle";
-import { closeConnections } from "../../support/run";
+import { failedResource, Lifecycle, printed, wire } from "../../support/lifecycle";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
 
 const day = 86_400_000;
@@ -86,6 +88,34 @@ describe("a token with an expiry", () => {
     assert.deepEqual([await hasChanges(), stack.warnings], [false, []]);
     await stack.destroy();
     assert.deepEqual(tokens(), []);
+  });
+
+  it("is unknown in the plugin's preview once it is due", async () => {
+    await stack.up();
+    const unchanged = () => bucketAccessKind.unchangedOutputs(stack.outputs, stack.outputs);
+    assert.ok(unchanged().includes("accessToken"));
+    grantedDaysAgo(7);
+    assert.deepEqual(unchanged(), []);
+  });
+
+  it("causes only a warning in controller mode", async () => {
+    beginRun();
+    const access = new Lifecycle(controlledAccess(ctx));
+    const spec = { bucketClaimName: "photos", bucketAccessClassName: "keys", credentialsSecretName: "creds" };
+    const program = {
+      mode: "controller",
+      resource: "rw",
+      namespace: "shop",
+      name: "rw",
+      claimUid: "1",
+      spec,
+    };
+    const { inputs } = await access.check({}, { ...program, kubernetes: { stackId: "s" } });
+    const state = { ...inputs, uid: "2", credentials: { expiry: "2020-01-01T00:00:00Z" }, schemaVersion: 1 };
+    const warnings = await printed(async () => {
+      assert.equal((await access.diff(state, inputs)).changes, false);
+    });
+    assertCode(warnings.join(), "TokenExpiring", "shop/rw", "expired at 2020-01-01", "rotation.trigger");
   });
 
   it("has both accounts revoked by a rotation", async () => {

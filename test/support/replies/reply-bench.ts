@@ -392,7 +392,7 @@ class CaseRun {
     return values.filter(
       (value) =>
         value.length >= shortestSecret &&
-        !/^(http:|2027-|0001-)/.test(value) &&
+        !/^(http:|2127-|0001-)/.test(value) &&
         !open.includes(value) &&
         !value.includes("\ufffd"),
     );

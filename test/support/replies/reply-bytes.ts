@@ -98,8 +98,8 @@ const address = fc
   .map(([key, value]) => mapEntry(1, key, value));
 const expiry = fc
   .constantFrom(
-    "2027-01-02T03:04:05Z",
-    "2027-01-02 03:04:05 +0000 UTC",
+    "2127-01-02T03:04:05Z",
+    "2127-01-02 03:04:05 +0000 UTC",
     "soon",
     "0001-01-01 00:00:00 +0000 UTC",
   )
