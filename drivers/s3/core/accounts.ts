@@ -74,6 +74,8 @@ export class Accounts {
   async grant(bucket: string, account: string, parameters: Parameters, owner?: string): Promise<Grant> {
     checkAccountName("name", account);
     requireSupported(parameters, this.backend.unsupported);
+    if (this.backend.roles?.oidc !== undefined)
+      await this.#requireAbsent(accountRoleName(this.driver, account));
     const accountId = accountUserName(this.driver, account);
     const record = this.#record(bucket, account, parameters);
     const key = await this.buckets.whileExists(bucket, () =>
@@ -109,6 +111,7 @@ export class Accounts {
     }
     const trust = { ...roles.oidc, subject };
     await roles.requireTrusted(trust);
+    await this.#requireAbsent(accountUserName(this.driver, account));
     const accountId = accountRoleName(this.driver, account);
     const identity = { ...this.#record(bucket, account, parameters), [TAG.subject]: subject };
     const role = await this.buckets.whileExists(bucket, () =>
@@ -250,6 +253,15 @@ export class Accounts {
     throw new DriverError(
       "aborted",
       `user "${user}" was just created and has no ownership record yet; another driver process may be creating it; try again`,
+    );
+  }
+
+  /** An account name stands for a user or a role, never both. */
+  async #requireAbsent(accountId: string): Promise<void> {
+    if ((await accountStore(this.backend, accountId).recordOf(accountId)) === undefined) return;
+    throw new DriverError(
+      "already-exists",
+      "the account has another authentication type; revoke that first, or use another name",
     );
   }
 

@@ -21,11 +21,11 @@ export function trustIn(record: Tags): Trust {
 }
 
 /**
- * Separates the ServiceAccount from the other parameters of a grant.
+ * The `sub` claim of the ServiceAccount that a grant names.
  *
  * @throws DriverError `invalid-argument` if it is missing or malformed.
  */
-export function splitSubject(given: Parameters): { subject: string; parameters: Parameters } {
+export function subjectOf(given: Parameters): string {
   const invalid = (reason: string) =>
     new DriverError("invalid-argument", `parameters: key "${serviceAccountParameter}": ${reason}`);
   const value = given.get(serviceAccountParameter) ?? "";
@@ -38,8 +38,10 @@ export function splitSubject(given: Parameters): { subject: string; parameters: 
   ] as const) {
     if (!format.test(part)) throw invalid(`${quote(part)} is not ${expected}`);
   }
-  return {
-    subject: `system:serviceaccount:${namespace}:${name}`,
-    parameters: new Map([...given].filter(([key]) => key !== serviceAccountParameter)),
-  };
+  return `system:serviceaccount:${namespace}:${name}`;
+}
+
+/** The parameters that a role has in common with a key. */
+export function withoutServiceAccount(given: Parameters): Parameters {
+  return new Map([...given].filter(([key]) => key !== serviceAccountParameter));
 }

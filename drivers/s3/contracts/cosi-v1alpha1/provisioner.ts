@@ -9,7 +9,7 @@ import type { Driver } from "../../core/driver";
 import type { RoleGrant } from "../../core/accounts";
 import type { AccessKey } from "../../core/backend";
 import { checkContext, checkParameters, ownerIn } from "../../core/parameters";
-import { splitSubject } from "../../core/trust";
+import { subjectOf, withoutServiceAccount } from "../../core/trust";
 import { quote } from "../../../common/text";
 import { checkAuthenticationType } from "../../../common/calls/authentication-type";
 import type { Calls } from "../../../common/calls/calls";
@@ -53,9 +53,9 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
         checkRequired("name", name);
         checkMapSize("parameters", parameters);
         if (authenticationType === AuthenticationType.IAM) {
-          const { subject, parameters: others } = splitSubject(parameters);
+          const others = withoutServiceAccount(parameters);
           checkParameters("parameters", others);
-          const grant = await driver.accounts.grantRole(bucketId, name, subject, others, owner);
+          const grant = await driver.accounts.grantRole(bucketId, name, subjectOf(parameters), others, owner);
           return {
             accountId: grant.accountId,
             credentials: new Map([["s3", roleCredentials(driver, grant)]]),
@@ -77,7 +77,7 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
         checkRequired("bucket_id", bucketId);
         checkRequired("account_id", accountId);
         checkMapSize("revoke_access_context", revokeAccessContext);
-        checkContext("revoke_access_context", revokeAccessContext);
+        checkContext("revoke_access_context", withoutServiceAccount(revokeAccessContext));
         await driver.accounts.revoke(bucketId, accountId);
         return {};
       },
