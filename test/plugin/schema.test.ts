@@ -114,6 +114,16 @@ describe("the schema for other languages", function () {
     );
   });
 
+  it("has no module that is named like a resource of the root module, which Pulumi rejects", () => {
+    const tokens = Object.keys(written.resources).map((token) => token.toLowerCase().split(":"));
+    const format = new RegExp(written.meta.moduleFormat);
+    const names = tokens.map(([, module = ""]) => format.exec(module)?.[1]);
+    assert.deepEqual(
+      tokens.filter(([, module, name]) => module === "index" && names.includes(name)),
+      [],
+    );
+  });
+
   it("defines every type and resource that it refers to", () => {
     const text = JSON.stringify(written);
     for (const [, token = ""] of text.matchAll(/"#\/resources\/([^"]+)"/g))

@@ -15,14 +15,25 @@ import {
 
 const packageName = "cosi";
 
+/**
+ * Pulumi rejects a schema with both the resource `cosi:index:Deployment` and a module `deployment`, and neither token
+ * can change. This format makes it read the module as `deploy`, which the SDKs rename.
+ */
+const moduleFormat = "^(deploy|.*)";
+const moduleNames = { deploy: "deployment" };
+
 /** Settings of the SDK generators. The names of the packages are their defaults, which programs already import. */
 const language = {
   go: {
     importBasePath: "example.com/pulumi-cosi/sdk/go/cosi",
+    // Otherwise the SDK uses input types for the items of plain lists that it does not declare.
+    generateExtraInputTypes: true,
+    moduleToPackage: moduleNames,
     respectSchemaVersion: true,
   },
   python: {
     packageName: "pulumi_cosi",
+    moduleNameOverrides: moduleNames,
     inputTypes: "classes-and-dicts",
     pyproject: { enabled: true },
     respectSchemaVersion: true,
@@ -79,7 +90,7 @@ export function schemaOfClasses(): Schema {
     description: "Buckets and databases through any driver of the Container Object Storage Interface",
     keywords: ["cosi", "object-storage", "s3", "category/infrastructure"],
     license: "Apache-2.0",
-    meta: { moduleFormat: "(.*)" },
+    meta: { moduleFormat },
     language,
     config: {},
     provider: { description: "The provider has no settings. Configure connections on the Driver." },
