@@ -6,8 +6,8 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
-	"log"
 	"os"
 	"path/filepath"
 
@@ -17,23 +17,31 @@ import (
 )
 
 func main() {
-	log.SetFlags(0)
-	if len(os.Args) != 3 {
-		log.Fatal("usage: sdk-generator python|go FOLDER < schema.json")
+	if err := run(os.Args[1:]); err != nil {
+		// Pulumi's packages redirect the standard logger.
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
 	}
-	files, err := generate(os.Args[1])
+}
+
+func run(args []string) error {
+	if len(args) != 2 {
+		return errors.New("usage: sdk-generator python|go FOLDER < schema.json")
+	}
+	files, err := generate(args[0])
 	if err != nil {
-		log.Fatal(err)
+		return err
 	}
 	for name, contents := range files {
-		path := filepath.Join(os.Args[2], name)
+		path := filepath.Join(args[1], name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			log.Fatal(err)
+			return err
 		}
 		if err := os.WriteFile(path, contents, 0o644); err != nil {
-			log.Fatal(err)
+			return err
 		}
 	}
+	return nil
 }
 
 // generate fails on warnings too, so that the tests notice them.
