@@ -12,41 +12,40 @@ export interface Statement {
   readonly Condition?: Readonly<Record<string, Readonly<Record<string, string | readonly string[]>>>>;
 }
 
+/** Older versions of every store reject these actions as unknown. */
+export const ATTRIBUTE_ACTIONS = ["s3:GetObjectAttributes", "s3:GetObjectVersionAttributes"];
+
 /**
- * The actions of each mode. No mode may change the bucket: its tags are the ownership record, and its policy or ACL could
- * open it to others. No mode may delete a version, because versioning exists to undo an application's changes. Only `rw`
- * may set object ACLs, with which `wo` could give itself read access.
+ * The actions of each right. None may change the bucket: its tags are the ownership record, and its policy or ACL could
+ * open it to others. None may delete a version, because versioning exists to undo an application's changes, or bypass
+ * retention.
  */
-const ACTIONS: Readonly<Record<AccessMode, { bucket: readonly string[]; objects: readonly string[] }>> = {
-  ro: {
-    bucket: [
-      "s3:ListBucket",
-      "s3:ListBucketVersions",
-      "s3:ListBucketMultipartUploads",
-      "s3:GetBucketLocation",
-    ],
-    objects: [
-      "s3:GetObject",
-      "s3:GetObjectVersion",
-      "s3:GetObjectAcl",
-      "s3:GetObjectTagging",
-      "s3:GetObjectVersionTagging",
-    ],
-  },
-  wo: {
-    bucket: [],
-    objects: [
-      "s3:PutObject",
-      "s3:DeleteObject",
-      "s3:AbortMultipartUpload",
-      "s3:ListMultipartUploadParts",
-      "s3:PutObjectTagging",
-      "s3:DeleteObjectTagging",
-    ],
-  },
-  /** In addition to those of `ro` and `wo`. */
-  rw: { bucket: [], objects: ["s3:PutObjectAcl"] },
-};
+const ACTIONS = {
+  list: ["s3:ListBucket", "s3:ListBucketVersions"],
+  /** No condition limits it to a prefix. */
+  listUploads: ["s3:ListBucketMultipartUploads"],
+  readBucket: ["s3:GetBucketLocation", "s3:GetBucketVersioning", "s3:GetBucketObjectLockConfiguration"],
+  read: [
+    "s3:GetObject",
+    "s3:GetObjectVersion",
+    "s3:GetObjectAcl",
+    "s3:GetObjectTagging",
+    "s3:GetObjectVersionTagging",
+    "s3:GetObjectRetention",
+    ...ATTRIBUTE_ACTIONS,
+  ],
+  write: [
+    "s3:PutObject",
+    "s3:AbortMultipartUpload",
+    "s3:ListMultipartUploadParts",
+    "s3:PutObjectTagging",
+    "s3:DeleteObjectTagging",
+  ],
+  delete: ["s3:DeleteObject"],
+  /** Only for `rw`, because `wo` could give itself read access. */
+  setAcl: ["s3:PutObjectAcl"],
+  retain: ["s3:PutObjectRetention"],
+} as const;
 
 /** Adapts the access policy to a store. */
 export interface PolicyOptions {
@@ -54,34 +53,57 @@ export interface PolicyOptions {
   readonly omit?: readonly string[];
   /** Actions to allow on `bucket/**`. SeaweedFS 4.18 takes `bucket/*` to include the bucket itself. */
   readonly objectsOnly?: (mode: AccessMode) => RegExp;
+  /** Allows the reads of objects as `s3:GetObject*`, which is short and names no action that the store may lack. */
+  readonly readsByWildcard?: boolean;
   readonly add?: readonly Statement[];
 }
 
-/** The IAM policy for a user's buckets. Buckets of one mode share statements, because AWS allows 2,048 characters. */
+/** The IAM policy for a user's buckets. Buckets with equal rights share statements, because AWS allows 2,048 characters. */
 export function accessPolicy(
   permissions: readonly Permission[],
   partition: string,
-  { omit = [], objectsOnly, add = [] }: PolicyOptions = {},
+  { omit = [], objectsOnly, readsByWildcard = false, add = [] }: PolicyOptions = {},
 ): string {
-  const statements = [...new Set(permissions.map(({ mode }) => mode))].flatMap((mode) => {
-    const parts = mode === "rw" ? [ACTIONS.ro, ACTIONS.wo, ACTIONS.rw] : [ACTIONS[mode]];
-    const allow = (Action: readonly string[], suffix: string): Statement => {
-      const arns = permissions
-        .filter((one) => one.mode === mode)
-        .map(({ bucket }) => bucketArn(bucket, partition) + suffix);
+  const readActions = readsByWildcard ? ["s3:GetObject*"] : ACTIONS.read;
+  const statements = groupByRights(permissions).flatMap(({ rights, buckets }) => {
+    const { mode, prefix, allowDelete, allowRetention } = rights;
+    const allow = (actions: readonly string[], suffix: string): Statement => {
+      const arns = buckets.map((bucket) => bucketArn(bucket, partition) + suffix);
       return {
         Effect: "Allow",
-        Action: Action.filter((action) => !omit.includes(action)),
+        Action: actions.filter((action) => !omit.includes(action)),
         Resource: arns.length === 1 ? arns.join() : arns,
       };
     };
-    const onBucket = parts.flatMap((part) => part.bucket);
-    const onObjects = parts.flatMap((part) => part.objects);
+    const [reads, writes] = [mode !== "wo", mode !== "ro"];
+    const onObjects = [
+      ...(reads ? readActions : []),
+      ...(writes ? ACTIONS.write : []),
+      ...(writes && allowDelete ? ACTIONS.delete : []),
+      ...(reads && writes ? ACTIONS.setAcl : []),
+      ...(allowRetention ? ACTIONS.retain : []),
+    ];
     const narrow = onObjects.filter((action) => objectsOnly?.(mode).test(action));
     const wide = onObjects.filter((action) => !narrow.includes(action));
-    return [allow(onBucket, ""), allow(wide, "/*"), allow(narrow, "/**")];
+    const onBucket =
+      prefix === ""
+        ? [allow([...ACTIONS.list, ...ACTIONS.listUploads, ...ACTIONS.readBucket], "")]
+        : [
+            { ...allow(ACTIONS.list, ""), Condition: { StringLike: { "s3:prefix": `${prefix}*` } } },
+            allow(ACTIONS.readBucket, ""),
+          ];
+    return [...(reads ? onBucket : []), allow(wide, `/${prefix}*`), allow(narrow, `/${prefix}**`)];
   });
   return policyDocument(...statements, ...add);
+}
+
+function groupByRights(permissions: readonly Permission[]): { rights: Permission; buckets: string[] }[] {
+  const groups = new Map<string, { rights: Permission; buckets: string[] }>();
+  for (const rights of permissions) {
+    const key = [rights.mode, rights.prefix, rights.allowDelete, rights.allowRetention].join();
+    groups.set(key, { rights, buckets: [...(groups.get(key)?.buckets ?? []), rights.bucket] });
+  }
+  return [...groups.values()];
 }
 
 /** A policy of the statements that have actions. */

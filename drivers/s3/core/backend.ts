@@ -143,6 +143,10 @@ export interface Role {
 export interface Permission {
   readonly bucket: string;
   readonly mode: AccessMode;
+  /** Empty for the whole bucket. Otherwise it ends with a slash and is plain text in a policy. */
+  readonly prefix: string;
+  readonly allowDelete: boolean;
+  readonly allowRetention: boolean;
 }
 
 /** The grant for which a key is issued. */

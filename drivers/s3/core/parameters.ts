@@ -1,3 +1,4 @@
+import { prefixProblem } from "../../../provider/contracts/extension/key-rights";
 import {
   type Parameters,
   type Rule,
@@ -32,6 +33,9 @@ const BUCKET_RULES = {
 /** The immutable access parameters, with the same limits. */
 const ACCESS_RULES = {
   accessMode: oneOf("rw", "ro", "wo"),
+  prefix: prefixProblem,
+  allowDelete: oneOf("true", "false"),
+  allowRetention: oneOf("true", "false"),
 } satisfies Record<string, Rule>;
 
 /** Class parameters of object bucket claims, which only the orchestrator reads. */
@@ -81,6 +85,9 @@ const FEATURE_KEYS = [
   ["bucketOwner", "owner", ""],
   ["maxObjects", "maxObjects", ""],
   ["bucketMaxObjects", "maxObjects", ""],
+  ["prefix", "prefix", ""],
+  ["allowDelete", "allowDelete", "true"],
+  ["allowRetention", "allowRetention", "false"],
 ] as const;
 
 /** @throws DriverError `invalid-argument` if a parameter needs a feature that the store lacks. */
@@ -116,7 +123,13 @@ export function bucketParameter(parameters: Parameters, key: keyof typeof BUCKET
 /** The rights on a bucket that validated parameters ask for. */
 export function permissionOf(bucket: string, parameters: Parameters): Permission {
   const mode = parameters.get("accessMode");
-  return { bucket, mode: mode === "ro" || mode === "wo" ? mode : "rw" };
+  return {
+    bucket,
+    mode: mode === "ro" || mode === "wo" ? mode : "rw",
+    prefix: parameters.get("prefix") ?? "",
+    allowDelete: parameters.get("allowDelete") !== "false",
+    allowRetention: parameters.get("allowRetention") === "true",
+  };
 }
 
 /** The inverse of {@link formatParameters}. */
@@ -124,8 +137,8 @@ export function parseParameters(line: string): Parameters {
   return new Map(
     line
       .split(" ")
-      .map((pair) => pair.split("=", 2))
-      .map(([key = "", value = ""]) => [key, value]),
+      .map((pair) => pair.split("="))
+      .map(([key = "", ...value]) => [key, value.join("=")]),
   );
 }
 

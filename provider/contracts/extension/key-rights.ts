@@ -19,9 +19,9 @@ const maximumPrefixBytes = 128;
 
 /** Explains why a key cannot be limited to a prefix. Never quotes the value, which may be secret. */
 export function prefixProblem(prefix: string): string | undefined {
-  // Policies give `*`, `?`, `$` and `:` a meaning, and tags allow few other characters.
-  if (/[^\p{L}\p{N}_./=+@-]/u.test(prefix))
-    return "may contain only letters, digits and _ . / = + @ -, and no wildcards or policy variables";
+  // Policies give `*`, `?`, `$` and `:` a meaning, Ceph 16 reads `+` as a space, and tags allow little else.
+  if (/[^\p{L}\p{N}_./=@-]/u.test(prefix))
+    return "may contain only letters, digits and _ . / = @ -, and no wildcards or policy variables";
   if (prefix === "" || prefix === "/") return "is empty; leave it out for access to the whole bucket";
   if (!prefix.endsWith("/")) return 'must end with "/", because "team-a" would also cover "team-ab/"';
   // Some stores normalize paths, so the policy would name other objects than the requests.

@@ -9,6 +9,7 @@ import {
   checkParameters,
   formatParameters,
   parseParameters,
+  permissionOf,
 } from "../../../drivers/s3/core/parameters";
 import { bucketSettings } from "../../../drivers/s3/core/settings/bucket-settings";
 import { kindOf, toDriverError } from "../../../drivers/s3/core/store-error";
@@ -256,7 +257,7 @@ describe("names of users", () => {
 describe("the policy of an access", () => {
   it("names one bucket and no action on the bucket's settings", () => {
     for (const mode of ["rw", "ro", "wo"] as const) {
-      const text = accessPolicy([{ bucket: "photos", mode }], "aws");
+      const text = accessPolicy([permissionOf("photos", new Map([["accessMode", mode]]))], "aws");
       const resources = [...text.matchAll(/arn:[^"]*/g)].map(([arn]) => arn);
       const objects = "arn:aws:s3:::photos/*";
       assert.deepEqual(resources, mode === "wo" ? [objects] : ["arn:aws:s3:::photos", objects]);
@@ -281,7 +282,7 @@ describe("the policy of an access", () => {
     it(`is for ${partition} in region ${region} at ${iamEndpoint ?? "AWS"}`, () => {
       assert.equal(policyPartition({ region, iamEndpoint }), partition);
       assert.match(
-        accessPolicy([{ bucket: "b", mode: "ro" }], partition),
+        accessPolicy([permissionOf("b", new Map())], partition),
         new RegExp(`"arn:${partition}:s3:::b/\\*"`),
       );
     });

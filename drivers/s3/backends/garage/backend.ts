@@ -30,6 +30,9 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
       transitions: "Garage has no storage classes, and would ignore a transition",
       objectLock: "Garage has no object lock",
       encryption: "Garage has no bucket encryption",
+      prefix: "a Garage key always covers a whole bucket",
+      allowDelete: "a Garage key that can write can always delete",
+      allowRetention: "Garage has no object lock",
     },
     async getQuota(bucket) {
       const { quotas } = await api.bucket(bucket);

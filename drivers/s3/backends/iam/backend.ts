@@ -5,6 +5,7 @@ import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
 import { iamListing } from "./listing";
 import { IamOwners } from "./owners";
+import { COARSE_LIMITS } from "./policy";
 import { BucketQuotas } from "./quota";
 import { IamRoles } from "./roles";
 import { IamUsers } from "./users";
@@ -29,7 +30,7 @@ export function iamBackend({ driver, config, store, lock, recent }: BackendConte
     },
     probeUnsupported: async () =>
       !isAmazon && (await quotas.isOldSeaweedfs())
-        ? { maxSize: "this SeaweedFS version has no quota API" }
+        ? { maxSize: "this SeaweedFS version has no quota API", ...COARSE_LIMITS }
         : {},
     expiresByTtl: async () => !isAmazon && (await quotas.isOldSeaweedfs()),
     getQuota: async (bucket) => ({ maxSize: await quotas.get(bucket) }),

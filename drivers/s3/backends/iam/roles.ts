@@ -22,9 +22,12 @@ import type { Store } from "../../core/store";
 import { isDeleteConflict, isUnsupported, kindOf, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { type Trust, trustIn } from "../../core/trust";
-import { accessPolicy } from "../access-policy";
 import { decodeRecord, encodeRecord } from "../record-text";
+import { iamPolicy } from "./policy";
 import { findProvider, trustPolicy } from "./trust-policy";
+
+/** In characters, on AWS. */
+const MANAGED_POLICY_LIMIT = 6144;
 
 /**
  * IAM roles. The record is the role's description and the permissions are a managed policy of the same name, because
@@ -82,7 +85,7 @@ export class IamRoles implements RoleStore {
     if (found?.Arn === undefined || found.RoleId === undefined)
       throw new DriverError("unavailable", `IAM role "${role}" is not visible yet; try again`);
     const PolicyArn = this.#policyArn(role, found);
-    const PolicyDocument = accessPolicy(permissions, policyPartition(this.config));
+    const PolicyDocument = iamPolicy(this.config, permissions, MANAGED_POLICY_LIMIT);
     const create = new CreatePolicyCommand({ PolicyName: role, Path: found.Path, PolicyDocument });
     if (!(await unlessTaken(iam.send(create)))) {
       await this.#deleteOldVersions(PolicyArn);

@@ -13,7 +13,6 @@ import {
   paginateListUserPolicies,
 } from "@aws-sdk/client-iam";
 import { DriverError } from "../../../common/driver-error";
-import { policyPartition } from "../../aws-partition";
 import type { StoreConfig } from "../../config";
 import type { Access, AccessKey, Permission, UserStore } from "../../core/backend";
 import type { RecentWrites } from "../../core/recent-writes";
@@ -24,28 +23,15 @@ import {
   isRejection,
   isUnsupported,
   kindOf,
-  rejectionReason,
   toDriverError,
   unlessGone,
 } from "../../core/store-error";
 import { type Tags, fromTagEntries, toTagEntries } from "../../core/tags";
-import { type PolicyOptions, accessPolicy, policyDocument, recordStatement } from "../access-policy";
+import { policyDocument, recordStatement } from "../access-policy";
 import { decodeRecord } from "../record-text";
+import { putUserPolicy } from "./policy";
 
 const POLICY_NAME = "cosi-access";
-
-/** SeaweedFS 4.18 maps actions to a few coarse permissions and rejects the actions that it cannot map. */
-const COARSE_POLICY: PolicyOptions = {
-  // Reading and writing cover all of these. The last two would also allow writing tags.
-  omit: [
-    "s3:ListBucketMultipartUploads",
-    "s3:ListMultipartUploadParts",
-    "s3:GetObjectTagging",
-    "s3:GetObjectVersionTagging",
-  ],
-  // Write permission on the bucket itself allows DeleteObjects, but also a bucket policy with which `wo` could read.
-  objectsOnly: (mode) => (mode === "wo" ? /^s3:/ : /Tagging|Acl/),
-};
 
 /**
  * IAM users. The record is in the user's tags, or in its inline policy if the store has no user tags. Every step is
@@ -127,18 +113,7 @@ export class IamUsers implements UserStore {
     // After a store upgrade, the only record may be in the policy that is about to be replaced.
     if (!isNew && this.#hasTags) await this.setRecord(user, record);
     const add = this.#hasTags ? [] : [recordStatement(record)];
-    const put = (options: PolicyOptions) =>
-      this.putPolicy(
-        user,
-        POLICY_NAME,
-        accessPolicy(permissions, policyPartition(this.config), { ...options, add }),
-      );
-    try {
-      await put({});
-    } catch (error) {
-      if (rejectionReason(error)?.includes("not a valid action") !== true) throw error;
-      await put(COARSE_POLICY);
-    }
+    await putUserPolicy(this.config, permissions, add, (policy) => this.putPolicy(user, POLICY_NAME, policy));
   }
 
   /**

@@ -6,7 +6,7 @@ import type { Store } from "../../core/store";
 import { isUnsupported, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
-import { policyDocument, recordStatement } from "../access-policy";
+import { ATTRIBUTE_ACTIONS, policyDocument, recordStatement } from "../access-policy";
 import { member } from "../admin-api";
 import type { BackendContext } from "../context";
 import { FOREIGN, decodeRecord } from "../record-text";
@@ -101,8 +101,18 @@ class MinioUsers implements UserStore {
   }
 
   async setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void> {
-    const policy = minioPolicy(permissions, [recordStatement(record)]);
-    await this.api.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
+    const put = (omit: readonly string[]) => {
+      const policy = minioPolicy(permissions, [recordStatement(record)], omit);
+      return this.api.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
+    };
+    try {
+      await put([]);
+    } catch (error) {
+      // Older releases report an unknown action with various codes.
+      if (!(error instanceof Error && ATTRIBUTE_ACTIONS.some((action) => error.message.includes(action))))
+        throw error;
+      await put(ATTRIBUTE_ACTIONS);
+    }
   }
 
   async issueKey(user: string, access: Access): Promise<AccessKey> {

@@ -4,7 +4,7 @@ import {
   DeleteBucketRequest_BucketRetainPolicy as RetainPolicy,
 } from "../../../../gen/cosi-2020-02/cosi/v1/cosi";
 import { DriverError } from "../../../common/driver-error";
-import { type Parameters, checkParameters } from "../../core/parameters";
+import { type Parameters, accessIdentity, checkParameters } from "../../core/parameters";
 
 /** The bucket and account of a request. */
 export interface Named {
@@ -72,8 +72,8 @@ export function accountParameters(mode: AccessMode): Parameters {
 }
 
 /**
- * Validates the parameters of a create or grant. This contract has a field for the access mode, so that parameter is
- * rejected: ignoring it could grant more access than intended.
+ * Validates the parameters of a create or grant. This contract has only a field for the access mode, so access parameters
+ * are rejected: ignoring one could grant more access than intended.
  *
  * @throws DriverError `invalid-argument` naming the key.
  */
@@ -85,6 +85,12 @@ export function checkDriverParameters(parameters: Parameters): void {
       'DriverParameters: key "accessMode": use the field AccessMode instead',
     );
   }
+  const [ignored] = accessIdentity(parameters).keys();
+  if (ignored !== undefined)
+    throw new DriverError(
+      "invalid-argument",
+      `DriverParameters: key "${ignored}": not supported by this contract`,
+    );
 }
 
 /**
