@@ -11,6 +11,7 @@ import { allowedDrivers, type AllowedDriversConfig } from "./rules/allowed-drive
 import { brownfieldNeedsRetain } from "./rules/brownfield-needs-retain";
 import { copiedCredentialsInNamedNamespaces } from "./rules/copied-credentials-in-named-namespaces";
 import { credentialsInNamedNamespaces } from "./rules/credentials-in-named-namespaces";
+import { keyRights, type KeyRightsConfig } from "./rules/key-rights";
 import { maxBucketsPerAccess, type MaxBucketsPerAccessConfig } from "./rules/max-buckets-per-access";
 import type { NamespacesConfig } from "./rules/namespaces";
 import { noAnonymousWrite, type NoAnonymousWriteConfig } from "./rules/no-anonymous-write";
@@ -25,6 +26,7 @@ export const policies: Policies = [
   copiedCredentialsInNamedNamespaces,
   allowedDrivers,
   maxBucketsPerAccess,
+  keyRights,
 ];
 
 /** How a rule is configured: an enforcement level, or settings with or without one. */
@@ -40,6 +42,7 @@ export interface CosiPolicyConfig {
   readonly "cosi-copied-credentials-in-named-namespaces"?: RuleSettings<NamespacesConfig>;
   readonly "cosi-allowed-drivers"?: RuleSettings<AllowedDriversConfig>;
   readonly "cosi-max-buckets-per-access"?: RuleSettings<MaxBucketsPerAccessConfig>;
+  readonly "cosi-key-rights"?: RuleSettings<KeyRightsConfig>;
 }
 
 /** Options of {@link cosiPolicyPack}. */

@@ -3,7 +3,7 @@ import { resourceTypes } from "../../provider/models/descriptors";
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isAccess } from "./resources";
-import { hiddenOrValue, isHidden, knownProperties, readable } from "./values";
+import { hiddenOrValue, isHidden, isUnknown, knownProperties, readable } from "./values";
 
 /** The access modes of this package and its bundled drivers. */
 const rightsOf: Readonly<Record<string, readonly string[]>> = {
@@ -37,14 +37,21 @@ interface ModeField {
   readonly read: (state: PlannedState | undefined) => Mode;
 }
 
-/** Reports a wider access mode. A mode change always replaces the account. */
+/** Reports a wider access mode. A change always replaces the account, but the preview of an unknown one shows an update. */
 export function widerModes(step: PlannedStep): WiderMode[] {
-  if (step.op !== "replace") return [];
+  if (step.op !== "replace" && !(step.op === "update" && hasUnknownMode(step))) return [];
   const fields: readonly ModeField[] = [
     { input: "accessMode", key: "accessMode", read: (state) => readMode(state?.inputs["accessMode"]) },
     ...(isAccess(step) ? parameterFields(step) : []),
   ];
   return fields.flatMap((field) => widerBy(step, field) ?? []);
+}
+
+function hasUnknownMode(step: PlannedStep): boolean {
+  return (
+    isAccess(step) &&
+    modeKeys.some((key) => isUnknown(hiddenOrValue(step.after?.inputs, `parameters.${key}`)))
+  );
 }
 
 function parameterFields({ before, after }: PlannedStep): ModeField[] {
@@ -65,7 +72,8 @@ function parameterFields({ before, after }: PlannedStep): ModeField[] {
 function widerBy(step: PlannedStep, { input, key, read }: ModeField): WiderMode | undefined {
   const [before, after] = [read(step.before), read(step.after)];
   if (before === null || after === null) {
-    if (!step.replaceReasons.includes(input) || rights(after)?.length === 0) return undefined;
+    const mayChange = step.replaceReasons.includes(input) || (input === "parameters" && hasUnknownMode(step));
+    if (!mayChange || rights(after)?.length === 0) return undefined;
     return {
       what: `the account may get more access (the preview does not show ${after === null ? "" : "the previous "}${key})`,
       why: `${input} changed`,

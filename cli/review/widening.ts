@@ -5,6 +5,7 @@ import { moreBuckets, otherClass, widerModes } from "./mode";
 import type { PlannedState, PlannedStep } from "./preview";
 import { describeStep, driverOf } from "./resources";
 import { otherServiceAccount } from "./service-account";
+import { widerRights } from "./rights";
 import { containsHidden, readable, readableText } from "./values";
 
 /** Reports more anonymous access, wider access modes and additional permitted namespaces. */
@@ -30,12 +31,16 @@ function anonymousFindings(step: PlannedStep, steps: readonly PlannedStep[]): Fi
 }
 
 function modeFindings(step: PlannedStep): Finding[] {
-  return [...widerModes(step), ...moreBuckets(step), ...otherClass(step), ...otherServiceAccount(step)].map(
-    (wider) => ({
-      ...common(step),
-      ...wider,
-    }),
-  );
+  return [
+    ...widerModes(step),
+    ...widerRights(step),
+    ...moreBuckets(step),
+    ...otherClass(step),
+    ...otherServiceAccount(step),
+  ].map((wider) => ({
+    ...common(step),
+    ...wider,
+  }));
 }
 
 function namespaceFindings(step: PlannedStep): Finding[] {

@@ -79,6 +79,8 @@ export interface Fields {
   readonly className?: readonly string[];
   readonly settings?: readonly string[];
   readonly additionalBuckets?: readonly string[];
+  /** The parameters of a grant. */
+  readonly accessParameters?: readonly string[];
   readonly anonymousMode?: readonly string[];
   /** An S3 bucket policy in JSON. */
   readonly bucketPolicy?: readonly string[];

@@ -41,6 +41,7 @@ const coreResources: ModelDescriptor["resources"] = {
       driver,
       targetDriver: ["bucket.driver.driverName"],
       additionalBuckets: ["additionalBuckets"],
+      accessParameters: ["parameters"],
       serviceAccount: ["serviceAccount"],
     },
   },

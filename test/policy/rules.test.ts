@@ -4,6 +4,7 @@ import {
   allowedDrivers,
   brownfieldNeedsRetain,
   credentialsInNamedNamespaces,
+  keyRights,
   maxBucketsPerAccess,
   noAnonymousWrite,
   noDeleteInProduction,
@@ -789,5 +790,42 @@ describe("the rule cosi-max-buckets-per-access", () => {
       "the configured number": { type, props, config: { maxBuckets: 3 } },
     },
     notAbout: { "a bucket": { type: bucket } },
+  });
+});
+
+describe("the rule cosi-key-rights", () => {
+  const type = "pulumi-nodejs:dynamic/cosi:BucketAccess";
+  const controlled = "pulumi-nodejs:dynamic/cosi/controller:BucketAccess";
+  const access = (parameters: unknown, config = {}, more = {}): Given => ({
+    type,
+    props: { parameters, ...more },
+    config,
+  });
+  const [prefixed, appendOnly] = [{ requirePrefix: true }, { allowDelete: false }];
+  verdicts(keyRights, {
+    refused: {
+      allowRetention: [access({ allowRetention: "true" }), /allowRetention is set/],
+      "an unknown allowRetention": [access({ allowRetention: unknownText }), /not known yet/],
+      "a class with allowRetention": [
+        { type: objectOf("BucketAccessClass"), props: { parameters: { allowRetention: "true" } } },
+      ],
+      "an access without the required prefix": [access(undefined, prefixed), /prefix is not set/],
+      "unknown parameters if a prefix is required": [access(unknownObject, prefixed), /not known yet/],
+      "a key that can delete": [access({ accessMode: "wo" }, appendOnly), /may delete/],
+      "a reader that may write to another bucket": [
+        access({ accessMode: "ro" }, appendOnly, { additionalBuckets: [{}] }),
+      ],
+      "a key whose class is in the cluster": [{ type: controlled, config: prefixed }, /count as unlimited/],
+    },
+    passed: {
+      "unknown parameters by default": access(unknownObject),
+      "a key whose class is in the cluster by default": { type: controlled },
+      "a reader": access({ accessMode: "ro" }, appendOnly),
+      "a narrow key": access(
+        { prefix: "a/", allowDelete: "false", allowRetention: "true" },
+        { ...prefixed, ...appendOnly, allowRetention: true },
+      ),
+    },
+    notAbout: { "a bucket": { type: bucket, config: prefixed } },
   });
 });

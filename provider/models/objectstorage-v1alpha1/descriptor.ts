@@ -37,7 +37,10 @@ export const descriptor: ModelDescriptor = {
       driver: ["driverName", "spec.driverName"],
       bucketPolicy: ["parameters.bucketPolicy", "spec.parameters.bucketPolicy"],
     },
-    BucketAccessClass: { driver: ["driverName", "spec.driverName"] },
+    BucketAccessClass: {
+      driver: ["driverName", "spec.driverName"],
+      accessParameters: ["parameters", "spec.parameters"],
+    },
     Bucket: {
       deletionPolicy: ["spec.deletionPolicy"],
       existing: ["spec.existingBucketID"],

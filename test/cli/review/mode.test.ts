@@ -36,6 +36,36 @@ for (const [language, typeOf] of Object.entries(languages)) {
       ]);
     });
 
+    it("reports a wider prefix, and the rights to delete and to set retention", () => {
+      const changed = (before: object, after: object) => said({ parameters: before }, { parameters: after });
+      const narrow = { prefix: "a/b/", allowDelete: "false" };
+      assert.deepEqual(changed(narrow, { allowRetention: "true" }), [
+        "the account can access the whole bucket",
+        "the account can delete objects",
+        "the account can set the retention of objects",
+      ]);
+      for (const prefix of ["a/", "c/"])
+        assert.deepEqual(changed(narrow, { ...narrow, prefix }), [
+          `the account can access the objects below ${prefix}`,
+        ]);
+      assert.deepEqual(changed(narrow, { ...narrow, prefix: "a/b/c/" }), []);
+      assert.deepEqual(changed({ allowRetention: "true" }, narrow), []);
+      assert.deepEqual(changed({}, { prefix: "[secret]", allowDelete: unknownText }), []);
+      assert.match(changed({ prefix: "[secret]" }, { prefix: "a/" }).join(), /not show the previous prefix/);
+      assert.match(changed({}, { allowRetention: "[secret]" }).join(), /not show allowRetention/);
+    });
+
+    it("reports unknown parameters, which the preview shows as an update", () => {
+      const updated = (parameters: unknown) =>
+        findingsOf(step("update", access, "a", { parameters: { prefix: "a/" } }, { parameters })).map(
+          ({ what }) => what,
+        );
+      assert.match(updated({ prefix: unknownText }).join(), /not show prefix/);
+      assert.match(updated({ prefix: "a/", accessMode: unknownText }).join(), /not show accessMode/);
+      assert.match(updated(unknownText).join(), /not show parameters/);
+      assert.deepEqual(updated({ prefix: "[secret]" }), []);
+    });
+
     it("ignores a hidden mode if another input causes the replacement", () => {
       assert.deepEqual(said(mode("[secret]"), mode("[secret]"), ["bucketId"]), []);
     });

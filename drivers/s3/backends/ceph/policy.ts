@@ -36,7 +36,9 @@ function prefixStatements(permissions: readonly Permission[]): Statement[] {
     bucketArn(bucket, "aws"),
     `${bucketArn(bucket, "aws")}/${prefix}*`,
   ]);
-  const readable = permissions.filter(({ mode }) => mode !== "wo").map(({ bucket }) => bucketArn(bucket, "aws"));
+  const readable = permissions
+    .filter(({ mode }) => mode !== "wo")
+    .map(({ bucket }) => bucketArn(bucket, "aws"));
   return [
     // An earlier account of the same name may own objects outside the prefix.
     { Effect: "Deny", Action: ["s3:GetObject*", "s3:PutObject*", "s3:DeleteObject*"], NotResource },
