@@ -4,6 +4,8 @@ import {
   DeleteObjectCommand,
   DeleteObjectsCommand,
   ListMultipartUploadsCommand,
+  type ListMultipartUploadsOutput,
+  type ListMultipartUploadsRequest,
   ListObjectVersionsCommand,
   type ListObjectVersionsOutput,
   type ListObjectVersionsRequest,
@@ -150,6 +152,19 @@ async function listVersions(
   return { Versions, IsTruncated: page.IsTruncated, NextKeyMarker: Versions.at(-1)?.Key };
 }
 
+/** Asks for encoded keys only if the store has replaced a character, because Ceph encodes these without confirming it. */
+async function listUploads(
+  s3: S3Client,
+  request: ListMultipartUploadsRequest,
+): Promise<ListMultipartUploadsOutput> {
+  const plain = await s3.send(new ListMultipartUploadsCommand(request));
+  if (!plain.Uploads?.some(({ Key }) => Key?.includes("\ufffd"))) return plain;
+  const page = await s3.send(new ListMultipartUploadsCommand({ ...request, EncodingType: "url" }));
+  if (page.EncodingType !== "url") return plain;
+  const { key, entries } = decoderOf(page);
+  return { ...page, Uploads: entries(page.Uploads), NextKeyMarker: key(page.NextKeyMarker) };
+}
+
 /** Decodes the keys of a listing, if the store confirms that it has URL-encoded them. */
 function decoderOf({ EncodingType }: { readonly EncodingType?: string | undefined }) {
   const key = (text: string | undefined) =>
@@ -172,11 +187,10 @@ async function* pagesOfVersions(s3: S3Client, bucket: string): AsyncGenerator<Ob
   } while (next?.KeyMarker);
 }
 
-/** This listing is not URL-encoded, because Ceph would not confirm that it is. */
 async function* uploadsOf(s3: S3Client, bucket: string): AsyncGenerator<MultipartUpload> {
   let next: { KeyMarker: string | undefined; UploadIdMarker: string | undefined } | undefined;
   do {
-    const page = await s3.send(new ListMultipartUploadsCommand({ Bucket: bucket, ...next }));
+    const page = await listUploads(s3, { Bucket: bucket, ...next });
     yield* page.Uploads ?? [];
     next = page.IsTruncated
       ? { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
