@@ -1,6 +1,7 @@
 import {
   AbortMultipartUploadCommand,
   CreateMultipartUploadCommand,
+  ListMultipartUploadsCommand,
   type ServerSideEncryption,
 } from "@aws-sdk/client-s3";
 import { DriverError } from "../../../common/driver-error";
@@ -42,15 +43,14 @@ async function uploadProblem(
 ): Promise<string | undefined> {
   if (encryption === undefined) return undefined;
   const upload = { Bucket, Key: TEST_KEY };
-  let UploadId: string | undefined;
   try {
-    ({ UploadId } = await s3.send(
+    await s3.send(
       new CreateMultipartUploadCommand({
         ...upload,
         ServerSideEncryption: encryption.algorithm as ServerSideEncryption,
         SSEKMSKeyId: encryption.kmsKeyId || undefined,
       }),
-    ));
+    );
   } catch (error) {
     if (rejectionReason(error) === undefined) throw error;
     return (
@@ -58,6 +58,9 @@ async function uploadProblem(
       "check the key, the gateway's key service (rgw_crypt_*) and that the endpoint uses TLS"
     );
   }
-  await s3.send(new AbortMultipartUploadCommand({ ...upload, UploadId }));
+  // An interrupted call may have left another one.
+  const { Uploads = [] } = await s3.send(new ListMultipartUploadsCommand({ Bucket, Prefix: TEST_KEY }));
+  for (const { UploadId } of Uploads.filter(({ Key }) => Key === TEST_KEY))
+    await s3.send(new AbortMultipartUploadCommand({ ...upload, UploadId }));
   return undefined;
 }
