@@ -7,7 +7,7 @@ import { encodeRecord } from "../../../drivers/s3/backends/record-text";
 import { accountUserName } from "../../../drivers/s3/core/user-names";
 import type { Settings } from "../../../provider/contracts/extension/settings";
 import { STORE_NAMES } from "../../../tools/local/store";
-import type { LocalStore } from "../../../tools/local/store-access";
+import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { isCephRelease, provideCeph } from "../../../tools/local/stores/ceph-programs";
 import { adminClient, s3Client } from "../../../tools/local/stores/clients";
@@ -17,6 +17,7 @@ import { Lifecycle, printed } from "../../support/lifecycle";
 import { bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { inventoryReport } from "../../support/stores/inventory";
 import { assertDenied, assertWorks, inventory, objectPermissions } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
@@ -29,7 +30,7 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
   describe(`the S3 driver and other users of ${release}`, function () {
     this.timeout(120_000);
     const running: { stop(): Promise<void> }[] = [];
-    let store: LocalStore;
+    let store: LocalStore, inTenant: LocalStore;
     const drivers = new Map<string, StoreDriver>();
     const driverOf = (prefix: string) => drivers.get(prefix) ?? assert.fail("The driver is not running.");
     const call = (...args: Parameters<ReturnType<typeof adminClient>>) => adminClient(store, "ceph")(...args);
@@ -62,10 +63,8 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
     before(async function () {
       running.unshift((store = await startStoreOrSkip(this, release)));
       drivers.set("", await start(store));
-      drivers.set(
-        "team$",
-        await start(await user("team$admin", { "user-caps": `${CAPABILITIES["user-caps"]};metadata=*` })),
-      );
+      inTenant = await user("team$admin", { "user-caps": `${CAPABILITIES["user-caps"]};metadata=*` });
+      drivers.set("team$", await start(inTenant));
     });
     beforeEach(() => {
       beginRun();
@@ -95,6 +94,11 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
       );
       await assert.rejects(s3.putObject({ Bucket, Key: "more", Body: "data" }), /quota/i);
       await stranger.putObject({ Bucket, Key: "more", Body: "data" });
+      const { buckets, accounts } = await inventoryReport(driverEnvironment(inTenant));
+      assert.deepEqual(
+        [...buckets, ...accounts].map(({ name }) => name),
+        [Bucket, "admin", key.accountId],
+      );
 
       await driver.client.revoke(Bucket, key.accountId);
       await assertDenied(key);

@@ -281,7 +281,7 @@ for (const storeName of STORE_NAMES) {
       });
     }
 
-    if (storeName === "minio" || storeName === "ceph") {
+    if (storeName === "minio" || storeName.startsWith("ceph")) {
       it("reports lifecycle rules that settings cannot express, and declares none of them", async () => {
         const [s3, Bucket] = [s3Client(store), "filtered"];
         await s3.createBucket({ Bucket });

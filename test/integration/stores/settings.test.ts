@@ -443,7 +443,10 @@ for (const storeName of STORE_NAMES) {
         });
         assert.equal((await key.headObject({ ...object, VersionId })).ContentLength, 4);
       });
+    }
 
+    // The other stores do not report when an object expires.
+    if (storeName === "minio" || storeName.startsWith("ceph")) {
       it("schedules the expiry of only the objects below a rule's prefix", async () => {
         await create({ lifecycleRules: [{ id: "tmp", prefix: "tmp/", expirationDays: 3 }] });
         const s3 = s3Client(store);
