@@ -30,6 +30,8 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),
     // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
     "integration/stores/interruptions",
+    // Each test starts a store, and one waits a minute for it.
+    "integration/stores/settings-servers",
     // They run the Pulumi CLI or a package manager many times.
     "compat/integration/other-stacks",
     ...within("cases/integration", "interrupt upgrade wrong-endpoint"),
@@ -54,6 +56,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
       "integration/stores",
       "access bench conformance inventory narrow-keys plain-program pulumi settings-program",
     ),
+    "integration/stores/changing-stores",
     ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),
     ...within("integration/workflows", "failed replace rotation-continued rotation-program"),
   ],
