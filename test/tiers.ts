@@ -25,6 +25,8 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "integration/independent/caller",
     "integration/independent/driver-s3",
     "integration/languages/sdks",
+    // They need Azurite or rclone.
+    ...within("integration", "azure role-layouts"),
     // Exhaustive fault matrices and conformance runs.
     "integration/faults/api-faults",
     ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),

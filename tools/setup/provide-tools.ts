@@ -1,3 +1,4 @@
+import { provideAzurite } from "../azurite/provide-azurite";
 import { provideConsumers } from "../consumers/provide-consumers";
 import { provideGoPackages, providePythonPackages } from "../languages/provide-packages";
 import { isCephRelease, provideCeph } from "../local/stores/ceph-programs";
@@ -61,6 +62,7 @@ function buildMinutes(name: Requirement): number | undefined {
 
 /** @returns The name, version and source, for the progress line. */
 async function provide(name: Requirement, report: Report, build: boolean): Promise<string> {
+  if (name === "azurite") return provideAzurite().then(() => "Azurite and the Azure SDK");
   if (name === "package-managers") return provideConsumers().then(() => "pnpm, Yarn and Node.js 24");
   if (name === "python-packages") return providePythonPackages().then(() => "Pulumi's Python SDK");
   if (name === "go-packages") return provideGoPackages().then(() => "Pulumi's Go SDK");

@@ -4,7 +4,8 @@ import type { CephRelease } from "../local/stores/ceph-programs";
 import type { ToolName } from "../toolchain/toolchain";
 
 /** A program of the toolchain, or a set of programs that has its own installer. */
-export type Requirement = ToolName | CephRelease | "package-managers" | "python-packages" | "go-packages";
+export type Requirement =
+  ToolName | CephRelease | "azurite" | "package-managers" | "python-packages" | "go-packages";
 
 type Environment = Readonly<NodeJS.ProcessEnv>;
 
@@ -62,6 +63,7 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
     ...always,
     "rclone",
     "package-managers",
+    "azurite",
     "pulumi-language-python",
     "pulumi-language-go",
     "python3",

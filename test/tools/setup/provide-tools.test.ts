@@ -13,7 +13,15 @@ describe("the tools installed before the tests", () => {
   it("include every tool and store for test:full", () => {
     assert.deepEqual(
       toolsOfTests("test:full").toSorted(),
-      [...Object.keys(tools), "ceph", "ceph-20", "package-managers", "python-packages", "go-packages"].sort(),
+      [
+        ...Object.keys(tools),
+        "azurite",
+        "ceph",
+        "ceph-20",
+        "package-managers",
+        "python-packages",
+        "go-packages",
+      ].sort(),
     );
   });
 
