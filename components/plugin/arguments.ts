@@ -44,6 +44,8 @@ export class ArgumentReader {
     if (type?.$ref?.startsWith(resourcePrefix))
       return this.#component(path, input, `a ${type.$ref.slice(resourcePrefix.length)}`);
     if (type?.plain !== true) return toInput(input);
+    // The schema cannot name the type of a component inside an object.
+    if (type.$ref === "pulumi.json#/Any") return this.#component(path, input, "a component");
     const { value: given, ...marks } = unwrap(input);
     const { items, properties, additionalProperties } = namedType(type);
     // An SDK that makes an object secret also makes it unknown if one member is.

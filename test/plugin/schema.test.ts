@@ -124,6 +124,10 @@ describe("the schema for other languages", function () {
     );
   });
 
+  it("has no object type that refers to a resource, which makes the imports of a Python SDK circular", () => {
+    assert.doesNotMatch(JSON.stringify(written.types), /#\/resources\//);
+  });
+
   it("defines every type and resource that it refers to", () => {
     const text = JSON.stringify(written);
     for (const [, token = ""] of text.matchAll(/"#\/resources\/([^"]+)"/g))

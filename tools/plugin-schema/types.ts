@@ -36,6 +36,8 @@ export interface Usage {
   readonly module?: string | undefined;
   /** Whether the value is needed at once: a component's argument outside of any `Input`. */
   readonly isPlain?: boolean;
+  /** Whether the value is a member of an object type, rather than of a resource. */
+  readonly isNested?: boolean;
   /** The arguments of the enclosing generic interface, by parameter name. */
   readonly typeArguments?: ReadonlyMap<string, ts.TypeNode | undefined>;
 }
@@ -101,7 +103,7 @@ export class SchemaTypes {
   #ofStructure(node: ts.TypeNode, usage: Usage): TypeSpec {
     if (ts.isArrayTypeNode(node)) return { type: "array", items: this.of(node.elementType, usage) };
     if (ts.isTypeLiteralNode(node))
-      return this.#name(usage, { type: "object", ...this.members(node, usage) });
+      return this.#name(usage, { type: "object", ...this.members(node, { ...usage, isNested: true }) });
     switch (node.kind) {
       case ts.SyntaxKind.StringKeyword:
         return { type: "string" };
@@ -141,9 +143,9 @@ export class SchemaTypes {
     if (name === "AccessedBucket") return anyType;
     const resource = this.#classOf(node);
     if (resource === undefined) return this.#ofDeclared(node, usage);
-    return isComponent(resource)
-      ? plainIn(usage, { $ref: `#/resources/${typeTokenOf(resource) ?? ""}` })
-      : anyType;
+    if (!isComponent(resource)) return anyType;
+    // A Python SDK cannot be imported if an object type refers to a resource of the same module.
+    return plainIn(usage, usage.isNested ? anyType : { $ref: `#/resources/${typeTokenOf(resource) ?? ""}` });
   }
 
   /** An interface or a type alias. */
@@ -159,7 +161,7 @@ export class SchemaTypes {
     // A type that core resources can use too has one token, and accepts outputs.
     const own: Usage = isShared(declaration)
       ? { name: text, typeArguments }
-      : { ...usage, name: text.replace(/Args$/, ""), typeArguments };
+      : { ...usage, name: text.replace(/Args$/, ""), isNested: true, typeArguments };
     const named = (type: ComplexType): TypeSpec =>
       plainIn(usage, this.#name(own, { ...type, ...this.described(declaration.name) }));
     if (ts.isInterfaceDeclaration(declaration))

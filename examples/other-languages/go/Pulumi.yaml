@@ -1,6 +1,6 @@
 name: shop
 runtime: go
-description: A bucket with a key for the application and a read-only key for its thumbnailer
+description: Buckets for photos and thumbnails, and a key that reads the one and writes the other
 plugins:
   providers:
     - name: cosi

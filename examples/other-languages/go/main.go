@@ -28,9 +28,21 @@ func main() {
 			return err
 		}
 
+		thumbnails, err := cosi.NewAppBucket(ctx, "thumbnails", &cosi.AppBucketArgs{
+			Namespace:      pulumi.String("default"),
+			Driver:         store.Reference,
+			DeletionPolicy: cosi.DeletionPolicyDelete,
+		})
+		if err != nil {
+			return err
+		}
+
 		thumbnailer, err := cosi.NewAppBucketAccess(ctx, "thumbnailer", &cosi.AppBucketAccessArgs{
 			Bucket:     photos,
 			AccessMode: cosi.AccessModeRo,
+			AdditionalBuckets: []cosi.AdditionalAppBucketArgs{
+				{Bucket: thumbnails, AccessMode: cosi.AccessModeRw},
+			},
 		})
 		if err != nil {
 			return err

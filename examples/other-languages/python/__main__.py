@@ -14,7 +14,19 @@ photos = cosi.AppBucket(
     rotation={"trigger": config.require("keyVersion")},
 )
 
-thumbnailer = cosi.AppBucketAccess("thumbnailer", bucket=photos, access_mode=cosi.AccessMode.RO)
+thumbnails = cosi.AppBucket(
+    "thumbnails",
+    namespace="default",
+    driver=store.reference,
+    deletion_policy=cosi.DeletionPolicy.DELETE,
+)
+
+thumbnailer = cosi.AppBucketAccess(
+    "thumbnailer",
+    bucket=photos,
+    access_mode=cosi.AccessMode.RO,
+    additional_buckets=[{"bucket": thumbnails, "access_mode": cosi.AccessMode.RW}],
+)
 
 pulumi.export("bucket", photos.bucket_name)
 pulumi.export("secretName", photos.secret_name)

@@ -1,6 +1,6 @@
 name: shop
 runtime: yaml
-description: A bucket with a key for the application and a read-only key for its thumbnailer
+description: Buckets for photos and thumbnails, and a key that reads the one and writes the other
 plugins:
   providers:
     - name: cosi
@@ -26,11 +26,20 @@ resources:
       deletionPolicy: Delete
       rotation:
         trigger: ${keyVersion}
+  thumbnails:
+    type: cosi:AppBucket
+    properties:
+      namespace: default
+      driver: ${store.reference}
+      deletionPolicy: Delete
   thumbnailer:
     type: cosi:AppBucketAccess
     properties:
       bucket: ${photos}
       accessMode: ro
+      additionalBuckets:
+        - bucket: ${thumbnails}
+          accessMode: rw
 outputs:
   bucket: ${photos.bucketName}
   secretName: ${photos.secretName}

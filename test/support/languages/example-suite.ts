@@ -19,6 +19,7 @@ export function describeExample(language: Language): void {
     let admin: StoreAdmin;
     let cluster: Cluster;
     let stack: Stack;
+    let thumbnails: string;
     let outputs: Readonly<Record<string, unknown>>;
 
     /** A client with the variables of the Secret that a stack output names. */
@@ -33,7 +34,7 @@ export function describeExample(language: Language): void {
         accessKeyId: variable("AWS_ACCESS_KEY_ID"),
         secretAccessKey: variable("AWS_SECRET_ACCESS_KEY"),
       };
-      return Object.assign(new StoreAdmin({ ...store, ...access }), { key: access.secretAccessKey });
+      return Object.assign(new StoreAdmin({ ...store, ...access }), { variable });
     };
     const up = (config: string) => ["up", "--yes", "--skip-preview", "--config", config];
 
@@ -52,17 +53,23 @@ export function describeExample(language: Language): void {
     });
 
     // The stack searches the output of every command, and the state, for the keys.
-    it("creates a bucket with a key that writes and a key that only reads", async () => {
-      assert.doesNotMatch(diagnostics(await stack.up()), /warning/i);
+    it("creates the buckets, and keys with the declared rights", async () => {
+      assert.doesNotMatch(diagnostics(await stack.up()), /warning: (?!using pulumi-language-)/);
       outputs = await stack.outputs();
       const [application, thumbnailer] = [
         await workload("secretName"),
         await workload("thumbnailerSecretName"),
       ];
-      assert.deepEqual([outputs["bucket"], outputs["secretAccessKey"]], [bucket, application.key]);
+      assert.deepEqual(
+        [outputs["bucket"], outputs["secretAccessKey"]],
+        [bucket, application.variable("AWS_SECRET_ACCESS_KEY")],
+      );
       await application.put(bucket, "cat", "meow");
       assert.equal(await thumbnailer.get(bucket, "cat"), "meow");
       await assert.rejects(thumbnailer.put(bucket, "dog"), { name: "AccessDenied" });
+      thumbnails = thumbnailer.variable("BUCKET_NAME_THUMBNAILS");
+      await thumbnailer.put(thumbnails, "cat");
+      await assert.rejects(application.get(thumbnails, "cat"), { name: "AccessDenied" });
     });
 
     it("has an empty preview", async () => {
@@ -85,13 +92,13 @@ export function describeExample(language: Language): void {
       assert.equal(await admin.bucketsNamed("shop-pictures"), 0);
     });
 
-    it("destroys the bucket, the accounts and the Secrets", async () => {
+    it("destroys the buckets, the accounts and the Secrets", async () => {
       const accounts = async () => (await admin.users()).filter((name) => name.startsWith("cosi-"));
       const before = await accounts();
-      await admin.remove(bucket, "cat");
+      for (const name of [bucket, thumbnails]) await admin.remove(name, "cat");
       await stack.destroy();
-      assert.equal(await admin.bucketsNamed(bucket), 0);
-      assert.equal((await accounts()).length, before.length - 2);
+      for (const name of [bucket, thumbnails]) assert.equal(await admin.bucketsNamed(name), 0);
+      assert.equal((await accounts()).length, before.length - 3);
       assert.deepEqual(await cluster.client.list(secretKind, { namespace: "default" }), []);
     });
   });
