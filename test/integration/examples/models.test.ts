@@ -40,6 +40,7 @@ interface Model {
   /** A resource that the page's snippets declare. */
   readonly snippet: RegExp;
   readonly hasConfigMap?: true;
+  readonly warnsOfDelete?: true;
   readonly keys: { readonly accessKeyId: string; readonly secretAccessKey: string };
   /** The endpoint, region and bucket name, from the workload's values. */
   readonly location: (values: Values) => Record<string, string | undefined>;
@@ -89,6 +90,7 @@ const models: readonly Model[] = [
     snippet: /BucketAccessRequest uploader create/,
     keys: { accessKeyId: "accessKeyID", secretAccessKey: "accessSecretKey" },
     location: ofProposals,
+    warnsOfDelete: true,
     otherKeys: { protocol: /^s3$/ },
     greenfield: {
       up: ["CreateBucket", "GrantBucketAccess"],
@@ -115,6 +117,7 @@ const models: readonly Model[] = [
     snippet: /BucketClass readers create/,
     keys: { accessKeyId: "accessKeyId", secretAccessKey: "secretKey" },
     location: ofProposals,
+    warnsOfDelete: true,
     otherKeys: { protocol: /^s3$/, signatureVersion: /^V4$/, userName: /./ },
     greenfield: {
       up: ["CreateBucket"],
@@ -141,6 +144,7 @@ for (const model of models) {
     this.timeout(600_000);
     let servers: ExampleServers;
     let objects: ExampleObjects;
+    let timelines = 0;
 
     before(async () => {
       servers = await ExampleServers.start();
@@ -148,9 +152,13 @@ for (const model of models) {
     });
     after(() => servers.stop());
 
-    function startTimeline(namespace: string): Promise<Timeline> {
-      const kinds = [deploymentKind, secretKind, configMapKind].map((kind) => ({ kind, namespaced: false }));
-      return Timeline.start(servers.cluster.client, servers.cluster.plane.kubeconfig, namespace, kinds);
+    async function startTimeline(...more: KubernetesKind[]): Promise<Timeline> {
+      const { client, plane } = servers.cluster;
+      const kinds = [deploymentKind, secretKind, configMapKind, ...more];
+      const watched = kinds.map((kind) => ({ kind, namespaced: false }));
+      const namespace = `timeline-${++timelines}`;
+      await servers.cluster.createNamespace(namespace);
+      return (await Timeline.start(client, plane.kubeconfig, namespace, watched)).whenWatchable();
     }
 
     it("can be previewed offline with the snippets of their documentation page", async () => {
@@ -197,7 +205,7 @@ for (const model of models) {
               ? {}
               : { bucket: existing, region: store.region, endpoint: store.endpoint };
           stack = await servers.stackOf(`${model.name}/${name}`, config);
-          const timeline = await startTimeline("default");
+          const timeline = await startTimeline();
           const up = await stack.up();
           const events = await timeline.texts();
           assert.deepEqual(
@@ -207,7 +215,7 @@ for (const model of models) {
           const warnings = diagnostics(up).match(/^ *(warning|error): .*$/gm) ?? [];
           assert.deepEqual(
             warnings.map((text) => /Policy is "Delete"/.test(text)),
-            isNew ? [true] : [],
+            isNew && model.warnsOfDelete ? [true] : [],
           );
 
           const uid = (model.claim && (await cluster.get(model.claim, "photos", "shop")).metadata.uid) ?? "";
@@ -270,10 +278,12 @@ for (const model of models) {
 
         it(`deletes the workload first, revokes the account, and ${isNew ? "deletes" : "retains"} the bucket ${model.ids.destroy}`, async () => {
           const { admin, cluster, other } = servers;
-          const timeline = await (await startTimeline("kube-public")).whenWatchable();
+          const timeline = await startTimeline(...(model.claim ? [model.claim] : []));
           assert.deepEqual(tracedRpcs(await stack.destroy()), example.destroy);
           const events = await timeline.texts();
-          for (const input of inputs) assertInOrder(events, `${deployment} deleted`, `${input} deleted`);
+          const released = model.claim ? [`${model.claim.kind} photos status`] : [];
+          for (const input of inputs)
+            assertInOrder(events, `${deployment} deleted`, ...released, `${input} deleted`);
           await web.hasDeadKeys(isNew ? other : bucket, isNew ? "plan" : "2019");
           if (isNew) assert.equal(await admin.bucketsNamed(bucket), 0);
           else assert.equal(await admin.get(bucket, "2019"), "old");
