@@ -195,7 +195,7 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
       });
     }
 
-    it("keeps the owner's access while the policy setting changes, without drift", async () => {
+    it("keeps the owner's access while the policy setting changes, and hides only its own statement from a refresh", async () => {
       const driver = driverOf("");
       const carol = await user("carol");
       const inputs = { name: "published", parameters: { bucketOwner: "carol" } };
@@ -206,6 +206,12 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
       assert.equal(await anonymous(), 200);
       beginRun();
       assert.deepEqual(await printed(() => bucket.read(outputs)), []);
+      const { Policy = "" } = await s3Client(carol).getBucketPolicy({ Bucket: inputs.name });
+      await s3Client(carol).putBucketPolicy({
+        Bucket: inputs.name,
+        Policy: Policy.replace('"AWS":["arn:', '"AWS":["arn:aws:iam:::user/guest","arn:'),
+      });
+      assert.match((await printed(() => bucket.read(outputs))).join(), /changed in the store/);
       await bucket.update(outputs, program(driver, inputs));
       assert.equal(await anonymous(), 403);
       assert.equal((await s3Client(carol).headObject(object)).ContentLength, 4);

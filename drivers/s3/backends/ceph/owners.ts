@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { S3Client } from "@aws-sdk/client-s3";
 import { quote } from "../../../common/text";
 import type { BucketOwners, BucketStore } from "../../core/backend";
@@ -30,11 +31,15 @@ export class CephOwners implements BucketOwners {
 
   /** The bucket's policy as a setting. It neither shows nor removes the driver's statement. */
   readonly policy: Accessor<string> = {
-    read: async ({ s3, Bucket }) => withStatement(await getPolicy(s3, Bucket), undefined),
+    read: async ({ s3, Bucket }) => {
+      const policy = await getPolicy(s3, Bucket);
+      const marked = statementsIn(policy).filter(hasOwnId);
+      // A statement that only has the driver's ID must stay visible as drift.
+      const isOwn = marked.length > 0 && isDeepStrictEqual(marked, [await this.#currentStatement(Bucket)]);
+      return isOwn ? withStatement(policy, undefined) : policy;
+    },
     write: async ({ s3, Bucket }, { policy }) => {
-      const user = await this.#linkedUser(Bucket);
-      const statement = user === undefined ? undefined : await this.#statement(user, Bucket);
-      await putPolicy(s3, Bucket, withStatement(policy, statement));
+      await putPolicy(s3, Bucket, withStatement(policy, await this.#currentStatement(Bucket)));
     },
   };
 
@@ -82,11 +87,12 @@ export class CephOwners implements BucketOwners {
     await this.api.call("PUT", "bucket", { bucket: (await this.api.bucketPrefix()) + name, uid });
   }
 
-  /** The recorded `bucketOwner`, while the bucket is linked to it. */
-  async #linkedUser(bucket: string): Promise<string | undefined> {
+  /** The statement for the recorded `bucketOwner`, while the bucket is linked to that user. */
+  async #currentStatement(bucket: string): Promise<object | undefined> {
     const { owner, tags } = await this.api.bucket(bucket);
     const user = userIn(tags);
-    return user !== undefined && owner === (await this.api.userPrefix()) + user ? user : undefined;
+    const isLinked = user !== undefined && owner === (await this.api.userPrefix()) + user;
+    return isLinked ? this.#statement(user, bucket) : undefined;
   }
 
   async #statement(user: string, bucket: string): Promise<object> {
@@ -112,9 +118,17 @@ async function setStatement(s3: S3Client, bucket: string, statement: object | un
 /** Replaces or removes the driver's statement. An empty text is no policy. */
 function withStatement(policy: string, statement: object | undefined): string {
   const document = jsonObject(policy) ?? { Version: "2012-10-17" };
-  const given: unknown[] = [member(document, "Statement") ?? []].flat();
-  const others = given.filter((one) => member(one, "Sid") !== SID);
+  const given = statementsIn(policy);
+  const others = given.filter((one) => !hasOwnId(one));
   if (statement === undefined && others.length === given.length) return policy;
   const Statement = statement === undefined ? others : [...others, statement];
   return Statement.length === 0 ? "" : JSON.stringify({ ...document, Statement });
+}
+
+function statementsIn(policy: string): unknown[] {
+  return [member(jsonObject(policy), "Statement") ?? []].flat();
+}
+
+function hasOwnId(statement: unknown): boolean {
+  return member(statement, "Sid") === SID;
 }
