@@ -1,11 +1,30 @@
+import { runtime } from "@pulumi/pulumi";
 import { Struct, type JavaScriptValue } from "google-protobuf/google/protobuf/struct_pb";
 import { isRecord } from "../util/values";
+import { isComponentToken } from "./schema-types";
+import { parseUrn } from "./urn";
 
 /** Resource properties as the engine sends them, with secret wrappers. */
 export type Properties = Record<string, unknown>;
 
 export function fromStruct(struct: Struct | undefined): Properties {
-  return struct?.toJavaScript() ?? {};
+  return withoutResources(struct?.toJavaScript() ?? {});
+}
+
+/**
+ * Replaces a component of this package with its URN, and another resource with its id if it has one. The engine would
+ * send the id of a component too, because YAML registers components like custom resources. That id is always unknown.
+ */
+function withoutResources(properties: Properties): Properties {
+  const convert = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(convert);
+    if (!isRecord(value)) return value;
+    if (value[runtime.specialSigKey] !== runtime.specialResourceSig) return withoutResources(value);
+    const { urn, id } = value;
+    if (id === undefined || isComponentToken(parseUrn(String(urn)).type)) return urn;
+    return id === "" ? runtime.unknownValue : id;
+  };
+  return Object.fromEntries(Object.entries(properties).map(([key, value]) => [key, convert(value)]));
 }
 
 /** Omits `undefined` properties, which a Struct cannot represent. */

@@ -35,11 +35,15 @@ export function inputsOfResource(type: string): ObjectType {
   return { properties: resolveAll(found.inputProperties), required: found.requiredInputs };
 }
 
+export function isComponentToken(token: string): boolean {
+  return resources[token]?.isComponent === true;
+}
+
 /** Looks up a component by its type token. */
 export function componentOfToken(token: string): DescribedResource {
   const found = resources[token];
   if (found?.isComponent === true) return found;
-  const known = Object.keys(resources).filter((one) => resources[one]?.isComponent);
+  const known = Object.keys(resources).filter(isComponentToken);
   throw new CosiError(
     "InvalidArgument",
     `Unknown component type ${JSON.stringify(token)}. Use one of ${known.join(", ")}.`,

@@ -96,16 +96,20 @@ export function providerService(
   const noOpReplacements = new NoOpReplacements(ctx);
   ctx.log.redirect(log.show);
   return {
-    // The engine sends output values only to `construct`, and a resource as its id or URN.
+    // The engine sends output values only to `construct`.
     handshake: unary((request: messages.ProviderHandshakeRequest) => {
       connectEngine(request.getEngineAddress());
-      return new messages.ProviderHandshakeResponse().setAcceptSecrets(true).setAcceptOutputs(true);
+      return new messages.ProviderHandshakeResponse()
+        .setAcceptSecrets(true)
+        .setAcceptResources(true)
+        .setAcceptOutputs(true);
     }),
     configure: unary(async () => {
       // `check` and `construct` report a failure.
       await forwarded.attract().catch(() => undefined);
       return new messages.ConfigureResponse()
         .setAcceptsecrets(true)
+        .setAcceptresources(true)
         .setAcceptoutputs(true)
         .setSupportspreview(true);
     }),

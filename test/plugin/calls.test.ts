@@ -72,16 +72,16 @@ describe("the plugin's provider protocol", function () {
     return plugin.make(readers, { bucket: outputs["reference"], ...inputs });
   };
 
-  it("advertises support for secrets, previews and output values, but not resource references", async () => {
+  it("advertises support for secrets, previews, output values and resource references", async () => {
     const hands = await plugin.handshake(engine);
     assert.deepEqual(
       [hands.getAcceptSecrets(), hands.getAcceptResources(), hands.getAcceptOutputs()],
-      [true, false, true],
+      [true, true, true],
     );
     const configured = await plugin.configure();
     assert.deepEqual(
       [configured.getAcceptsecrets(), configured.getSupportspreview(), configured.getAcceptresources()],
-      [true, true, false],
+      [true, true, true],
     );
   });
 
