@@ -131,7 +131,9 @@ export class Stack {
   /** The steps of a preview, without unchanged resources. */
   async plannedSteps(variables?: Readonly<Record<string, string>>): Promise<PreviewStep[]> {
     const text = await this.succeed(["preview", "--json"], variables);
-    const { steps } = JSON.parse(text.slice(text.indexOf("{"))) as { steps: PreviewStep[] };
+    const { steps } = JSON.parse(text.slice(text.indexOf("{"), text.lastIndexOf("\n}") + 2)) as {
+      steps: PreviewStep[];
+    };
     return steps.filter(({ op }) => op !== "same");
   }
 
