@@ -9,6 +9,8 @@ export interface BenchArguments {
   /** File for the raw measurements. */
   readonly results: string;
   readonly profile: boolean;
+  /** Measures only the comparison of YAML with TypeScript. */
+  readonly yaml: boolean;
 }
 
 export const usage = `usage: npm run bench -- [options]
@@ -16,6 +18,7 @@ export const usage = `usage: npm run bench -- [options]
   --large N        buckets in the memory measurement (default: 1000)
   --repeats R      runs per figure; the table has the medians (default: 1)
   --results FILE   file for the raw measurements (default: .setup/bench.json)
+  --yaml           compare only YAML with TypeScript
   --profile        profile one up of N AppBuckets by process and package instead`;
 
 /** @throws Error for an unknown option or an invalid value. */
@@ -27,6 +30,7 @@ export function benchArguments(args: readonly string[]): BenchArguments {
       large: { type: "string", default: "1000" },
       repeats: { type: "string", default: "1" },
       results: { type: "string", default: ".setup/bench.json" },
+      yaml: { type: "boolean", default: false },
       profile: { type: "boolean", default: false },
     },
   });

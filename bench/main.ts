@@ -1,4 +1,4 @@
-/** Compares AppBuckets with claims and with Pulumi's own cost. docs/performance.md describes the method. */
+/** Compares AppBuckets with claims, with Pulumi's own cost and with YAML. docs/performance.md describes the method. */
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
@@ -11,9 +11,9 @@ import type { Parts } from "./measure/step";
 import { ApiReader } from "./parts/api-reader";
 import { DriverProcess } from "./parts/driver-process";
 import { profileOf } from "./profile/profile";
-import { tableOf } from "./report/table";
+import { tableOf, yamlTableOf } from "./report/table";
 
-async function main({ n, large, repeats, results, profile }: BenchArguments): Promise<void> {
+async function main({ n, large, repeats, results, profile, yaml }: BenchArguments): Promise<void> {
   if (profile) {
     console.log(`\n${await withServers((parts) => profileOf(parts, n))}`);
     return;
@@ -24,7 +24,9 @@ async function main({ n, large, repeats, results, profile }: BenchArguments): Pr
     ["plain", n],
     ["checkpoints", n],
     ["large", large],
+    ["yaml", n],
   ] as const) {
+    if (yaml && scenario !== "yaml") continue;
     for (let run = 0; run < repeats; run++) {
       console.log(`${size} buckets, ${scenario}`);
       samples.push(...(await withServers((parts) => measureScenario(parts, scenario, size))));
@@ -33,7 +35,8 @@ async function main({ n, large, repeats, results, profile }: BenchArguments): Pr
   }
   const machine = `${os.availableParallelism()} cores (${os.cpus()[0]?.model ?? os.arch()})`;
   const runs = repeats === 1 ? "Single runs" : `Medians of ${repeats} runs`;
-  console.log(`Raw measurements: ${results}\n\n${tableOf(samples)}\n`);
+  const tables = [...(yaml ? [] : [tableOf(samples)]), yamlTableOf(samples)];
+  console.log(`Raw measurements: ${results}\n\n${tables.join("\n\n")}\n`);
   console.log(`${runs} on ${machine}, with Node.js ${process.versions.node} and Pulumi SDK ${sdkVersion}.`);
 }
 

@@ -33,7 +33,7 @@ const ticksPerSecond = 100;
 const marks: readonly (readonly [Role, RegExp])[] = [
   ["provider host", /cmd\/dynamic-provider|pulumi-resource-pulumi-nodejs/],
   ["kubernetes plugin", /pulumi-resource-kubernetes/],
-  ["language host", /pulumi-language-nodejs/],
+  ["language host", /pulumi-language-/],
   ["program", /@pulumi\/pulumi\/cmd\/run/],
   ["cli", /\/pulumi(\s|$)/],
 ];

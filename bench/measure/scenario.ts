@@ -1,9 +1,11 @@
 import { programNames, type ProgramName } from "../programs";
-import { createStack, withoutCheckpoints } from "./stack";
+import { createStack, createYamlStack, withoutCheckpoints } from "./stack";
 import { runStep, type Command, type Parts, type Step } from "./step";
 
+type Program = ProgramName | "yaml";
+
 interface Scenario {
-  readonly programs: readonly ProgramName[];
+  readonly programs: readonly Program[];
   readonly commands: readonly Command[];
   readonly variables: Readonly<Record<string, string>>;
 }
@@ -13,6 +15,7 @@ export const scenarios = {
   // A preview writes no checkpoints.
   checkpoints: { programs: programNames, commands: ["up"], variables: {} },
   large: { programs: ["app-buckets", "floor"], commands: ["up"], variables: withoutCheckpoints },
+  yaml: { programs: ["app-buckets", "yaml"], commands: ["up", "preview"], variables: withoutCheckpoints },
 } as const satisfies Record<string, Scenario>;
 
 export type ScenarioName = keyof typeof scenarios;
@@ -20,7 +23,7 @@ export type ScenarioName = keyof typeof scenarios;
 /** One command of one program. */
 export interface Sample extends Step {
   readonly scenario: ScenarioName;
-  readonly program: ProgramName;
+  readonly program: Program;
   readonly command: Command;
   readonly n: number;
 }
@@ -30,7 +33,7 @@ export async function measureScenario(parts: Parts, scenario: ScenarioName, n: n
   const { programs, commands, variables } = scenarios[scenario];
   const samples: Sample[] = [];
   for (const program of programs) {
-    const stack = await createStack(program, parts);
+    const stack = await (program === "yaml" ? createYamlStack(n, parts) : createStack(program, parts));
     try {
       for (const command of commands) {
         const step = await runStep(stack, parts, command, { ...variables, BENCH_SIZE: String(n) });

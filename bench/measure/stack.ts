@@ -1,8 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import ts from "typescript";
+import { languageVariables } from "../../test/support/languages/project";
 import { Stack } from "../../tools/local/stack";
 import { sourceOf, type ProgramName } from "../programs";
+import { yamlProgram } from "../programs/yaml";
 import type { Parts } from "./step";
 
 /** The file backend writes the state once, at the end. */
@@ -11,6 +13,18 @@ export const withoutCheckpoints = { PULUMI_SKIP_CHECKPOINTS: "true" };
 /** Creates a stack that uses the benchmark's cluster and driver. */
 export function createStack(name: ProgramName, { kubeconfig, driver }: Parts): Promise<Stack> {
   return precompiledStack(sourceOf(name), { KUBECONFIG: kubeconfig, COSI_ENDPOINT: driver.endpoint });
+}
+
+/** Creates a stack of `n` AppBuckets in YAML that uses the benchmark's cluster and driver. */
+export async function createYamlStack(n: number, { kubeconfig, driver }: Parts): Promise<Stack> {
+  const variables = {
+    ...(await languageVariables("yaml")),
+    KUBECONFIG: kubeconfig,
+    COSI_ENDPOINT: driver.endpoint,
+  };
+  const stack = await Stack.create({ source: "" }, variables);
+  fs.writeFileSync(path.join(stack.folder, "Pulumi.yaml"), yamlProgram(n));
+  return stack;
 }
 
 /** The language host that the toolchain builds from source ignores `runtime.options` and always sets this variable. */

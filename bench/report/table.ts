@@ -57,7 +57,6 @@ function rowOf(figure: Figure, samples: readonly Sample[]): string | undefined {
   const [apps, claims] = medians;
   if (apps === undefined) return undefined;
   const ratio = claims === undefined ? undefined : claims / apps;
-  const verdict = (target: string, isMet: boolean) => `${target}: ${isMet ? "met" : "**missed**"}`;
   const cells = [
     group[0]?.n,
     title,
@@ -67,4 +66,33 @@ function rowOf(figure: Figure, samples: readonly Sample[]): string | undefined {
       (most === undefined ? "" : verdict(`≤ ${most}`, apps <= most)),
   ];
   return `| ${cells.map((cell) => cell ?? "–").join(" | ")} |`;
+}
+
+/** Target: YAML takes at most this many times as long as TypeScript. */
+const mostYamlRatio = 1.3;
+
+/** A Markdown table that compares the AppBuckets in YAML with those in TypeScript. */
+export function yamlTableOf(samples: readonly Sample[]): string {
+  const titles = [
+    ["up", "`up`, seconds"],
+    ["preview", "Unchanged preview, seconds"],
+  ] as const;
+  const rows = titles.map(([command, title]) => {
+    const group = samples.filter((sample) => sample.scenario === "yaml" && sample.command === command);
+    const secondsOf = (name: Sample["program"]) =>
+      median(group.filter(({ program }) => program === name).map(seconds));
+    const [typescript, yaml] = [secondsOf("app-buckets"), secondsOf("yaml")];
+    const ratio = yaml / typescript;
+    const target = verdict(`≤ ${mostYamlRatio}`, ratio <= mostYamlRatio);
+    return `| ${[group[0]?.n, title, typescript.toFixed(1), yaml.toFixed(1), ratio.toFixed(2), target].join(" | ")} |`;
+  });
+  return [
+    "| AppBuckets | Figure | TypeScript | YAML | YAML ÷ TypeScript | Target |",
+    "|--:|---|--:|--:|--:|---|",
+    ...rows,
+  ].join("\n");
+}
+
+function verdict(target: string, isMet: boolean): string {
+  return `${target}: ${isMet ? "met" : "**missed**"}`;
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Sample } from "../../bench/measure/scenario";
 import { median } from "../../bench/report/median";
-import { tableOf } from "../../bench/report/table";
+import { tableOf, yamlTableOf } from "../../bench/report/table";
 
 /** An `up` of ten buckets whose program uses ten MB for each second. */
 function sample(scenario: Sample["scenario"], program: Sample["program"], wallSeconds: number): Sample {
@@ -54,6 +54,25 @@ describe("the benchmark table", () => {
       rows.filter((row) => row.includes("per bucket")).map((row) => row.split(" | ")[2]),
       ["4.0", "3.0"],
     );
+  });
+});
+
+describe("the table of YAML", () => {
+  it("has the ratio to the TypeScript program of the same scenario, and a verdict", () => {
+    const ups = [
+      sample("yaml", "app-buckets", 10),
+      sample("yaml", "yaml", 12),
+      sample("plain", "app-buckets", 1),
+    ];
+    const previews = [sample("yaml", "app-buckets", 10), sample("yaml", "yaml", 14)];
+    const table = yamlTableOf([
+      ...ups,
+      ...previews.map((each) => ({ ...each, command: "preview" as const })),
+    ]);
+    assert.deepEqual(table.split("\n").slice(2), [
+      "| 10 | `up`, seconds | 10.0 | 12.0 | 1.20 | ≤ 1.3: met |",
+      "| 10 | Unchanged preview, seconds | 10.0 | 14.0 | 1.40 | ≤ 1.3: **missed** |",
+    ]);
   });
 });
 
