@@ -62,7 +62,7 @@ export function checkServiceAccount(
   if (isRotated) failures.add("rotation", "does not apply to a ServiceAccount, which has no key. Remove it.");
   const unsupported =
     isRecord(driver.s3) && (driver.s3.oidc ?? null) === null
-      ? "Access for a ServiceAccount requires s3.oidc on the Driver, and SeaweedFS, MinIO or Amazon S3."
+      ? "Access for a ServiceAccount requires s3.oidc on the Driver, and SeaweedFS, MinIO, Ceph 20 or Amazon S3."
       : recordedUnsupported(ctx, driver, ["roles"]);
   if (unsupported !== undefined) failures.add("", unsupported, "UnsupportedFeature");
 }

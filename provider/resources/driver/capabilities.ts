@@ -139,7 +139,7 @@ function describeUnsupported(
       ? " To publish the bucket, use website instead of publicRead."
       : "";
   const roles = missing.includes("roles")
-    ? " Access for a ServiceAccount requires cosi-driver-s3 with an OIDC issuer, and SeaweedFS 4.53, MinIO or Amazon S3."
+    ? " Access for a ServiceAccount requires cosi-driver-s3 with an OIDC issuer, and SeaweedFS 4.53, MinIO, Ceph 20 or Amazon S3."
     : "";
   return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}${roles}`;
 }

@@ -111,7 +111,7 @@ export interface S3StoreArgs {
   caFile?: pulumi.Input<string>;
   /**
    * The cluster's issuer of ServiceAccount tokens, and the audience of the tokens that Pods present. It enables access
-   * without keys on SeaweedFS, MinIO and Amazon S3 (untested). Register both at the store first.
+   * without keys on SeaweedFS, MinIO, Ceph 20 and Amazon S3 (untested). Register both at the store first.
    *
    * @default none
    */

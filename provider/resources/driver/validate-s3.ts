@@ -107,8 +107,8 @@ function validateCombination(failures: CheckFailures, s3: S3Settings): void {
     need("region", "for Amazon S3; for another store, set s3.endpoint");
   }
 
-  if (isGarage || s3.backend === "ceph" || s3.backend === "s3")
-    reject(["oidc"], "applies only to SeaweedFS, MinIO and Amazon S3");
+  if (isGarage || s3.backend === "s3")
+    reject(["oidc"], "applies only to SeaweedFS, MinIO, Ceph and Amazon S3");
 
   const sources = ["accessKeyId", "adminToken", "credentialsFromEnv", "profile"] as const;
   const chosen = sources.filter(isSet);

@@ -1,16 +1,19 @@
 import type { Backend, Limits } from "../../core/backend";
 import { type AdminApi, member } from "../admin-api";
 import type { BackendContext } from "../context";
+import { IamRoles } from "../iam/roles";
 import { userIntents } from "../user-intents";
 import { CephApi } from "./api";
 import { CephBuckets } from "./buckets";
 import { cephEncryption, encryptionProblem } from "./encryption";
 import { cephListing } from "./listing";
 import { CephOwners } from "./owners";
+import { cephRoles } from "./roles";
 import { CephUsers } from "./users";
 
 /** Ceph RGW, through its Admin Ops API and user policies. */
-export function cephBackend({ driver, store }: BackendContext, admin: AdminApi): Backend {
+export function cephBackend(context: BackendContext, admin: AdminApi): Backend {
+  const { driver, store } = context;
   const api = new CephApi(admin, store);
   const buckets = new CephBuckets(store, api);
   const users = new CephUsers(api, store);
@@ -19,7 +22,8 @@ export function cephBackend({ driver, store }: BackendContext, admin: AdminApi):
     buckets,
     intents: userIntents(users, driver),
     users,
-    listing: cephListing(api),
+    roles: new IamRoles(context, cephRoles(store)),
+    listing: cephListing(api, context),
     owners,
     accessors: { policy: owners.policy, encryption: cephEncryption(api) },
     unsupported: {

@@ -1,9 +1,11 @@
 import type { ListedEntry, Listing } from "../../core/listing";
 import { list, member, stringMember } from "../admin-api";
+import type { BackendContext } from "../context";
+import { listRoles } from "../iam/listing";
 import type { CephApi } from "./api";
 
 /** Uses the admin API, because ListBuckets omits the buckets of other users. */
-export function cephListing(api: CephApi): Listing {
+export function cephListing(api: CephApi, { store, config }: BackendContext): Listing {
   return {
     async *buckets() {
       yield { entries: entriesOf(await api.call("GET", "bucket"), await api.bucketPrefix()) };
@@ -14,6 +16,7 @@ export function cephListing(api: CephApi): Listing {
         yield { entries: entriesOf(member(page, "keys"), await api.userPrefix()) };
         marker = member(page, "truncated") === true ? stringMember(page, "marker") : undefined;
       }
+      yield* listRoles(store.iam, config.oidc !== undefined);
     },
   };
 }

@@ -4,6 +4,7 @@ import type { BackendContext } from "../context";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
 import { iamListing } from "./listing";
+import { managedPolicies } from "./managed-policies";
 import { IamOwners } from "./owners";
 import { COARSE_LIMITS } from "./policy";
 import { BucketQuotas } from "./quota";
@@ -11,7 +12,8 @@ import { IamRoles } from "./roles";
 import { IamUsers } from "./users";
 
 /** AWS, SeaweedFS and other stores that manage users through the IAM API. */
-export function iamBackend({ driver, config, store, lock, recent }: BackendContext): Backend {
+export function iamBackend(context: BackendContext): Backend {
+  const { driver, config, store, lock, recent } = context;
   const users = new IamUsers(store, config, recent);
   const quotas = new BucketQuotas(store.s3);
   const isAmazon = config.s3Endpoint === undefined || isAtAmazon(config.s3Endpoint);
@@ -19,7 +21,7 @@ export function iamBackend({ driver, config, store, lock, recent }: BackendConte
     buckets: new TaggedBuckets(store, recent),
     intents: userIntents(users, driver),
     users,
-    roles: new IamRoles(store, config, recent),
+    roles: new IamRoles(context, managedPolicies(context)),
     listing: iamListing(store, config.oidc !== undefined),
     owners: new IamOwners(users, lock, policyPartition(config)),
     unsupported: {

@@ -19,7 +19,8 @@ export function iamListing({ s3, iam }: Store, grantsRoles: boolean): Listing {
   };
 }
 
-async function* listRoles(iam: IAMClient, grantsRoles: boolean): AsyncIterable<ListedPage> {
+/** Lists the roles that the driver has named. */
+export async function* listRoles(iam: IAMClient, grantsRoles: boolean): AsyncIterable<ListedPage> {
   try {
     for await (const { Roles = [] } of paginateListRoles({ client: iam, pageSize: 1000 }, {})) {
       const entries = Roles.flatMap(({ RoleName: name = "", Description = "" }) =>

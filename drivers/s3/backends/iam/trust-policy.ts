@@ -10,7 +10,7 @@ import type { Trust } from "../../core/trust";
  * The trust policy of a role. SeaweedFS accepts the form of AWS, but then rejects every token. It cannot compare the
  * audience of a Kubernetes token, which is a list, so it accepts every client ID of the provider.
  *
- * @param providerArn - only for AWS.
+ * @param providerArn - for AWS and Ceph.
  */
 export function trustPolicy({ issuer, audience, subject }: Trust, providerArn?: string): string {
   const provider = providerName(issuer);
