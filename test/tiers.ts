@@ -56,7 +56,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration/objectbucket", "adopted-program import-claims"),
     ...within(
       "integration/stores",
-      "access bench conformance inventory narrow-keys plain-program pulumi settings-program",
+      "access bench conformance inventory narrow-keys plain-program pulumi roles settings-program",
     ),
     "integration/stores/changing-stores",
     ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),

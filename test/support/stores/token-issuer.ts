@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
@@ -8,7 +9,7 @@ import { S3 } from "@aws-sdk/client-s3";
 import { startLocalControlPlane, type LocalControlPlane } from "../../../tools/local/control-plane";
 import { startLocalStore, type StoreName } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
-import { iamClient } from "../../../tools/local/stores/clients";
+import { adminClient, iamClient } from "../../../tools/local/stores/clients";
 
 export const audience = "cosi-sts";
 
@@ -22,7 +23,7 @@ export class TokenIssuer {
   static async start(controllerManager = false): Promise<TokenIssuer> {
     const issuer = new TokenIssuer(await startLocalControlPlane({ controllerManager, localIssuer: true }));
     const apiGroup = "rbac.authorization.k8s.io";
-    await issuer.#post(`/apis/${apiGroup}/v1/clusterrolebindings`, {
+    await issuer.send("POST", `/apis/${apiGroup}/v1/clusterrolebindings`, {
       metadata: { name: "issuer-discovery" },
       roleRef: { apiGroup, kind: "ClusterRole", name: "system:service-account-issuer-discovery" },
       subjects: [{ apiGroup, kind: "Group", name: "system:unauthenticated" }],
@@ -39,6 +40,8 @@ export class TokenIssuer {
     const configUrl = `${this.url}/.well-known/openid-configuration`;
     const store = await startLocalStore(name, undefined, undefined, {
       SSL_CERT_FILE: this.plane.caFile,
+      CURL_CA_BUNDLE: this.plane.caFile,
+      CEPH_ARGS: `--rgw_s3_auth_use_sts=true --rgw_sts_key=${randomBytes(8).toString("hex")}`,
       MINIO_IDENTITY_OPENID_CONFIG_URL: configUrl,
       MINIO_IDENTITY_OPENID_CLIENT_ID: audience,
       MINIO_IDENTITY_OPENID_ROLE_POLICY: "pods-1,pods-2",
@@ -46,8 +49,16 @@ export class TokenIssuer {
       MINIO_IDENTITY_OPENID_CLIENT_ID_NEXT: nextAudience,
       MINIO_IDENTITY_OPENID_ROLE_POLICY_NEXT: "next-pods",
     });
-    if (name === "seaweedfs")
-      await iamClient(store).createOpenIDConnectProvider({ Url: this.url, ClientIDList: [audience] });
+    if (store.backend === "minio") return store;
+    if (store.backend === "ceph") {
+      const caps = { caps: "", uid: "admin", "user-caps": "roles=*;oidc-provider=*" };
+      await adminClient(store, "ceph")("PUT", "user", caps);
+    }
+    // Ceph requires a thumbprint, but compares it only with keys that come with a certificate.
+    const provider = { Url: this.url, ClientIDList: [audience], ThumbprintList: ["0".repeat(40)] };
+    await iamClient(store).createOpenIDConnectProvider(
+      store.backend === "ceph" ? provider : { ...provider, ThumbprintList: [] },
+    );
     return store;
   }
 
@@ -55,19 +66,22 @@ export class TokenIssuer {
   async token(serviceAccount: string, forAudience = audience): Promise<string> {
     const [namespace = "", name = ""] = serviceAccount.split("/");
     const accounts = `/api/v1/namespaces/${namespace}/serviceaccounts`;
-    await this.#post("/api/v1/namespaces", { metadata: { name: namespace } });
-    await this.#post(accounts, { metadata: { name } });
-    const reply = await this.#post(`${accounts}/${name}/token`, { spec: { audiences: [forAudience] } });
+    await this.send("POST", "/api/v1/namespaces", { metadata: { name: namespace } });
+    await this.send("POST", accounts, { metadata: { name } });
+    const reply = await this.send("POST", `${accounts}/${name}/token`, {
+      spec: { audiences: [forAudience] },
+    });
     return (reply as { status: { token: string } }).status.token;
   }
 
-  async #post(path: string, body: object): Promise<unknown> {
+  /** Sends a request as the administrator. An object that already exists is no error. */
+  async send(method: string, path: string, body?: object): Promise<unknown> {
     const headers = { authorization: `Bearer ${this.plane.token ?? ""}`, "content-type": "application/json" };
-    const options = { method: "POST", ca: readFileSync(this.plane.caFile), headers, agent: false };
+    const options = { method, ca: readFileSync(this.plane.caFile), headers, agent: false };
     const sent = request(this.url + path, options).end(JSON.stringify(body));
     const [response] = (await once(sent, "response")) as [IncomingMessage];
     const reply = await json(response);
-    assert.ok([201, 409].includes(response.statusCode ?? 0), JSON.stringify(reply));
+    assert.ok([200, 201, 409].includes(response.statusCode ?? 0), JSON.stringify(reply));
     return reply;
   }
 }
