@@ -437,7 +437,11 @@ forEachContract("BucketAccess", (contract) => {
           expiry: null,
           extra: { extra: "kept" },
         });
-        assert.deepEqual(full.outputs["granted"], { protocol: "S3", secrets: keys });
+        assert.deepEqual(full.outputs["granted"], {
+          protocol: "S3",
+          secrets: keys,
+          extra: { extra: "kept" },
+        });
         const bucketInfo = { protocol: "S3", region: "eu-info", signatureVersion: "S3V4" };
         const ofBucket = await access.create(inputs({ defaultEndpoint: "https://s3", bucketInfo }));
         assert.equal(ofBucket.outputs["region"], "eu-info");
