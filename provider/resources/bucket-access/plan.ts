@@ -128,7 +128,7 @@ export function check(
   });
   checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
   checkEnforcedRights(ctx, failures, inputs);
-  checkSecretOptions(failures, inputs);
+  checkSecretOptions(failures, olds, inputs);
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
   recordRevokePolicy(ctx, olds, inputs);
   const { driver, authenticationType } = inputs;
@@ -162,11 +162,18 @@ export function check(
   return failures.result(withSecretParameters(kept));
 }
 
-function checkSecretOptions(failures: CheckFailures, inputs: AccessInputs): void {
+function checkSecretOptions(
+  failures: CheckFailures,
+  olds: Partial<AccessInputs>,
+  inputs: AccessInputs,
+): void {
   const options = select(inputs, secretOptionNames);
   if (containsUnknown(options)) return;
+  const expected = expectedCredentials(inputs);
+  // Stored layouts were rendered, so the driver returns S3's key names for this protocol.
+  const isProven = olds.protocol === inputs.protocol && sameValue(olds.secretLayouts, inputs.secretLayouts);
   try {
-    validateSecretOptions(options, [], false, expectedCredentials(inputs));
+    validateSecretOptions(options, [], false, isProven ? { ...expected, protocols: undefined } : expected);
   } catch (error) {
     if (!(error instanceof LayoutError)) throw error;
     failures.add("", error.detail, error.errorCode);

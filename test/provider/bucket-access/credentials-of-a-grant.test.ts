@@ -111,6 +111,14 @@ describe("the credentials of a grant", () => {
     assertCode(await failuresOf({ ...bundled, ...role, secretLayouts }), "InvalidSecretContent", "no key");
   });
 
+  it("keep a layout that already works with another protocol", async () => {
+    const layout = { protocol: "GCS", secretLayouts: ["rclone"] };
+    const { inputs: olds } = await access.check({}, inputs(layout));
+    assert.deepEqual((await access.check(olds, inputs(layout))).failures, []);
+    const changed = await access.check(olds, inputs({ ...layout, protocol: "Azure" }));
+    assertCode(changed.failures.join(), "InvalidSecretContent", /"rclone".* Azure/);
+  });
+
   it("stay as an earlier release stored them, also after a refresh", async () => {
     grants({ s3: s3Secrets() });
     const { outputs } = await access.create(inputs());
