@@ -219,7 +219,12 @@ describe("the s3 backend, on a fake store", () => {
       failure: { at: -1, answer: OUTAGE, takesEffect: false },
     }));
     const withTags = { tags: "kept", createsTwice: false, deletesObjects: false } as const;
-    await fc.assert(property, { seed: 42, numRuns: 30, unbiased: true, examples: [[withTags, undisturbed]] });
+    await fc.assert(property, {
+      seed: 42,
+      numRuns: 30,
+      plugins: [fc.unbiased()],
+      examples: [[withTags, undisturbed]],
+    });
     assert.deepEqual([...succeeded].sort(), ["create", "delete", "delete objects", "expire"]);
   });
 

@@ -214,7 +214,7 @@ for (const model of models) {
           );
           const warnings = diagnostics(up).match(/^ *(warning|error): .*$/gm) ?? [];
           assert.deepEqual(
-            warnings.map((text) => /Policy is "Delete"/.test(text)),
+            warnings.map((text) => text.includes('Policy is "Delete"')),
             isNew && model.warnsOfDelete ? [true] : [],
           );
 
