@@ -1,0 +1,3 @@
+import { describeExample } from "../../support/languages/example-suite";
+
+describeExample("yaml");
