@@ -13,9 +13,10 @@ import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource, requireRevoked } from "../../run/deletion";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode } from "../../util/errors";
-import { describeResource } from "../../util/type-token";
+import { describeResource, isAppAccessUrn, isAppBucketUrn } from "../../util/type-token";
 import { withBucketMirror } from "../bucket-mirror";
 import type { Secrets } from "../bucket/calls";
+import { appBucketAdvice } from "../bucket/target";
 import { requireCapabilities } from "../driver/capabilities";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { accessLifecycle, modelNamed } from "../model-registry";
@@ -306,7 +307,7 @@ function describeStaticId(object: string, { bucket }: AccessObjects): string {
 
 function callTarget(
   ctx: RunContext,
-  { name, driver, bucketId, bucketName, objects }: CheckedInputs,
+  { name, driver, bucketId, bucketName, objects, parent }: CheckedInputs,
 ): CallTarget {
   const access =
     objects === undefined
@@ -318,6 +319,7 @@ function callTarget(
   return {
     bucket: bucketId,
     subject: `access ${name}${access} to ${object} ${bucketName}${origin}`,
+    ...(isAppBucketUrn(parent) || isAppAccessUrn(parent) ? { advice: appBucketAdvice } : {}),
     ...(objects === undefined ? {} : { advice: modelNamed(objects.model).advice }),
     driverName: driverNameOf(ctx, driver),
   };

@@ -6,7 +6,7 @@ import type { CheckedInputs } from "./state";
 import type { RunContext } from "../../run/context";
 import { isAppBucketUrn } from "../../util/type-token";
 
-const appBucketAdvice: InputAdvice = {
+export const appBucketAdvice: InputAdvice = {
   policyInput: "deletionPolicy",
   existingId: "existingBucketId",
   nameTaken: "choose another bucketName, or adopt the bucket with existingBucketId instead",
