@@ -1,9 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import { secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
+import { classDigest } from "../../provider/resources/controller/class-digest";
 import { ControlledBucketAccess, ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import { NameGuard } from "../../provider/resources/kubernetes/name-guard";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
+import { select } from "../../provider/util/select";
 import {
   after,
   controlledInputs,
@@ -128,6 +130,11 @@ export function controlledAccess(
         serviceAccountName: args.serviceAccountName,
       },
       rotation,
+      declaredClass:
+        bucketAccessClass &&
+        pulumi.unsecret(
+          pulumi.output(select(bucketAccessClass, ["authenticationType", "parameters"])).apply(classDigest),
+        ),
       workloadSecretName,
     },
     controlledOptions(scope, NameGuard.__pulumiType, bucketAccessClass),

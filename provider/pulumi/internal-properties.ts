@@ -6,7 +6,10 @@ const internal: ReadonlySet<string> = new Set([
   "conflictingDeployment",
   "conflictingSidecar",
   "copied",
+  "declaredClass",
+  "editedClass",
   "finalizer",
+  "grantedClass",
   "isDefaultName",
   "kind",
   "kubernetes",
@@ -29,6 +32,7 @@ const internal: ReadonlySet<string> = new Set([
   "secretEndpoint",
   "secretParameters",
   "secretRegion",
+  "secretSettings",
   "told",
   "typedParameters",
   "warnings",
@@ -58,6 +62,7 @@ const companions: ReadonlyMap<string, string> = new Map([
   ["defaultRegion", "secretRegion"],
   ["deletionPolicy", "ownDeletionPolicy"],
   ["parameters", "secretParameters"],
+  ["settings", "secretSettings"],
 ]);
 
 /** Packs the remaining internal outputs. */

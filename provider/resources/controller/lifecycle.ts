@@ -21,6 +21,7 @@ import { CosiError } from "../../util/errors";
 import { split } from "../../util/select";
 import { canonical, secretOutput, digest } from "../../util/values";
 import { rotatedName } from "../bucket-access/rotation";
+import { grantedClassOf, withEditedClass } from "./class-drift";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
 import { requireSource, type ControlledKind, type Observation } from "./kind";
 import { Observer } from "./observe";
@@ -59,12 +60,17 @@ class Lifecycle {
     const generation = generations.get(accessKey(inputs))?.generation ?? 0;
     const desired = desiredObject(inputs, generation);
     const observer = await this.#observer({ ...inputs, objectName: desired.metadata.name });
-    const object =
-      (await this.#resumeOrAdopt(observer.client, inputs, desired)) ??
-      (await this.#createObject(observer, inputs, desired));
+    const existing = await this.#resumeOrAdopt(observer.client, inputs, desired);
+    const { object, source } =
+      existing === undefined
+        ? await this.#createObject(observer, inputs, desired)
+        : { object: existing, source: undefined };
     const id = object.metadata.uid ?? "";
     const state = { ...inputs, ...identity(object), schemaVersion: stateFormat, generation, ready: false };
-    return { id, outs: await this.#finish(observer, id, state, object) };
+    return {
+      id,
+      outs: await this.#finish(observer, id, { ...state, ...grantedClassOf(inputs, source) }, object),
+    };
   }
 
   async update(id: string, olds: ControlledOutputs, news: ControlledInputs): Promise<ControlledOutputs> {
@@ -129,7 +135,8 @@ class Lifecycle {
     for (const message of drift) this.#warn(state, `${message}.`);
     const { uid = id } = object.metadata;
     const observed = isReady ? this.#provisioned(observation) : state.ready && this.#policy(observation);
-    const outputs = { ...state, ...observed, uid, lost: false, drift };
+    const current = await withEditedClass(observer, this.model.source(object), state);
+    const outputs = { ...current, ...observed, uid, lost: false, drift };
     this.#warnOfLostRetain(state, outputs);
     return refreshed(uid, withSecrets(outputs), inputKeys);
   }
@@ -292,7 +299,7 @@ class Lifecycle {
     observer: Observer,
     inputs: ControlledInputs,
     desired: KubernetesObject,
-  ): Promise<KubernetesObject> {
+  ): Promise<{ object: KubernetesObject; source: KubernetesObject | undefined }> {
     const { model } = this;
     const { client, warnings } = observer;
     const name = describe(model.kind, desired.metadata);
@@ -315,7 +322,7 @@ class Lifecycle {
     await model.beforeCreate(observer, desired, source);
     await this.#requireFreeNames(client, desired);
     try {
-      return await client.create(model.kind, desired);
+      return { object: await client.create(model.kind, desired), source };
     } catch (error) {
       if (!(error instanceof KubernetesError)) throw error;
       if (error.notFound) {
@@ -328,7 +335,7 @@ class Lifecycle {
       const created =
         error.rejected && !error.conflict ? undefined : await this.#resumeOrAdopt(client, inputs, desired);
       if (created === undefined) throw error;
-      return created;
+      return { object: created, source };
     }
   }
 

@@ -20,6 +20,7 @@ import { CosiError, withCode } from "../../util/errors";
 import { isAppBucketUrn } from "../../util/type-token";
 import { canonical, containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
+import { warnOfEditedClass } from "./class-drift";
 import { bucketOf, requireSource, type ControlledKind } from "./kind";
 import { retainIncomplete } from "./object-bucket-conflicts";
 import { inputKeys, type ControlledInputs, type ControlledOutputs } from "./state";
@@ -128,6 +129,11 @@ export function diff(
       ctx.controllerObjects.inUse.add(olds.uid);
       if (olds.claimUid !== undefined) ctx.controllerObjects.current.set(accessKey(olds), olds);
       warnOfExpiry(ctx, olds);
+      warnOfEditedClass(
+        new Warnings(ctx.log, model.kind, olds),
+        olds,
+        news.declaredClass ?? olds.editedClass,
+      );
       if (olds.deletionPolicy === "Delete" && news.classPolicy === "Retain")
         ctx.log.warn(model.kind.kind, pathOf(olds), retainIncomplete(olds.objectBucketName ?? ""));
     }

@@ -30,6 +30,8 @@ export interface ControlledInputs {
   /** Accesses only. */
   claimUid?: string;
   rotation?: RotationSchedule;
+  /** The digest of an access's class, if the program declares the class. Used for warnings; a change is no update. */
+  declaredClass?: string;
 }
 
 export const inputKeys = [
@@ -85,5 +87,9 @@ export interface ControlledOutputs extends ControlledInputs, Provisioned {
   ready: boolean;
   /** The last refresh did not find the claim. */
   lost: boolean;
+  /** The digest of an access's class at the time of the grant, if the class was known. */
+  grantedClass?: string;
+  /** The digest that the last refresh found, if it differs. */
+  editedClass?: string;
   drift?: string[];
 }

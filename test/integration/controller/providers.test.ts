@@ -15,6 +15,7 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { createProvider as accessProvider } from "../../../provider/resources/controller/bucket-access";
 import { createProvider as claimProvider } from "../../../provider/resources/controller/bucket-claim";
+import { classDigest } from "../../../provider/resources/controller/class-digest";
 import { createProvider as obcProvider } from "../../../provider/resources/controller/object-bucket-claim";
 import { createProvider as lookupProvider } from "../../../provider/resources/kubernetes/lookup";
 import { isSecretOutput } from "../../../provider/util/values";
@@ -364,6 +365,35 @@ describe("controller mode with a stand-in controller", function () {
     await create(accesses, access());
     await assert.rejects(claims.delete(bucket), errorWith("ObjectConflict", "BucketAccess rw"));
     assert.equal((await liveClaim()).metadata.deletionTimestamp, undefined);
+  });
+
+  it("warns while an access differs from its edited class [DATA-014]", async () => {
+    const accessClass = async (parameters: object) => {
+      const terms = { authenticationType: "Key", parameters };
+      const metadata = { name: namespace };
+      await env.client.delete(bucketAccessClassKind, metadata);
+      await env.client.create(bucketAccessClassKind, { metadata, driverName, ...terms });
+      return classDigest(terms);
+    };
+    const driverName = stringAt(await env.client.get(bucketAccessClassKind, { name: "keys" }), "driverName");
+    const original = await accessClass({ accessMode: "rw" });
+    await create(claims, claim());
+    let state = await create(accesses, access({}, namespace));
+    const preview = async (more = {}) => {
+      lines = [];
+      nextRun();
+      const { inputs: news } = await accesses.check(state, access(more, namespace));
+      assert.equal((await accesses.diff(state, news)).changes, false);
+      return lines.join().includes(`differs from its class ${namespace}`);
+    };
+    assert.equal(await preview({ declaredClass: original }), false);
+    assert.equal(await preview({ declaredClass: await accessClass({ accessMode: "ro" }) }), true);
+    // A class that the program only names is compared by a refresh.
+    state = (await accesses.read(state)).outputs;
+    assert.equal(await preview(), true);
+    await accessClass({ accessMode: "rw" });
+    state = (await accesses.read(state)).outputs;
+    assert.equal(await preview(), false);
   });
 
   it("rejects a missing class, another driver's class, a foreign Secret and a bound Bucket before writing", async () => {
