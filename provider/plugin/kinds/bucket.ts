@@ -40,6 +40,7 @@ function storageKind(
     complete: (inputs) => ({
       ...inputs,
       nameIsSecret: holdsSecret([inputs["name"], inputs[existing]]) ? true : undefined,
+      secretSettings: holdsSecret(inputs["settings"]) ? true : undefined,
       secretParameters: holdsSecret(inputs["parameters"]) ? true : undefined,
     }),
     toProvider: (given) => {

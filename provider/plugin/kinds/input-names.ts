@@ -11,6 +11,7 @@ export const hiddenInputs = {
   __secretEndpoint: "secretEndpoint",
   __secretParameters: "secretParameters",
   __secretRegion: "secretRegion",
+  __secretSettings: "secretSettings",
 } as const satisfies Names;
 
 /** Maps stored input names to the provider's names. */

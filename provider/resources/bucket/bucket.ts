@@ -197,6 +197,7 @@ export class Bucket extends DynamicResource {
       ...inputs,
       driver: driver.reference(),
       secretParameters: isSecretInput(args.parameters),
+      secretSettings: isSecretInput(args.settings),
       nameIsSecret: isSecretInput([args.name, args.existingBucketId]),
       plainEndpoint: hasPlainEndpoint(driver.reference()),
       logicalName: name,

@@ -32,6 +32,7 @@ import {
   type BucketOutputs,
   type CheckedInputs,
 } from "./state";
+import { maskSettings, withoutSetting } from "./secret-settings";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
 
@@ -46,6 +47,7 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
     ...provider,
 
     async check(olds, news) {
+      maskSettings(ctx, news);
       const result = await provider.check(olds, news);
       const failures = [...(result.failures ?? []), ...checkSettings(ctx, olds, news)];
       return {
@@ -173,9 +175,9 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
   const client = extensionClient(connect(ctx, driver), targetOf(ctx, inputs, bucketId));
   const wanted = toWire(settings, bucketId);
   let overwritten: Overwritten = {};
-  const failed = (error: unknown) =>
+  const failed = (error: unknown, field?: SettingField) =>
     new FailedResourceError(
-      errorText(explain(outs, error)),
+      errorText(explain(outs, error, (reason) => (field ? withoutSetting(reason, inputs, field) : reason))),
       name,
       incomplete(withOverwritten(outs, olds, overwritten)),
       { cause: error },
@@ -220,7 +222,7 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
       managed.add(field);
     } catch (error) {
       if (outcomeIsUnknown(error)) managed.add(field);
-      throw failed(error);
+      throw failed(error, field);
     }
   }
   return { ...result, outs: withOverwritten(outs, olds, overwritten) };
@@ -369,11 +371,11 @@ function isAdopted({ adopted, existingBucketId }: Origin): boolean {
   return adopted || existingBucketId !== undefined;
 }
 
-function explain(bucket: BucketOutputs, error: unknown): unknown {
+function explain(bucket: BucketOutputs, error: unknown, mask = (reason: string) => reason): unknown {
   if (hasCode(error, status.INVALID_ARGUMENT)) {
     return new CosiError(
       "SettingRejected",
-      `Driver ${bucket.driver.driverName}: ${error.details.reason}. Change or remove the setting, then run pulumi up.`,
+      `Driver ${bucket.driver.driverName}: ${mask(error.details.reason)}. Change or remove the setting, then run pulumi up.`,
     );
   }
   return hasCode(error, status.NOT_FOUND) && error.errorCode !== "OtherOwner" ? missingBucket(bucket) : error;

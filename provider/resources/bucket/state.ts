@@ -4,6 +4,7 @@ import { addressOutput } from "../../contracts/credentials/masking";
 import { referenceOutput } from "../driver/driver-reference";
 import type { DriverReference } from "../../driver/reference";
 import { FailedResourceError } from "../../pulumi/failed";
+import { maskSettings } from "./secret-settings";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
 import { containsUnknown, digest } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
@@ -40,6 +41,8 @@ export interface BucketInputs {
   parameters?: Record<string, string>;
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;
+  /** The program marked a setting as secret. A change alone is no update. */
+  secretSettings?: boolean;
   /** The program marked the name or id as secret. Not stored. */
   nameIsSecret?: boolean;
   /** The Driver's `s3.endpoint` is not secret, so messages may show it. Never compared. */
@@ -181,6 +184,7 @@ export function ownedBucket(
 /** Narrows the inputs that `check` returned, and masks secret parameters. */
 export function checked(ctx: RunContext, inputs: BucketInputs): CheckedInputs {
   maskParameters(ctx, inputs);
+  maskSettings(ctx, inputs);
   const { name, deletionPolicy, protectData, onDelete } = inputs;
   if (
     name === undefined ||

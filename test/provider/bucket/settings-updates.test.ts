@@ -74,6 +74,21 @@ describe("updates of bucket settings, with a fake driver", () => {
     });
   }
 
+  it("masks the parts of a secret setting that the store quotes", async () => {
+    const user = "arn:aws:iam::1234:user/auditor";
+    const policy = JSON.stringify({
+      Statement: [{ Effect: "Allow", Principal: { AWS: user }, Action: "s3:*", Resource: "*" }],
+    });
+    const reported = async (code: status, message: string, secretSettings?: boolean) => {
+      beginRun();
+      driver.fake.on(service.updateBucketSettings.path, () => ({ code, message }));
+      return (await failedResource(bucket.create({ ...program({ policy }), secretSettings }))).message;
+    };
+    assert.match(await reported(status.INVALID_ARGUMENT, "no such name: auditor"), /name: auditor/);
+    assert.match(await reported(status.INVALID_ARGUMENT, "no such name: auditor", true), /name: \[secret\]/);
+    assert.match(await reported(status.PERMISSION_DENIED, `denied: ${user}`, true), /denied: \[secret\]/);
+  });
+
   it("removes a setting that a failed call wrote", async () => {
     failures = { versioning: status.INTERNAL };
     const state = await failedUpdate(await create({}), { versioning: true });
