@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { limits } from "./model/program";
 import { settingNamed, settings, type SettingName } from "./model/settings";
 import type { StackName } from "./model/world";
 import { operations, themes, type Operation, type OperationName, type Theme } from "./operations";
@@ -95,7 +96,8 @@ export function generateSequence(seed: number): Sequence {
     const unsupported = (Object.keys(settings) as SettingName[]).filter((name) =>
       backends.some((backend) => !settingNamed(name).backends.includes(backend)),
     );
-    const mixture = { themes: theme === undefined ? themes : [theme], avoids: die === 0 ? [] : unsupported };
+    const avoids = [...unsupported, ...(backends.includes("garage") ? Object.keys(limits) : [])];
+    const mixture = { themes: theme === undefined ? themes : [theme], avoids: die === 0 ? [] : avoids };
     return stepsOf(mixture).map((steps) => ({ backends, steps }));
   });
   const [sequence] = fc.sample(fc.noBias(arbitrary), { seed, numRuns: 1 });

@@ -2,8 +2,10 @@ import { originalValues } from "./model/invariants";
 import {
   accessesOf,
   bucketIn,
+  limits,
   type AccessSpec,
   type BucketSpec,
+  type Limit,
   type Named,
   type Program,
   type Role,
@@ -285,6 +287,13 @@ export const operations = {
   "change-mode": accessEdit({ keys: 4 }, { mode }, (access, args) => {
     access.mode = args.mode;
   }),
+  "change-limit": accessEdit(
+    { keys: 5 },
+    { limit: [...(Object.keys(limits) as Limit[]), undefined] },
+    (access, args) => {
+      access.limit = args.limit;
+    },
+  ),
   "also-read": edit(
     { keys: 4, replacement: 2 },
     { slot: ["b", "b", "c"], of: ["a", "a", "a", undefined] },

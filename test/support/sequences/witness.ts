@@ -140,7 +140,7 @@ export class Witness {
       .find((each) => continues(each, { name: access, aliases: [] }));
     const key = this.#keys.get(id) ?? {
       ...{ stack: stack.name, account: `${store}/${accessKeyId}`, accessKeyId, secretAccessKey },
-      grantedAs: declared?.mode,
+      grantedAs: declared && { mode: declared.mode, limit: declared.limit },
       lostBuckets: new Set(),
     };
     this.#keys.set(id, key);

@@ -3,6 +3,7 @@ import type { Declaration, Reference } from "../executors/executor";
 import {
   bucketIn,
   declaredSettings,
+  limits,
   type AccessSpec,
   type BucketSpec,
   type Named,
@@ -32,10 +33,12 @@ export function declarationsOf(program: Program, store: LocalStore, stack: strin
   }
 
   function accessArgs({ isApp }: BucketSpec, access: AccessSpec): object {
-    const { mode, hasClass, rotations, alsoReads } = access;
+    const { mode, limit, hasClass, rotations, alsoReads } = access;
     const namespace = access.usesOtherNamespace ? `${stack}-other` : stack;
+    const rights = { accessMode: mode, ...(limit && limits[limit]) };
+    const parameters = Object.fromEntries(Object.entries(rights).map(([key, value]) => [key, String(value)]));
     return {
-      ...(isApp ? { accessMode: mode, namespace } : { parameters: { accessMode: mode } }),
+      ...(isApp ? { ...rights, namespace } : { parameters }),
       bucketAccessClassName: hasClass ? "keys" : undefined,
       rotation: rotations === 0 ? undefined : { trigger: rotations },
       additionalBuckets: alsoReads && [{ bucket: reference(alsoReads), accessMode: "ro" }],

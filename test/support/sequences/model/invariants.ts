@@ -6,7 +6,9 @@ import {
   continues,
   declaredSettings,
   type BucketSpec,
+  limits,
   type Mode,
+  type Terms,
   type Program,
 } from "./program";
 import { hasReasonToFail } from "./rejections";
@@ -34,6 +36,14 @@ const rightsOfMode: Readonly<Record<Mode, readonly Right[]>> = {
   wo: ["write", "delete"],
   rw: ["read", "write", "delete"],
 };
+
+function rightsOf({ mode, limit }: Terms): Right[] {
+  const parameters = limit === undefined ? {} : limits[limit];
+  return [
+    ...rightsOfMode[mode].filter((right) => right !== "delete" || !("allowDelete" in parameters)),
+    ...("prefix" in parameters ? [] : (["outside"] as const)),
+  ];
+}
 
 /** What must hold after every run, whether it succeeded, failed or was killed. Each yields its violations. */
 export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
@@ -236,20 +246,20 @@ function possibleDeclarations(run: Run, address: Address): BucketSpec[] {
   return run.stack.program.buckets.filter(({ bucket }) => bucket === undefined);
 }
 
-/** The rights that a program can stand for. A key from a class keeps its mode, which every update must warn about. */
+/** The rights that a program can stand for. A key from a class keeps its terms, which every update must warn about. */
 function declaredRights(run: Run, program: Program, { access: name, key }: Handout): object[] {
   return program.buckets.flatMap((bucket) =>
     accessesOf(bucket)
       .filter((access) => continues(access, { name, aliases: [] }))
-      .flatMap(({ mode, hasClass, alsoReads }) => {
+      .flatMap(({ hasClass, alsoReads, ...terms }) => {
         const isWarned = !isFullUpdate(run) || /warning: .*class/.test(run.result.output);
-        const modes = hasClass && isWarned ? [key.grantedAs ?? mode, mode] : [mode];
+        const possible = hasClass && isWarned ? [key.grantedAs ?? terms, terms] : [terms];
         const other = bucketIn(program, alsoReads);
         const states = isFullUpdate(run) ? [run.stateAfter] : [run.stack.state, run.stateAfter];
         return states.flatMap((state) =>
-          modes.map((each) => ({
-            [addressOf(program, bucket, state) ?? ""]: rightsOfMode[each],
-            ...(other && { [addressOf(program, other, state) ?? ""]: rightsOfMode.ro }),
+          possible.map((each) => ({
+            [addressOf(program, bucket, state) ?? ""]: rightsOf(each),
+            ...(other && { [addressOf(program, other, state) ?? ""]: rightsOf({ ...each, mode: "ro" }) }),
           })),
         );
       }),

@@ -19,9 +19,22 @@ export interface Named {
   aliases: string[];
 }
 
-export interface AccessSpec extends Named {
+/** The access parameters that the sequences use. Retention has no visible effect, because no bucket is locked. */
+export const limits = {
+  prefix: { prefix: "data/" },
+  "no-delete": { allowDelete: false },
+  backup: { prefix: "data/", allowDelete: false, allowRetention: true },
+} satisfies Record<string, object>;
+export type Limit = keyof typeof limits;
+
+/** The rights that an access declares. */
+export interface Terms {
   mode: Mode;
-  /** The mode is copied from a class, so a change applies only to the next key. */
+  limit?: Limit | undefined;
+}
+
+export interface AccessSpec extends Named, Terms {
+  /** The terms are copied from a class, so a change applies only to the next key. */
   hasClass: boolean;
   rotations: number;
   /** Moves the Secret of an `AppBucket` or `AppBucketAccess`. */

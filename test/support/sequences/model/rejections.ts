@@ -1,5 +1,5 @@
 import { recordedOwner } from "../stores/test-store";
-import { declaredSettings, owns, type BucketSpec } from "./program";
+import { accessesOf, declaredSettings, owns, type BucketSpec } from "./program";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import { fieldOf } from "./settings";
 import { addressOf, programsOf, type Address, type Run } from "./world";
@@ -67,6 +67,13 @@ const reasons: Readonly<Record<string, Reason>> = {
       wanted(run)
         .flatMap(({ bucket }) => declaredSettings(bucket))
         .some(({ backends }) => !backends.includes(run.backends[run.stack.program.store])),
+  },
+
+  "the store cannot limit a key": {
+    error: /\[UnsupportedFeature\] .*(prefix|allowDelete)/,
+    applies: (run) =>
+      run.backends[run.stack.program.store] === "garage" &&
+      wanted(run).some(({ bucket }) => accessesOf(bucket).some(({ limit }) => limit !== undefined)),
   },
 
   "a bucket with objects would be deleted without emptyOnDelete": {

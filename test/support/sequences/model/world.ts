@@ -4,7 +4,7 @@ import { recordedOwner, type Backend, type BucketView, type Right } from "../sto
 import {
   bucketIn,
   type BucketSpec,
-  type Mode,
+  type Terms,
   type Program,
   type Role,
   type Slot,
@@ -24,8 +24,8 @@ export function partsOf(address: Address): [store: StoreName, name: string] {
 export interface Key extends AccessKey {
   readonly stack: StackName;
   readonly account: Address;
-  /** The mode that the program declared when the key was first seen. */
-  readonly grantedAs: Mode | undefined;
+  /** The terms that the program declared when the key was first seen. */
+  readonly grantedAs: Terms | undefined;
   /** Buckets that were deleted behind the key's back. MinIO keeps its rights to a later bucket of the name. */
   readonly lostBuckets: Set<Address>;
   /** The administrator deleted its account. */

@@ -6,7 +6,8 @@ import { garageCall } from "../../../../tools/local/stores/garage";
 import { s3Request } from "./s3-request";
 
 export type Backend = "minio" | "garage";
-export type Right = "read" | "write" | "delete";
+/** The first three apply below `data/`. `outside` is any access to another object. */
+export type Right = "read" | "write" | "delete" | "outside";
 
 /** Every bucket gets these objects as soon as it exists. */
 export const seedObjects = ["data/seed", "tmp/seed"] as const;
@@ -70,16 +71,21 @@ export class TestStore {
 
   /** What a key can do in a bucket. Any response but success or a denial is an error. */
   async rights(key: AccessKey, bucket: string): Promise<Right[]> {
-    const probes = [
-      ["read", "GET", seedObjects[0]],
-      ["write", "PUT", "probe"],
-      ["delete", "DELETE", "probe"],
-    ] as const;
-    const rights: Right[] = [];
-    for (const [right, method, object] of probes) {
+    const may = async (method: string, object: string) => {
       const { status, body } = await s3Request({ ...this.server, ...key }, method, `/${bucket}/${object}`);
-      if (status < 300) rights.push(right);
-      else if (status !== 403) throw new Error(`${method} ${bucket}/${object} returned ${status}: ${body}`);
+      if (status < 300 || status === 403) return status < 300;
+      throw new Error(`${method} ${bucket}/${object} returned ${status}: ${body}`);
+    };
+    const rights: Right[] = [];
+    if (await may("GET", seedObjects[0])) rights.push("read");
+    if (await may("PUT", "data/probe")) rights.push("write");
+    if (await may("DELETE", "data/probe")) rights.push("delete");
+    else if (rights.includes("write")) await this.#request("DELETE", `/${bucket}/data/probe`);
+    if (rights.includes("read")) {
+      if (await may("GET", seedObjects[1])) rights.push("outside");
+    } else if (rights.length > 0 && (await may("PUT", "probe"))) {
+      rights.push("outside");
+      await this.#request("DELETE", `/${bucket}/probe`);
     }
     return rights;
   }
