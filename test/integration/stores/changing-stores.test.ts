@@ -6,10 +6,14 @@ import { promisify } from "node:util";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { provideTool } from "../../../tools/toolchain/toolchain";
+import { Page } from "../../support/docs/page";
 import { Stack } from "../../support/stack";
 import { assertDenied, assertWorks } from "../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
 import type { Grant } from "../../support/stores/store-driver";
+
+const [snippet = ""] = new Page("docs/stores.md").blocks("ts").filter((text) => text.includes("rcloneConf"));
+const [nextBucket = "", ...copyKeys] = snippet.split("\n");
 
 const header = `
 import * as pulumi from "@pulumi/pulumi";
@@ -32,15 +36,7 @@ const onGarage = ({ endpoint, admin }: LocalStore) => `
 const garage = new cosi.Driver("garage", {
   s3: { endpoint: "${endpoint}", adminEndpoint: "${admin?.endpoint ?? ""}", credentialsFromEnv: "GARAGE" },
 });
-const next = new cosi.Bucket("photos-garage", { driver: garage });
-`;
-
-const copyKeys = `
-const from = new cosi.BucketAccess("copy-from", { bucket: photos, parameters: { accessMode: "ro" }, secretLayouts: ["rclone"] });
-const to = new cosi.BucketAccess("copy-to", { bucket: next, secretLayouts: ["rclone"] });
-const remote = (name: string, access: cosi.BucketAccess) =>
-  access.secretData.apply((data) => data!["rclone.conf"].replace(/^(\\[|remote = )/gm, "$1" + name + "-"));
-export const rcloneConf = pulumi.concat(remote("old", from), "\\n", remote("new", to));
+${nextBucket}
 `;
 
 const switched = `
@@ -80,7 +76,7 @@ describe("changing stores from MinIO to Garage", function () {
     await write("empty/", "");
     await write("deleted-later", "data");
 
-    stack.write(header + onMinio(minio, "Retain") + onGarage(garage) + copyKeys);
+    stack.write(header + onMinio(minio, "Retain") + onGarage(garage) + copyKeys.join("\n"));
     await stack.up();
     const config = join(stack.folder, "rclone.conf");
     writeFileSync(config, String((await stack.outputs())["rcloneConf"]), { mode: 0o600 });
