@@ -45,12 +45,22 @@ const driver = new cosi.Driver("store", {
   s3: { endpoint: "${store.endpoint}", credentialsFromEnv: "STORE", oidc: { issuer: "${issuer.url}", audience: "${audience}" } },
 });
 new cosi.AppBucket("photos", { driver, namespace: "shop", serviceAccountName: "${serviceAccountName}" });
+
+const { BucketClass, BucketAccessClass, BucketClaim, BucketAccess } = cosi.objectstorage;
+const bucketClass = new BucketClass("standard", { driver, deletionPolicy: "Retain" });
+new BucketAccess("logs", {
+  namespace: "shop",
+  bucketClaim: new BucketClaim("logs", { namespace: "shop", bucketClass, protocols: ["S3"] }),
+  bucketAccessClass: new BucketAccessClass("roles", { driver, authenticationType: "IAM" }),
+  credentialsSecretName: "logs",
+  serviceAccountName: "${serviceAccountName}",
+});
 `;
 
-  async function secret(): Promise<Record<string, string>> {
+  async function secret(name: string): Promise<Record<string, string>> {
     return decoded(
       secretFormat,
-      (await issuer.send("GET", "/api/v1/namespaces/shop/secrets/photos")) as KubernetesObject,
+      (await issuer.send("GET", `/api/v1/namespaces/shop/secrets/${name}`)) as KubernetesObject,
     );
   }
 
@@ -71,6 +81,13 @@ new cosi.AppBucket("photos", { driver, namespace: "shop", serviceAccountName: "$
     return stdout.trim();
   }
 
+  /** What each ServiceAccount gets with the Secrets of the AppBucket and of the BucketAccess. */
+  async function results(): Promise<Record<string, string[]>> {
+    const [photos, logs] = [await secret("photos"), await secret("logs")];
+    const of = async (account: string) => [await runAs(account, photos), await runAs(account, logs)];
+    return { app: await of("shop/app"), web: await of("shop/web") };
+  }
+
   it("lets an unchanged AWS SDK in with the Secret and a token, until the ServiceAccount changes", async () => {
     await issuer.token("shop/app");
     const stack = await Stack.create(
@@ -84,21 +101,20 @@ new cosi.AppBucket("photos", { driver, namespace: "shop", serviceAccountName: "$
     );
     cleanup.unshift(() => stack.remove());
     await stack.up();
-    const first = await secret();
-    assert.deepEqual([await runAs("shop/app", first), await runAs("shop/web", first)], ["hello", "403"]);
+    assert.deepEqual(await results(), { app: ["hello", "hello"], web: ["403", "403"] });
 
     stack.write(program("web"));
     const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps", "--show-sames"]);
     const { findings } = JSON.parse((await reviewOf(["-", "--json"], preview)).out) as Review;
     assert.deepEqual(
       findings.filter(({ category }) => category === "access-widening").map(({ what }) => what),
-      ["ServiceAccount shop/web can use the account"],
+      Array(2).fill("ServiceAccount shop/web can use the account"),
     );
     await stack.up();
-    const second = await secret();
-    assert.deepEqual([await runAs("shop/app", second), await runAs("shop/web", second)], ["403", "hello"]);
+    assert.deepEqual(await results(), { app: ["403", "403"], web: ["hello", "hello"] });
 
+    const last = await secret("photos");
     await stack.succeed(["destroy", "--yes", "--skip-preview"]);
-    assert.equal(await runAs("shop/web", second), "403");
+    assert.equal(await runAs("shop/web", last), "403");
   });
 });

@@ -345,7 +345,7 @@ describe("access for a ServiceAccount", function () {
         await revoke(role);
       });
 
-      it("lets a session neither last longer than an hour nor create a key", async () => {
+      it("rejects a requested duration above an hour, and a key that a session creates", async () => {
         const role = await grant(await createBucket("limits"), "limits", "shop/limits");
         const token = await issuer.token("shop/limits");
         assert.equal(await openSession(role, token, { DurationSeconds: "3601" }), undefined);

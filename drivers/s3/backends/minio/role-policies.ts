@@ -15,8 +15,8 @@ const SID_PREFIX = "cosi-role:";
 const MAX_POLICY_BYTES = 20_000;
 
 /**
- * Any ServiceAccount of the cluster can open a session, so these apply to all. MinIO would otherwise let a session last
- * for a year and create permanent keys.
+ * Any ServiceAccount of the cluster can open a session, so these apply to all. It could otherwise ask for a session that
+ * outlives its token by a year, and create permanent keys.
  */
 const LIMITS: readonly Statement[] = [
   { Effect: "Deny", Action: ["admin:CreateServiceAccount", "admin:CreateUser"] },
