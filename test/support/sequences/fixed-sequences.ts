@@ -29,7 +29,8 @@ export const fixedSequences: Readonly<Record<string, string>> = {
   "narrowing and widening a key with a second bucket": `minio minio
     staging add slot=a app; staging add slot=b app; staging toggle-access slot=b role=second mode=rw
     staging also-read slot=b of=a; staging change-limit slot=b role=second limit=backup; staging up
-    staging change-limit slot=b role=second limit=no-delete; staging change-limit slot=a limit=prefix; staging up`,
+    staging change-limit slot=b role=second limit=no-delete; staging change-limit slot=a limit=prefix
+    staging move-secret slot=a; staging up`,
   "a prefix on Garage": `garage minio
     staging add slot=a access=rw; staging up; staging change-limit slot=a limit=prefix; staging up skip-preview`,
   "a move to a store that has the bucket but not the account": `minio minio

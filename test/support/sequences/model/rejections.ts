@@ -85,6 +85,17 @@ const reasons: Readonly<Record<string, Reason>> = {
       ),
   },
 
+  "an update took a bucket over, and failed before it applied emptyOnDelete": {
+    error: /\[DriverCallFailed\] .*not empty/,
+    applies: (run) =>
+      run.stack.inForce
+        .slice(1)
+        .flatMap(({ buckets }) => buckets)
+        .some(
+          (bucket) => bucket.takesFrom !== undefined && bucket.policy === "Delete" && !isKept(run, bucket),
+        ),
+  },
+
   "a replacement would delete protected data": {
     error: /\[DataProtected\]/,
     applies: (run) =>
