@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { S3 } from "@aws-sdk/client-s3";
 import { status } from "@grpc/grpc-js";
 import { encryptBody } from "../../../drivers/s3/backends/minio/encryption";
+import { unlessGone } from "../../../drivers/s3/core/store-error";
 import { accountRoleName } from "../../../drivers/s3/core/user-names";
 import { AuthenticationType } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { bundledDriverName } from "../../../provider/contracts/driver-name";
@@ -121,7 +122,7 @@ describe("access for a ServiceAccount", function () {
                 JSON.parse(await adminClient(store, "minio")("GET", "list-canned-policies")) as object,
               )
             : [
-                ...((await iam.listRoles()).Roles ?? []),
+                ...((await unlessGone(iam.listRoles()))?.Roles ?? []),
                 ...(name === "seaweedfs" ? ((await iam.listPolicies()).Policies ?? []) : []),
               ];
         return entries.map((entry) => JSON.stringify(entry)).filter((text) => text.includes(word));
@@ -143,6 +144,14 @@ describe("access for a ServiceAccount", function () {
       }
 
       const valuesOf = ({ outputs }: AccessStack) => (outputs["granted"] as { secrets: RoleValues }).secrets;
+
+      it("lists no role in the inventory of a store without one", async () => {
+        const { accounts } = await inventoryReport({ ...driverEnvironment(store), ...oidc() });
+        assert.deepEqual(
+          accounts.filter((entry) => entry.name.endsWith("-role")),
+          [],
+        );
+      });
 
       it("admits only the named ServiceAccount and audience, and only to its bucket", async () => {
         const role = await grant(await createBucket("photos"), "photos", "shop/app");

@@ -31,6 +31,8 @@ export async function* listRoles(iam: IAMClient, grantsRoles: boolean): AsyncIte
   } catch (error) {
     // A driver that grants no roles needs neither the API nor the permission.
     if (!grantsRoles || isUnsupported(error)) return;
+    // Ceph reports an empty list as missing.
+    if (kindOf(error) === "not-found") return;
     if (kindOf(error) !== "permission-denied") throw error;
     yield { entries: [], incomplete: reasonOf(error) };
   }
