@@ -53,10 +53,10 @@ function inPluginIfAny<Inputs extends object, Outputs extends object>(
       const [, file] = /"pulumi-cosi\/provider\/([\w/-]+)"/.exec(source) ?? [];
       if (file === undefined) return local(...args);
       const call = { file, method, args, config: ctx.clusters.stackConfig() };
-      const reply = await plugin.call<Result>(call).catch((error: unknown) => {
+      const reply = await plugin.call(call).catch((error: unknown) => {
         throw errorForHost(error, ctx.log.secrets);
       });
-      return reply === undefined ? local(...args) : reply.result;
+      return reply === undefined ? local(...args) : (reply.result as Result);
     };
   return {
     ...own,

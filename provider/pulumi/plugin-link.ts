@@ -57,12 +57,12 @@ export class PluginLink {
   }
 
   /** Runs a call in the plugin. @returns `undefined` if the run has none. */
-  async call<Result>(call: ForwardedCall): Promise<{ readonly result: Result } | undefined> {
+  async call(call: ForwardedCall): Promise<{ readonly result: unknown } | undefined> {
     if (call.method === "check") this.#chosen ??= this.#find();
     const address = await (this.#chosen ?? this.#find());
     if (address === null) return undefined;
     const reply = await exchange(address, call);
-    if ("result" in reply) return { result: reply.result as Result };
+    if ("result" in reply) return reply;
     const { message, stack, id, properties = {} } = reply.error;
     const error = id === undefined ? new Error(message) : new FailedResourceError(message, id, properties);
     throw Object.assign(error, { stack });

@@ -188,7 +188,7 @@ describe("the plugin's components", function () {
       bucketAccessClassName: "keys",
       installation,
     });
-    const definitions = monitor.registered.filter(({ urn }) => /Definitions::objectstorage/.test(urn));
+    const definitions = monitor.registered.filter(({ urn }) => urn.includes("Definitions::objectstorage"));
     assert.deepEqual(
       definitions.map(({ request }) => [request.getName(), request.getParent()]),
       ["objectstorage-east", "objectstorage", "objectstorage-east-controller"].map((name) => [
