@@ -1,4 +1,4 @@
-import { resourceTypes } from "../../provider/models/descriptors";
+import { pluginPrefix, resourceTypes } from "../../provider/models/descriptors";
 import { storedDriverLocation } from "../../provider/plugin/stored-state";
 import { canonical, isRecord, withoutNulls } from "../../provider/util/values";
 import { isControlled } from "./controller";
@@ -141,11 +141,16 @@ function keysOf(
   // Controller-mode renames are merged beforehand.
   if (isControlled(step)) return [];
   const keys = ids.flatMap((id) => backendKeys(driver, id, current));
-  return keys.map((key) => canonical([process, nounOf(step), key]));
+  const shared = process?.includes("pulumi:providers:pulumi-nodejs::") ? current.plugin : undefined;
+  return keys.map((key) => canonical([shared ?? process, nounOf(step), key]));
 }
 
-/** The new inputs of each Driver, by its seed. */
-type CurrentDrivers = ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+interface CurrentDrivers {
+  /** The new inputs of each Driver. */
+  readonly bySeed: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+  /** The provider of all Drivers, if that is the plugin. It then also runs the calls of dynamic resources. */
+  readonly plugin: string | undefined;
+}
 
 /** The state of a deleted bucket may have an outdated copy of its driver's endpoint. */
 function currentDrivers(steps: readonly PlannedStep[]): CurrentDrivers {
@@ -157,7 +162,12 @@ function currentDrivers(steps: readonly PlannedStep[]): CurrentDrivers {
       resourceTypes.get(type)?.node?.role === "driver" ? { ...after.inputs, seed } : after.inputs["driver"];
     if (isRecord(driver) && isReadable(driver["seed"])) found.set(driver["seed"], driver);
   }
-  return found;
+  const [plugin, ...others] = new Set(
+    steps
+      .filter(({ type, op }) => resourceTypes.get(type)?.node?.role === "driver" && isDeclared(op))
+      .map(({ type, after }) => (type.startsWith(pluginPrefix) ? after?.links.provider : undefined)),
+  );
+  return { bySeed: found, plugin: others.length === 0 ? plugin : undefined };
 }
 
 /**
@@ -167,7 +177,7 @@ function currentDrivers(steps: readonly PlannedStep[]): CurrentDrivers {
 function backendKeys(driver: unknown, id: unknown, current: CurrentDrivers): string[] {
   if (!isRecord(driver) || isHidden(driver) || !isReadable(id)) return [];
   const { seed } = driver;
-  const moved = isReadable(seed) ? current.get(seed) : undefined;
+  const moved = isReadable(seed) ? current.bySeed.get(seed) : undefined;
   const locations = [driver, ...(moved === undefined ? [] : [moved])].flatMap(driverLocations);
   const identities = [
     ...(isReadable(seed) ? [["seed", seed]] : []),
