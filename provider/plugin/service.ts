@@ -79,16 +79,17 @@ export function providerService(
   loadComponents: ComponentLoader,
 ): IResourceProviderServer {
   const log = new EngineLog();
-  const reportingBugs = <Reply>(urn: string, reply: () => Promise<Reply>): Promise<Reply> =>
-    log.during(urn, () =>
-      reply().catch((error: unknown) => {
-        if (error instanceof Error && !isExpected(error)) ctx.log.info(error.stack ?? "");
-        throw error;
-      }),
-    );
   const resourceCall = <Request extends ResourceRequest, Reply>(
     reply: (request: Request) => Promise<Reply>,
-  ): Unary<Request, Reply> => unary((request) => reportingBugs(request.getUrn(), () => reply(request)));
+  ): Unary<Request, Reply> =>
+    unary((request) =>
+      log.during(request.getUrn(), () =>
+        reply(request).catch((error: unknown) => {
+          if (error instanceof Error && !isExpected(error)) ctx.log.info(error.stack ?? "");
+          throw error;
+        }),
+      ),
+    );
   const forwarded = new ForwardedCalls(ctx, log);
   let firstCheck: Promise<void> | undefined;
   let components: Promise<Components> | undefined;
@@ -229,10 +230,13 @@ export function providerService(
     }),
 
     construct: unary((request: messages.ConstructRequest) =>
-      reportingBugs("", async () => {
-        components ??= forwarded.attract().then(() => loadComponents(engineAddress() ?? "", previewed));
-        return (await components).construct(request);
-      }),
+      (components ??= forwarded.attract().then(() => loadComponents(engineAddress() ?? "", previewed)))
+        .then((loaded) => loaded.construct(request))
+        .catch((error: unknown) => {
+          // A bug's stack trace goes into the reply. The engine drops that if the call failed because the run ended.
+          if (isExpected(error) || !(error instanceof Error)) throw error;
+          throw new Error(ctx.log.secrets.apply(error.stack ?? error.message));
+        }),
     ),
 
     invoke: unimplemented("functions"),
