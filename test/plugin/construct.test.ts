@@ -209,6 +209,32 @@ describe("the plugin's components", function () {
     );
   });
 
+  it("gives the claims of objectbucket and deployment the Driver and the cluster of their class", async () => {
+    const storageClass = await construct("objectbucket:StorageClass", "silver", {
+      driver,
+      installation: await installed("cosi:objectbucket:"),
+    });
+    const claim = { namespace: "shop", storageClass: storageClass.urn, generateBucketName: "obc" };
+    await construct("objectbucket:ObjectBucketClaim", "obc", claim);
+    const deploymentClass = await construct("deployment:DeploymentClass", "large", {
+      driver: output({ value: { ...reference, contract: "deployment.v1alpha1" }, dependencies: [driverUrn] }),
+      deletionPolicy: "Retain",
+      installation: await installed("cosi:deployment:"),
+    });
+    await construct("deployment:DeploymentRequest", "db", {
+      namespace: "shop",
+      deploymentClass: deploymentClass.urn,
+    });
+    for (const [type, name] of [
+      ["dynamic/cosi:Bucket", "obc"],
+      ["dynamic/cosi:Deployment", "db"],
+    ] as const) {
+      const { inputs } = monitor.of(type, name);
+      assert.equal(readRecord(inputs["driver"])["seed"], reference.seed);
+      assert.match(JSON.stringify(inputs["objects"]), /"context":"east"/);
+    }
+  });
+
   it("fails only the component whose output is invalid, with the error's code", async () => {
     const namespace = output({ value: "Not Valid", dependencies: [namespaceUrn] });
     const valid = construct("index:AppBucket", "valid", app);

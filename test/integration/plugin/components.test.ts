@@ -175,6 +175,10 @@ describe("a TypeScript stack of components that continues in YAML", function () 
     assert.deepEqual(await storeContents(), before);
   });
 
+  it("has no changes after a refresh", async () => {
+    await stack.succeed(["up", "--refresh", "--yes", "--skip-preview", "--expect-no-changes"]);
+  });
+
   it("is understood by graph and inventory", async () => {
     const { text } = await stack.state();
     const { out } = await graph(["-"], text);
