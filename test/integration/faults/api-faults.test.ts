@@ -47,6 +47,8 @@ interface Model<Case, Made extends Deployed> {
    * run before `destroy`.
    */
   readonly untracked?: RegExp;
+  /** A write that a rerun omits if the response to the write before it was lost. */
+  readonly omitted?: Pick<Write, "what" | "stopsAt">;
   /** Requirement ids: the order of writes, a rejected write, and the destroy after one. */
   readonly ids?: { readonly order?: string; readonly rejected?: string; readonly destroyed?: string };
 }
@@ -70,6 +72,8 @@ suite({
   name: "cosi-2020-07",
   start: () => ProposalWorld.start(),
   cases: ["greenfield"],
+  untracked: /create-sent/,
+  omitted: { stopsAt: "request", what: "PATCH buckets/status phase=Creating message" },
   ids: { rejected: " [K07-019]", destroyed: " [K07-144]" },
 });
 suite({
@@ -191,7 +195,10 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
     ] as const) {
       it(title, async () => {
         await prepare(command);
-        for (const write of writesOf(scenario, command)) await failAt(command, write, how);
+        for (const write of writesOf(scenario, command)) {
+          const isOmitted = write.what === model.omitted?.what && write.stopsAt === model.omitted.stopsAt;
+          if (how === rejection || !isOmitted) await failAt(command, write, how);
+        }
         assertEnded(await run(command));
         await assertDone(command);
       });
