@@ -13,6 +13,17 @@ import { createCrd, waitUntilEstablished } from "./kubernetes/custom-resource-de
 /** The names of Ceph's and Scality's drivers, which have a configurable prefix. */
 const knownReaders = /(^|\.)(ceph\.objectstorage\.k8s\.io|scality\.com)$/;
 
+/** An AppBucket with a driver writes no Bucket object, and has no rights to create a temporary one. */
+export function warnOfMissingBucketObject(ctx: RunContext, logicalName: string, driverName: string): void {
+  if (!knownReaders.test(driverName)) return;
+  ctx.log.warn(
+    "AppBucket",
+    logicalName,
+    `driver ${driverName} reads a COSI Bucket object to revoke and delete, but an AppBucket with a driver creates ` +
+      "none. A rotation or destroy will fail and leave keys valid. Use an objectstorage.BucketClaim instead.",
+  );
+}
+
 /** Distinguishes a mirror from a Bucket object that must not be deleted. */
 const mirrorAnnotation = "pulumi-cosi/temporary-mirror";
 
