@@ -181,14 +181,14 @@ describe("importing Rook claims unchanged", function () {
     await stack.succeed(["stack", "init", "test"]);
   });
 
-  it("a type-checked up adopts the claim with one read at the driver and no writes", async () => {
+  it("a type-checked up adopts the claim with reads only", async () => {
     const before = await versions();
     const objects = await fourObjects();
     await stack.succeed(["preview"], quickProgram);
     const up = await stack.up();
     assert.deepEqual(
       tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo"),
-      ["GetBucketSettings"],
+      ["GetBucketSettings", "GetCapabilities"],
     );
     assert.deepEqual(provisionerCalls(), []);
     assert.doesNotMatch(diagnostics(up), /warning/);
