@@ -59,7 +59,10 @@ export class Catalog {
     const Component = classes.get(type);
     if (Component === undefined) throw new Error(`there is no class for ${type}`);
     const [ownCluster] = Object.keys(select(args, ["kubeconfig", "context"]));
-    const related = references.find(({ component }) => !(component instanceof Installation));
+    // An additional bucket, which is inside a list, may belong to another cluster.
+    const related = references.find(
+      ({ component }) => !(component instanceof Installation) && Object.values(args).includes(component),
+    );
     const module = moduleOf(type, args) ?? related?.module;
     if (Component.prototype instanceof Installation) {
       if (opts.ignoreChanges?.length)

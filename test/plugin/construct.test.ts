@@ -156,6 +156,20 @@ describe("the plugin's components", function () {
     for (const name of ["main", "extra"]) assert.ok(dependencies.includes(monitor.of("Bucket", name).urn));
   });
 
+  it("writes the Secret of an access to the cluster of its main bucket, not of an additional one", async () => {
+    const installation = await installed("cosi:objectbucket:");
+    const near = await construct("index:AppBucket", "near", app);
+    const remote = await construct("index:AppBucket", "remote", { ...app, installation });
+    for (const [name, main, other, context] of [
+      ["of-near", near, remote, undefined],
+      ["of-remote", remote, near, "east"],
+    ] as const) {
+      const additionalBuckets = [{ bucket: other.urn }];
+      await construct("index:AppBucketAccess", name, { bucket: main.urn, additionalBuckets });
+      assert.equal(readRecord(monitor.of("Secret", name).inputs["kubernetes"])["context"], context);
+    }
+  });
+
   it("passes the options to the component and its children", async () => {
     const request = new ConstructRequest()
       .setProtect(true)
