@@ -8,6 +8,7 @@ import {
   type BucketAccessRotation,
   type ExistingBucketAccount,
 } from "../../provider/resources/bucket-access/bucket-access";
+import { hasSecretOptions } from "../../provider/resources/bucket-access/secret-data";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { select } from "../../provider/util/select";
 import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
@@ -33,7 +34,7 @@ import {
 } from "../kubernetes/validation";
 import { bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
 import { extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
-import { s3Connection, withDriverKeys, type SecretContentArgs } from "../secrets/secret-content";
+import { checksumOf, s3Connection, withDriverKeys, type SecretContentArgs } from "../secrets/secret-content";
 import { tokenOutputs, type TokenVolume, type TokenVolumeMount } from "../secrets/token-volume";
 import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketClaim } from "./bucket-claim";
@@ -362,9 +363,11 @@ function directAccess(
     content: ({ authenticationType, bucketId, credentials, checksum }, uid) => {
       const { bucketName } = bucketClaim;
       const granted = { accessUid: uid, bucketName, bucketId, authenticationType, credentials };
-      const data = secretData(scope, args, granted);
-      const content = customize({ data, checksum, connection: () => s3Connection(bucketId, credentials) });
-      return { ...content, data: withDriverKeys(content.data, credentials) };
+      const connection = () => s3Connection(bucketId, credentials);
+      const content = customize({ data: secretData(scope, args, granted), checksum, connection });
+      const data = withDriverKeys(content.data, credentials);
+      // The keys of GCS are only among the driver's keys.
+      return { data, checksum: hasSecretOptions(args) ? checksumOf(data) : checksum };
     },
   });
 }

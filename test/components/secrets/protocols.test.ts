@@ -167,6 +167,18 @@ describe("the other values of a driver", function () {
     assert.deepEqual(rest, { accessSecret: "s3cr3t", AWS_REGION: "x", ODD: "odd", boto: 'key = "s3cr3t"' });
   });
 
+  it("change the checksum of a customized Secret, so that a rotation restarts the Pods", async () => {
+    const checksums = new Set<string | null>();
+    const options = { secretKeys: { BUCKET: "bucketName" } };
+    for (const accessSecret of ["first", "second", "second"]) {
+      const credentials = { ...none, protocol: "GCS", endpoint: null, extra: { accessSecret } };
+      await run(() => access(other(), ["GCP"], options).checksum.apply((known) => checksums.add(known)), {
+        granted: { credentials },
+      });
+    }
+    assert.equal(checksums.size, 2);
+  });
+
   it("are in the Secret of an AppBucket", async () => {
     const credentials = { ...none, protocol: "S3", endpoint: null, extra };
     const { secret } = await run(() => app(), { granted: { credentials } });
