@@ -53,7 +53,7 @@ export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driv
 function grant(scope: AppScope, args: GrantArgs, bucket: Bucket): Grant {
   validateNow(scope, () => {
     // The rights of an existing key are set in the store, so these would promise what nothing enforces.
-    const rights = ["accessMode", "accessParameters", ...rightsParameters] as const;
+    const rights = ["accessMode", "accessParameters", "serviceAccountName", ...rightsParameters] as const;
     const given = rights.find((name) => args[name] !== undefined);
     if (args.existingAccount !== undefined && given !== undefined) throw bothSet("existingAccount", given);
   });

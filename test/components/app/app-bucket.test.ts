@@ -93,6 +93,8 @@ describe("AppBucket", () => {
     assert.notDeepEqual(given, existingAccount);
     const readOnly = await errorOf(() => withKey({ driver: newDriver(), accessMode: "ro" })());
     assertCode(readOnly, "InvalidArgument", /existingAccount.*accessMode/);
+    const keyless = await errorOf(() => withKey({ driver: newDriver(), serviceAccountName: "app" })());
+    assertCode(keyless, "InvalidArgument", /existingAccount.*serviceAccountName/);
     assertCode(await errorOf(withKey(sources.storageClassName())), "UnsupportedBySource", /existingAccount/);
   });
 
