@@ -6,6 +6,7 @@ import { isRecord } from "../../util/values";
 import { adopted } from "./existing-account";
 import type { AccessInputs } from "./inputs";
 import { dayInMilliseconds } from "./rotation";
+import { requiresRoles } from "./service-account";
 
 /** The inputs that an access copies from its class. */
 export const classInputs = ["parameters", "authenticationType", "policyActions"] as const;
@@ -22,18 +23,24 @@ export function warnOfClassDrift(
   checked: AccessInputs,
   current: Pick<AccessInputs, (typeof classInputs)[number]>,
 ): void {
-  const { bucketAccessClassName: className, objects, rotation } = checked;
+  const { bucketAccessClassName: className, objects } = checked;
   if (className === undefined || className !== olds.bucketAccessClassName) return;
   // The claim reports an edited StorageClass, and an adopted account never had the class's permissions.
   if (objects?.model === objectBucketModel || adopted(checked) !== undefined) return;
   const access = isRecord(olds.objects)
     ? `${olds.objects.access.namespace}/${olds.objects.access.name}`
     : checked.logicalName;
-  const when =
-    (rotation?.generation ?? 0) === (olds.rotation?.generation ?? 0)
-      ? `at the next rotation${dueDate(checked)} or replacement. To apply it now, change rotation.trigger`
-      : "with the rotation in this update";
+  const when = whenApplied(olds, checked);
   warnIfAccessDiffers(ctx, { access, className, when }, select(checked, classInputs), current);
+}
+
+function whenApplied(olds: Partial<AccessInputs>, checked: AccessInputs): string {
+  // A role cannot be rotated.
+  if (requiresRoles(checked))
+    return "at the next replacement. To apply it now, use a class with another name";
+  return (checked.rotation?.generation ?? 0) === (olds.rotation?.generation ?? 0)
+    ? `at the next rotation${dueDate(checked)} or replacement. To apply it now, change rotation.trigger`
+    : "with the rotation in this update";
 }
 
 function dueDate({ rotation, rotationSince = "" }: AccessInputs): string {

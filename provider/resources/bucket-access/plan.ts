@@ -40,7 +40,7 @@ import { classInputs, warnOfClassDrift } from "./class-drift";
 import { secretOptionNames, validateSecretOptions, type ExpectedCredentials } from "./secret-data";
 import { LayoutError } from "./secret-layouts";
 import { warnOfSharedAccount } from "./account";
-import { checkServiceAccount } from "./service-account";
+import { checkServiceAccount, isOtherServiceAccount, keepServiceAccount } from "./service-account";
 import { plansRenewal } from "./renewal";
 import { guardReplacement } from "./replacement";
 
@@ -70,6 +70,7 @@ export function check(
   const objects = keepObjects(olds.objects, news.objects);
   if (objects !== undefined) inputs.objects = objects;
   keepClassCopy(olds, inputs, "bucketAccessClassName", classInputs);
+  keepServiceAccount(olds, inputs);
   const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketAccessClassName");
   validateContractChange(failures, olds, inputs.driver, true);
   const given = inputs.authenticationType;
@@ -394,6 +395,7 @@ function replacingInputs(olds: AccessOutputs, news: AccessInputs): string[] {
   for (const key of ["policyActions", "serviceAccount"] as const) {
     if (!containsUnknown(news[key]) && !sameValue(olds[key], news[key])) replaces.push(key);
   }
+  if (isOtherServiceAccount(olds, news)) replaces.push("serviceAccount");
   if (isRequestReplaced(olds, news)) replaces.push("objects");
   if (isOtherDriver(olds.driver, news.driver)) replaces.push("driver");
   if (!rotates(olds, news) && adoptionChanged(olds, news)) replaces.push("existingAccount");

@@ -31,6 +31,19 @@ export function requiresRoles(inputs: AccessInputs): boolean {
   return isKeyless(inputs) && ((inputs.serviceAccount ?? null) !== null || isBundledS3Driver(inputs.driver));
 }
 
+/** An access keeps the authentication type of an edited class, so it also keeps the ServiceAccount. */
+export function keepServiceAccount(olds: Partial<AccessInputs>, inputs: AccessInputs): void {
+  const { objects } = inputs;
+  if (isKeyless(inputs) && objects?.serviceAccountName === null)
+    inputs.objects = { ...objects, serviceAccountName: olds.objects?.serviceAccountName ?? null };
+}
+
+/** An account outlives a lost object, which may be created again with another ServiceAccount. */
+export function isOtherServiceAccount(olds: AccessInputs, news: AccessInputs): boolean {
+  const [before, after] = [olds, news].map(({ objects }) => objects?.serviceAccountName ?? null);
+  return isKeyless(news) && before !== null && !isUnknown(after) && after !== null && before !== after;
+}
+
 /** @param isRotated The program sets `rotation`. */
 export function checkServiceAccount(
   ctx: RunContext,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { bundledDriverName } from "../../../provider/contracts/driver-name";
+import { modelName } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
@@ -77,6 +78,47 @@ describe("access for a ServiceAccount", () => {
       const state = { ...olds, accountId: "role", granted: null };
       assert.deepEqual((await access.diff(state, { ...olds, serviceAccount })).replaces, ["serviceAccount"]);
     }
+  });
+
+  describe("of a BucketAccess object", () => {
+    const ofObject = (serviceAccountName: string | null, uid = "1111") => ({
+      name: `ba-${uid}`,
+      serviceAccount: undefined,
+      bucketAccessClassName: "roles",
+      objects: {
+        model: modelName,
+        kubernetes: {},
+        access: { namespace: "shop", name: "photos", uid },
+        claim: { namespace: "shop", name: "photos" },
+        bucket: { name: "photos", uid: "2222" },
+        secretName: "photos",
+        serviceAccountName,
+      },
+    });
+
+    /** Plans a change of an access that was granted to the ServiceAccount `app`. */
+    async function plan(changes: Properties) {
+      const { inputs: olds } = await check(ofObject("app"));
+      beginRun();
+      const warnings: string[] = [];
+      ctx.log.redirect((line) => warnings.push(line));
+      const { inputs: news, failures } = await access.check(olds, inputs(changes));
+      assert.deepEqual(failures, []);
+      const granted = { protocol: "S3", secrets: {} };
+      return { warnings, ...(await access.diff({ ...olds, accountId: "role", granted }, news)) };
+    }
+
+    it("is replaced when a lost object is created again for another ServiceAccount", async () => {
+      assert.deepEqual((await plan(ofObject("app", "3333"))).replaces, []);
+      assert.deepEqual((await plan(ofObject("web", "3333"))).replaces, ["serviceAccount"]);
+    });
+
+    it("is kept when its class changes to keys, with a warning that suggests no rotation", async () => {
+      const { changes, warnings } = await plan({ ...ofObject(null), authenticationType: "Key" });
+      assert.equal(changes, false);
+      assert.match(warnings.join(), /differs from its class roles in authenticationType/);
+      assert.doesNotMatch(warnings.join(), /rotation/);
+    });
   });
 
   it("is not requested from a fake driver that would ignore the ServiceAccount", async () => {
