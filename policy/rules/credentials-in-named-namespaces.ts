@@ -29,8 +29,8 @@ export const credentialsInNamedNamespaces = resourcePolicy<NamespacesConfig>({
 function namespaceField({ fields, properties }: InspectedResource): string | undefined {
   const account = fields.serviceAccount?.find((path) => isGiven(properties, path));
   // That model is frozen, and its programs have always passed.
-  if (account !== undefined && textAt(properties, "driver.contract") !== "cosi-2020-07")
-    return `${account}.namespace`;
+  const contract = textAt(properties, "driver.contract") ?? textAt(properties, "bucket.driver.contract");
+  if (account !== undefined && contract !== "cosi-2020-07") return `${account}.namespace`;
   const hasSecret = fields.secretRequires?.some((path) => isGiven(properties, path)) ?? true;
   return hasSecret ? fields.secretNamespace?.[0] : undefined;
 }

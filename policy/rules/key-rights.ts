@@ -60,15 +60,20 @@ function problemsOf(
   { type, fields, properties }: InspectedResource,
   config: KeyRightsConfig,
 ): string[] | undefined {
-  if (resourceTypes.get(type)?.controlled?.secretName !== undefined) {
-    return config.requirePrefix || !config.allowDelete
+  const unlimited = (source: string) =>
+    config.requirePrefix || !config.allowDelete
       ? [
-          "the rights of its key are set by a class in the cluster, and count as unlimited. Use except once you have checked the class.",
+          `the rights of its key are set ${source}, and count as unlimited. Use except once you have checked them.`,
         ]
       : [];
-  }
+  if (resourceTypes.get(type)?.controlled?.secretName !== undefined)
+    return unlimited("by a class in the cluster");
   const [path = fields.accessParameters?.[0]] = presentPaths(properties, fields.accessParameters);
-  return path === undefined ? undefined : parameterProblems(properties, path, config);
+  if (path === undefined) return undefined;
+  // The parameters apply only once a rotation has replaced an existing key.
+  const isAdopted =
+    isGiven(properties, "existingAccount") && (valueAt(properties, "rotation.generation") ?? 0) === 0;
+  return isAdopted ? unlimited("outside the program") : parameterProblems(properties, path, config);
 }
 
 /** An unknown value counts as the widest. */

@@ -523,6 +523,13 @@ describe("the rule cosi-credentials-in-named-namespaces", () => {
           serviceAccount: { namespace: "default", name: "shop" },
         },
       },
+      "its account in another language": {
+        type: "cosi:index:BucketAccess",
+        props: {
+          bucket: { driver: { contract: "cosi-2020-07" } },
+          serviceAccount: { namespace: "default", name: "shop" },
+        },
+      },
       "a Certificate below an access": {
         ...inDefault("kubernetes:cert-manager.io/v1:Certificate", { secretName: "tls" }),
         parents: ["cosi:objectstorage:BucketAccess"],
@@ -815,11 +822,20 @@ describe("the rule cosi-key-rights", () => {
       "a reader that may write to another bucket": [
         access({ accessMode: "ro" }, appendOnly, { additionalBuckets: [{}] }),
       ],
+      "an existing key, to which no parameter applies": [
+        access({ prefix: "a/" }, prefixed, { existingAccount: {} }),
+        /count as unlimited/,
+      ],
       "a key whose class is in the cluster": [{ type: controlled, config: prefixed }, /count as unlimited/],
     },
     passed: {
       "unknown parameters by default": access(unknownObject),
       "a key whose class is in the cluster by default": { type: controlled },
+      "an existing key by default": access(undefined, {}, { existingAccount: {} }),
+      "a narrow key that replaced an existing one": access({ prefix: "a/" }, prefixed, {
+        existingAccount: {},
+        rotation: { generation: 1 },
+      }),
       "a reader": access({ accessMode: "ro" }, appendOnly),
       "a narrow key": access(
         { prefix: "a/", allowDelete: "false", allowRetention: "true" },
