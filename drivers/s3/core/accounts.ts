@@ -74,7 +74,8 @@ export class Accounts {
   async grant(bucket: string, account: string, parameters: Parameters, owner?: string): Promise<Grant> {
     checkAccountName("name", account);
     requireSupported(parameters, this.backend.unsupported);
-    if (this.backend.roles?.oidc !== undefined)
+    const { roles } = this.backend;
+    if (roles?.oidc !== undefined && (await roles.isSupported()))
       await this.#requireAbsent(accountRoleName(this.driver, account));
     const accountId = accountUserName(this.driver, account);
     const record = this.#record(bucket, account, parameters);

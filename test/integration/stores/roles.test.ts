@@ -16,7 +16,7 @@ import type { Properties } from "../../support/lifecycle";
 import { closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { inventoryReport } from "../../support/stores/inventory";
-import { allowed } from "../../support/stores/probes";
+import { allowed, assertWorks } from "../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
 import {
@@ -400,7 +400,7 @@ describe("access for a ServiceAccount", function () {
   }
 
   for (const name of ["seaweedfs-4.18", "garage", "ceph"] as const) {
-    it(`is rejected on ${name} before the grant`, async function () {
+    it(`is rejected on ${name} before the grant, while keys still work`, async function () {
       const store = await startStoreOrSkip(this, name);
       const driver = await startStoreDriver(store, { env: oidc() });
       try {
@@ -413,6 +413,8 @@ describe("access for a ServiceAccount", function () {
           serviceAccount: { namespace: "shop", name: "app" },
         });
         await assert.rejects(stack.up(), errorWith("UnsupportedFeature", "roles"));
+        await driver.client.create("photos");
+        await assertWorks(await driver.grant("photos", "app"));
       } finally {
         await closeConnections();
         await driver.stop();
