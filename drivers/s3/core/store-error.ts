@@ -115,14 +115,14 @@ export function kindOf(error: unknown): ErrorKind {
 }
 
 /**
- * True if IAM has no room for another user or a longer policy, which a retry does not change. The limit of two keys is
- * not among these, because a key that was just deleted can still count.
+ * True if IAM has no room for another user, role or policy, or for a longer policy, which a retry does not change. The
+ * limit of two keys is not among these, because a key that was just deleted can still count.
  */
 function isIamQuota(error: unknown): boolean {
   return (
     codeOf(error) === "LimitExceeded" &&
     error instanceof Error &&
-    /UsersPerAccount|RolesPerAccount|policy size/i.test(error.message)
+    /(Users|Roles|Policies)PerAccount|policy ?size/i.test(error.message)
   );
 }
 

@@ -189,7 +189,8 @@ describe("store errors", () => {
     const kind = (message: string) =>
       kindOf(Object.assign(reply("LimitExceededException", 409), { message }));
     assert.equal(kind("Maximum policy size of 2048 bytes exceeded for user cosi-app"), "failed-precondition");
-    assert.equal(kind("Cannot exceed quota for UsersPerAccount: 5000"), "failed-precondition");
+    for (const quota of ["UsersPerAccount: 5000", "PoliciesPerAccount: 1500", "PolicySize: 6144"])
+      assert.equal(kind(`Cannot exceed quota for ${quota}`), "failed-precondition");
     assert.equal(kind("Cannot exceed quota for AccessKeysPerUser: 2"), "resource-exhausted");
   });
 
