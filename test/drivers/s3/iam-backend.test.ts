@@ -1,9 +1,13 @@
 import assert from "node:assert/strict";
+import { Metadata } from "@grpc/grpc-js";
+import { withOrigin } from "../../../drivers/common/calls/origin";
 import { createLog } from "../../../drivers/common/log";
+import { decodeRecord } from "../../../drivers/s3/backends/record-text";
 import type { StoreConfig } from "../../../drivers/s3/config";
 import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
 import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { kindOf, reasonOf } from "../../../drivers/s3/core/store-error";
+import { formatOrigin, originMetadata } from "../../../provider/contracts/origin";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import {
   type Answer,
@@ -13,7 +17,7 @@ import {
   storeError,
 } from "./support/fake-store";
 import { fakeStoreConfig } from "./support/fake-store-config";
-import { SmallStore } from "./support/small-store";
+import { SmallStore, listOf } from "./support/small-store";
 
 const NONE = new Map<string, string>();
 
@@ -203,6 +207,39 @@ describe("the iam backend, on a fake store", () => {
     assert.match(await failure(create()), /TLS failed: .*S3_DRIVER_CA_FILE/);
     restart({ certificateAuthorities: intermediate.cert });
     assert.equal(await failure(create()), "none");
+  });
+
+  it("omits the origin from a role's description only if IAM would reject the length", async () => {
+    restart({ oidc: { issuer: `https://${"i".repeat(60)}`, audience: "sts" } });
+    await create();
+    const provider = `<Arn>arn:aws:iam:::oidc-provider/${"i".repeat(60)}</Arn>`;
+    const answers: Record<string, Answer | undefined> = {
+      ListOpenIDConnectProviders: listOf("ListOpenIDConnectProviders", "OpenIDConnectProviderList", [
+        provider,
+      ]),
+      GetOpenIDConnectProvider: listOf("GetOpenIDConnectProvider", "ClientIDList", ["sts"]),
+    };
+    fault = ({ action = "" }) => answers[action];
+    const metadata = new Metadata();
+    metadata.set(
+      originMetadata,
+      formatOrigin({ project: "p".repeat(50), stack: "s".repeat(46), name: "n".repeat(63) }),
+    );
+    async function descriptionFor(prefix: string): Promise<string> {
+      const subject = `system:serviceaccount:shop:${"a".repeat(200)}`;
+      const parameters = new Map([["prefix", prefix]]);
+      // The fake has no roles, so only the request is of interest.
+      await failure(
+        withOrigin(metadata, () => driver.accounts.grantRole("photos", "a".repeat(63), subject, parameters)),
+      );
+      const request = store.requests.findLast(({ action }) => action === "CreateRole");
+      return new URLSearchParams(request?.body).get("Description") ?? "";
+    }
+    assert.ok("cosi-origin" in decodeRecord(await descriptionFor("a/")));
+    const prefix = `${"a".repeat(127)}/`;
+    const long = await descriptionFor(prefix);
+    assert.ok(long.length <= 1000, `${long.length} characters`);
+    assert.equal(decodeRecord(long)["cosi-parameters"], `prefix=${prefix}`);
   });
 
   it("is detected once, and not from a failed request", async () => {

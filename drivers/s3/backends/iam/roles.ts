@@ -8,11 +8,14 @@ import type { OidcSettings } from "../../../../provider/contracts/extension/role
 import { DriverError } from "../../../common/driver-error";
 import type { Permission, Role, RoleStore } from "../../core/backend";
 import { isDeleteConflict, isUnsupported, kindOf, unlessGone } from "../../core/store-error";
-import type { Tags } from "../../core/tags";
+import { type Tags, TAG, withoutTag } from "../../core/tags";
 import { type Trust, trustIn } from "../../core/trust";
 import type { BackendContext } from "../context";
 import { decodeRecord, encodeRecord } from "../record-text";
 import { findProvider, trustPolicy } from "./trust-policy";
+
+/** In characters, on AWS and Ceph. */
+const DESCRIPTION_LIMIT = 1000;
 
 /** The differences between stores that have IAM roles. */
 export interface RoleDialect {
@@ -68,7 +71,7 @@ export class IamRoles implements RoleStore {
     const provider = this.dialect.trustsProviderArn ? await findProvider(store.iam, trust) : undefined;
     const command = new CreateRoleCommand({
       RoleName: role,
-      Description: encodeRecord(record),
+      Description: descriptionOf(record),
       AssumeRolePolicyDocument: trustPolicy(trust, provider),
       Path: config.iamPath,
       PermissionsBoundary: config.permissionsBoundary,
@@ -118,6 +121,12 @@ export class IamRoles implements RoleStore {
     if (reply === undefined) recent.forget(role);
     return reply?.Role;
   }
+}
+
+/** The origin is only for people, so it must not make a grant fail. */
+function descriptionOf(record: Tags): string {
+  const complete = encodeRecord(record);
+  return complete.length <= DESCRIPTION_LIMIT ? complete : encodeRecord(withoutTag(record, TAG.origin));
 }
 
 /** Returns false if the name of a create request exists. */
