@@ -83,7 +83,7 @@ for (const name of STORE_NAMES) {
         const additionalBuckets = [{ ...(await bucket("shared")), accessMode: "ro" }];
         const stack = stackOf({ ...(await bucket("teams")), parameters: { prefix }, additionalBuckets });
         await stack.up();
-        assert.deepEqual(stack.warnings, []);
+        if (name !== "minio") assert.deepEqual(stack.warnings, []);
         const key = keyOf(stack.outputs);
         assert.deepEqual(await folderRights(key, store, "teams", prefix), [...READ, ...WRITE, ...DELETE]);
         assert.deepEqual(await folderRights(key, store, "shared", `${prefix}deep/`), READ);
@@ -185,6 +185,28 @@ for (const name of STORE_NAMES) {
         const stack = stackOf({ ...(await bucket("warned")), parameters: { allowRetention: "true" } });
         await stack.up();
         assert.match(stack.warnings.join(), /shorten GOVERNANCE/);
+      });
+
+      it("warns that MinIO lets a key with a prefix list other objects, but not read them", async () => {
+        const stack = stackOf({ ...(await bucket("listed")), parameters: { prefix: "team-a/" } });
+        await stack.up();
+        assert.match(stack.warnings.join(), /can still list the names of other objects/);
+        const object = { Bucket: "listed", Key: "team-b/plan" };
+        await s3Client(store).putObject({ ...object, Body: "data" });
+        const s3 = s3Client(keyOf(stack.outputs));
+        s3.middlewareStack.add(
+          (next) => (args) => {
+            (args.request as { headers: Record<string, string> }).headers["prefix"] = "team-a/";
+            return next(args);
+          },
+          { step: "build" },
+        );
+        const requests = {
+          list: () => s3.listObjectsV2({ Bucket: object.Bucket }),
+          get: () => s3.getObject(object),
+          put: () => s3.putObject({ ...object, Body: "changed" }),
+        };
+        assert.deepEqual(await allowed(requests), ["list"]);
       });
     }
 

@@ -14,6 +14,12 @@ export function minioPolicy(
       "on MinIO, a key with allowRetention can also shorten GOVERNANCE retention, although it cannot delete a version; use the mode COMPLIANCE",
     );
   }
+  // MinIO prefers the request header Prefix to the query in the condition s3:prefix, and no policy can tell them apart.
+  if (permissions.some(({ prefix, mode }) => prefix !== "" && mode !== "wo")) {
+    warnCaller(
+      "on MinIO, an account with a prefix can still list the names of other objects, although it cannot read or change them; use a separate bucket if the names are confidential",
+    );
+  }
   return accessPolicy(permissions, "aws", {
     omit: ["s3:GetObjectAcl", "s3:PutObjectAcl", ...omit],
     add: [
