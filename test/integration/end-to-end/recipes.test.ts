@@ -104,8 +104,7 @@ describe("docs/recipes.md", function () {
       const url = new URL(`${key.endpoint}/${Bucket}/${Key}`);
       const { protocol, hostname, host, pathname } = url;
       const headers = { host, "X-Amz-Content-Sha256": "UNSIGNED-PAYLOAD" };
-      const signer = await s3.config.signer();
-      assert.ok("presign" in signer && typeof signer.presign === "function");
+      const signer = (await s3.config.signer()) as unknown as { presign(request: object): Promise<unknown> };
       const request = { method, protocol, hostname, path: pathname, headers };
       const { query } = (await signer.presign(request)) as { query: Record<string, string> };
       url.search = new URLSearchParams(query).toString();
