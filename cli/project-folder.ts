@@ -21,7 +21,8 @@ export interface Project {
   readonly program?: string;
 }
 
-export const installNote = "pulumi-cosi is not on npm yet: pass its git URL or tarball to npm install.";
+/** The package is not on npm yet, so a plain `npm install` would not find it. */
+export const installCommand = "npm install <git URL or tarball of pulumi-cosi>";
 
 /** All project files except the declarations. */
 function projectFiles(name: string, { program, description }: Project): Readonly<Record<string, string>> {

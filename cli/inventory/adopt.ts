@@ -3,7 +3,7 @@ import type { Tags } from "../../drivers/s3/core/tags";
 import type { Terminal } from "../command";
 import { InputError } from "../input";
 import { printable } from "../printable";
-import { installNote, writeProjectFolder } from "../project-folder";
+import { installCommand, writeProjectFolder } from "../project-folder";
 import { readAdoptedSettings } from "./adopted-settings";
 import { type AdoptedBucket, driverArguments, programSource } from "./program";
 import { Progress } from "./progress";
@@ -45,8 +45,8 @@ export async function adoptBuckets(
   return printable(
     [
       `Wrote the project ${project} with ${names.length} bucket(s) to ${folder}: ${files.join(", ")}`,
-      "In that folder, run npm install, pulumi stack init and pulumi up, with the same credentials in the environment.",
-      installNote,
+      `In that folder, run ${installCommand}.`,
+      "Then run pulumi stack init and pulumi up, with the same credentials in the environment.",
       "",
     ].join("\n"),
   );
