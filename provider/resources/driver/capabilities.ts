@@ -84,7 +84,10 @@ export function recordedUnsupported(
 ): string | undefined {
   const recorded = ctx.recordedCapabilities.get(driver.seed);
   const problem = recorded && describeUnsupported(driver, recorded, needed);
-  return problem && `${problem} If the driver was upgraded, run pulumi up once with ${recheckVariable}=1.`;
+  return (
+    problem &&
+    `${problem} If the driver was upgraded or reconfigured, run pulumi up once with ${recheckVariable}=1.`
+  );
 }
 
 /** @throws CosiError if the driver lacks a capability that is needed. */
@@ -139,7 +142,7 @@ function describeUnsupported(
       ? " To publish the bucket, use website instead of publicRead."
       : "";
   const roles = missing.includes("roles")
-    ? " Access for a ServiceAccount requires cosi-driver-s3 with an OIDC issuer, and SeaweedFS 4.53, MinIO, Ceph 20 or Amazon S3."
+    ? " Access for a ServiceAccount requires cosi-driver-s3 with s3.oidc or S3_DRIVER_OIDC_*, and SeaweedFS 4.53, MinIO, Ceph 20 or Amazon S3."
     : "";
   return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}${roles}`;
 }

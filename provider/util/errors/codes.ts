@@ -65,7 +65,7 @@ interface BucketCodes {
   DataProtected: never;
   /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
   IncompleteReference: never;
-  /** The driver or its store does not support a setting or `additionalBuckets`. Remove the input. After a driver upgrade, run `pulumi up` once with `PULUMI_COSI_RECHECK_CAPABILITIES=1`. */
+  /** The driver or its store does not support a setting, a narrow key, roles or `additionalBuckets`. Remove the input. After you upgrade or reconfigure the driver, run `pulumi up` once with `PULUMI_COSI_RECHECK_CAPABILITIES=1`. */
   UnsupportedFeature: never;
   /** A replacement would reuse the name of the retained old bucket. Use another name, or adopt the old bucket with `existingBucketId`. */
   BucketNameInUse: never;
