@@ -1,7 +1,7 @@
 import type { RightsParameter } from "../../provider/contracts/extension/key-rights";
 import type { WiderMode } from "./mode";
 import type { PlannedStep } from "./preview";
-import { isAccess } from "./resources";
+import { isAccess, isAdopted } from "./resources";
 import { hiddenOrValue, isHidden, isUnknown } from "./values";
 
 interface Right {
@@ -40,7 +40,10 @@ const rights: readonly Right[] = [
 /** Reports the rights that an access gains through the S3 driver's parameters. Hidden values count as the worst case. */
 export function widerRights(step: PlannedStep): WiderMode[] {
   if (!isAccess(step) || (step.op !== "replace" && step.op !== "update")) return [];
-  const [previous, next] = [step.before, step.after].map((state) => state?.inputs["parameters"]);
+  // Nothing enforces the parameters for an adopted key.
+  const [previous, next] = [step.before, step.after].map((state) =>
+    isAdopted(state) ? {} : state?.inputs["parameters"],
+  );
   // `widerModes` reports these.
   if (isHidden(previous) || isHidden(next)) return [];
   return rights.flatMap(({ key, narrowest, widest, isWider, effect }) => {

@@ -55,6 +55,15 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.match(changed({}, { allowRetention: "[secret]" }).join(), /not show allowRetention/);
     });
 
+    it("reports a narrow key that is replaced by an adopted one", () => {
+      const narrow = { parameters: { prefix: "a/" } };
+      const adopted = { ...narrow, existingAccount: { accountId: "theirs" } };
+      assert.deepEqual(said(narrow, adopted, ["existingAccount"]), [
+        "the account can access the whole bucket",
+      ]);
+      assert.deepEqual(said(adopted, narrow, ["existingAccount"]), []);
+    });
+
     it("reports unknown parameters, which the preview shows as an update", () => {
       const updated = (parameters: unknown) =>
         findingsOf(step("update", access, "a", { parameters: { prefix: "a/" } }, { parameters })).map(
