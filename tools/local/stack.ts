@@ -63,6 +63,7 @@ export class Stack {
     }
     fs.rmSync(path.join(folder, "node_modules"), { recursive: true, force: true });
     fs.symlinkSync(path.join(repository, "node_modules"), path.join(folder, "node_modules"));
+    linkPlugin();
     const stack = new this(environment, folder, variables);
     await stack.succeed(["stack", "init", "test"]);
     return stack;
@@ -154,5 +155,15 @@ export class Stack {
 
   async remove(): Promise<void> {
     await this.environment.remove();
+  }
+}
+
+/** npm links the plugin only if `dist/` existed at the install, which it does not in a fresh checkout. */
+function linkPlugin(): void {
+  const link = path.join(repository, "node_modules", ".bin", "pulumi-resource-cosi");
+  try {
+    fs.symlinkSync(path.join("..", "..", "dist", "provider", "plugin", "main.js"), link);
+  } catch (error) {
+    if (!(error instanceof Error && "code" in error && error.code === "EEXIST")) throw error;
   }
 }
