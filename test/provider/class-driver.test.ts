@@ -137,7 +137,6 @@ describe("an input specific to the 2020-07-08 contract", () => {
     const cases = [
       [bucket, { anonymousAccess: "ro" }],
       [access, { policyActions: { allow: ["read"] } }],
-      [access, { serviceAccount: { namespace: "shop", name: "web" } }],
     ] as const;
     for (const [resource, given] of cases) {
       const [failure = "", ...others] = await failuresOf(resource, { ...given, driver: old });
@@ -145,6 +144,10 @@ describe("an input specific to the 2020-07-08 contract", () => {
       assert.deepEqual(others, []);
       assert.deepEqual(await failuresOf(resource, given), []);
     }
+    const serviceAccount = { namespace: "shop", name: "web" };
+    assert.deepEqual(await failuresOf(access, { serviceAccount }), []);
+    const failures = await failuresOf(access, { serviceAccount, driver: old });
+    assert.match(failures.join(), /^\[InvalidArgument\] serviceAccount requires authenticationType "IAM"/);
   });
 
   it("has its value validated", async () => {
