@@ -104,6 +104,8 @@ export const late = claim("late", deleting, { ${policy}: "${late}" });
           [
             ["orphaned-data", before["replaced"]],
             ["protection-lowered", before["lowered"]],
+            // The new key's parameters come from the new claim, so the preview does not know them.
+            ...(workflow === ClaimWorkflow ? [["access-widening", before["replaced"]]] : []),
           ],
         );
 
