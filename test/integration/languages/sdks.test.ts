@@ -3,10 +3,13 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { secretKind } from "../../../provider/kubernetes/object";
 import schema from "../../../provider/plugin/schema.json";
+import { startStore } from "../../../tools/local/store";
+import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
-import { readFile } from "../../support/docs/page";
+import { Page, readFile } from "../../support/docs/page";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { quickProgram } from "../../support/end-to-end/program";
+import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import type { FakeDriver } from "../../support/fake-driver";
 import { describeExample } from "../../support/languages/example-suite";
 import { addSdk, languageVariables, runIn } from "../../support/languages/project";
@@ -14,6 +17,48 @@ import { Stack } from "../../support/stack";
 
 describeExample("python");
 describeExample("go");
+
+describe("the Python program of the manual", function () {
+  this.timeout(300_000);
+  const deploymentKind = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    plural: "deployments",
+    namespaced: true,
+  };
+
+  it("gives the Deployment a Secret with a working key, and its checksum", async () => {
+    const [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: false })]);
+    const stack = await Stack.create(
+      { example: "other-languages/python" },
+      { ...s3DriverEnvironment(store), ...cluster.variables, ...(await languageVariables("python")) },
+    );
+    try {
+      const [program = ""] = new Page("docs/other-languages.md").blocks("python");
+      // The cluster has no nodes, so the Deployment never becomes ready.
+      const metadata = 'metadata={"name": "web", "annotations": {"pulumi.com/skipAwait": "true"}, ';
+      fs.writeFileSync(path.join(stack.folder, "__main__.py"), program.replace("metadata={", metadata));
+      await addSdk(stack, "python");
+      await stack.up();
+
+      const { template } = (await cluster.get(deploymentKind, "web", "default"))["spec"] as {
+        template: { metadata: { annotations: object }; spec: { containers: { envFrom: unknown }[] } };
+      };
+      assert.deepEqual(Object.keys(template.metadata.annotations), ["checksum.pulumi-cosi/photos"]);
+      assert.deepEqual(template.spec.containers[0]?.envFrom, [{ secretRef: { name: "photos" } }]);
+      const data = (await cluster.get(secretKind, "photos", "default"))["data"] as Record<string, string>;
+      const variable = (name: string) => Buffer.from(data[name] ?? "", "base64").toString();
+      const key = {
+        accessKeyId: variable("AWS_ACCESS_KEY_ID"),
+        secretAccessKey: variable("AWS_SECRET_ACCESS_KEY"),
+      };
+      await new StoreAdmin({ ...store, ...key }).put(variable("BUCKET_NAME"), "cat", "meow");
+      assert.equal(await new StoreAdmin(store).get(variable("BUCKET_NAME"), "cat"), "meow");
+    } finally {
+      await Promise.all([store.stop(), cluster.stop(), stack.remove()]);
+    }
+  });
+});
 
 describe("a generated SDK", function () {
   this.timeout(300_000);
