@@ -16,7 +16,7 @@ describe("the test tiers", () => {
     assert.equal(tierOf("test/provider/new.test.ts"), "test:unit");
     assert.equal(tierOf("test/integration/kills-new.test.ts"), "test");
     assert.equal(tierOf("test/integration/kills/new.test.ts"), "test:full");
-    assert.equal(tierOf("test/integration/kills/every-model.test.ts"), "test");
+    assert.equal(tierOf("test/integration/kills/basic.test.ts"), "test");
   });
 
   it("run every file in exactly one batch", () => {

@@ -10,13 +10,11 @@ export type Tier = (typeof tiers)[number];
  */
 export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly string[]>> = {
   test: [
-    // It starts many driver processes.
-    "conformance/driver-process",
     // They need curl and tar.
     "tools/toolchain",
     // With the Pulumi CLI. The lifecycles of the other models that are not frozen are `program` or `lifecycle` in their folders.
     "integration/end-to-end/quickstart",
-    "integration/kills/every-model",
+    "integration/kills/basic",
     "integration/published/install",
   ],
   "test:full": [
@@ -30,6 +28,15 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // Exhaustive fault matrices and conformance runs.
     "integration/faults/api-faults",
     ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),
+    // It starts many driver processes.
+    "conformance/driver-process",
+    // The slow tests of the frozen models.
+    ...within("integration/cosi-2020-02", "calls examples interrupted program"),
+    ...within(
+      "integration/cosi-2020-07",
+      "calls examples failures interrupted many program races resource-name",
+    ),
+    ...within("integration/kubernetes", "cosi-2020-02/definitions cosi-2020-07/definitions"),
     // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
     "integration/stores/interruptions",
     // Each test starts a store, and one waits a minute for it.
@@ -46,14 +53,12 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
       "pulumi-environment resource-options review root-project soak story two-proposals",
     ),
     ...within("integration", "controller/program retention/late-retain retention/programs sequences/cli"),
-    ...within("integration/cosi-2020-02", "examples program"),
-    ...within("integration/cosi-2020-07", "examples failures many program resource-name"),
     ...within("integration/deployment", "bare by-hand examples static"),
     "integration/driver-pod/example",
     "integration/examples/models",
     ...within("integration/driver-config", "guarded-program rejected-create two-stores"),
     ...within("integration/kubernetes", "components list-growth objectbucket/storage-class"),
-    ...within("integration/objectbucket", "adopted-program import-claims"),
+    ...within("integration/objectbucket", "adopted-program contracts endpoints import-claims"),
     ...within(
       "integration/stores",
       "access bench conformance inventory narrow-keys plain-program pulumi roles settings-program",

@@ -22,12 +22,15 @@ export const storeTools = {
 /** Selects the stores of the store suite, separated by commas. */
 export const storesVariable = "PULUMI_COSI_TEST_STORES";
 
-const DEFAULT_STORES: readonly StoreName[] = ["seaweedfs", "seaweedfs-4.18", "minio", "garage", "ceph"];
+const DEFAULT_STORES: readonly StoreName[] = ["seaweedfs", "minio", "garage", "ceph"];
+
+/** `test:full` also runs these. */
+const OTHER_VERSIONS: readonly StoreName[] = ["seaweedfs-4.18", "ceph-20"];
 
 /** The stores that the store suite runs on. */
 export function storesOfTests(tier: Tier, environment: Environment): readonly StoreName[] {
   const selected = environment[storesVariable] ?? "";
-  if (selected === "") return tier === "test:full" ? [...DEFAULT_STORES, "ceph-20"] : DEFAULT_STORES;
+  if (selected === "") return tier === "test:full" ? [...DEFAULT_STORES, ...OTHER_VERSIONS] : DEFAULT_STORES;
   const known = Object.keys(storeTools) as StoreName[];
   return selected.split(",").map((value) => {
     const name = known.find((other) => other === value.trim());
@@ -51,7 +54,8 @@ export const optionalTools: readonly Requirement[] = [
 /** The tools that a test tier uses. Some tests start their own servers even if the user supplies a cluster or store. */
 export function toolsOfTests(tier: Tier, environment: Environment = {}): readonly Requirement[] {
   if (tier === "test:unit") return [];
-  const stores = new Set([...DEFAULT_STORES, ...storesOfTests(tier, environment)]);
+  // Some tests name their stores, whatever is selected.
+  const stores = new Set([...DEFAULT_STORES, "seaweedfs-4.18" as const, ...storesOfTests(tier, environment)]);
   const always: Requirement[] = [
     ...toolsOfDemo({}),
     ...[...stores].map((name) => storeTools[name]),

@@ -35,6 +35,8 @@ const BATCH_SIZE: Readonly<Record<Tier, number>> = { "test:unit": 40, test: 14, 
 export async function runTests(root: string, tier: Tier, args: readonly string[]): Promise<number> {
   // Tests start thousands of Node processes that load the same modules.
   process.env["NODE_COMPILE_CACHE"] ??= join(root, ".setup", "compile-cache");
+  // Pulumi and the servers are short-lived Go programs, which then spend less time on garbage collection.
+  process.env["GOGC"] ??= "300";
   const outcome = await collect([() => (args.length > 0 ? runNamed(root, args) : runTier(root, tier))]);
   console.log(lastLinesOf(outcome));
   return outcome.failed === 0 ? 0 : 1;

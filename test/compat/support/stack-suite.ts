@@ -4,15 +4,13 @@ import { Checkout } from "./checkout";
 import { Fixtures, type StackName } from "./fixtures";
 import { Sandbox, type State } from "./sandbox";
 
-/** Every recorded stack. The quick ones run in `npm test`: each release's complete stack, and three of the newest. */
+/** Every recorded stack. `npm test` runs the quick ones: the complete and the controller stack of the newest release. */
 export function recordedStacks(): { fixtures: Fixtures; name: StackName; isQuick: boolean }[] {
   return Fixtures.all().flatMap((fixtures, index, all) =>
     [...fixtures.settledStacks(), "interrupted" as const].map((name) => ({
       fixtures,
       name,
-      isQuick:
-        name === "complete" ||
-        (index === all.length - 1 && ["controller", "minio", "interrupted"].includes(name)),
+      isQuick: index === all.length - 1 && ["complete", "controller"].includes(name),
     })),
   );
 }
