@@ -48,7 +48,7 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
   allowDelete?: pulumi.Input<boolean>;
   /**
    * With `driver`: lets the key set and extend the retention of objects in a bucket with object lock, but not bypass
-   * it. A change replaces the key.
+   * it. Does not apply to read-only additional buckets. A change replaces the key.
    *
    * @default false
    */

@@ -195,7 +195,12 @@ export class Accounts {
         if (!canBeBucket(other.bucket) || (await buckets.recordOf(other.bucket)) === undefined) {
           throw new DriverError("not-found", `the store has no bucket ${quote(other.bucket)}`);
         }
-        permissions.push({ ...granted, ...other });
+        const permission = { ...granted, ...other };
+        // Retention would let the key lock objects in a bucket that it may only read.
+        permissions.push({
+          ...permission,
+          allowRetention: granted.allowRetention && permission.mode !== "ro",
+        });
       }
       await accountStore(this.backend, accountId).setPermissions(accountId, permissions, record);
     });

@@ -178,6 +178,23 @@ for (const name of STORE_NAMES) {
         const limits: Record<string, string[]> = { "seaweedfs-4.18": ["writer"], minio: ["bypass"] };
         assert.deepEqual(await allowed(requests), limits[name] ?? []);
       });
+
+      it("applies allowRetention only to the additional buckets that the key can write", async () => {
+        const locked = (bucketName: string) => bucket(bucketName, { objectLock: "true" });
+        const stack = stackOf({
+          ...(await locked("own")),
+          parameters: { allowRetention: "true" },
+          additionalBuckets: [await locked("written"), { ...(await locked("read")), accessMode: "ro" }],
+        });
+        await stack.up();
+        const Retention = { Mode: "GOVERNANCE", RetainUntilDate: inDays(1) } as const;
+        const retain = (Bucket: string) => async () => {
+          await s3Client(store).putObject({ Bucket, Key: "snapshot", Body: "data" });
+          await s3Client(keyOf(stack.outputs)).putObjectRetention({ Bucket, Key: "snapshot", Retention });
+        };
+        const requests = { own: retain("own"), written: retain("written"), read: retain("read") };
+        assert.deepEqual(await allowed(requests), ["own", "written"]);
+      });
     }
 
     if (name === "minio") {
