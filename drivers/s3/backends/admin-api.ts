@@ -84,7 +84,8 @@ export class AdminApi {
       (code) => code === 501 || (code < 500 && code !== 429),
     );
     const body = String(received);
-    const isPage = status < 400 || status === 404;
+    // A proxy answers with these for a path that it does not route, or does not allow.
+    const isPage = status < 400 || [401, 403, 404].includes(status);
     const { Code, code = Code } = jsonObject(body) ?? {};
     if (!isPage || typeof code === "string" || /<(Error|\w+Result)\b/.test(body)) return body;
     throw new NotFromStoreError(this.endpoint, path);

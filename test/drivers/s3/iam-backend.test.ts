@@ -156,6 +156,19 @@ describe("the iam backend, on a fake store", () => {
     assert.equal(small.users.size, 0);
   });
 
+  for (const status of [401, 403]) {
+    it(`is not assumed when a proxy rejects the admin paths of another store with ${status}`, async () => {
+      restart({ backend: undefined });
+      fault = ({ url, action }) => {
+        if (url.includes("/admin/")) return { status, body: "<html><body>Forbidden</body></html>" };
+        return action ? storeError(400, "InvalidParameterValue") : undefined;
+      };
+      assert.match(await failure(create()), /^unavailable: .*is not from a store.*S3_DRIVER_BACKEND/);
+      fault = ({ url }) => (url.includes("/admin/") ? { status, body: "" } : undefined);
+      assert.equal(await failure(create()), "none");
+    });
+  }
+
   for (const [ingress, body] of Object.entries({
     Traefik: "404 page not found\n",
     nginx:
