@@ -23,6 +23,13 @@ export interface WatchedPlace {
   readonly passphrase: string;
 }
 
+interface KnownSecret {
+  /** The label to use in findings. */
+  readonly name: string;
+  readonly secret: string;
+  readonly scanner: SecretScanner;
+}
+
 /** Keys of encrypted values that are only names or addresses. */
 const openKeys =
   /(?:endpoint|endpoint_url|region|bucket_?name|^bucket_name_\w+|account_?id|user_?name|pguser|host|port|database|sslmode|protocol|expiry|expiryts|role_?arn|roleid|audience|token_file|endpoint_url_sts)$/i;
@@ -47,8 +54,9 @@ export function withoutAnswersOfEngine(text: string): string {
  * It learns the passphrase, encrypted state values and Secret data itself, so tests need not list them.
  */
 export class SecretWatch {
-  /** Secrets, keyed by the label to use in findings. */
-  readonly #secrets = new Map<string, string>();
+  readonly #secrets: KnownSecret[] = [];
+  /** For each text, how many of the secrets it was searched for, and the findings. */
+  readonly #searched = new Map<string, { text: string; count: number; found: readonly string[] }>();
   /** Secrets that a driver gets in its environment. */
   readonly #ofDrivers = new Set<string>();
   /** What commands have printed so far, by command. */
@@ -69,8 +77,8 @@ export class SecretWatch {
 
   /** Registers a secret that is in neither the state nor a Secret. */
   know(name: string, secret: string): void {
-    if (secret.length < shortestSecret || [...this.#secrets.values()].includes(secret)) return;
-    this.#secrets.set(name, secret);
+    if (secret.length < shortestSecret || this.#secrets.some((known) => known.secret === secret)) return;
+    this.#secrets.push({ name, secret, scanner: new SecretScanner({ [name]: secret }) });
   }
 
   /** Includes a command's output in later searches, even if the command never finishes. */
@@ -115,31 +123,38 @@ export class SecretWatch {
       command,
       withoutAnswersOfEngine(text()),
     ]);
-    return this.#scanner().find({
+    const texts = {
       ...Object.fromEntries(printed),
       ...Object.fromEntries(this.#backend),
       ...this.#objects,
       ...Object.fromEntries(commands),
       ...this.#processes.files,
-    });
+    };
+    return Object.entries(texts).flatMap(([place, text]) => this.#search(place, text));
+  }
+
+  /** Searches an unchanged text only for the secrets that are new since the last search. */
+  #search(place: string, text: string): readonly string[] {
+    const last = this.#searched.get(place);
+    const { count, found: earlier } = last?.text === text ? last : { count: 0, found: [] };
+    const found = [...earlier, ...findAll(this.#secrets.slice(count), place, text)];
+    this.#searched.set(place, { text, count: this.#secrets.length, found });
+    return found;
   }
 
   /** A secret is allowed in an environment if the user put it there, or if it is a driver's own. */
   #findInProcesses(): string[] {
-    const granted = [...this.#secrets].filter(([, secret]) => !this.#given.has(secret));
+    const granted = this.#secrets.filter(({ secret }) => !this.#given.has(secret));
     return this.#processes.processes.flatMap(({ role, command, environment }) => {
       const place = `the environment of a process (${role}: ${command.slice(0, 80)})`;
       const ofPulumi = environment.filter((variable) => variable.startsWith("PULUMI_"));
       const names = ofPulumi.map((variable) => variable.split("=")[0] ?? "");
       const own = role === "pulumi" ? [] : names.map((name) => `${name} in ${place}`);
-      const kept = granted.filter(([name, secret]) => {
+      const kept = granted.filter(({ name, secret }) => {
         if (role === "pulumi") return name !== "the passphrase";
         return !(role === "driver" && this.#ofDrivers.has(secret));
       });
-      return [
-        ...own,
-        ...new SecretScanner(Object.fromEntries(kept)).find({ [place]: environment.join("\n") }),
-      ];
+      return [...own, ...findAll(kept, place, environment.join("\n"))];
     });
   }
 
@@ -147,10 +162,6 @@ export class SecretWatch {
     return this.#processes.ownEntries
       .filter(({ mode, isFolder }) => isFolder && mode !== 0o700)
       .map(({ path: folder, mode }) => `${folder} has the mode ${mode.toString(8)}`);
-  }
-
-  #scanner(): SecretScanner {
-    return new SecretScanner(Object.fromEntries(this.#secrets));
   }
 
   async #readBackend(): Promise<void> {
@@ -167,7 +178,7 @@ export class SecretWatch {
         if (/^accessKeyId$/i.test(keys.at(-1) ?? "") && accountId.test(secret)) continue;
         if (keys.includes("environment") || /(^|\.)(inputs|outputs|driver)\.s3\./.test(keys.join(".")))
           this.#ofDrivers.add(secret);
-        this.know(`${keys.slice(-4).join(".")} of the state (${this.#secrets.size})`, secret);
+        this.know(`${keys.slice(-4).join(".")} of the state (${this.#secrets.length})`, secret);
       }
     }
   }
@@ -176,6 +187,10 @@ export class SecretWatch {
     const texts = await textsOfCluster(kubeconfig);
     if (texts === undefined) return;
     this.#objects = texts.open;
-    for (const secret of texts.hidden) this.know(`of a Secret (${this.#secrets.size})`, secret);
+    for (const secret of texts.hidden) this.know(`of a Secret (${this.#secrets.length})`, secret);
   }
+}
+
+function findAll(secrets: readonly KnownSecret[], place: string, text: string): string[] {
+  return secrets.flatMap(({ scanner }) => scanner.find({ [place]: text }));
 }
