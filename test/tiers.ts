@@ -26,7 +26,10 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // They need Azurite or rclone.
     ...within("integration", "azure role-layouts"),
     // Exhaustive fault matrices and conformance runs.
-    "integration/faults/api-faults",
+    ...within(
+      "integration",
+      "drivers-s3/accounts faults/absent-server faults/api-faults objectbucket/killed",
+    ),
     ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),
     // It starts many driver processes.
     "conformance/driver-process",
@@ -36,7 +39,10 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
       "integration/cosi-2020-07",
       "calls examples failures interrupted many program races resource-name",
     ),
-    ...within("integration/kubernetes", "cosi-2020-02/definitions cosi-2020-07/definitions"),
+    ...within("integration/drivers-s3", "cosi-2020-02 cosi-2020-07"),
+    // They start their own API servers.
+    ...within("integration/kubernetes", "definitions cosi-2020-02/definitions cosi-2020-07/definitions"),
+    "integration/objectbucket/own-definitions",
     // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
     "integration/stores/interruptions",
     // Each test starts a store, and one waits a minute for it.
