@@ -18,13 +18,11 @@ export default tseslint.config(
     },
   },
   {
-    // Tests need no strict types, and these rules take a third of the time. Unawaited promises are still reported.
+    // Rules that use types take most of the time. Tests keep the one that finds an assertion which is not awaited.
     files: ["test/**/*.ts"],
     rules: {
-      "@typescript-eslint/no-deprecated": "off",
-      "@typescript-eslint/no-unsafe-assignment": "off",
-      "@typescript-eslint/no-unsafe-class-instance-assignment": "off",
-      "@typescript-eslint/no-unsafe-enum-assignment": "off",
+      ...tseslint.configs.disableTypeChecked.rules,
+      "@typescript-eslint/no-floating-promises": "error",
     },
   },
   {
