@@ -4,7 +4,7 @@ import { ESLint } from "eslint";
 describe("the layer rule", () => {
   const eslint = new ESLint({
     ruleFilter: ({ ruleId }) => ruleId === "local/layers",
-    overrideConfig: { languageOptions: { parserOptions: { projectService: false } } },
+    overrideConfig: { languageOptions: { parserOptions: { project: false } } },
   });
 
   for (const [filePath, code, allowed] of [
