@@ -31,7 +31,8 @@ export const policies: Policies = [
 
 /** How a rule is configured: an enforcement level, or settings with or without one. */
 export type RuleSettings<Config extends object> =
-  EnforcementLevel | ({ readonly enforcementLevel?: EnforcementLevel } & Partial<Config & CommonConfig>);
+  | EnforcementLevel
+  | ({ readonly enforcementLevel?: EnforcementLevel } & Partial<Config & CommonConfig>);
 
 /** Settings by rule name. Omitted settings have their defaults. */
 export interface CosiPolicyConfig {

@@ -36,7 +36,8 @@ export interface StaticSource<Bucket> extends SourceBase {
 
 /** Where a direct-mode claim gets its bucket. */
 export type Source<Bucket> =
-  (SourceBase & { readonly bucketClass: BucketClassValues }) | StaticSource<Bucket>;
+  | (SourceBase & { readonly bucketClass: BucketClassValues })
+  | StaticSource<Bucket>;
 
 /** A claim's arguments under model-independent names. */
 interface SourceArgs<Bucket> {
@@ -44,7 +45,8 @@ interface SourceArgs<Bucket> {
   readonly classKind: KubernetesKind;
   readonly driver: Driver | undefined;
   readonly bucketClass:
-    (pulumi.Resource & BucketClassValues & { readonly driver: Driver | undefined }) | undefined;
+    | (pulumi.Resource & BucketClassValues & { readonly driver: Driver | undefined })
+    | undefined;
   readonly className: pulumi.Input<string> | undefined;
   readonly existing: StaticSource<Bucket> | undefined;
   readonly existingName: pulumi.Input<string> | undefined;

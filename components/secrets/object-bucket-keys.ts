@@ -79,7 +79,13 @@ export function configMapKeys(sets: readonly KeySet[], connection: BucketConnect
 
 /** A value that an extra key can hold. */
 export type OutputName =
-  "endpointUrl" | "region" | "bucketName" | "host" | "port" | "accessKeyId" | "secretAccessKey";
+  | "endpointUrl"
+  | "region"
+  | "bucketName"
+  | "host"
+  | "port"
+  | "accessKeyId"
+  | "secretAccessKey";
 type ConnectionOutput = Exclude<OutputName, keyof AccountKeys>;
 
 /** Maps extra keys to values: `{ AWS_ENDPOINT_URL: "endpointUrl" }`. */

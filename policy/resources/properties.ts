@@ -3,7 +3,9 @@ import { isRecord } from "../../provider/util/values";
 export type Properties = Readonly<Record<string, unknown>>;
 
 export type Reading =
-  { readonly is: "absent" } | { readonly is: "unknown" } | { readonly is: "known"; readonly value: unknown };
+  | { readonly is: "absent" }
+  | { readonly is: "unknown" }
+  | { readonly is: "known"; readonly value: unknown };
 
 /** Reads a dotted path. Values that are unknown in a preview are checked again during the update. */
 export function read(properties: Properties, path: string): Reading {

@@ -78,4 +78,5 @@ const urns = new WeakMap<pulumi.Resource, Promise<string>>();
  * An input whose fields can be separate outputs, so that one unknown field leaves the others known in a preview.
  */
 export type DeepInput<T> =
-  pulumi.Input<T> | (T extends object ? pulumi.Input<{ [Key in keyof T]: DeepInput<T[Key]> }> : never);
+  | pulumi.Input<T>
+  | (T extends object ? pulumi.Input<{ [Key in keyof T]: DeepInput<T[Key]> }> : never);

@@ -30,7 +30,7 @@ export function completeMockedOutputs(
   let defaults: Promise<Readonly<Record<string, unknown>>> | undefined;
   const defaultOf = (key: string) => {
     defaults ??= knownValues(props).then((given) => {
-      // eslint-disable-next-line @typescript-eslint/no-require-imports -- Programs must not load it, and Jest has no import().
+      // oxlint-disable-next-line typescript/no-require-imports -- Programs must not load it, and Jest has no import().
       const { defaultOutputs } = require("../../testing/resource-mocks") as typeof ResourceMocks;
       return defaultOutputs(type, name, readRecord(given));
     });

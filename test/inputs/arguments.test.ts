@@ -47,7 +47,7 @@ function untyped(args: unknown): never {
 describe("argument descriptions", function () {
   this.timeout(120_000);
 
-  it("match the TypeScript classes; ts-node tools/arguments/main.ts regenerates them", () => {
+  it("match the TypeScript classes; npm run generate:arguments regenerates them", () => {
     const described = describeArguments();
     assert.deepEqual(
       [...described.keys()],

@@ -23,7 +23,7 @@ describe("the schema for other languages", function () {
     written = schemaOfClasses();
   });
 
-  it("matches the TypeScript classes; ts-node tools/plugin-schema/main.ts regenerates it", () => {
+  it("matches the TypeScript classes; npm run generate:schema regenerates it", () => {
     assert.deepEqual(schema, written);
   });
 

@@ -1,16 +1,8 @@
-/** Regenerates the argument-types.json files. */
+/** Regenerates the argument-types.json files. `npm run generate:arguments` also formats them. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import * as prettier from "prettier";
 import { describeArguments } from "./describe";
 
-async function write(): Promise<void> {
-  for (const [name, described] of describeArguments()) {
-    const file = path.join(__dirname, "..", "..", name);
-    const options = await prettier.resolveConfig(file);
-    const text = await prettier.format(JSON.stringify(described), { ...options, filepath: file });
-    fs.writeFileSync(file, text);
-  }
+for (const [name, described] of describeArguments()) {
+  fs.writeFileSync(path.join(__dirname, "..", "..", name), JSON.stringify(described));
 }
-
-void write();

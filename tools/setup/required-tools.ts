@@ -5,7 +5,12 @@ import type { ToolName } from "../toolchain/toolchain";
 
 /** A program of the toolchain, or a set of programs that has its own installer. */
 export type Requirement =
-  ToolName | CephRelease | "azurite" | "package-managers" | "python-packages" | "go-packages";
+  | ToolName
+  | CephRelease
+  | "azurite"
+  | "package-managers"
+  | "python-packages"
+  | "go-packages";
 
 type Environment = Readonly<NodeJS.ProcessEnv>;
 

@@ -14,8 +14,8 @@ import { lastLines, runChild } from "./run-child.mjs";
 
 interface Check {
   readonly title: string;
-  /** Commands of node_modules/.bin, which all have to succeed. */
-  readonly commands: readonly (readonly [tool: string, ...args: string[]])[];
+  /** A command of node_modules/.bin. */
+  readonly command: readonly [tool: string, ...args: string[]];
 }
 
 /** Tests wait much of the time, unit tests most of all, so more processes than cores keep the cores busy. */
@@ -127,29 +127,23 @@ export async function collect(
 async function checks(root: string): Promise<Check[]> {
   const contracts = await contractFolders(root);
   return [
-    { title: "format (prettier)", commands: [["prettier", "--check", "."]] },
-    { title: "lint (eslint)", commands: [["eslint", "."]] },
-    {
-      title: "types (tsc)",
-      commands: [
-        ["tsc", "-p", "tsconfig.json", "--noEmit"],
-        ["tsc", "-p", "tools/setup/tsconfig.json", "--noEmit"],
-      ],
-    },
+    { title: "format (oxfmt)", command: ["oxfmt", "--check"] },
+    // The build has already checked the package with tsc.
+    { title: "lint and types (oxlint)", command: ["oxlint"] },
+    { title: "types of the set-up scripts (tsc)", command: ["tsc", "-p", "tools/setup/tsconfig.json"] },
     ...contracts.map((contract): Check => ({
       title: `proto/${contract} (buf lint)`,
-      commands: [["buf", "lint", join("proto", contract)]],
+      command: ["buf", "lint", join("proto", contract)],
     })),
   ];
 }
 
 async function runCheck(root: string, check: Check): Promise<Outcome> {
   return step(check.title, async () => {
-    for (const [tool, ...args] of check.commands) {
-      const log = join(root, ".setup", `check-${check.title.replaceAll(/\W/g, "")}.log`);
-      const { code } = await runChild(join(root, "node_modules", ".bin", tool), args, { cwd: root, log });
-      if (code !== 0) throw new Error(`${tool} ${args.join(" ")}:\n${await lastLines(log, 200)}`);
-    }
+    const [tool, ...args] = check.command;
+    const log = join(root, ".setup", `check-${check.title.replaceAll(/\W/g, "")}.log`);
+    const { code } = await runChild(join(root, "node_modules", ".bin", tool), args, { cwd: root, log });
+    if (code !== 0) throw new Error(`${tool} ${args.join(" ")}:\n${await lastLines(log, 200)}`);
     return { passed: 1, failed: 0, failures: [] };
   });
 }

@@ -28,7 +28,8 @@ import type { Session } from "./session";
 import { identifier, identifiers, literal, sql } from "./sql";
 
 export type DeploymentStatus =
-  { readonly state: "ready" | "pending" } | { readonly state: "error"; readonly message: string };
+  | { readonly state: "ready" | "pending" }
+  | { readonly state: "error"; readonly message: string };
 
 /** Callers do not retry these and assume that nothing was created. */
 const FINAL_ERRORS: readonly ErrorKind[] = [

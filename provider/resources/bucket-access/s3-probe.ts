@@ -22,7 +22,13 @@ export interface ProbeResult {
    * which a proxy that rewrites the Host header also causes.
    */
   readonly outcome:
-    "accepted" | "rejected" | "badSignature" | "denied" | "bucketMissing" | "unreachable" | "inconclusive";
+    | "accepted"
+    | "rejected"
+    | "badSignature"
+    | "denied"
+    | "bucketMissing"
+    | "unreachable"
+    | "inconclusive";
   /** The response or network error, for messages. */
   readonly detail: string;
 }

@@ -317,7 +317,8 @@ describe("deletion of a shared Bucket (COSI proposal of 2020-07-08)", function (
       [kinds.bucketAccess, { name: `bucketaccess-kept-${count}-${mine.namespace}` }],
     ] as const) {
       const object = await workflow.cluster.client.get(kind, reference);
-      assert.equal((object?.["status"] as { phase: string }).phase, "Bound", kind.kind);
+      assert.ok(object);
+      assert.equal((object["status"] as { phase: string }).phase, "Bound", kind.kind);
     }
     await mine.destroyAccess(restored);
     await mine.destroyRequest(made);

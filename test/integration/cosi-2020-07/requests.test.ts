@@ -300,8 +300,9 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
     await steps.destroyAccess(access);
     await steps.destroyRequest(joined);
     const left = await find(kinds.bucket, name);
-    assert.deepEqual((left?.["status"] as Properties)["phase"], "Released");
-    assert.equal(left?.metadata.finalizers, undefined);
+    assert.ok(left);
+    assert.deepEqual((left["status"] as Properties)["phase"], "Released");
+    assert.equal(left.metadata.finalizers, undefined);
     assert.deepEqual(workflow.driver.rpcs(), ["grant", "revoke"]);
   });
 

@@ -114,7 +114,9 @@ describe("manual changes to a deployment's objects", function () {
   it("revokes the recorded account in a destroy, though its Secret is gone [DEP-017]", async () => {
     const { client } = flow.cluster;
     const [kind, reference] = objects.secret;
-    const { accountID } = (await client.get(...objects.access))?.["status"] as { accountID: string };
+    const { accountID } = ((await client.get(...objects.access))?.["status"] ?? assert.fail("not found")) as {
+      accountID: string;
+    };
     await client.patch(kind, reference, { metadata: { finalizers: null } });
     await client.delete(kind, reference);
     await stack.succeed(["destroy", "--yes", "--skip-preview"]);

@@ -35,9 +35,10 @@ describe("existing backend resources and foreign objects", function () {
     await stack.up();
     await stack.up();
     const found = await flow.cluster.client.get(kinds.deployment, { name: `theirs-${flow.namespace}` });
-    const { deletionPolicy, existingDeploymentID } = found?.["spec"] as Record<string, unknown>;
+    assert.ok(found);
+    const { deletionPolicy, existingDeploymentID } = found["spec"] as Record<string, unknown>;
     assert.deepEqual([deletionPolicy, existingDeploymentID], ["Retain", "ledger/1 = x"]);
-    assert.deepEqual(found?.["status"], { ready: true, deploymentID: "ledger/1 = x" });
+    assert.deepEqual(found["status"], { ready: true, deploymentID: "ledger/1 = x" });
     await stack.destroy();
     assert.deepEqual(flow.driver.rpcs(), ["grant", "revoke"]);
     const { grant, revoke } = flow.driver.requests();

@@ -72,7 +72,7 @@ describe("the PostgreSQL driver in a restricted environment", function () {
       it("needs no capability", async () => {
         const { driver, client } = await setting.startDriver({}, NO_CAPABILITIES);
         const capabilities = readFileSync(`/proc/${driver.pid}/status`, "utf8").match(/^Cap\w+:\t\w+$/gm);
-        assert.ok(capabilities !== null && capabilities.length === 5);
+        assert.ok(capabilities?.length === 5);
         assert.ok(
           capabilities.every((line) => /:\t0+$/.test(line)),
           capabilities.join(),

@@ -91,7 +91,10 @@ describe("the teams example: several Automation API stacks in one process", func
     for (const [team, { bucket }] of Object.entries(told)) {
       buckets[team] = String(bucket);
       assert.equal(await admin.bucketsNamed(String(bucket)), 1, team);
-      const { BUCKET_NAME = "" } = (await secretOf(team))?.["data"] as Record<string, string>;
+      const { BUCKET_NAME = "" } = ((await secretOf(team))?.["data"] ?? assert.fail("not found")) as Record<
+        string,
+        string
+      >;
       assert.equal(Buffer.from(BUCKET_NAME, "base64").toString(), bucket, team);
     }
     assert.notEqual(buckets["red"], buckets["blue"]);

@@ -104,7 +104,8 @@ new objectbucket.ObjectBucketClaim("${component}", {
     stack.write(program(`region: "eu-1", extraKeys: { configMap: { AWS_REGION: "region" } },`));
     await stack.up();
     const [, , configMap] = await objects();
-    const { AWS_REGION: region } = configMap?.["data"] as Record<string, string>;
+    assert.ok(configMap);
+    const { AWS_REGION: region } = configMap["data"] as Record<string, string>;
     assert.equal(region, "eu-1");
   });
 

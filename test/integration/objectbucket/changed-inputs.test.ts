@@ -246,7 +246,8 @@ new objectbucket.ObjectBucketClaim("named", { namespace, storageClass: named, ge
       const [chosen = ""] = handler.buckets.keys();
       assert.match(chosen, /^tenant1-named-/);
       for (const key of ["BUCKET_NAME", "S3_BUCKET_NAME"]) {
-        assert.equal((configMap?.["data"] as Record<string, string>)[key], chosen);
+        assert.ok(configMap);
+        assert.equal((configMap["data"] as Record<string, string>)[key], chosen);
       }
 
       await client.delete(storageClassKind, { name: className });

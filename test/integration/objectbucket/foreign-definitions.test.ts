@@ -77,7 +77,8 @@ describe("object bucket claims with an operator's CRDs installed", function () {
     const found = await cluster.client.get(customResourceDefinitionKind, {
       name: `${plural}.objectbucket.io`,
     });
-    return [found?.metadata.uid, (found?.metadata as { generation?: number }).generation];
+    assert.ok(found);
+    return [found.metadata.uid, (found.metadata as { generation?: number }).generation];
   };
 
   before(async () => {
@@ -136,8 +137,9 @@ describe("object bucket claims with an operator's CRDs installed", function () {
     const told = made.warnings.filter((line) => line.includes("pulumi-cosi/claim-ref"));
     assert.equal(told.length, 1);
     const found = await cluster.client.get(objectBucketKind, { name: "obc-shop-photos" });
-    assert.deepEqual((found?.["spec"] as Record<string, unknown>)["claimRef"], {});
-    assert.match(found?.metadata.annotations?.["pulumi-cosi/claim-ref"] ?? "", /"name":"photos".*"uid":"/);
+    assert.ok(found);
+    assert.deepEqual((found["spec"] as Record<string, unknown>)["claimRef"], {});
+    assert.match(found.metadata.annotations?.["pulumi-cosi/claim-ref"] ?? "", /"name":"photos".*"uid":"/);
     const again = await stack.refresh();
     assertEnded(again);
     assertEnded(await stack.up());

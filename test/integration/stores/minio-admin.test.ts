@@ -56,7 +56,8 @@ describe("the minio backend, on MinIO behind a fake of other servers' routes", f
     await once(front, "listening");
   });
   beforeEach(() => {
-    const endpoint = `http://127.0.0.1:${(front?.address() as AddressInfo).port}`;
+    assert.ok(front);
+    const endpoint = `http://127.0.0.1:${(front.address() as AddressInfo).port}`;
     const config = readDriverConfig(driverEnvironment({ ...store, endpoint })).store;
     driver = createDriver(
       "s3.test.dev",

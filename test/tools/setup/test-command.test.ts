@@ -7,16 +7,16 @@ describe("the counts of a test run", () => {
     const told: string[] = [];
     const steps = [
       () => Promise.resolve({ passed: 1, failed: 0, failures: [] }),
-      () => Promise.reject(new Error("eslint: no")),
+      () => Promise.reject(new Error("oxlint: no")),
       () => Promise.resolve({ passed: 10, failed: 2, failures: ["a test\n1 is not 2", "another"] }),
     ];
     const outcome = await collect(steps, (message) => told.push(message));
     assert.deepEqual(outcome, {
       passed: 11,
       failed: 3,
-      failures: ["eslint: no", "a test\n1 is not 2", "another"],
+      failures: ["oxlint: no", "a test\n1 is not 2", "another"],
     });
-    assert.deepEqual(told, ["\neslint: no\n"]);
+    assert.deepEqual(told, ["\noxlint: no\n"]);
   });
 
   it("are printed last, after the failures", () => {

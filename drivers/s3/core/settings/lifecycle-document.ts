@@ -7,7 +7,8 @@ const MAX_MEMBER = 64;
 
 /** The parsed rules, or a validation problem. */
 type ParsedLifecycle =
-  { readonly rules: LifecycleRule[]; readonly problem?: never } | { readonly problem: string };
+  | { readonly rules: LifecycleRule[]; readonly problem?: never }
+  | { readonly problem: string };
 
 /** The type of a member: a scalar, a list or an object. */
 type Shape = "text" | "count" | "flag" | "date" | readonly [Members] | Members;

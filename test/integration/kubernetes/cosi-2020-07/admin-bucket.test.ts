@@ -101,7 +101,8 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
       const own = `${name}-${stored}`;
       await buckets.create(inputsOf({ name: own, anonymousAccessMode: given ?? null, resource: own }));
       const found = await kube.client.get(kinds.bucket, { name: own });
-      assert.equal((found?.["spec"] as Record<string, unknown>)["anonymousAccessMode"], stored);
+      assert.ok(found);
+      assert.equal((found["spec"] as Record<string, unknown>)["anonymousAccessMode"], stored);
     }
     const { failures } = await buckets.check({}, inputsOf({ anonymousAccessMode: "public" }));
     assert.deepEqual(failures, [

@@ -65,7 +65,8 @@ describe("the CRDs of objectbucket.io/v1alpha1", function () {
     ]);
     for (const { kind, plural } of [objectBucketClaimKind, objectBucketKind]) {
       const found = await client.get(customResourceDefinitionKind, { name: `${plural}.${group}` });
-      const { names, versions } = found?.["spec"] as CustomResourceDefinition["spec"];
+      assert.ok(found);
+      const { names, versions } = found["spec"] as CustomResourceDefinition["spec"];
       assert.equal(names.listKind, `${kind}List`);
       const served = versions.map((version) => [version.name, version.served, version.storage]);
       assert.deepEqual(served, [["v1alpha1", true, true]]);

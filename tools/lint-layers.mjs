@@ -1,4 +1,4 @@
-// The ESLint rule that enforces the layers described in docs/architecture.md.
+// The lint plugin that enforces the layers described in docs/architecture.md.
 import * as path from "node:path";
 
 const root = path.dirname(import.meta.dirname);
@@ -68,14 +68,14 @@ function allowedImports(file, typeOnly) {
 }
 
 /** True if `file`, relative to the repository root, may import the relative `specifier`. */
-export function mayImport(file, specifier, typeOnly) {
+function mayImport(file, specifier, typeOnly) {
   const target = path.posix.join(path.posix.dirname(file), specifier).replace(/\.js$/, "");
   return ["gen", ...allowedImports(file, typeOnly), ...(exceptions[file] ?? [])].some((folder) =>
     isWithin(target, folder),
   );
 }
 
-export const layersRule = {
+const layersRule = {
   meta: {
     type: "problem",
     schema: [],
@@ -92,3 +92,5 @@ export const layersRule = {
     return { "ImportDeclaration, ImportExpression, ExportAllDeclaration, ExportNamedDeclaration": check };
   },
 };
+
+export default { meta: { name: "local" }, rules: { layers: layersRule } };
