@@ -26,6 +26,7 @@ const namedPoints: readonly NamedPoint[] = [
       "all",
     ],
     ["Ctrl-C between the BucketAccess and its grant", { request: accessMade, stage: "after" }, "interrupt"],
+    ["everything after the grant had its effect", { rpc: "grant", stage: "after" }, "all"],
     ["the host alone after the grant had its effect", { rpc: "grant", stage: "after" }, "host"],
     ["everything between the two Secrets", { request: secretMade, stage: "after" }, "all"],
     [

@@ -24,7 +24,6 @@ describe("the Python program of the manual", function () {
     apiVersion: "apps/v1",
     kind: "Deployment",
     plural: "deployments",
-    namespaced: true,
   };
 
   it("gives the Deployment a Secret with a working key, and its checksum", async () => {
