@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join, relative } from "node:path";
 
-import { testFiles, tierOf, type Tier } from "../../test/tiers";
+import { testFiles, tierOf, tiers, type Tier } from "../../test/tiers";
 import { providedToolsVariable } from "../toolchain/inside-tests";
 import { contractFolders } from "./build-package";
 import { runMocha } from "./mocha-run";
@@ -20,11 +20,11 @@ interface Check {
 
 /** Tests wait much of the time, unit tests most of all, so more processes than cores keep the cores busy. */
 function jobsOf(tier: Tier): number {
-  return Math.min(availableParallelism() + (tier === "test:unit" ? 6 : 2), 8);
+  return Math.min(availableParallelism() + (tier === "test:unit" ? 5 : 2), 7);
 }
 
 /** Files per mocha process. They share its servers; smaller batches spread the slow files more evenly. */
-const BATCH_SIZE: Readonly<Record<Tier, number>> = { "test:unit": 40, test: 14, "test:full": 5 };
+const BATCH_SIZE: Readonly<Record<Tier, number>> = { "test:unit": 30, test: 14, "test:full": 5 };
 
 /**
  * Runs a tier, then prints the failures and the line `N passed, N failed`. Each static check counts as one test.
@@ -53,12 +53,12 @@ export function lastLinesOf({ passed, failed, failures }: Outcome): string {
 }
 
 /** Installs the tools of the tiers, and restricts the tests to them. */
-async function provideForTests(tiers: readonly Tier[]): Promise<void> {
-  const names = [...new Set(tiers.flatMap((tier) => toolsOfTests(tier, process.env)))];
+async function provideForTests(needed: readonly Tier[]): Promise<void> {
+  const names = [...new Set(needed.flatMap((tier) => toolsOfTests(tier, process.env)))];
   await provideTools(names, process.env["CI"] === "true" ? [] : optionalTools);
   process.env[providedToolsVariable] = names.join(",");
   process.env[storesVariable] = storesOfTests(
-    tiers.includes("test:full") ? "test:full" : "test",
+    needed.includes("test:full") ? "test:full" : "test",
     process.env,
   ).join(",");
 }
@@ -75,31 +75,32 @@ async function runTier(root: string, tier: Tier): Promise<Outcome> {
   await provideForTests([tier]);
   const times = join(root, ".setup", "test-times.tsv");
   await writeFile(times, "");
-  const steps = [
+  const batches = batchesOf(testFiles(tier)).map((batch, index) => ({
+    isUnit: batch.tier === "test:unit",
+    run: () => runMocha(root, { ...batch, times, log: join(root, ".setup", `mocha-${index}.log`) }),
+  }));
+  // The workers share these iterators, so each step runs once.
+  const unit = batches.flatMap(({ isUnit, run }) => (isUnit ? [run] : [])).values();
+  const others = [
     ...(tier === "test:unit" ? [] : await checks(root)).map((check) => () => runCheck(root, check)),
-    ...batchesOf(testFiles(tier)).map(
-      (batch, index) => () =>
-        runMocha(root, { ...batch, times, log: join(root, ".setup", `mocha-${index}.log`) }),
-    ),
-  ];
-  // The workers share one iterator, so each step runs once.
-  const queue = steps.values();
-  return sumOf(await Promise.all(Array.from({ length: jobsOf(tier) }, () => collect(queue))));
+    ...batches.flatMap(({ isUnit, run }) => (isUnit ? [] : [run])),
+  ].values();
+  const worker = async () => sumOf([await collect(others), await collect(unit)]);
+  // Unit tests mostly wait, so one more worker runs them beside the tests that need the CPU.
+  return sumOf(await Promise.all([collect(unit), ...Array.from({ length: jobsOf(tier) }, worker)]));
 }
-
-/** The batches of `npm test` run first, so that their failures show early. Its integration tests take longest. */
-const ORDER: readonly Tier[] = ["test", "test:unit", "test:full"];
 
 /**
  * Groups the files of each tier. Neighbouring integration tests stay together, because they share servers. Unit tests
  * are assigned round-robin, because the slow ones are neighbours.
  */
-export function batchesOf(all: readonly string[]): { title: string; files: string[] }[] {
-  return ORDER.flatMap((tier) => {
+export function batchesOf(all: readonly string[]): { tier: Tier; title: string; files: string[] }[] {
+  return tiers.flatMap((tier) => {
     const files = all.filter((file) => tierOf(file) === tier);
     const size = BATCH_SIZE[tier];
     const count = Math.ceil(files.length / size);
     return Array.from({ length: count }, (_, index) => ({
+      tier,
       title: `${tier}, batch ${index + 1} of ${count}`,
       files: files.filter((_, at) => (tier === "test:unit" ? at % count : Math.floor(at / size)) === index),
     }));
