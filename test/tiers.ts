@@ -64,7 +64,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "integration/examples/models",
     ...within("integration/driver-config", "guarded-program rejected-create two-stores"),
     ...within("integration/kubernetes", "components list-growth objectbucket/storage-class"),
-    ...within("integration/objectbucket", "adopted-program contracts endpoints import-claims"),
+    ...within("integration/objectbucket", "adopted-program class-program contracts endpoints import-claims"),
     ...within(
       "integration/stores",
       "access bench conformance inventory narrow-keys plain-program pulumi roles settings-program",
