@@ -111,11 +111,12 @@ describe("the teams example: several Automation API stacks in one process", func
   });
 
   it("reports failures by team while the other teams continue", async () => {
-    const { code, text } = await teams("preview", "Not_A_Name", "blue");
+    // Only the namespace rejects dots. With several invalid names, the preview stops at any of them.
+    const { code, text } = await teams("preview", "with.dots", "blue");
     assert.equal(code, 1, text);
     assert.match(text, /^blue \{"same":\d+\}$/m);
-    assert.match(text, /^Not_A_Name .*$/m);
-    assert.match(text, /error: .*team-Not_A_Name/);
+    assert.match(text, /^with\.dots .*$/m);
+    assert.match(text, /error: .*team-with\.dots/);
   });
 
   it("retains only the data of a removed team", async () => {
