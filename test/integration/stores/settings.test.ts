@@ -397,8 +397,10 @@ for (const storeName of STORE_NAMES) {
         await assertNoDrift(published);
         for (const Key of ["a", "private/a"])
           await s3Client(store).putObject({ Bucket: name, Key, Body: Key });
+        // A reused connection can be reset after a denied request, and fetch does not retry.
+        const headers = { connection: "close" };
         const status = async (path: string, method = "GET") =>
-          (await fetch(`${store.endpoint}/${name}${path}`, { method })).status;
+          (await fetch(`${store.endpoint}/${name}${path}`, { method, headers })).status;
         assert.deepEqual(
           [await status("/a"), await status("/private/a"), await status("/"), await status("/b", "PUT")],
           [200, 403, 403, 403],
