@@ -16,6 +16,13 @@ const rpcNames: Readonly<Record<Rpc, string>> = {
   delete: "DriverDeleteBucket",
 };
 
+const cuts = {
+  "before the first byte": () => 0,
+  "after the first frame header": () => 9,
+  "in the middle": (length: number) => Math.round(length / 2),
+  "before the last byte": (length: number) => length - 1,
+};
+
 const leak = /^warning: access \S+: .*credentials may exist at driver fake\.example\.com$/;
 
 describe("a connection that breaks", function () {
@@ -61,22 +68,6 @@ describe("a connection that breaks", function () {
     }
   }
 
-  /** Bytes that the driver sends for one response, including headers and trailers. */
-  async function lengthOfReply(rpc: Rpc): Promise<number> {
-    const stack = world.stack(settings());
-    let passed = (): number => 0;
-    let whole: number | undefined;
-    const off = world.driver.on("received", () => {
-      if (passed() > 0) whole ??= passed();
-      return Promise.resolve(undefined);
-    });
-    assertEnded(await during(stack, rpc, () => (passed = network.count())));
-    off();
-    whole ??= passed();
-    if (stack.state().size > 0) assertEnded(await stack.destroy());
-    return whole;
-  }
-
   /** How often the RPC was sent in the last run. */
   const sent = (rpc: Rpc): number => world.driver.rpcs().filter((known) => known === rpc).length;
 
@@ -91,15 +82,13 @@ describe("a connection that breaks", function () {
 
   for (const rpc of rpcs) {
     it(`at any byte of the response to ${rpcNames[rpc]} causes a retry [GRPC-088]`, async () => {
-      const whole = await lengthOfReply(rpc);
-      assert.ok(whole > 20, `a reply of ${whole} bytes`);
-      for (const bytes of [0, 9, Math.round(whole / 2), whole - 1]) {
+      for (const [where, forward] of Object.entries(cuts)) {
         const stack = world.stack(settings());
         const result = await during(stack, rpc, (earlier) => {
-          if (earlier === 0) network.treat({ cutAfter: bytes });
+          if (earlier === 0) network.treat({ forward, fault: "cut" });
         });
-        assertEnded(result, `cut after ${bytes} of ${whole} bytes`);
-        assert.equal(sent(rpc), 2, `cut after ${bytes} of ${whole} bytes`);
+        assertEnded(result, `cut ${where}`);
+        assert.equal(sent(rpc), 2, `cut ${where}`);
         assertLeakWarning(result, rpc);
         await assertLeavesNothing(stack);
       }
@@ -108,7 +97,7 @@ describe("a connection that breaks", function () {
     it(`by stalling on ${rpcNames[rpc]} is replaced after the deadline [GRPC-078]`, async () => {
       const stack = world.stack(settings({ callTimeoutSeconds: 0.5 }));
       const result = await during(stack, rpc, (earlier) => {
-        if (earlier === 0) network.treat({ stallAfter: 5 });
+        if (earlier === 0) network.treat({ forward: () => 5, fault: "stall" });
       });
       assertEnded(result);
       assert.ok(sent(rpc) > 1);
@@ -116,16 +105,16 @@ describe("a connection that breaks", function () {
       await assertLeavesNothing(stack);
     });
 
-    for (const [what, treatment] of [
-      ["is cut", { cutAfter: 5 }],
-      ["stands still", { stallAfter: 5 }],
+    for (const [what, fault] of [
+      ["is cut", "cut"],
+      ["stands still", "stall"],
     ] as const) {
       it(`so that every response to ${rpcNames[rpc]} ${what} fails the run without losing state [GRPC-053] [GRPC-054] [GRPC-055]`, async () => {
         const brief = settings({ callTimeoutSeconds: 0.3, retryBudgetSeconds: 0.5 });
         for (const second of ["up", "destroy"] as const) {
           const stack = world.stack(brief);
           const result = await during(stack, rpc, () => {
-            network.treat(treatment);
+            network.treat({ forward: () => 5, fault });
           });
           assertText(result, stack, rpc);
           if (rpc === "create" || rpc === "grant") {

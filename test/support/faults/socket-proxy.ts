@@ -4,14 +4,21 @@ import * as net from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
 
-/** A fault to apply to the bytes of a response. */
-export type Treatment =
-  /** Forwards this many bytes, then closes the connection. */
-  | { readonly cutAfter: number }
-  /** Forwards this many bytes, then stalls. */
-  | { readonly stallAfter: number };
+/** A fault to apply to a response. */
+export interface Treatment {
+  /** How many bytes of the response to forward. Its length varies from call to call, with header compression. */
+  readonly forward: (length: number) => number;
+  /** What happens to the connection after those bytes. */
+  readonly fault: "cut" | "stall";
+}
 
-/** A byte-level proxy for a driver's socket that can cut or stall connections. */
+// Source: RFC 9113, sections 4.1, 6.1 and 6.2.
+const FRAME_HEADER_BYTES = 9;
+const DATA = 0x0;
+const HEADERS = 0x1;
+const END_STREAM = 0x1;
+
+/** A proxy for a driver's socket that can cut or stall a connection in the middle of a response. */
 export class SocketProxy {
   readonly #folder = fs.mkdtempSync(path.join(os.tmpdir(), "socket-proxy-"));
   readonly #path = path.join(this.#folder, "cosi.sock");
@@ -19,7 +26,6 @@ export class SocketProxy {
   readonly #open = new Set<net.Socket>();
   readonly #server: net.Server;
   #treatment: Treatment | undefined;
-  #passed = 0;
   #callers: net.Socket[] = [];
 
   /** @param target Path of the driver's socket. */
@@ -42,22 +48,14 @@ export class SocketProxy {
     fs.rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** Applies a fault once, to the next bytes from the driver. */
+  /** Applies a fault once, to the next response of the driver. */
   treat(treatment: Treatment): void {
     this.#treatment = treatment;
-    this.#passed = 0;
   }
 
   /** Restores normal forwarding for new connections. */
   heal(): void {
     this.#treatment = undefined;
-  }
-
-  /** Starts counting the driver's bytes. Returns a function that reads the count. */
-  count(): () => number {
-    this.#treatment = undefined;
-    this.#passed = 0;
-    return () => this.#passed;
   }
 
   /** Sends bytes to all callers, as if they came from the driver. */
@@ -80,31 +78,43 @@ export class SocketProxy {
       });
     }
     caller.pipe(driver);
-    let stalled = false;
-    driver.on("data", (bytes: Buffer) => {
-      if (stalled) return;
-      const treatment = this.#treatment;
-      if (treatment === undefined) {
-        this.#passed += bytes.length;
-        caller.write(bytes);
+    let broken = false;
+    let treatment: Treatment | undefined;
+    const response: Buffer[] = [];
+    onFrames(driver, (frame) => {
+      if (broken) return;
+      if (response.length === 0) treatment = this.#treatment;
+      const type = frame.readUInt8(3);
+      // Frames such as PING can arrive at any time, and are no part of a response.
+      if (treatment === undefined || (type !== HEADERS && type !== DATA)) {
+        caller.write(frame);
         return;
       }
-      const cuts = "cutAfter" in treatment;
-      const left = (cuts ? treatment.cutAfter : treatment.stallAfter) - this.#passed;
-      this.#passed += bytes.length;
-      if (bytes.length < left) {
-        caller.write(bytes);
-        return;
-      }
+      response.push(frame);
+      if ((frame.readUInt8(4) & END_STREAM) === 0) return;
       this.#treatment = undefined;
-      const rest = bytes.subarray(0, left);
-      if (!cuts) {
-        stalled = true;
-        caller.write(rest);
-      } else if (left === 0) caller.destroy();
-      else caller.write(rest, () => caller.destroy());
+      broken = true;
+      const whole = Buffer.concat(response);
+      const { forward, fault } = treatment;
+      caller.write(whole.subarray(0, forward(whole.length)), () => {
+        if (fault === "cut") caller.destroy();
+      });
     });
   }
+}
+
+/** Calls `listener` with each HTTP/2 frame that a server sends. */
+function onFrames(server: net.Socket, listener: (frame: Buffer) => void): void {
+  let pending = Buffer.alloc(0);
+  server.on("data", (bytes: Buffer) => {
+    pending = Buffer.concat([pending, bytes]);
+    while (pending.length >= FRAME_HEADER_BYTES) {
+      const length = FRAME_HEADER_BYTES + pending.readUIntBE(0, 3);
+      if (pending.length < length) return;
+      listener(pending.subarray(0, length));
+      pending = pending.subarray(length);
+    }
+  });
 }
 
 /**
