@@ -1,7 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 
-const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+// Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
+const driver = new cosi.Driver("store", {
+  s3: { endpoint: new pulumi.Config().require("endpoint"), credentialsFromEnv: "STORE" },
+});
 export const namespace = new k8s.core.v1.Namespace("shop").metadata.name;
 
 const photos = new cosi.AppBucket("photos", { namespace, driver, deletionPolicy: "Delete" });

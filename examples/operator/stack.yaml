@@ -22,7 +22,6 @@ spec:
 
   envRefs:
     PULUMI_ACCESS_TOKEN: { type: Secret, secret: { name: pulumi, key: accessToken } }
-    S3_DRIVER_S3_ENDPOINT: { type: Secret, secret: { name: store, key: endpoint } }
-    AWS_REGION: { type: Secret, secret: { name: store, key: region } }
-    AWS_ACCESS_KEY_ID: { type: Secret, secret: { name: store, key: accessKeyId } }
-    AWS_SECRET_ACCESS_KEY: { type: Secret, secret: { name: store, key: secretAccessKey } }
+    # For a Driver with `credentialsFromEnv: "STORE"`.
+    STORE_ACCESS_KEY_ID: { type: Secret, secret: { name: store, key: accessKeyId } }
+    STORE_SECRET_ACCESS_KEY: { type: Secret, secret: { name: store, key: secretAccessKey } }

@@ -1,8 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 
-// Starts the driver for each run. To use a running driver, set `endpoint` instead.
-const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+// Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
+const driver = new cosi.Driver("store", {
+  s3: { endpoint: new pulumi.Config().require("endpoint"), credentialsFromEnv: "STORE" },
+});
 
 const gold = new cosi.objectstorage.BucketClass("gold", { driver, deletionPolicy: "Delete" });
 const keys = new cosi.objectstorage.BucketAccessClass("keys", { driver, authenticationType: "Key" });

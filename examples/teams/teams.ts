@@ -2,9 +2,13 @@ import * as k8s from "@pulumi/kubernetes";
 import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation";
 import * as cosi from "pulumi-cosi";
 
+const { STORE_ENDPOINT: endpoint } = process.env;
+if (endpoint === undefined) throw new Error("Set STORE_ENDPOINT to the URL of the store.");
+
 /** One stack per team, with a namespace, a bucket and a Secret. */
 const programOf = (team: string) => () => {
-  const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+  // Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
+  const driver = new cosi.Driver("store", { s3: { endpoint, credentialsFromEnv: "STORE" } });
 
   // Classes are cluster-scoped, so their names must differ between stacks.
   const bucketClass = new cosi.objectstorage.BucketClass(`${team}-buckets`, {

@@ -1,7 +1,10 @@
+import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 
-// Starts the driver for each run. To use a running driver, set `endpoint` instead.
-const store = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+// Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
+const store = new cosi.Driver("store", {
+  s3: { endpoint: new pulumi.Config().require("endpoint"), credentialsFromEnv: "STORE" },
+});
 
 const photos = new cosi.Bucket("photos", { driver: store, deletionPolicy: "Delete" });
 const access = new cosi.BucketAccess("photos-rw", { bucket: photos });

@@ -16,6 +16,7 @@ async function runMocked(program: string, preview: boolean) {
     });`;
   const { code, text, stdout } = await runProgram(process.execPath, ["-e", script], {
     cwd: path.join(__dirname, "..", ".."),
+    env: { ...process.env, PULUMI_CONFIG: JSON.stringify({ "project:endpoint": "http://127.0.0.1:9" }) },
     timeout: 50_000,
   });
   assert.equal(code, 0, text);

@@ -18,7 +18,7 @@ const program = `The declarations continue this program:
 \`\`\`ts
 import * as cosi from "pulumi-cosi";
 
-const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+const driver = new cosi.Driver("store", { s3: { endpoint: "https://minio.example.com", credentialsFromEnv: "STORE" } });
 const namespace = "shop";
 \`\`\``;
 

@@ -10,6 +10,7 @@ import { parseArgs } from "node:util";
 import { ApiServer } from "../local/api-server";
 import { startControlPlane } from "../local/control-plane";
 import type { ControlPlane } from "../local/control-plane-access";
+import { setEndpoint, storeCredentials, withStoreInputs } from "../local/example-store";
 import { Stack } from "../local/stack";
 import { parseStoreName, startLocalStore, startStore, STORE_NAMES, type StoreName } from "../local/store";
 import { driverEnvironment, type Store } from "../local/store-access";
@@ -103,7 +104,8 @@ async function openStack(example: string, controlPlane: ControlPlane, store: Sto
   const program = step(`program examples/${example}`, () =>
     Stack.create(
       { example },
-      { KUBECONFIG: controlPlane.kubeconfig, ...driverEnvironment(store) },
+      // --keep prints the driver's variables for the AWS CLI and for inventory.
+      { KUBECONFIG: controlPlane.kubeconfig, ...driverEnvironment(store), ...storeCredentials(store) },
       { color: process.stdout.isTTY },
     ),
   );
@@ -111,6 +113,8 @@ async function openStack(example: string, controlPlane: ControlPlane, store: Sto
     await destroy(it);
     await it.remove();
   });
+  await setEndpoint(stack, store);
+  stack.write(withStoreInputs(readFileSync(join(stack.folder, "index.ts"), "utf8"), store));
   // A user-supplied cluster or store outlives the demo, so clean up on interruption too.
   if (!controlPlane.local || !store.local) onShutdown(() => destroy(stack));
   return stack;
@@ -143,7 +147,7 @@ async function useAsWorkload(workload: Workload, admin: Administrator): Promise<
 async function waitForInterrupt(stack: Stack, { kubeconfig }: ControlPlane, store: Store): Promise<void> {
   const { environment, variables, folder } = stack;
   // Never print the credentials of a user-supplied store.
-  const names = Object.keys(variables).filter((name) => store.local || !name.startsWith("AWS_"));
+  const names = Object.keys(variables).filter((name) => store.local || !/^(AWS|STORE)_/.test(name));
   const shown = ["PULUMI_HOME", "PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE"];
   const settings = { ...environment.env, ...variables };
   headline("Running until Ctrl-C. To explore, paste this into another terminal");

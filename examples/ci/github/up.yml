@@ -1,5 +1,5 @@
 # Saves and reviews a plan after each merge, then applies exactly that plan once the environment is approved.
-# The Driver's `command` starts the driver on the runner. Only the last step has store credentials.
+# The driver runs on the runner, with `credentialsFromEnv: "STORE"`. Only the last step has store credentials.
 name: up
 on:
   push:
@@ -73,8 +73,6 @@ jobs:
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
           # KUBECONFIG: ${{ runner.temp }}/kubeconfig
-          S3_DRIVER_S3_ENDPOINT: ${{ vars.S3_DRIVER_S3_ENDPOINT }}
-          AWS_REGION: ${{ vars.AWS_REGION }}
-          AWS_ACCESS_KEY_ID: ${{ secrets.AWS_ACCESS_KEY_ID }}
-          AWS_SECRET_ACCESS_KEY: ${{ secrets.AWS_SECRET_ACCESS_KEY }}
+          STORE_ACCESS_KEY_ID: ${{ secrets.STORE_ACCESS_KEY_ID }}
+          STORE_SECRET_ACCESS_KEY: ${{ secrets.STORE_SECRET_ACCESS_KEY }}
         run: pulumi up --stack "$STACK" --yes --skip-preview --plan plan.json

@@ -1,11 +1,14 @@
 import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 
 const { BucketAccess, BucketAccessClass, BucketClaim, BucketClass } = cosi.objectstorage;
 const { DeploymentAccess, DeploymentAccessClass, DeploymentClass, DeploymentRequest } = cosi.deployment;
 
-// Starts both drivers for each run. To use running drivers, set `endpoint` instead.
-const store = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+// Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
+const store = new cosi.Driver("store", {
+  s3: { endpoint: new pulumi.Config().require("endpoint"), credentialsFromEnv: "STORE" },
+});
 const postgres = new cosi.Driver("postgres", {
   contract: "deployment.v1alpha1",
   command: ["deployment-driver-postgres"],

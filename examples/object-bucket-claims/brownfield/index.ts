@@ -5,8 +5,10 @@ import * as cosi from "pulumi-cosi";
 const { ObjectBucketClaim, StorageClass } = cosi.objectbucket;
 const config = new pulumi.Config();
 
-// Starts the driver for each run. To use a running driver, set `endpoint` instead.
-const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+// Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
+const driver = new cosi.Driver("store", {
+  s3: { endpoint: config.require("endpoint"), credentialsFromEnv: "STORE" },
+});
 // Uses an existing bucket, which is never deleted: `pulumi config set bucket <name>`.
 const storageClass = new StorageClass("archive", {
   driver,

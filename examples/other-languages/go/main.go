@@ -10,8 +10,12 @@ func main() {
 	pulumi.Run(func(ctx *pulumi.Context) error {
 		cfg := config.New(ctx, "")
 
+		// Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
 		store, err := cosi.NewDriver(ctx, "store", &cosi.DriverArgs{
-			Command: pulumi.ToStringArray([]string{"cosi-driver-s3"}),
+			S3: &cosi.S3StoreArgsArgs{
+				Endpoint:           pulumi.String(cfg.Require("endpoint")),
+				CredentialsFromEnv: pulumi.String("STORE"),
+			},
 		})
 		if err != nil {
 			return err

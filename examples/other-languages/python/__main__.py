@@ -3,7 +3,11 @@ import pulumi_cosi as cosi
 
 config = pulumi.Config()
 
-store = cosi.Driver("store", command=["cosi-driver-s3"])
+# Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
+store = cosi.Driver(
+    "store",
+    s3={"endpoint": config.require("endpoint"), "credentials_from_env": "STORE"},
+)
 
 photos = cosi.AppBucket(
     "photos",

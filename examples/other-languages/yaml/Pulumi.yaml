@@ -6,6 +6,8 @@ plugins:
     - name: cosi
       path: node_modules/.bin
 config:
+  endpoint:
+    type: string
   bucketName:
     type: string
     default: shop-photos
@@ -13,10 +15,13 @@ config:
     type: string
     default: v1
 resources:
+  # Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
   store:
     type: cosi:Driver
     properties:
-      command: [cosi-driver-s3]
+      s3:
+        endpoint: ${endpoint}
+        credentialsFromEnv: STORE
   photos:
     type: cosi:AppBucket
     properties:

@@ -6,6 +6,7 @@ import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-
 import { fieldAt } from "../../../provider/kubernetes/fields";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { withoutNodes } from "../../../tools/demo/without-nodes";
+import { setEndpoint, storeCredentials } from "../../../tools/local/example-store";
 import { driverEnvironment } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
@@ -102,7 +103,8 @@ describe("AppBucket with the Pulumi CLI", function () {
       return fieldAt(web, "spec", "template");
     };
     const empty = await storeContents();
-    const stack = await createStack(withoutNodes + example, { KUBECONFIG });
+    const stack = await createStack(withoutNodes + example, { KUBECONFIG, ...storeCredentials(env.store) });
+    await setEndpoint(stack, env.store);
     await stack.up();
     const [first, before] = [await keyIn("team", "photos"), await template()];
     assert.match(first.bucket, /^photos-/);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { setEndpoint, storeCredentials } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { provideTool } from "../../../tools/toolchain/toolchain";
@@ -76,16 +77,15 @@ describe("the workflow templates", function () {
       admin = new StoreAdmin(store);
       stack = await Stack.create({ example: "without-cluster" }, quickProgram);
       await stack.succeed(["stack", "init", "prod"]);
+      await setEndpoint(stack, store);
       commit("The first program");
       linkCli(stack.folder);
       github = new FakeGitHub(stack.environment.folder);
       const { env, pulumi } = stack.environment;
       const PATH = [github.folder, path.dirname(pulumi), env["PATH"] ?? ""].join(path.delimiter);
       storeKeys = {
-        "vars.S3_DRIVER_S3_ENDPOINT": store.endpoint,
-        "vars.AWS_REGION": store.region,
-        "secrets.AWS_ACCESS_KEY_ID": store.accessKeyId,
-        "secrets.AWS_SECRET_ACCESS_KEY": store.secretAccessKey,
+        "secrets.STORE_ACCESS_KEY_ID": store.accessKeyId,
+        "secrets.STORE_SECRET_ACCESS_KEY": store.secretAccessKey,
       };
       runner = {
         folder: stack.folder,
@@ -213,12 +213,7 @@ describe("the workflow templates", function () {
       const front = await new TlsFront(driver.fake.socket, options).start();
       const client = authority.issue(["client"]);
       try {
-        await stack.succeed(["destroy", "--yes", "--skip-preview"], {
-          S3_DRIVER_S3_ENDPOINT: store.endpoint,
-          AWS_REGION: store.region,
-          AWS_ACCESS_KEY_ID: store.accessKeyId,
-          AWS_SECRET_ACCESS_KEY: store.secretAccessKey,
-        });
+        await stack.succeed(["destroy", "--yes", "--skip-preview"], storeCredentials(store));
         stack.write(`
 import * as cosi from "pulumi-cosi";
 const tls = {

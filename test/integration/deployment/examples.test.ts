@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { setEndpoint, storeCredentials } from "../../../tools/local/example-store";
 import { startPostgres } from "../../../tools/local/postgres";
 import type { Postgres } from "../../../tools/local/postgres-access";
 import type { Store } from "../../../tools/local/store-access";
@@ -10,7 +11,6 @@ import { assertPicture } from "../../support/docs/picture";
 import { type Cluster, deploymentKinds, objectStorageKinds } from "../../support/end-to-end/cluster";
 import { diagnostics, tracedRpcs } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
-import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import { assertCode } from "../../support/errors";
 import { ExampleServers } from "../../support/examples/example-servers";
 import { ExampleObjects } from "../../support/examples/objects";
@@ -46,7 +46,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     ({ store, admin, cluster } = servers);
     contents = await PostgresContents.of(postgres);
     objects = new ExampleObjects(cluster, [...deploymentKinds, ...objectStorageKinds]);
-    stack = await servers.stackOf(example, {}, { ...s3DriverEnvironment(store), ...postgres.environment });
+    stack = await servers.stackOf(example, {}, { ...storeCredentials(store), ...postgres.environment });
     const timeline = await Timeline.start(cluster.client, cluster.plane.kubeconfig, "default", watched);
     up = await stack.up();
     events = await timeline.texts();
@@ -147,11 +147,11 @@ describe("the example of a bucket and a database, on real backends and a real AP
     }
   });
 
-  it("has an empty second preview with the cluster and backends unreachable", async () => {
+  it("has an empty second preview without the cluster, the database server or the store's key", async () => {
     const variables = {
       ...(await cluster.unreachable(stack.environment.folder)),
       PGHOST: "nowhere.invalid",
-      S3_DRIVER_S3_ENDPOINT: "http://nowhere.invalid",
+      STORE_SECRET_ACCESS_KEY: "",
     };
     const preview = await stack.succeed(["preview", "--expect-no-changes"], variables);
     assert.deepEqual(tracedRpcs(preview), []);
@@ -163,6 +163,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     const parts = page.programParts().filter((part) => !/install\(|AppDatabase/.test(part));
     const other = await Stack.create({ source: afterExample(example, parts) }, quickProgram);
     try {
+      await setEndpoint(other, store);
       const variables = await cluster.unreachable(other.environment.folder);
       const preview = await other.succeed(["preview"], { ...variables, PULUMI_COSI_TRACE: "1" });
       assert.deepEqual(tracedRpcs(preview), []);

@@ -7,13 +7,13 @@ import { promisify } from "node:util";
 import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { namespaceKind, secretKind } from "../../../provider/kubernetes/object";
 import { bucketClassKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { storeCredentials } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { createPulumiEnvironment, type PulumiEnvironment } from "../../../tools/toolchain/pulumi-environment";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { obligingDriver, s3Secrets } from "../../support/cosi-v1alpha1";
 import { Cluster } from "../../support/end-to-end/cluster";
-import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 
 const repository = path.join(__dirname, "..", "..", "..");
 
@@ -57,7 +57,12 @@ describe("the teams example: several Automation API stacks in one process", func
 
   /** `npx ts-node teams.ts` with these arguments. */
   function teams(command: string, ...names: readonly string[]): Promise<Ended> {
-    const env = { ...environment.env, ...s3DriverEnvironment(store), ...cluster.variables };
+    const env = {
+      ...environment.env,
+      ...storeCredentials(store),
+      STORE_ENDPOINT: store.endpoint,
+      ...cluster.variables,
+    };
     const args = ["--transpile-only", "teams.ts", command, ...names];
     return new Promise((resolve) => {
       execFile("ts-node", args, { cwd: folder, env }, (error, stdout, stderr) => {

@@ -7,6 +7,7 @@ import {
   bucketKind,
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { setEndpoint, storeCredentials } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
@@ -15,7 +16,6 @@ import { Cluster } from "../../support/end-to-end/cluster";
 import { OwnTemporaryFolder, type FoundProcess } from "../../support/end-to-end/leftovers";
 import { diagnostics, hasStackTrace, tracedRpcs } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
-import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import { SecretScanner } from "../../support/end-to-end/secret-scanner";
 import { Stack } from "../../support/stack";
 import { eventually } from "../../support/stub-driver";
@@ -66,8 +66,9 @@ describe("the quickstart, on a real store and a real API server", function () {
     admin = new StoreAdmin(store);
     stack = await Stack.create(
       { example: "quickstart" },
-      { ...s3DriverEnvironment(store), ...cluster.variables, ...temporary.variables, ...quickProgram },
+      { ...storeCredentials(store), ...cluster.variables, ...temporary.variables, ...quickProgram },
     );
+    await setEndpoint(stack, store);
   });
   after(async () => {
     await stack.remove();
@@ -76,14 +77,13 @@ describe("the quickstart, on a real store and a real API server", function () {
     await temporary.remove();
   });
 
-  describe("in its first preview, with the driver and cluster unreachable", () => {
+  describe("in its first preview, without the store's key or a cluster", () => {
     let seen: FoundProcess[];
 
     before(async () => {
       const unusable = {
         ...(await cluster.unreachable(temporary.path)),
-        S3_DRIVER_S3_ENDPOINT: "nowhere",
-        AWS_REGION: "",
+        STORE_SECRET_ACCESS_KEY: "",
       };
       ({ seen } = await temporary.watch(() => run("the first preview", ["preview"], unusable)));
     });

@@ -5,6 +5,7 @@ import * as path from "node:path";
 import type { S3 } from "@aws-sdk/client-s3";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../provider/kubernetes/object";
+import { storeCredentials, withEndpoint } from "../../../tools/local/example-store";
 import { driverEnvironment } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { Page } from "../../support/docs/page";
@@ -37,11 +38,11 @@ describe("docs/recipes.md", function () {
     await admin.putObject({ Bucket: "invoices", Key: "2025.pdf", Body: "paid" });
     await admin.putBucketVersioning({ Bucket: "scans", VersioningConfiguration: { Status: "Enabled" } });
 
-    env = { ...driverEnvironment(store), ...cluster.variables, ...quickProgram };
+    env = { ...driverEnvironment(store), ...storeCredentials(store), ...cluster.variables, ...quickProgram };
     // The second program needs operators and charts, so it only runs with mocks.
     const [source = "", ...others] = page.programs();
     assert.equal(others.length, 1);
-    stack = await createStack(source);
+    stack = await createStack(withEndpoint(source, store));
     assert.doesNotMatch(await stack.up(), /warning/i);
   });
 

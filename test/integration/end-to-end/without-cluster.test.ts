@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setEndpoint, storeCredentials } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
@@ -6,7 +7,6 @@ import { OwnTemporaryFolder, type FoundProcess } from "../../support/end-to-end/
 import { quickProgram } from "../../support/end-to-end/program";
 import { hasStackTrace, tracedRpcs } from "../../support/end-to-end/output";
 import { recorded } from "../../support/end-to-end/recorded";
-import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import { SecretScanner } from "../../support/end-to-end/secret-scanner";
 import { Stack } from "../../support/stack";
 import { eventually } from "../../support/stub-driver";
@@ -36,8 +36,9 @@ describe("the without-cluster example, on a real store", function () {
     admin = new StoreAdmin(store);
     stack = await Stack.create(
       { example: "without-cluster" },
-      { ...s3DriverEnvironment(store), ...temporary.variables, ...quickProgram },
+      { ...storeCredentials(store), ...temporary.variables, ...quickProgram },
     );
+    await setEndpoint(stack, store);
   });
   after(async () => {
     await stack.remove();
@@ -50,7 +51,7 @@ describe("the without-cluster example, on a real store", function () {
     let seen: FoundProcess[];
 
     before(async () => {
-      const unusable = { S3_DRIVER_S3_ENDPOINT: "nowhere", AWS_REGION: "" };
+      const unusable = { STORE_SECRET_ACCESS_KEY: "" };
       const watched = await temporary.watch(() => stack.succeed(["preview"], { ...traced, ...unusable }));
       printed["the first preview"] = watched.result;
       seen = watched.seen;

@@ -3,13 +3,13 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { secretKind } from "../../../provider/kubernetes/object";
 import schema from "../../../provider/plugin/schema.json";
+import { storeCredentials, withEndpoint } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
 import { Page, readFile } from "../../support/docs/page";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { quickProgram } from "../../support/end-to-end/program";
-import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import type { FakeDriver } from "../../support/fake-driver";
 import { describeExample } from "../../support/languages/example-suite";
 import { addSdk, languageVariables, runIn } from "../../support/languages/project";
@@ -30,13 +30,16 @@ describe("the Python program of the manual", function () {
     const [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: false })]);
     const stack = await Stack.create(
       { example: "other-languages/python" },
-      { ...s3DriverEnvironment(store), ...cluster.variables, ...(await languageVariables("python")) },
+      { ...storeCredentials(store), ...cluster.variables, ...(await languageVariables("python")) },
     );
     try {
       const [program = ""] = new Page("docs/other-languages.md").blocks("python");
       // The cluster has no nodes, so the Deployment never becomes ready.
       const metadata = 'metadata={"name": "web", "annotations": {"pulumi.com/skipAwait": "true"}, ';
-      fs.writeFileSync(path.join(stack.folder, "__main__.py"), program.replace("metadata={", metadata));
+      fs.writeFileSync(
+        path.join(stack.folder, "__main__.py"),
+        withEndpoint(program, store).replace("metadata={", metadata),
+      );
       await addSdk(stack, "python");
       await stack.up();
 

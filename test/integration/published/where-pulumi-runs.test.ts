@@ -5,6 +5,7 @@ import * as http from "node:http";
 import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { load } from "js-yaml";
+import { setEndpoint, storeCredentials, withEndpoint } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
@@ -13,7 +14,6 @@ import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { Page, readFile } from "../../support/docs/page";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { quickProgram } from "../../support/end-to-end/program";
-import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import { publishedPackage } from "../../support/published/consumer";
 import { ProjectStack } from "../../support/published/project-stack";
 import { keyInSecret, smallestProgram } from "../../support/published/readme-program";
@@ -69,7 +69,7 @@ describe("docs/installation.md, with npm 12", function () {
       PULUMI_PLUGIN_DOWNLOAD_URL_OVERRIDES: `.*=http://127.0.0.1:${port}`,
       PULUMI_DISABLE_REGISTRY_RESOLVE: "true",
       ...shell.variables,
-      ...s3DriverEnvironment(store),
+      ...storeCredentials(store),
       ...cluster.variables,
       ...quickProgram,
     };
@@ -110,7 +110,7 @@ describe("docs/installation.md, with npm 12", function () {
 
   it("deploys a project with a plugins section from a fresh checkout, in the documented order only", async () => {
     const [program = ""] = new Page("docs/other-languages.md").blocks("yaml");
-    const stack = await stackAt(checkoutWith({}), program);
+    const stack = await stackAt(checkoutWith({}), withEndpoint(program, store));
     assert.match(await stack.fail(["install"], variables), /no folder at path/);
 
     const commands = page.blocks("sh").find((block) => block.includes("--no-plugins")) ?? "";
@@ -125,7 +125,10 @@ describe("docs/installation.md, with npm 12", function () {
 
   it("names what a component package's consumer must install, and deploys after that command", async () => {
     const [component = ""] = page.blocks("ts");
-    folderWith({ "index.ts": component, "PulumiPlugin.yaml": "runtime: nodejs\n" }, "storage");
+    folderWith(
+      { "index.ts": withEndpoint(component, store), "PulumiPlugin.yaml": "runtime: nodejs\n" },
+      "storage",
+    );
     // Stands in for the language host's RunPlugin, which the host that is built from source lacks.
     const runner = path.join(installed, "node_modules", "@pulumi", "pulumi", "cmd", "run-plugin");
     const script = `#!/bin/sh\nPULUMI_NODEJS_TYPESCRIPT=true exec node "${runner}" "${installed}" "$@"\n`;
@@ -158,10 +161,11 @@ describe("docs/installation.md, with npm 12", function () {
     const { spec } = load(readFile("examples/operator/stack.yaml")) as { spec: StackSpec };
     assert.equal(spec.destroyOnFinalize, true);
     assert.deepEqual(
-      Object.keys(s3DriverEnvironment(store)).filter((name) => !(name in spec.envRefs)),
+      Object.keys(storeCredentials(store)).filter((name) => !(name in spec.envRefs)),
       [],
     );
     const first = await stackAt(checkoutWith({ "index.ts": smallestProgram }));
+    await setEndpoint(first, store);
     const project = Object.fromEntries(
       ["Pulumi.yaml", "Pulumi.test.yaml"].map((file) => [
         file,

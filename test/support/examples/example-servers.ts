@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setEndpoint, storeCredentials } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
@@ -40,11 +41,16 @@ export class ExampleServers {
   async stackOf(
     example: string,
     config: Readonly<Record<string, string>> = {},
-    ofDriver: Readonly<Record<string, string>> = s3DriverEnvironment(this.store),
+    ofDriver: Readonly<Record<string, string>> = {
+      ...s3DriverEnvironment(this.store),
+      ...storeCredentials(this.store),
+    },
   ): Promise<Stack> {
     const variables = { ...ofDriver, ...this.cluster.variables, ...quickProgram, PULUMI_COSI_TRACE: "1" };
     const stack = await Stack.create({ example }, variables);
     this.#stacks.push(stack);
+    // The frozen examples configure the driver through its variables.
+    if (!example.startsWith("cosi-2020")) await setEndpoint(stack, this.store);
     for (const [key, value] of Object.entries(config)) await stack.succeed(["config", "set", key, value]);
     return stack;
   }

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { secretKind } from "../../../provider/kubernetes/object";
+import { setEndpoint, storeCredentials } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { Cluster } from "../end-to-end/cluster";
 import { diagnostics, hasStackTrace } from "../end-to-end/output";
-import { s3DriverEnvironment } from "../end-to-end/s3-driver-environment";
 import { Stack } from "../stack";
 import { addSdk, languageVariables, type Language } from "./project";
 
@@ -43,8 +43,9 @@ export function describeExample(language: Language): void {
       admin = new StoreAdmin(store);
       stack = await Stack.create(
         { example: `other-languages/${language}` },
-        { ...s3DriverEnvironment(store), ...cluster.variables, ...(await languageVariables(language)) },
+        { ...storeCredentials(store), ...cluster.variables, ...(await languageVariables(language)) },
       );
+      await setEndpoint(stack, store);
       await addSdk(stack, language);
     });
     after(async () => {

@@ -5,12 +5,12 @@ import { DeleteObjectCommand } from "@aws-sdk/client-s3";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { withoutNodes } from "../../../tools/demo/without-nodes";
+import { setEndpoint, storeCredentials, withEndpoint } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { Page } from "../docs/page";
 import { Cluster } from "../end-to-end/cluster";
 import { npm } from "../end-to-end/installed-package";
-import { s3DriverEnvironment } from "../end-to-end/s3-driver-environment";
 import { assertWorks } from "../stores/probes";
 import { ProjectStack } from "./project-stack";
 
@@ -34,7 +34,8 @@ export async function assertSmallestProgramWorks(folder: string): Promise<void> 
   const stack = await ProjectStack.at(folder, path.dirname(process.execPath));
   const store = await startStore();
   try {
-    const variables = s3DriverEnvironment(store);
+    const variables = storeCredentials(store);
+    await setEndpoint(stack, store);
     await stack.up(variables);
     const outputs = await stack.outputs();
     const bucket = String(outputs["bucket"]);
@@ -71,14 +72,10 @@ export async function assertKubernetesProgramWorks(folder: string): Promise<void
   const stack = await ProjectStack.at(folder, path.dirname(process.execPath));
   const [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: true })]);
   try {
-    const program = kubernetesProgram.replace("https://minio.example.com", store.endpoint);
+    const program = withEndpoint(kubernetesProgram, store);
     // With Pulumi's default compiler, the types of Node.js are absent.
     fs.writeFileSync(path.join(folder, "index.ts"), `declare const require: any;\n${withoutNodes}${program}`);
-    const variables = {
-      STORE_ACCESS_KEY_ID: store.accessKeyId,
-      STORE_SECRET_ACCESS_KEY: store.secretAccessKey,
-      ...cluster.variables,
-    };
+    const variables = { ...storeCredentials(store), ...cluster.variables };
     await stack.up(variables);
     const { bucket } = await stack.outputs();
     const key = await keyInSecret(cluster, "photos", "shop");
