@@ -19,7 +19,7 @@ const program = `The declarations continue this program:
 import * as cosi from "pulumi-cosi";
 
 const driver = new cosi.Driver("store", { s3: { endpoint: "https://minio.example.com", credentialsFromEnv: "STORE" } });
-const namespace = "shop";
+const namespace = "shop"; // It must exist.
 \`\`\``;
 
 const limits = `## What is tested
