@@ -68,7 +68,7 @@ export async function applySettings(bucket: OpenBucket, change: Change): Promise
     else if (!isSame(field, wanted, previous))
       warnings.push(...(await replace(open, field, change, previous, known)));
     else if (hasChanged || !(change.skipsMatching === true || isApplied(field, wanted, applied.get(field))))
-      warnings.push(...(await rewrite(open, field, previous, known)));
+      warnings.push(...(await rewrite(open, field, change, previous, known)));
     writes.set(key, wanted);
     applied.set(field, wanted);
     warnings.push(...(await settingWarnings(bucket.backend, field, wanted, previous ?? wanted)));
@@ -139,6 +139,7 @@ function isApplied(field: SettingField, wanted: StoreSettings, applied: StoreSet
 async function rewrite(
   bucket: OpenBucket,
   field: SettingField,
+  change: Change,
   stored: StoreSettings,
   known: readonly StoreSettings[],
 ): Promise<string[]> {
@@ -150,6 +151,12 @@ async function rewrite(
   const last = known[0] ?? fromWireSettings(BucketSettings.create());
   let problem =
     unverifiedProblem(bucket, field, stored, stored) ?? otherOwnerError(bucket, field, stored, last)?.message;
+  if (problem !== undefined) {
+    // Without a write, only further reads can show that the value is not in force.
+    const differs = (value: StoreSettings) => !isSame(field, stored, value);
+    const other = await readUntil(SECOND_OPINION_MS, () => read(bucket, field, change.wanted), differs);
+    if (differs(other)) return replace(bucket, field, change, other, known);
+  }
   try {
     if (problem === undefined) await accessorOf(bucket, field).write(bucket, stored);
   } catch (error) {

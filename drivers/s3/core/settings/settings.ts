@@ -5,6 +5,7 @@ import {
   capabilities,
   isReservedTag,
 } from "../../../../provider/contracts/extension/fields";
+import { OwnerGuard } from "../../../common/calls/owner-guard";
 import { DriverError } from "../../../common/driver-error";
 import type { Backend } from "../backend";
 import type { Buckets } from "../buckets";
@@ -59,9 +60,10 @@ export class Settings {
       const applied = new Map(last?.fields.map((field) => [field, fromWireSettings(last.settings)]));
       // Restoring such a rule would drop its conditions.
       if (last?.settings.lifecycleRules.some((rule) => rule.hasOtherFields)) applied.delete("lifecycleRules");
+      const isAdopted =
+        record[TAG.driver] !== this.driver && !OwnerGuard.current().isUnverified(bucket.Bucket);
       // Adopting a bucket as it is must write nothing, unless its store is known to return earlier values.
-      const skipsMatching =
-        record[TAG.driver] !== this.driver && this.backend.isEventuallyConsistent !== true;
+      const skipsMatching = isAdopted && this.backend.isEventuallyConsistent !== true;
       return applySettings(
         { ...bucket, applied, record },
         { fields, wanted: fromWireSettings(wanted), invalid, skipsMatching },
