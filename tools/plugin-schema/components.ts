@@ -92,7 +92,9 @@ function outputsOf(declared: ts.ClassDeclaration, usage: Usage, types: SchemaTyp
   const members = types.checker
     .getTypeAtLocation(declared)
     .getProperties()
-    .flatMap(({ declarations = [] }) => declarations.filter(ts.isPropertyDeclaration))
+    .flatMap(({ declarations = [] }) =>
+      declarations.filter((each) => ts.isPropertyDeclaration(each) || ts.isGetAccessor(each)),
+    )
     .filter((member) => !member.getSourceFile().isDeclarationFile);
   for (const member of members) {
     if (member.type === undefined || !isOutput(member.type) || isInternal(member)) continue;
