@@ -57,23 +57,23 @@ export class SecretWriters {
     return other === resource ? undefined : other;
   }
 
-  /** Records a created Secret, so that deleting the resource that it replaces leaves it in place. */
-  recordWritten(secret: WrittenSecret): void {
-    this.#written.add(keyOf(secret));
+  /** Records a created or unchanged Secret or ConfigMap, so that deleting another entry for it leaves it in place. */
+  recordWritten(kind: string, object: WrittenObject): void {
+    this.#written.add(keyOf(kind, object));
   }
 
-  isWritten(secret: WrittenSecret): boolean {
-    return this.#written.has(keyOf(secret));
+  isWritten(kind: string, object: WrittenObject): boolean {
+    return this.#written.has(keyOf(kind, object));
   }
 }
 
-interface WrittenSecret {
+interface WrittenObject {
   readonly kubernetes?: KubernetesTarget | null | undefined;
   readonly namespace: string;
   readonly name: string;
   readonly owner: { readonly uid: string };
 }
 
-function keyOf({ kubernetes, namespace, name, owner }: WrittenSecret): string {
-  return digest([kubernetes?.clusterUid, namespace, name, owner.uid]);
+function keyOf(kind: string, { kubernetes, namespace, name, owner }: WrittenObject): string {
+  return digest([kind, kubernetes?.clusterUid, namespace, name, owner.uid]);
 }

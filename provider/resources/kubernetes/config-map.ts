@@ -47,6 +47,8 @@ export function createProvider(ctx: RunContext) {
       format: configMapFormat,
       inputKeys: dataObjectKeys,
       outputsOf: dataObjectOutputs,
+      // Only the ConfigMap of controller mode has no finalizer.
+      mayHaveTwoEntries: ({ finalizer }) => typeof finalizer !== "string",
     }),
   );
 }

@@ -49,6 +49,8 @@ interface DataObjectKind<Inputs, Outputs> {
   /** Additional inputs whose change causes an update. */
   readonly changing?: readonly (keyof Inputs & keyof Outputs)[];
   readonly outputsOf: (written: Inputs & DataObjectRecord) => Outputs;
+  /** True if `--replace` or a reverted rename can create a second state entry before it deletes the first. */
+  readonly mayHaveTwoEntries: (inputs: Inputs) => boolean;
   /** Receives the data before it is used, to mask secrets. */
   readonly remember?: (data: Record<string, string>) => void;
   /** Updates related objects around a write. */
@@ -100,6 +102,9 @@ export function dataObjectProvider<
           ? undefined
           : `has the invalid key ${JSON.stringify(wrong)}. ${name} keys may contain only letters, digits, "-", "_" and "."`;
       });
+      // The run that created this entry may have failed before it deleted the other one.
+      if (kind.mayHaveTwoEntries(news) && sameValue(identityOf(olds), identityOf(news)))
+        ctx.secretWriters.recordWritten(name, olds);
       return Promise.resolve(
         failures.result({
           ...keepPriorData(olds, news),
@@ -119,7 +124,9 @@ export function dataObjectProvider<
     },
 
     async create(inputs: Inputs): Promise<pulumi.dynamic.CreateResult<Outputs>> {
-      return { id: pathOf(inputs), outs: await write(inputs) };
+      const outs = await write(inputs);
+      if (kind.mayHaveTwoEntries(inputs)) ctx.secretWriters.recordWritten(name, inputs);
+      return { id: pathOf(inputs), outs };
     },
 
     async update(_id: string, olds: Outputs, news: Inputs): Promise<pulumi.dynamic.UpdateResult<Outputs>> {
@@ -166,6 +173,7 @@ export function dataObjectProvider<
 
     async delete(_id: string, props: Outputs): Promise<void> {
       kind.remember?.(props.data);
+      if (ctx.secretWriters.isWritten(name, props)) return;
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       await kind.hooks?.(props)?.writeStatus?.("deleting");
       const found = await client.get(format.kind, props);

@@ -42,6 +42,7 @@ export function createProvider(ctx: RunContext) {
     inputKeys,
     changing: ["model"],
     outputsOf,
+    mayHaveTwoEntries: ({ moves }) => moves === true,
     remember: (values) => {
       rememberCredentials(ctx.log, values);
     },
@@ -59,16 +60,8 @@ export function createProvider(ctx: RunContext) {
       return { ...plan, changes: plan.changes === true || isRenamed, deleteBeforeReplace: !isMoved };
     },
 
-    async create(inputs) {
-      const created = await written.create(inputs);
-      if (inputs.moves === true) ctx.secretWriters.recordWritten(inputs);
-      return created;
-    },
-
     async delete(id, props) {
       rememberCredentials(ctx.log, props.data);
-      // With `--replace`, the replacement has already been written under the same name.
-      if (ctx.secretWriters.isWritten(props)) return;
       await ctx.accountReplacements.preconditions.get(props.owner.uid)?.();
       await written.delete(id, props);
     },

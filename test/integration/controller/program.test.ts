@@ -100,6 +100,43 @@ describe("controller mode and classes by name with the Pulumi CLI", function () 
     await env.controller.play("normal");
   }
 
+  it("keeps claims, keys and Secrets when a rename with an alias is reverted [DATA-016]", async () => {
+    await env.cluster.createNamespace("reverts");
+    const program = (suffix: string, former?: string) => `${header}
+const shared = { namespace: "reverts", mode: "controller" };
+const outputs = {};
+const declare = (Type, name, args) =>
+  outputs[name] = new Type(name + "${suffix}", args, { aliases: [${former === undefined ? "" : `{ name: name + "${former}" }`}] });
+const bucketClaim = declare(BucketClaim, "photos", { ...shared, bucketClassName: "gold", protocols });
+declare(BucketAccess, "rw", {
+  ...shared, bucketClaim, bucketAccessClassName: "keys", credentialsSecretName: "creds", extraKeys: ["aws-environment"],
+});
+declare(cosi.objectbucket.ObjectBucketClaim, "logs", {
+  ...shared, storageClassName: "gold", generateBucketName: "logs", secretLayouts: ["rclone"], configMapName: "settings",
+});
+declare(cosi.AppBucket, "web", { namespace: "reverts", bucketClassName: "gold", bucketAccessClassName: "keys" });
+`;
+    const secrets = async () =>
+      [...(await env.client.list(secretKind)), ...(await env.client.list(configMapKind))]
+        .filter(({ metadata }) => metadata.namespace === "reverts")
+        .map(({ metadata, data }) => [metadata.name, metadata.uid, data]);
+    const stack = await createStack(program(""));
+    await stack.up();
+    const before = await secrets();
+    stack.write(program("-2", ""));
+    await stack.up();
+    // The first attempt creates the new entries, and only its retry deletes the renamed ones.
+    stack.write(
+      `${program("")}require("@pulumi/pulumi").all([outputs.rw.secretName, outputs.logs.configMapName, outputs.web.secretName]).apply(() => { throw new Error("the rollout failed"); });`,
+    );
+    assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /the rollout failed/);
+    stack.write(program(""));
+    await stack.up();
+    assert.deepEqual(await secrets(), before);
+    await assertWorks(await env.key("reverts", "creds-app"));
+    await stack.succeed(["destroy", "--yes", "--skip-preview"]);
+  });
+
   it("creates, rotates and destroys across kills, and rejects a change of mode [OS1-005] [OS1-086] [OBC-111]", async () => {
     const { cluster, controller } = env;
     await cluster.createNamespace("shop");
