@@ -57,6 +57,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
       "pulumi-environment resource-options review root-project soak story two-proposals",
     ),
     ...within("integration", "controller/program retention/late-retain retention/programs sequences/cli"),
+    "integration/retention/reverts",
     ...within("integration/deployment", "bare by-hand examples static"),
     "integration/driver-pod/example",
     "integration/examples/models",

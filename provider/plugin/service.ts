@@ -104,7 +104,7 @@ export function providerService(
     handshake: unary((request: messages.ProviderHandshakeRequest) => {
       connectEngine(request.getEngineAddress());
       // The engine starts a plugin in the project's folder, and names the plugin's own only if it did.
-      if (request.hasRootDirectory()) replaceWith.folder = process.cwd();
+      replaceWith.hasProject = request.hasRootDirectory();
       return new messages.ProviderHandshakeResponse()
         .setAcceptSecrets(true)
         .setAcceptResources(true)

@@ -1,6 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { exitWithEngine, engineAddress, hostEngineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";
+import type { Aliased } from "./aliased";
+import { rejectMissingAlias } from "./reverted-rename";
 import { rejectSourceChange } from "./app-source";
 import { withProperties } from "./failed";
 import { hasHidden } from "./internal-properties";
@@ -80,6 +82,9 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
       call(ctx, news, async ({ storeInputs }) => {
         const before = decodeState(olds);
         const checked = withoutNulls(checkedInputs(news, before));
+        const { aliased } = checked as { aliased?: Aliased };
+        Reflect.deleteProperty(checked, "aliased");
+        if (aliased && Object.keys(before).length === 0) await rejectMissingAlias(ctx, aliased);
         rejectSourceChange(before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);

@@ -3,12 +3,14 @@
  * most are packed into strings (see `encodeInternal`). The names are part of the released state format.
  */
 const internal: ReadonlySet<string> = new Set([
+  "aliased",
   "conflictingDeployment",
   "conflictingSidecar",
   "copied",
   "declaredClass",
   "editedClass",
   "finalizer",
+  "formerBuckets",
   "grantedClass",
   "isDefaultName",
   "kind",

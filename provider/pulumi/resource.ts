@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { aliasedInput, generatesDataName } from "./aliased";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
@@ -46,7 +47,15 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         ),
       );
     }
-    const inputs = programInputs(props, ignoredInternally(opts ?? {}));
+    // The aliases are known only after the SDK's constructor has run.
+    let constructed: ((resource: pulumi.Resource) => void) | undefined;
+    const namesNewData = generatesDataName(type, props);
+    const aliased = (namesNewData || ("owner" in props && "resource" in props)) && {
+      aliased: new Promise<pulumi.Resource>((resolve) => (constructed = resolve)).then((resource) =>
+        aliasedInput(resource, namesNewData),
+      ),
+    };
+    const inputs = programInputs({ ...props, ...aliased }, ignoredInternally(opts ?? {}));
     checkInstallation(`${type} ${name}`);
     const { stackTraceLimit } = Error;
     try {
@@ -63,6 +72,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     } finally {
       Error.stackTraceLimit = stackTraceLimit;
     }
+    constructed?.(this);
     completeMockedOutputs(this, `${module}:${type}`, name, props);
     completePreviewOutputs(this, inputs);
     for (const property of Object.keys(props).filter(isStoredSeparately)) {

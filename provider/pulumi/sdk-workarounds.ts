@@ -101,6 +101,16 @@ export function isProtected(resource: pulumi.Resource): boolean {
   return Reflect.get(resource, "__protect") === true;
 }
 
+/** A resource's name, parent and own aliases, after transformations. The SDK has no public accessors. */
+export function placementOf(resource: pulumi.Resource) {
+  const fields = resource as {
+    __name?: string;
+    __parentResource?: pulumi.Resource;
+    __aliases?: pulumi.Output<string>[];
+  };
+  return { name: fields.__name ?? "", parent: fields.__parentResource, aliases: fields.__aliases ?? [] };
+}
+
 /** The type token of a resource. The SDK has no public accessor. */
 export function typeToken(resource: pulumi.Resource): string {
   const type: unknown = Reflect.get(resource, "__pulumiType");

@@ -19,6 +19,8 @@ import { Rotations } from "./rotations";
 import { BucketRecords } from "./store-records";
 import { OwnershipIndex } from "./ownership";
 import { WorkloadSecrets } from "./workload-secrets";
+import { FormerBuckets } from "./former-buckets";
+import { StackState } from "./stack-state";
 import { Origins } from "./origins";
 
 /**
@@ -40,6 +42,7 @@ export class RunContext {
   readonly driverNames = new DriverNames();
   readonly ownerSeeds = new OwnerSeeds();
   readonly origins = new Origins();
+  readonly state = new StackState();
   /** From the state of unchanged Driver resources, by seed. */
   readonly recordedCapabilities = new Map<string, readonly string[] | undefined>();
   /** The seeds of the Drivers that have reported the extension, in this run or an earlier one. */
@@ -71,5 +74,6 @@ export class RunContext {
   readonly accountReplacements = new AccountReplacements();
   readonly workloadSecrets = new WorkloadSecrets();
   readonly rotations = new Rotations();
+  readonly formerBuckets = new FormerBuckets(this.records, this.log);
   readonly controllerObjects = new ControllerObjects();
 }

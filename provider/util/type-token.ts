@@ -44,3 +44,14 @@ export function isAppDatabaseUrn(urn: unknown): urn is string {
 export function belowStack(urn: string): string {
   return urn.replace(/^urn:pulumi:[^:]*::[^:]*::(pulumi:pulumi:Stack\$)?/, "");
 }
+
+/** The URN of a child, below the stack. @param parent Empty for the stack. */
+export function childUrn(parent: string, type: string, name: string): string {
+  const [parentType] = splitUrn(belowStack(parent));
+  return `${["", "pulumi:pulumi:Stack"].includes(parentType) ? "" : `${parentType}$`}${type}::${name}`;
+}
+
+/** True for the URN of one of this package's components. */
+export function isOwnComponentUrn(urn: string): boolean {
+  return /(^|\$)cosi:[^$]+$/.test(splitUrn(belowStack(urn))[0]);
+}

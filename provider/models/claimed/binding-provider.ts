@@ -11,6 +11,8 @@ import { warnIfClassChanged } from "../../lifecycle/class-edits";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
+import type { ReplaceableClaim } from "../../run/former-buckets";
+import { select } from "../../util/select";
 import { isRecord, isUnknown, sameValue } from "../../util/values";
 import {
   bindingInputKeys,
@@ -23,7 +25,7 @@ import {
 import { bucketObjectDrift, deleteBucketObject, writeBucketObject } from "./bucket-object";
 import { requireNoForeignAccess } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
-import { requireNoOtherBucket, requireUnusedName } from "./named-bucket";
+import { isUnbound, requireNoOtherBucket, requireUnusedName } from "./named-bucket";
 import { clearReservation, requireBindable, reserveBucket } from "./static-binding";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
 
@@ -82,14 +84,36 @@ export function bindingProvider<Own extends object>(
   }
 
   /** OS1-031: a claim keeps the Bucket that its status names, unless the program names one. */
-  function bucketNameFor(inputs: Inputs, claim: KubernetesObject): string {
+  async function bucketNameFor(
+    client: KubernetesClient,
+    inputs: Inputs,
+    claim: KubernetesObject,
+  ): Promise<string> {
     if (isStatic(inputs)) return inputs.existingBucketName;
     const requested = kind.requestedName?.(inputs);
     if (requested !== undefined) return requested;
-    const recorded = claimStatus(kind.apiOf(inputs), claim).bucketName;
-    return recorded === ""
-      ? kind.bucketNameOf(inputs, inputs.claim.uid, inputs.bucketClass?.name ?? "")
-      : recorded;
+    const api = kind.apiOf(inputs);
+    const recorded = claimStatus(api, claim).bucketName;
+    if (recorded !== "") return recorded;
+    const { uid } = inputs.claim;
+    const isFree = (name: string) => isUnbound(client, api, name, uid);
+    const former = await ctx.formerBuckets.reclaim(
+      replaceable(inputs),
+      inputs.bucketFields?.deletionPolicy,
+      isFree,
+    );
+    return former ?? kind.bucketNameOf(inputs, uid, inputs.bucketClass?.name ?? "");
+  }
+
+  function replaceable(inputs: Inputs): ReplaceableClaim {
+    const { kubernetes, resource, claim, bucketClass, bucketFields } = inputs;
+    const spec = [bucketClass?.driverName ?? null, { ...bucketFields, deletionPolicy: null }];
+    return { ...claim, kind: kind.apiOf(inputs).kinds.claim.kind, kubernetes, resource, bucketClass, spec };
+  }
+
+  function recordBucket(call: "diff" | "delete", olds: Outputs): void {
+    const name = isStatic(olds) ? undefined : olds.bucketName;
+    ctx.formerBuckets.record(call, replaceable(olds), name, olds.formerBuckets);
   }
 
   /** @returns The UID of the Bucket object, or `null` if it is static. */
@@ -138,19 +162,27 @@ export function bindingProvider<Own extends object>(
     },
 
     diff(_id, olds, news) {
+      recordBucket("diff", olds);
       const replaces = identityChanges<BindingInputs>(olds, news, ["claim", "existingBucketName"]);
       if (!sameValue(olds.bucketClass?.name, news.bucketClass?.name)) replaces.push("bucketClass");
       const requested = kind.requestedName?.(news) ?? olds.bucketName;
       if (requested !== olds.bucketName && !isUnknown(requested)) replaces.push("requestedBucketName");
-      const isChanged = isRecreated(olds.claim, news.claim) || !sameValue(olds.owner, news.owner);
+      const isUnnamed = kind.requestedName?.(olds) !== undefined && kind.requestedName(news) === undefined;
+      // The update stores the removal, so that only one run warns.
+      const hasWarned =
+        isUnnamed &&
+        replaces.length === 0 &&
+        ctx.formerBuckets.warnOfKeptName(replaceable(olds), olds.bucketName, olds.formerBuckets);
+      const isChanged =
+        hasWarned || isRecreated(olds.claim, news.claim) || !sameValue(olds.owner, news.owner);
       return Promise.resolve(diffResult(olds, news, replaces, isChanged));
     },
 
     async create(inputs) {
       const { api, client, bound } = await open(inputs);
       const found = await getOwnedObject(client, api.kinds.claim, inputs.claim, inputs, null);
-      const outs = { ...inputs, bucketName: bucketNameFor(inputs, found), drift: [] };
-      const id = outs.bucketName;
+      const id = await bucketNameFor(client, inputs, found);
+      const outs = { ...inputs, ...ctx.formerBuckets.outputsFor(inputs), bucketName: id, drift: [] };
       const failure = (error: unknown) =>
         partialFailure(id, inputs, outputsOf({ ...outs, drift: ["not bound"] }), error);
       return bound.bind(found, {
@@ -173,7 +205,7 @@ export function bindingProvider<Own extends object>(
 
     async update(_id, olds, news) {
       const { api, client, bound } = await open(news);
-      const outs = { ...news, bucketName: olds.bucketName, drift: [] };
+      const outs = { ...news, ...select(olds, ["formerBuckets"]), bucketName: olds.bucketName, drift: [] };
       if (isRecreated(olds.claim, news.claim)) {
         await getOwnedObject(client, api.kinds.claim, news.claim, news, null);
         if (isStatic(olds)) await clearReservation(client, api, olds.bucketName, olds.claim);
@@ -193,6 +225,7 @@ export function bindingProvider<Own extends object>(
     },
 
     async delete(_id, props) {
+      recordBucket("delete", props);
       const { api, client, bound } = await open(props);
       await bound.release(props, async (found) => {
         // OS1-072: a static claim has no bucket resource that would check this.

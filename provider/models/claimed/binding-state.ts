@@ -3,6 +3,8 @@ import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { withSecretCopy } from "../../lifecycle/class-edits";
 import type { DeepInput } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
+import type { FormerBucket } from "../../run/former-buckets";
+import { select } from "../../util/select";
 import { isRecord } from "../../util/values";
 
 /** A snapshot of the class, taken when the claim is created. */
@@ -41,6 +43,8 @@ export interface BindingOutputs extends BindingInputs {
   bucketUid?: string | null;
   /** Differences that the last refresh found. */
   drift?: string[] | null;
+  /** Buckets from before the claim was replaced, newest first. */
+  formerBuckets?: FormerBucket[] | undefined;
 }
 
 /** The inputs that a refresh returns. */
@@ -81,6 +85,7 @@ export function bindingOutputs(outputs: BindingOutputs): BindingOutputs {
     bucketName: outputs.bucketName,
     bucketUid: outputs.bucketUid ?? null,
     drift: outputs.drift ?? [],
+    ...select(outputs, ["formerBuckets"]),
     schemaVersion: stateFormat,
   };
   return all;

@@ -41,6 +41,20 @@ export async function requireUnusedName(
   );
 }
 
+/** True if no Bucket object stands for the bucket, other than one that an interrupted run created for this claim. */
+export async function isUnbound(
+  client: KubernetesClient,
+  { kinds, fields }: ClaimedApi,
+  name: string,
+  claimUid: string,
+): Promise<boolean> {
+  return (await client.list(kinds.bucket)).every(
+    (object) =>
+      stringAt(object, "spec", fields.claim, "uid") === claimUid ||
+      ![object.metadata.name, stringAt(object, "status", fields.bucketId)].includes(name),
+  );
+}
+
 /** Verifies that a claim has no Bucket with another name, which a new one would orphan. */
 export async function requireNoOtherBucket(
   client: KubernetesClient,

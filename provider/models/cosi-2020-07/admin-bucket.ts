@@ -27,6 +27,7 @@ import { kindsOfModel } from "./kinds";
 import { readBucket, readStatus } from "./records";
 import { readAccessMode, type PermittedNamespace } from "./specs";
 import { bucketNameField, readProtocol } from "../cosi-proposals/protocols";
+import { rejectRevertedRename } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
@@ -201,6 +202,7 @@ async function findOwn(
     olds === undefined
       ? await requireNameAvailable(ctx.identity, client, kind, reference, [inputs])
       : await requireNameAvailable(ctx.identity, client, kind, reference, [inputs, olds], olds.uid ?? null);
+  if (found !== undefined && olds === undefined) await rejectRevertedRename(ctx, kind, inputs);
   if (found !== undefined) requireNotTerminating(kind, reference, found);
   return found;
 }

@@ -68,7 +68,7 @@ async function requireObjectBucket(
 }
 
 /** OBC-116: drivers are idempotent, so two claims with one name would share a bucket. */
-async function requireFreeBucket(
+export async function requireFreeBucket(
   client: KubernetesClient,
   { driverName, storageClassName, provisioner }: ClaimInputs,
   uid: string,

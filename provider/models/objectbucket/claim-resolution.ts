@@ -10,10 +10,17 @@ import {
   customResourceDefinitionKind,
 } from "../../kubernetes/object";
 import { isOwnedByStack, ownerAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
+import { rejectRevertedRename } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
+import type { ReplaceableClaim } from "../../run/former-buckets";
 import { warnUnwrittenMetadata } from "./adoption";
-import { contestedBucket, requireNamesAvailable, requireNoOperator } from "./claim-conflicts";
-import type { ClaimInputs, ClaimId } from "./claim-state";
+import {
+  contestedBucket,
+  requireFreeBucket,
+  requireNamesAvailable,
+  requireNoOperator,
+} from "./claim-conflicts";
+import type { ClaimInputs, ClaimId, ClaimOutputs } from "./claim-state";
 import { claimProblems, otherProvisionerProblem } from "./claim-validation";
 import { brownfieldBucketOf, readStorageClass, type ClaimClass } from "./class-parameters";
 import { objectBucketClaimKind, objectBucketKind, storageClassKind, group } from "./kinds";
@@ -70,6 +77,7 @@ export async function resolveClaim(
     }
   } else if (uid === undefined) {
     await requireNameAvailable(ctx.identity, client, objectBucketClaimKind, inputs, [inputs]);
+    await rejectRevertedRename(ctx, objectBucketClaimKind, inputs);
   } else {
     requireUid(objectBucketClaimKind, inputs, found, uid);
   }
@@ -85,6 +93,44 @@ export function claimIdFor(inputs: ClaimInputs, { parameters }: ClaimClass, uid:
   return existing === undefined
     ? { namespace, name, uid, isExisting: false, bucket: newBucketName(inputs, uid) }
     : { namespace, name, uid, isExisting: true, bucket: existing.bucketId };
+}
+
+/** The bucket that a new claim had before a replacement, if its name would be generated from the UID. */
+export async function formerBucket(
+  ctx: RunContext,
+  client: KubernetesClient,
+  inputs: ClaimInputs,
+  { storageClass, found }: ResolvedClaim,
+): Promise<string | undefined> {
+  const isGenerated = !inputs.bucketName && inputs.naming === "prefixAndUid";
+  if (!isGenerated || brownfieldBucketOf(storageClass.parameters) !== undefined) return undefined;
+  const policy = ctx.records.ofComponent(inputs.resource)?.policy ?? storageClass.reclaimPolicy;
+  return ctx.formerBuckets.reclaim(replaceable({ ...inputs, storageClass }), policy, async (name) => {
+    try {
+      await requireFreeBucket(client, inputs, found?.metadata.uid ?? "", name);
+      return true;
+    } catch (error) {
+      if (error instanceof RejectedError && error.errorCode === "BucketInUse") return false;
+      throw error;
+    }
+  });
+}
+
+/** Passes the buckets of a claim in the state to its replacement. */
+export function recordBucket(
+  ctx: RunContext,
+  call: "diff" | "delete",
+  id: ClaimId,
+  olds: ClaimOutputs,
+): void {
+  const name = id.isExisting || id.uid === "" ? undefined : id.bucket;
+  ctx.formerBuckets.record(call, replaceable(olds), name, olds.formerBuckets);
+}
+
+function replaceable(claim: ClaimInputs): ReplaceableClaim {
+  const { kubernetes, namespace, name, resource, storageClass: bucketClass } = claim;
+  const spec = [claim.driverName, claim.additionalConfig ?? {}, claim.bucketName ?? ""];
+  return { kind: objectBucketClaimKind.kind, kubernetes, namespace, name, resource, bucketClass, spec };
 }
 
 /** OBC-020, OBC-022, OBC-052, OBC-054. */

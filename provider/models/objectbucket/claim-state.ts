@@ -2,7 +2,8 @@ import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { withSecretCopy } from "../../lifecycle/class-edits";
 import { FailedResourceError } from "../../pulumi/failed";
 import { stateFormat } from "../../pulumi/state-format";
-import { pick } from "../../util/select";
+import type { FormerBucket } from "../../run/former-buckets";
+import { pick, select } from "../../util/select";
 import type { ClaimClass } from "./class-parameters";
 import type { BucketNaming } from "./names";
 import type { Dialect } from "./status";
@@ -59,6 +60,8 @@ export interface ClaimOutputs extends ClaimInputs {
   lost?: boolean | null;
   /** UID of a claim that was recreated. The resource id keeps the first UID. */
   currentUid?: string | null;
+  /** Buckets from before the claim was replaced, newest first. */
+  formerBuckets?: FormerBucket[];
 }
 
 export const claimInputKeys = [
@@ -108,6 +111,7 @@ export function claimOutputs(outputs: ClaimOutputs): ClaimOutputs {
     warnings: outputs.warnings ?? [],
     kubernetes: targetOutput(outputs.kubernetes),
     drift: outputs.drift ?? [],
+    ...select(outputs, ["formerBuckets"]),
     lost: outputs.lost ?? false,
     currentUid: outputs.currentUid ?? null,
     schemaVersion: stateFormat,

@@ -22,6 +22,7 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
+import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { sameConfig } from "./additional-config";
 import {
@@ -32,7 +33,15 @@ import {
 } from "./adoption";
 import { claimChange, claimDrift, newClaim } from "./claim-object";
 import { removeClaim } from "./claim-removal";
-import { adoptClaim, claimIdFor, newBucketName, resolveClaim, type ResolvedClaim } from "./claim-resolution";
+import {
+  adoptClaim,
+  claimIdFor,
+  formerBucket,
+  newBucketName,
+  recordBucket,
+  resolveClaim,
+  type ResolvedClaim,
+} from "./claim-resolution";
 import {
   claimInputKeys,
   claimOutputs,
@@ -131,6 +140,7 @@ export function createProvider(ctx: RunContext) {
         replaces.push("storageClassName");
       }
       const known = readClaimId(id);
+      recordBucket(ctx, "diff", known, olds);
       ctx.records.declareProtection(known, news.protectData);
       if (bucketNameChanged(known, olds, news)) replaces.push("bucketName");
       // The id lacks the UID if the create's response was lost, and an update cannot change an id.
@@ -172,7 +182,8 @@ export function createProvider(ctx: RunContext) {
       return diffResult(olds, news, replaces, isChanged);
     },
 
-    async create(inputs) {
+    async create(given) {
+      const inputs = { ...given, ...ctx.formerBuckets.outputsFor(given) };
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
       if (inputs.adopt) {
         const { id, storageClass } = await adoptClaim(ctx, client, inputs);
@@ -187,7 +198,12 @@ export function createProvider(ctx: RunContext) {
       const client = await ctx.clusters.connect(news.kubernetes ?? {});
       // A class read from the cluster is in the outputs, unless the create failed early.
       const storageClass = olds.storageClass ?? news.storageClass ?? null;
-      const inputs = { ...news, storageClass, currentUid: olds.currentUid ?? null };
+      const inputs = {
+        ...news,
+        ...select(olds, ["formerBuckets"]),
+        storageClass,
+        currentUid: olds.currentUid ?? null,
+      };
       if (inputs.adopt) return { outs: claimOutputs({ ...inputs, drift: [] }) };
       if (storageClass !== null && (olds.lost === true || isMoved(olds, news))) {
         inputs.currentUid = await recoverClaim(ctx, client, inputs, olds, storageClass);
@@ -215,6 +231,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     async delete(id, props) {
+      recordBucket(ctx, "delete", readClaimId(id), props);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       await removeClaim(ctx, client, currentId(id, props), props);
     },
@@ -412,8 +429,9 @@ async function ensureClaim(
   resolved: ResolvedClaim,
 ): Promise<{ id: ClaimId; storageClass: ClaimClass }> {
   const { storageClass } = resolved;
+  const bucket = await formerBucket(ctx, client, inputs, resolved);
   const found = resolved.found ?? (await createClaim(ctx, client, inputs, storageClass));
-  const id = claimIdFor(inputs, storageClass, found.metadata.uid ?? "");
+  const id = { ...claimIdFor(inputs, storageClass, found.metadata.uid ?? ""), ...(bucket && { bucket }) };
   const blocked = blockedDeletion(objectBucketClaimKind, found, finalizer);
   if (blocked !== undefined) throw claimFailure({ ...inputs, storageClass }, id, blocked);
   rejectTerminating(inputs, found);

@@ -63,7 +63,9 @@ export function warnOfEmptyReplacement(
   const { name, bucketId } = olds;
   const { object } = contractTerms(olds.driver);
   // The new inputs of a replaced claim are not available yet.
-  const unless = news.objects === undefined ? "" : `, unless the program names an existing ${object}`;
+  const reverts = ctx.formerBuckets.has(name) ? " or reverts an earlier replacement" : "";
+  const unless =
+    news.objects === undefined ? "" : `, unless the program names an existing ${object}${reverts}`;
   ctx.log.warn(
     object,
     name,

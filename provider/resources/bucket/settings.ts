@@ -11,9 +11,7 @@ import {
 } from "../../contracts/extension/fields";
 import { describeRelease, settingsInForce } from "../../contracts/extension/in-force";
 import { settingTable } from "../../contracts/extension/setting-table";
-import { ownerOf } from "../../contracts/metadata";
 import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
-import { storeScope } from "../../driver/call/store-scope";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
@@ -37,6 +35,7 @@ import {
   type CheckedInputs,
 } from "./state";
 import { maskSettings, withoutSetting } from "./secret-settings";
+import { withStackOwners } from "./stack-owners";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
 
@@ -180,10 +179,8 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
     );
   }
 
-  const client = extensionClient(connect(ctx, driver), {
-    ...targetOf(ctx, inputs, bucketId),
-    stackOwners: inputs.protectData && !isOwned(outs) ? stackOwners(ctx, inputs, bucketId) : undefined,
-  });
+  const client = (stackOwners?: string[]) =>
+    extensionClient(connect(ctx, driver), { ...targetOf(ctx, inputs, bucketId), stackOwners });
   const wanted = toWire(settings, bucketId);
   let overwritten: Overwritten = {};
   const failed = (error: unknown, field?: SettingField) =>
@@ -201,7 +198,7 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
   );
   if (!isNew && fields.length > 0) {
     try {
-      const { settings: stored = wanted } = await client.getBucketSettings({ bucketId, fields });
+      const { settings: stored = wanted } = await client().getBucketSettings({ bucketId, fields });
       overwritten = reportOverwritten(ctx, name, {
         fields,
         stored,
@@ -227,7 +224,9 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
       ctx.settingWriters.recordRemoval(setting, resourceOf(inputs));
     }
     const request = { bucketId, fields: [field], settings: wanted, ...applied.before(field, declared) };
-    const { warnings } = await client.updateBucketSettings(request);
+    const send = (stackOwners?: string[]) => client(stackOwners).updateBucketSettings(request);
+    const isGuarded = inputs.protectData && !isOwned(outs);
+    const { warnings } = await (isGuarded ? withStackOwners(ctx, inputs, bucketId, send) : send());
     applied.note(field, wanted);
     for (const warning of warnings) ctx.log.warn("bucket", name, warning);
   };
@@ -253,18 +252,6 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
   );
   const pending = [...declared.filter((field) => managed.has(field)), ...kept];
   return { ...result, outs: { ...outputs, __managedSettings: pending } };
-}
-
-/** The owners under which this stack may have created a bucket that one of its resources adopts. */
-function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucketId: string): string[] {
-  const owners = [
-    ownerOf(driver),
-    ownerOf(driver, objects?.kubernetes.stackId),
-    ...[...ctx.extensionDrivers].map((seed) => ownerOf({ seed })),
-    ...(storeScope.getStore()?.owners.owners ?? []),
-    ...(ctx.bucketRecords.get(driver, bucketId)?.ownership?.owners ?? []),
-  ];
-  return [...new Set(owners)];
 }
 
 /** Names the settings that stay in force in a bucket whose resource is removed, unless another resource declares them. */
@@ -452,7 +439,7 @@ function explain(bucket: BucketOutputs, error: unknown, mask = (reason: string) 
     return new CosiError(
       "DataProtected",
       `Driver ${bucket.driver.driverName} ${error.details.reason}. The setting was not applied. Declare it in the ` +
-        "stack that owns the bucket, or set protectData to false.",
+        "stack that owns the bucket, or set protectData to false. If no stack manages it any more, set takeOwnershipFrom.",
     );
   }
   return hasCode(error, status.NOT_FOUND) && error.errorCode !== "OtherOwner" ? missingBucket(bucket) : error;

@@ -14,6 +14,7 @@ import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { pathOf, type KubernetesKind } from "../../kubernetes/object";
 import { belongsToStack } from "../../kubernetes/ownership";
 import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { rejectRevertedRename } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { objectProvider } from "../../lifecycle/object-provider";
@@ -178,6 +179,7 @@ export function createProvider(ctx: RunContext) {
       const problem = ctx.objectWriters.problemOf(inputs, client.server);
       if (problem !== undefined) throw new RejectedError("DuplicateName", problem);
       const found = await requireNameAvailable(ctx.identity, client, inputs.kind, inputs, [inputs]);
+      if (found !== undefined) await rejectRevertedRename(ctx, inputs.kind, inputs);
       await warnOfMissingNamespace(ctx.log, client, inputs);
       return { id: idOf(inputs), outs: outputsOf({ ...inputs, uid: found?.metadata.uid ?? null }) };
     },

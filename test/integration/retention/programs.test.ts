@@ -2,53 +2,9 @@ import assert from "node:assert/strict";
 import { readPreview } from "../../../cli/review/preview";
 import { review } from "../../../cli/review/review";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
-import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
-import { DeploymentWorkflow } from "../../support/deployment/deployment-workflow";
 import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
-import { Workflow } from "../../support/workflows/workflow";
+import { models } from "../../support/workflows/claim-models";
 import { classPreviewEnvironment } from "../../support/objectbucket/class-preview";
-
-const models = [
-  {
-    workflow: Workflow,
-    policy: "deletionPolicy",
-    classType: "objectstorage.BucketClass",
-    claimType: "objectstorage.BucketClaim",
-    claimArgs: 'bucketClass: source, protocols: ["S3"]',
-  },
-  {
-    workflow: DeploymentWorkflow,
-    policy: "deletionPolicy",
-    classType: "deployment.DeploymentClass",
-    claimType: "deployment.DeploymentRequest",
-    claimArgs: "deploymentClass: source",
-    id: "deploymentId",
-  },
-  {
-    workflow: ClaimWorkflow,
-    policy: "reclaimPolicy",
-    classType: "objectbucket.StorageClass",
-    claimType: "objectbucket.ObjectBucketClaim",
-    claimArgs: "storageClass: source, generateBucketName: name",
-    id: "bucketName",
-  },
-  {
-    workflow: ProposalWorkflow,
-    policy: "releasePolicy",
-    classType: "cosi20200708.BucketClass",
-    classArgs: 'protocol: "s3"',
-    claimType: "cosi20200708.BucketRequest",
-    claimArgs: 'bucketClass: source, protocol: "s3"',
-  },
-  {
-    workflow: FebruaryWorkflow,
-    policy: "releasePolicy",
-    classType: "cosi20200227.BucketClass",
-    classArgs: 'supportedProtocols: ["s3"]',
-    claimType: "cosi20200227.Bucket",
-    claimArgs: 'bucketClass: source, requestProtocol: "s3"',
-  },
-];
 
 describe("policy changes with the Pulumi CLI", function () {
   this.timeout(300_000);

@@ -75,6 +75,29 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "a protected claim that moves, and the import of a state from before Retain": `minio minio
     staging add-claim slot=a access=rw delete=emptying; staging up; staging move-claim slot=a; staging up-twice
     staging toggle-policy slot=a; staging up; staging remove slot=a; staging import-state age=1`,
+  "a failed rename of a claim with an alias, its rejected revert, and the advised alias": `minio minio
+    staging add-claim slot=a access=rw delete=emptying; staging up
+    staging rename slot=a alias; staging rotate slot=a; staging up-failing-step at=1 then=revert`,
+  "a claim's new parent in a rejected update, and its revert": `minio minio
+    staging add-claim slot=a delete=emptying; staging up
+    staging move-claim slot=a; staging wrap slot=a alias; staging up skip-preview`,
+  "a failed second rename of an AppBucket and of a Bucket, and its revert": `minio minio
+    staging add slot=a app delete=emptying; staging add slot=b delete=emptying; staging up
+    staging rename slot=a alias; staging wrap slot=b alias; staging up
+    staging rename slot=a alias; staging rotate slot=a; staging up-failing-rollout
+    staging rename slot=b alias; staging rotate slot=a; staging up-failing-rollout`,
+  "a claim's move that fails before and after its new binding, and the reverts": `minio minio
+    staging add-claim slot=a access=rw; staging up
+    staging move-claim slot=a; staging up-in-outage at=2 then=revert
+    staging move-claim slot=a; staging up-failing-step at=1 of=binding on=create then=revert`,
+  "an expiry on the bucket of a claim that the same update removes": `minio minio
+    staging add-claim slot=a; staging up; staging readopt slot=a setting=expire-tmp; staging up`,
+  "the revert of a removed expiry while a store without tags still returns it": `plain plain
+    staging add slot=a setting=expire-by-tag; staging add slot=b; staging up
+    staging set slot=b setting=expire-tmp; staging unset slot=a; staging up-with-stale-reads seed=1`,
+  "the revert of removed public access while a store without tags still returns it": `plain plain
+    staging add slot=a setting=public-read; staging add slot=b; staging up
+    staging set slot=b setting=expire-tmp; staging unset slot=a; staging up-with-stale-reads seed=1`,
   "a retried adoption through a second Driver": `minio minio
     staging add slot=a delete=emptying; staging up; staging readopt slot=a app other-driver; staging up-twice`,
   "the import of a state from before Retain": `minio minio

@@ -101,6 +101,7 @@ const then = ["revert", "revert", "retry", "retry", "edit"] as const;
 const providers = {
   bucket: "bucket/provider",
   access: "bucket-access/provider",
+  binding: "claim-binding",
   secret: "app-secret",
   workload: "fake-workload",
 };
@@ -449,8 +450,8 @@ export const operations = {
     { recovery: 16 },
     {
       at: ["1", "1", "1", "2", "2", "3"],
-      of: oneIn(2, "bucket", "access", "secret", "workload"),
-      on: oneIn(4, "delete"),
+      of: oneIn(2, "bucket", "access", "binding", "secret", "workload"),
+      on: oneIn(3, "delete", "create"),
       then,
     },
     (session, { at, of, on, then: reaction }) =>

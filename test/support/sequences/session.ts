@@ -9,6 +9,7 @@ import {
   hasRoles,
   isValid,
   logicalName,
+  withReverseAliases,
   type Program,
   type Slot,
   type StoreName,
@@ -92,7 +93,11 @@ export class Session {
     if (!this.#applies(command)) return false;
     this.#hasNews = false;
     const { model, witness } = this;
-    const start = { before: witness.observation, handouts: witness.handouts(model, model.state) };
+    const start = {
+      before: witness.observation,
+      state: model.state,
+      handouts: witness.handouts(model, model.state),
+    };
     const wasComplete = model.inForce.length === 1;
     // Repeating `--replace` would replace the resource twice.
     const repeated = {
@@ -127,7 +132,12 @@ export class Session {
     const [applied, ...partial] = model.inForce;
     model.program = { ...(applied ?? { ...this.program, buckets: [] }), renames: this.program.renames };
     const reverts = wasComplete && command.command === "up" ? { ...start, failed } : undefined;
-    if (partial.length > 0) await this.#runOnce({ command: "up", skipPreview: true }, { reverts });
+    if (partial.length === 0) return true;
+    const revert = () => this.#runOnce({ command: "up", skipPreview: true }, { reverts });
+    if ((await revert()).result.output.includes("To revert the rename, add aliases")) {
+      model.program = withReverseAliases(model.program, partial);
+      await revert();
+    }
     return true;
   }
 

@@ -12,7 +12,12 @@ class Parent extends pulumi.ComponentResource {
 const classes = { FakeWorkload, Parent };
 
 module.exports = function declare(declarations) {
-  const resources = new Map([["stack", pulumi.rootStackResource]]);
+  // An alias can name the parent after the program has removed it.
+  const parent = pulumi.createUrn("parent", "test:index:Parent");
+  const resources = new Map([
+    ["stack", pulumi.rootStackResource],
+    ["parent", parent],
+  ]);
   const resolve = (value) => {
     if (Array.isArray(value)) return value.map(resolve);
     if (typeof value !== "object" || value === null) return value;

@@ -196,8 +196,14 @@ export class Deployment {
     const former = [urn, ...aliases].find(find);
     if (former === undefined || former === urn) return find(urn);
     for (const entry of this.#olds) {
-      const { dependencies, propertyDependencies, replaceWith } = entry;
-      const links = JSON.stringify({ urn: entry.urn, dependencies, propertyDependencies, replaceWith });
+      const { parent, dependencies, propertyDependencies, replaceWith } = entry;
+      const links = JSON.stringify({
+        urn: entry.urn,
+        parent,
+        dependencies,
+        propertyDependencies,
+        replaceWith,
+      });
       // In place, because planned steps refer to the entries.
       Object.assign(entry, JSON.parse(links.replaceAll(`"${former}"`, () => `"${urn}"`)));
     }

@@ -22,6 +22,8 @@ const { waitForRPCs } = load("@pulumi/pulumi/runtime/settings") as { waitForRPCs
 /** A resource as the program declares it. */
 export interface Goal {
   readonly urn: string;
+  readonly type: string;
+  readonly parent: string;
   readonly aliases: readonly string[];
   readonly isCustom: boolean;
   readonly inputs: Properties;
@@ -134,7 +136,15 @@ export class ProgramRun {
     const links = { aliases: [], dependencies: [], propertyDependencies: {}, replaceWith: [] };
     const inputs = wire(request.getProperties()?.toJavaScript());
     this.#registrations.push({
-      goal: { urn, inputs, isCustom: true, deleteBeforeReplace: undefined, ...links },
+      goal: {
+        urn,
+        type: request.getType(),
+        parent: request.getParent(),
+        inputs,
+        isCustom: true,
+        deleteBeforeReplace: undefined,
+        ...links,
+      },
       readId: request.getId(),
       respond: (_id, outputs) => {
         done(null, new ReadResourceResponse().setUrn(urn).setProperties(structOf(outputs)));
@@ -161,6 +171,8 @@ function goalOf(stack: string, request: RegisterResourceRequest, aliases: readon
   const replaceWith = request.getReplaceWithList();
   return {
     urn: urnOf(stack, request.getParent(), request.getType(), request.getName()),
+    type: request.getType(),
+    parent: request.getParent(),
     aliases,
     isCustom: request.getCustom(),
     inputs: wire(request.getObject()?.toJavaScript()),

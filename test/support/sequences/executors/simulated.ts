@@ -57,6 +57,7 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
         isPreview,
       },
     );
+    ctx.state.resources = () => Promise.resolve(deployment.state);
     let running: ProgramRun | undefined;
     const restoreListeners = onUnhandledRejection((error) => {
       if (running === undefined) throw error;

@@ -160,7 +160,12 @@ function declaration(type: string, { name, aliases }: Named, args: object, optio
     parent: { $resource: isWrapped({ name: each }) ? "parent" : "stack" },
   });
   const parent = isWrapped({ name }) ? { $resource: "parent" } : undefined;
-  return { type, name, args, options: { ...options, parent, aliases: aliases.map(placed) } };
+  return {
+    type,
+    name,
+    args,
+    options: { ...options, parent, aliases: aliases.filter((alias) => alias !== name).map(placed) },
+  };
 }
 
 function s3Input({ backend, server: { endpoint, admin, accessKeyId, secretAccessKey } }: TestStore): object {

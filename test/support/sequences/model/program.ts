@@ -122,6 +122,22 @@ export function continues(later: Named, earlier: Named): boolean {
   return later.name === earlier.name || later.aliases.includes(earlier.name);
 }
 
+/** Gives each resource an alias for each name that a later program renamed them to. */
+export function withReverseAliases(program: Program, later: readonly Program[]): Program {
+  const resourcesOf = ({ buckets }: Program): Named[] =>
+    buckets.flatMap((bucket) => [bucket, ...accessesOf(bucket)]);
+  const result = structuredClone(program);
+  for (const resource of resourcesOf(result)) {
+    const names = later
+      .flatMap(resourcesOf)
+      .filter((each) => continues(each, resource) && !continues(resource, each))
+      .map(({ name }) => name);
+    // The first entry names the Kubernetes objects.
+    if (names.length > 0) resource.aliases = [...new Set([...resource.aliases, resource.name, ...names])];
+  }
+  return result;
+}
+
 export function declaredSettings({ settings, parameter }: BucketSpec): Setting[] {
   return [...settings.map(settingNamed), ...(parameter === undefined ? [] : [parameters[parameter]])];
 }

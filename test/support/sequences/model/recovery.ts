@@ -1,4 +1,4 @@
-import { declaredSettings } from "./program";
+import { continues, declaredSettings } from "./program";
 import { hazardsOf } from "./settings";
 import {
   declarationsFor,
@@ -35,6 +35,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
           continue;
         // A known limit: removing an explicit name keeps it, so the user is told how to return to a generated one.
         if (result.output.includes(`ame: "${partsOf(address)[1]}".`)) continue;
+        if (mustBeAdopted(run, address)) continue;
         if (now === undefined || after.rights.get(now.key)?.[address] === undefined)
           yield `the ${place} of ${access} no longer has a key for ${address}`;
       }
@@ -79,6 +80,23 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     }
   },
 };
+
+/**
+ * A known limit: the failed update removed a claim or a renamed resource, so no state has its generated name. That
+ * update must have named the retained bucket.
+ */
+function mustBeAdopted({ stack, reverts }: Run, address: Address): boolean {
+  const { failed = [], state = [] } = reverts ?? {};
+  return (
+    failed.some(({ result }) => result.output.includes(`Retained bucket ${partsOf(address)[1]} `)) &&
+    declarationsFor(address, stack.inForce.slice(0, 1), state).some(
+      (bucket) =>
+        bucket.bucket === undefined &&
+        (bucket.isClaim === true || bucket.aliases.length > 0) &&
+        stack.inForce.some(({ buckets }) => !buckets.some((later) => continues(later, bucket))),
+    )
+  );
+}
 
 /** Remembers the hazards that the run put in force, and forgets those that are gone or were named as left over. */
 export function recordHazards(run: Run): void {

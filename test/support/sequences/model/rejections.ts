@@ -1,11 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
+import { ownerOf } from "../../../../provider/contracts/metadata";
 import { recordedOwner } from "../stores/test-store";
 import {
   accessesOf,
   continues,
   declaredSettings,
+  hasClaims,
   logicalName,
   owns,
+  withReverseAliases,
   type BucketSpec,
   type Program,
 } from "./program";
@@ -72,6 +75,15 @@ const reasons: Readonly<Record<string, Reason>> = {
       ),
   },
 
+  "a claim and a core resource, or claims with different stack ids, request the same name": {
+    error: /\[BucketAlreadyExists\] .*another owner/,
+    applies: (run) =>
+      wanted(run).some(
+        ({ bucket, address }) =>
+          !bucket.adopts && hasOtherOwner(run, address, [bucket.isClaim ? "stackId" : "seed"]),
+      ),
+  },
+
   "another claim has the name of a claim's object or of its Bucket object": {
     error: /\[ForeignObject\] Bucket(Claim)? \S+ (exists and )?belongs to the (stack|resource) /,
     applies: (run) =>
@@ -86,6 +98,37 @@ const reasons: Readonly<Record<string, Reason>> = {
             others.some((other) => objectName(other) === objectName(bucket)))
         );
       }),
+  },
+
+  "a rename is reverted without an alias": {
+    error: /\[(ForeignObject|DataProtected)\] .*To revert the rename/,
+    applies: ({ stack: { program, inForce } }) =>
+      !isDeepStrictEqual(withReverseAliases(program, inForce), program),
+  },
+
+  "the imported state is older than the stack's first claim, so it lacks the id on the objects": {
+    error: /\[ForeignObject\] .*install\(\{ stackId/,
+    applies: ({
+      stack: {
+        hasImported,
+        inForce: [imported],
+      },
+    }) => hasImported && imported !== undefined && !hasClaims(imported),
+  },
+
+  "the imported state is older than the access object that owns a Secret": {
+    error: /\[ForeignObject\] Secret .*no ownerReference has its UID/,
+    applies: ({ stack }) => stack.hasImported && hasClaims(stack.program),
+  },
+
+  "the imported state has an account that was revoked since": {
+    error: /\[DriverCallFailed\] .*no such account/,
+    applies: ({ stack, before }) =>
+      stack.hasImported &&
+      stack.state.some(
+        ({ outputs: { accountId } }) =>
+          typeof accountId === "string" && !before.accounts.has(`${stack.program.store}/${accountId}`),
+      ),
   },
 
   "the Secret of a claim's access would get a key that may be revoked": {
@@ -208,8 +251,7 @@ const reasons: Readonly<Record<string, Reason>> = {
             ({ exposes, discloses, expires }) => exposes ?? discloses ?? expires,
           ) &&
           address &&
-          recordedOwner(run.before.buckets.get(address)) !== undefined &&
-          run.creators.get(address) !== run.stack.name,
+          hasOtherOwner(run, address, ["seed", "stackId"]),
       ),
   },
 
@@ -228,6 +270,19 @@ const reasons: Readonly<Record<string, Reason>> = {
 
 export function hasReasonToFail(run: Run): boolean {
   return Object.values(reasons).some(({ error, applies }) => error.test(run.result.output) && applies(run));
+}
+
+/** True if the bucket's record names none of the stack's Drivers (`seed`) or CRD resources (`stackId`). */
+function hasOtherOwner(
+  run: Run,
+  address: Address | undefined,
+  ids: readonly ("seed" | "stackId")[],
+): boolean {
+  const owner = address && recordedOwner(run.before.buckets.get(address));
+  const seeds = run.stateAfter.flatMap(({ outputs }) => ids.map((id) => outputs[id]));
+  return (
+    owner !== undefined && !seeds.some((seed) => typeof seed === "string" && ownerOf({ seed }) === owner)
+  );
 }
 
 /** The old and the new declaration of each owned bucket that the run can replace. */

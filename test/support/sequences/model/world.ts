@@ -120,7 +120,9 @@ export interface Run {
   /** For a retry: the first attempt, as it would have ended without an injected fault. */
   readonly retries?: (Change & Pick<Result, "status">) | undefined;
   /** For the revert to a program that was applied completely: the situation then, and the runs that failed since. */
-  readonly reverts?: (Pick<Run, "before" | "handouts"> & { readonly failed: readonly Change[] }) | undefined;
+  readonly reverts?:
+    | (Pick<Run, "before" | "handouts"> & Pick<StackModel, "state"> & { readonly failed: readonly Run[] })
+    | undefined;
 }
 
 /** An account's name includes the start of the name of its access. */

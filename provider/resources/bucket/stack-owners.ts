@@ -1,0 +1,48 @@
+import { status } from "@grpc/grpc-js";
+import { ownerOf } from "../../contracts/metadata";
+import { hasCode } from "../../driver/call/outcome";
+import { storeScope } from "../../driver/call/store-scope";
+import { stringAt } from "../../kubernetes/fields";
+import type { RunContext } from "../../run/context";
+import { isOwnDynamicType } from "../../util/type-token";
+import type { CheckedInputs } from "./state";
+
+/** Changes an adopted bucket. The driver rejects a risky change unless one of this stack's owners created the bucket. */
+export async function withStackOwners<Result>(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  bucketId: string,
+  send: (owners: string[]) => Promise<Result>,
+): Promise<Result> {
+  const owners = stackOwners(ctx, inputs, bucketId);
+  try {
+    return await send(owners);
+  } catch (error) {
+    if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
+    const others = (await claimOwners(ctx, inputs)).filter((owner) => !owners.includes(owner));
+    if (others.length === 0) throw error;
+    return send([...owners, ...others]);
+  }
+}
+
+/** The owners that this run has seen. */
+function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucketId: string): string[] {
+  const owners = [
+    ownerOf(driver),
+    ownerOf(driver, objects?.kubernetes.stackId),
+    ...[...ctx.extensionDrivers].map((seed) => ownerOf({ seed })),
+    ...(storeScope.getStore()?.owners.owners ?? []),
+    ...(ctx.bucketRecords.get(driver, bucketId)?.ownership?.owners ?? []),
+  ];
+  return [...new Set(owners)];
+}
+
+/** A claim's owner derives from the id of its CRD resource, which this update may be removing along with the claim. */
+async function claimOwners(ctx: RunContext, inputs: CheckedInputs): Promise<string[]> {
+  const stack = ctx.origins.stackOf(inputs);
+  const entries = stack === undefined ? [] : await ctx.state.resources(stack);
+  return (entries ?? [])
+    .filter((entry) => isOwnDynamicType(stringAt(entry, "type") ?? ""))
+    .flatMap((entry) => stringAt(entry, "outputs", "stackId") ?? [])
+    .map((stackId) => ownerOf(inputs.driver, stackId));
+}

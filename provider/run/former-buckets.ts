@@ -1,0 +1,130 @@
+import { pathOf } from "../kubernetes/object";
+import type { Logger } from "../util/logger";
+import { splitUrn } from "../util/type-token";
+import { digest } from "../util/values";
+import type { ClaimIdentity, ResourceRecord, ResourceRecords } from "./resource-records";
+
+/** A bucket that a claim had before it was replaced. This is a stored format. */
+export interface FormerBucket {
+  readonly name: string;
+  /** A digest of the claim's inputs at that time. */
+  readonly inputs: string;
+}
+
+/** A claim, with the inputs whose change replaces it. */
+export interface ReplaceableClaim extends Required<ClaimIdentity> {
+  readonly kind: string;
+  readonly bucketClass?:
+    | { readonly name: string; readonly parameters: unknown; readonly secretParameters?: boolean | null }
+    | null
+    | undefined;
+  /** The model's other inputs that replace the claim. */
+  readonly spec: unknown;
+}
+
+/** Enough for several failed edits in a row. */
+const maxRemembered = 5;
+
+/**
+ * Lets the revert of a claim's replacement return to the retained bucket (DATA-016). A claim is deleted before it is
+ * replaced, and a generated bucket name contains its UID. Each replacement therefore stores its predecessors' names.
+ */
+export class FormerBuckets {
+  readonly #claims = new Map<ResourceRecord | string, { buckets: FormerBucket[]; deleted?: string }>();
+
+  constructor(
+    private readonly records: ResourceRecords,
+    private readonly log: Logger,
+  ) {}
+
+  /**
+   * Records a claim of the state. If an earlier run has already deleted it, the engine calls only `diff`.
+   *
+   * @param name Its bucket, unless it has created none.
+   */
+  record(
+    call: "diff" | "delete",
+    claim: ReplaceableClaim,
+    name: string | undefined,
+    earlier: readonly FormerBucket[] = [],
+  ): void {
+    const own = name === undefined ? undefined : { name, inputs: digestOf(claim) };
+    // The record follows an alias. Only a claim whose policy is in the program has one.
+    this.#claims.set(this.records.ofClaim(claim) ?? claim.resource, {
+      buckets: [...(own ? [own] : []), ...earlier.filter((each) => each.name !== name)].slice(
+        0,
+        maxRemembered,
+      ),
+      ...(call === "delete" && own && { deleted: own.inputs }),
+    });
+  }
+
+  /** True if the bucket belongs to a claim that remembers its buckets. */
+  has(name: string): boolean {
+    return [...this.#claims.values()].some(({ buckets }) => buckets.some((each) => each.name === name));
+  }
+
+  /** The outputs that a new claim stores. */
+  outputsFor({ resource }: { readonly resource: string }): { formerBuckets?: FormerBucket[] } {
+    const { buckets } = this.#of(resource);
+    return buckets.length === 0 ? {} : { formerBuckets: buckets };
+  }
+
+  /**
+   * The bucket that a new claim returns to, instead of generating a name.
+   *
+   * @param isFree Checks that no other object has been bound to the bucket since.
+   */
+  async reclaim(
+    claim: ReplaceableClaim,
+    policy: string | undefined,
+    isFree: (name: string) => Promise<boolean>,
+  ): Promise<string | undefined> {
+    const { buckets, deleted } = this.#of(claim.resource);
+    const name = formerBucketOf(claim, buckets);
+    // A replacement with unchanged inputs was forced, and asks for a new bucket.
+    if (name === undefined || deleted === digestOf(claim)) return undefined;
+    // Under Delete, the claim could delete data that was retained.
+    if (policy === "Retain" && (await isFree(name))) {
+      this.log.info(
+        `${claim.kind} ${pathOf(claim)} returns to ${name}, which it had before it was replaced.`,
+      );
+      return name;
+    }
+    const reason = policy === "Retain" ? "another object is bound to it" : "the policy is Delete";
+    const text = `starts empty and does not return to ${name}, because ${reason}. Any retained data is still there.`;
+    this.log.warn(claim.kind, pathOf(claim), text);
+    return undefined;
+  }
+
+  /**
+   * Call when the program removes `bucketName`. That keeps the bucket, even if it is the revert of adding the name.
+   *
+   * @returns False if the claim had no other bucket.
+   */
+  warnOfKeptName(claim: ReplaceableClaim, current: string, buckets: readonly FormerBucket[] = []): boolean {
+    const name = formerBucketOf(claim, buckets);
+    if (name === undefined || name === current) return false;
+    const text =
+      `keeps the bucket ${current}, because removing bucketName keeps the name. ` +
+      `To return to its previous bucket, set bucketName: "${name}".`;
+    this.log.warn(claim.kind, pathOf(claim), text);
+    return true;
+  }
+
+  #of(resource: string) {
+    return this.#claims.get(this.records.ofComponent(resource) ?? resource) ?? { buckets: [] };
+  }
+}
+
+function formerBucketOf(claim: ReplaceableClaim, buckets: readonly FormerBucket[]): string | undefined {
+  return buckets.find(({ inputs }) => inputs === digestOf(claim))?.name;
+}
+
+function digestOf({ namespace, name, resource, bucketClass, spec }: ReplaceableClaim): string {
+  // After a rename with an alias, a replacement derives another default name.
+  const explicitName = name === splitUrn(resource)[1] ? null : name;
+  // The digest is not stored as a secret.
+  const parameters = bucketClass?.secretParameters === true ? null : bucketClass?.parameters;
+  return digest([namespace, explicitName, bucketClass?.name ?? null, parameters ?? null, spec]);
+}
