@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { isRecord } from "../../provider/util/values";
+import { withInheritedAliases } from "../../provider/pulumi/aliased";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { DeletionGuard } from "../../provider/resources/kubernetes/deletion-guard";
 import { NameGuard, type NameGuardArgs } from "../../provider/resources/kubernetes/name-guard";
@@ -196,7 +197,11 @@ export function customResource(
     customTimeouts: { delete: deleteTimeout },
     ...(provider === undefined ? {} : { provider }),
   };
-  return new k8s.apiextensions.CustomResource(logicalName, { apiVersion, kind, metadata, ...fields }, opts);
+  return new k8s.apiextensions.CustomResource(
+    logicalName,
+    { apiVersion, kind, metadata, ...fields },
+    withInheritedAliases(`kubernetes:${apiVersion}:${kind}`, logicalName, opts),
+  );
 }
 
 /**

@@ -27,28 +27,50 @@ export async function aliasedInput(
   const { name, parent } = placementOf(resource);
   const parentUrn = (parent && (await valueWithoutDependencies(parent.urn))) ?? "";
   const isChild = parent !== undefined && isOwnComponentUrn(parentUrn);
-  const aliases = await aliasesOf(isChild ? parent : resource);
+  const aliases = await Promise.all(aliasesOf(isChild ? parent : resource).map(valueWithoutDependencies));
   if (aliases.length === 0) return undefined;
   return {
     stack: [organization(), pulumi.getProject(), pulumi.getStack()].join("/"),
     urn: isChild ? belowStack(parentUrn) : childUrn(parentUrn, typeToken(resource), name),
-    aliases,
+    aliases: aliases.filter((urn) => urn !== undefined).map(belowStack),
     namesNewData,
   };
 }
 
-/** Includes the aliases that the engine derives from those of the ancestors. */
-async function aliasesOf(resource: pulumi.Resource): Promise<string[]> {
+/**
+ * Adds the aliases that a child derives from its ancestors. The engine derives them only in the run that renames the
+ * parent. If that run fails, or the parent already has its new name, the next one would delete the children.
+ */
+export function withInheritedAliases<Options extends pulumi.ResourceOptions>(
+  type: string,
+  name: string,
+  opts: Options,
+): Options {
+  const inherited = inheritedAliases(type, name, opts.parent);
+  return inherited.length === 0 ? opts : { ...opts, aliases: [...(opts.aliases ?? []), ...inherited] };
+}
+
+function aliasesOf(resource: pulumi.Resource): pulumi.Output<string>[] {
   const { name, parent, aliases } = placementOf(resource);
-  const resolved = await Promise.all(aliases.map(valueWithoutDependencies));
-  const own = resolved.filter((urn) => urn !== undefined).map(belowStack);
-  if (parent === undefined) return own;
+  const names = [name, ...aliases.map((alias) => alias.apply(nameIn))];
+  return [...aliases, ...names.flatMap((each) => inheritedAliases(typeToken(resource), each, parent))];
+}
+
+function inheritedAliases(
+  type: string,
+  name: pulumi.Input<string>,
+  parent: pulumi.Resource | undefined,
+): pulumi.Output<string>[] {
+  if (parent === undefined) return [];
   const prefix = placementOf(parent).name;
-  const inherited = (await aliasesOf(parent)).flatMap((former) =>
-    [name, ...own.map((urn) => splitUrn(urn)[1])].map((each) => {
-      const renamed = each.startsWith(prefix) ? splitUrn(former)[1] + each.slice(prefix.length) : each;
-      return childUrn(former, typeToken(resource), renamed);
+  return aliasesOf(parent).map((alias) =>
+    pulumi.all([alias, name]).apply(([former, own]) => {
+      const renamed = own.startsWith(prefix) ? nameIn(former) + own.slice(prefix.length) : own;
+      return pulumi.createUrn(renamed, type, former);
     }),
   );
-  return [...own, ...inherited];
+}
+
+function nameIn(urn: string): string {
+  return splitUrn(belowStack(urn))[1];
 }

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { aliasedInput, generatesDataName } from "./aliased";
+import { aliasedInput, generatesDataName, withInheritedAliases } from "./aliased";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
@@ -57,17 +57,18 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     };
     const inputs = programInputs({ ...props, ...aliased }, ignoredInternally(opts ?? {}));
     checkInstallation(`${type} ${name}`);
+    const token = `${dynamicPrefix}${module}:${type}`;
     const { stackTraceLimit } = Error;
     try {
       super(
-        `${dynamicPrefix}${module}:${type}`,
+        token,
         name,
         {
           ...inputs,
           ...previewOutputs(),
           __provider: `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`,
         },
-        opts,
+        withInheritedAliases(token, name, opts ?? {}),
       );
     } finally {
       Error.stackTraceLimit = stackTraceLimit;

@@ -67,7 +67,7 @@ interface DriverCodes {
 
 /** Buckets */
 interface BucketCodes {
-  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, or expire, lock or publish the objects of another stack's bucket. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. */
+  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, or expire, lock or publish the objects of another stack's bucket. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. */
   DataProtected: never;
   /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
   IncompleteReference: never;
@@ -137,7 +137,7 @@ interface AccessCodes {
 
 /** Kubernetes */
 interface KubernetesCodes {
-  /** An object with this name exists and this stack does not own it. Choose another name or delete the object. */
+  /** An object with this name exists and this stack does not own it. Choose another name or delete the object. After a [rename or its revert](recovery.md#revert-a-rename), add the alias that the error prints. */
   ForeignObject: never;
   /** An object that the resource needs does not exist. Create it, or run `pulumi up --refresh` if the stack manages it. */
   ObjectMissing: never;

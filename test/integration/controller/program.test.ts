@@ -109,7 +109,7 @@ const declare = (Type, name, args) =>
   outputs[name] = new Type(name + "${suffix}", args, { aliases: [${former === undefined ? "" : `{ name: name + "${former}" }`}] });
 const bucketClaim = declare(BucketClaim, "photos", { ...shared, bucketClassName: "gold", protocols });
 declare(BucketAccess, "rw", {
-  ...shared, bucketClaim, bucketAccessClassName: "keys", credentialsSecretName: "creds", extraKeys: ["aws-environment"],
+  namespace: "reverts", bucketClaim, bucketAccessClassName: "keys", credentialsSecretName: "creds", extraKeys: ["aws-environment"],
 });
 declare(cosi.objectbucket.ObjectBucketClaim, "logs", {
   ...shared, storageClassName: "gold", generateBucketName: "logs", secretLayouts: ["rclone"], configMapName: "settings",

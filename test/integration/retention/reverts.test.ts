@@ -16,11 +16,11 @@ describe("reverting a failed update of a claim with the Pulumi CLI [DATA-016]", 
     claimArgs,
     id = "bucketId",
   } of models) {
-    const program = ({ name = "photos", aliases = [] as string[], args = "", fails = false }) => `
-const source = new cosi.${classType}("gold", { driver, name: "gold-" + namespace, ${policy}: "Retain", ${classArgs} });
+    const program = ({ name = "photos", aliases = [] as string[], objectName = "photos", fails = false }) => `
+const source = new cosi.${classType}("kept", { driver, name: "kept-" + namespace, ${policy}: "Retain", ${classArgs} });
 const name = "photos";
 const aliases = ${JSON.stringify(aliases.map((alias) => ({ name: alias })))};
-export const id = new cosi.${claimType}("${name}", { namespace, ${claimArgs}, ${args} }, { aliases }).${id};
+export const id = new cosi.${claimType}("${name}", { namespace, ${claimArgs}, name: "${objectName}" }, { aliases }).${id};
 ${fails ? 'id.apply(() => { throw new Error("the rollout failed"); });' : ""}
 `;
 
@@ -28,8 +28,9 @@ ${fails ? 'id.apply(() => { throw new Error("the rollout failed"); });' : ""}
       const flow = await workflow.start();
       try {
         const stack = await flow.stack(flow.programHead() + program({}));
-        const edit = (options: Parameters<typeof program>[0]) =>
+        const edit = (options: Parameters<typeof program>[0]) => {
           stack.write(flow.programHead() + program(options));
+        };
         await stack.succeed(up);
         const before = await stack.outputs();
         flow.driver.forget();
@@ -46,7 +47,7 @@ ${fails ? 'id.apply(() => { throw new Error("the rollout failed"); });' : ""}
         assert.deepEqual([await stack.outputs(), flow.driver.rpcs()], [before, []]);
         if (claimType.startsWith("cosi2020")) return;
 
-        edit({ args: 'name: "replacement"', fails: true });
+        edit({ objectName: "replacement", fails: true });
         assert.match(await stack.fail(up), /the rollout failed/);
         edit({});
         assert.match(await stack.succeed([...up, "--refresh"]), /returns to \S+, which it had before/);

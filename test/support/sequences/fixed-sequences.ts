@@ -98,6 +98,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "the revert of removed public access while a store without tags still returns it": `plain plain
     staging add slot=a setting=public-read; staging add slot=b; staging up
     staging set slot=b setting=expire-tmp; staging unset slot=a; staging up-with-stale-reads seed=1`,
+  "a rename with an alias that fails between two children, and its retry": `minio minio
+    staging add-claim slot=a access=rw; staging up
+    staging rename-access slot=a alias; staging set slot=a setting=tags; staging up-failing-step at=1 of=bucket then=retry`,
   "a retried adoption through a second Driver": `minio minio
     staging add slot=a delete=emptying; staging up; staging readopt slot=a app other-driver; staging up-twice`,
   "the import of a state from before Retain": `minio minio

@@ -38,6 +38,7 @@ export class Deployment {
   readonly #replaced = new Set<string>();
   readonly #deletedEarly = new Set<string>();
   readonly #targeted = new Set<string>();
+  #renamed = new Map<string, string>();
   readonly #skippedCreates = new Set<string>();
 
   constructor(
@@ -83,6 +84,7 @@ export class Deployment {
   }
 
   async #serve(program: ProgramRun, plan: (registration: Registration) => Promise<Step>): Promise<void> {
+    this.#renamed = program.renamed;
     const steps: Step[] = [];
     for (let idleTurns = 0; !program.hasFinished; idleTurns += 1) {
       if (idleTurns > 100) throw new Error("The program waits for something other than the engine.");
@@ -195,6 +197,7 @@ export class Deployment {
     const find = (wanted: string) => this.#olds.find((each) => each.urn === wanted && !each.isPendingDelete);
     const former = [urn, ...aliases].find(find);
     if (former === undefined || former === urn) return find(urn);
+    this.#renamed.set(urn, former);
     for (const entry of this.#olds) {
       const { parent, dependencies, propertyDependencies, replaceWith } = entry;
       const links = JSON.stringify({

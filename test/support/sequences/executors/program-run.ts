@@ -46,8 +46,8 @@ export interface Registration {
 /** Runs a program with the real SDK in this process, and queues its resource registrations. */
 export class ProgramRun {
   readonly #registrations: Registration[] = [];
-  /** By URN. */
-  readonly #aliases = new Map<string, string[]>();
+  /** The former URNs of the resources that an alias has renamed in this run. */
+  readonly renamed = new Map<string, string>();
   #end: { readonly error?: unknown } | undefined;
 
   constructor(
@@ -110,7 +110,7 @@ export class ProgramRun {
     this.#registrations.push({ goal, respond });
   };
 
-  /** The resource's own aliases, and those that it inherits because its name starts with its parent's. */
+  /** The resource's own aliases, and the one that it inherits if this run has renamed its parent. */
   #aliasesOf(request: RegisterResourceRequest): string[] {
     const [parent, type, name] = [request.getParent(), request.getType(), request.getName()];
     const own = request.getAliasesList().map((alias) => {
@@ -120,11 +120,10 @@ export class ProgramRun {
       return urnOf(this.stack, formerParent, spec.getType() || type, spec.getName() || name);
     });
     const nameOf = (urn: string) => urn.split("::").at(-1) ?? "";
-    const inherited = (this.#aliases.get(parent) ?? []).map((former) => {
+    const inherited = [this.renamed.get(parent) ?? []].flat().map((former) => {
       const suffix = name.startsWith(nameOf(parent)) ? name.slice(nameOf(parent).length) : undefined;
       return urnOf(this.stack, former, type, suffix === undefined ? name : nameOf(former) + suffix);
     });
-    this.#aliases.set(urnOf(this.stack, parent, type, name), [...own, ...inherited]);
     return [...own, ...inherited];
   }
 
