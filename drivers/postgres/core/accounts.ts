@@ -3,7 +3,7 @@ import { updateExisting } from "../../common/update-existing";
 import type { Parameters } from "../../common/parameters";
 import { quote } from "../../common/text";
 import { accountSettings, type AccountSettings } from "./account-parameters";
-import { administratorOf, joinRoles } from "./administrator";
+import { administratorOf, joinRoles, requireOtherRole } from "./administrator";
 import { findRole, holdingsOf, type FoundRole } from "./catalog";
 import { changing } from "./changes";
 import type { Deployments } from "./deployments";
@@ -82,6 +82,7 @@ export class Accounts {
       const role = await findRole(session, this.driver, accountId);
       if (role === undefined) return;
       const record = this.#requireRecord(role, deployment, accountId);
+      await requireOtherRole(session, role.name);
       const { keepsOwned } = accountSettings(record.parameters);
       await this.deployments.dropBroken(session, deployment);
       const requireFree = (by: Session) => (keepsOwned ? requireOwnsNothing(by, role) : Promise.resolve());

@@ -77,7 +77,7 @@ export class Connections {
     // A lost connection fails the current or next statement.
     client.on("error", () => undefined);
     try {
-      await client.connect().catch(explainCertificate);
+      await client.connect().catch(explainTls);
       StoreWrites.record();
       return await task(new Session(client, database, this.log));
     } finally {
@@ -87,13 +87,23 @@ export class Connections {
   }
 }
 
-/** @throws MisconfiguredError for a certificate that no retry makes acceptable, and any other error unchanged. */
-function explainCertificate(error: unknown): never {
+/** @throws MisconfiguredError for a TLS failure that no retry cures, and any other error unchanged. */
+function explainTls(error: unknown): never {
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
+  const fault = (message: string) => new MisconfiguredError(message, { cause: error });
+  if (error instanceof Error && error.message === "The server does not support SSL connections")
+    throw fault(
+      "the server does not use TLS; enable it there, or set PGSSLMODE=disable to connect unencrypted",
+    );
+  if (error instanceof Error && code === "ERR_TLS_CERT_ALTNAME_INVALID")
+    throw fault(
+      `the server's certificate is for another host (${error.message}); use one of its names in PGHOST`,
+    );
+  if (code === "CERT_HAS_EXPIRED")
+    throw fault("the server's certificate has expired; renew it, or its authority in PGSSLROOTCERT");
   if (!isUntrustedCertificate(code)) throw error;
-  throw new MisconfiguredError(
+  throw fault(
     `the server's certificate is not trusted (${code}); set PGSSLROOTCERT to a PEM file with its certificate authority`,
-    { cause: error },
   );
 }
 

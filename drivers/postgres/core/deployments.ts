@@ -325,7 +325,8 @@ export class Deployments {
     throw new DriverError(
       "failed-precondition",
       `its database holds tables, views, sequences or large objects, such as ${contents.join(", ")}; ` +
-        'drop them first, or create the deployment with the parameter onDelete "drop"',
+        "drop them first, as the administrator or with a login that pulumi up grants again; " +
+        'only a deployment that was created with the parameter onDelete "drop" is deleted with its data',
     );
   }
 

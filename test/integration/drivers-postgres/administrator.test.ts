@@ -31,6 +31,22 @@ describe("the administrator of the PostgreSQL driver", function () {
     return { PGUSER: name, PGPASSWORD: "own" };
   }
 
+  it("is never the account that it revokes", async () => {
+    const { client } = await setting.startDriver({});
+    const [deployment, account] = [admin.name(), admin.name()];
+    await client.create(deployment);
+    const granted = await client.grant(deployment, account);
+    const mistaken = await setting.startDriver(
+      Object.fromEntries(granted.credentials.get("postgres")?.secrets ?? []),
+    );
+    const { details } = await refusal(
+      mistaken.client.revoke(deployment, account),
+      status.FAILED_PRECONDITION,
+    );
+    assert.match(details, /logged in as this account; set PGUSER/);
+    await admin.queryAs(loginOf(granted), "SELECT 1");
+  });
+
   for (const inherit of ["INHERIT", "NOINHERIT"]) {
     it(`needs only CREATEDB and CREATEROLE for a deployment's lifecycle, from version 16 also with ${inherit}`, async () => {
       const [row] = await admin.query("SELECT current_setting('server_version_num')::int AS version");
@@ -259,7 +275,7 @@ describe("the administrator of the PostgreSQL driver", function () {
           PGSSLROOTCERT: caFile,
         });
         const { details } = await refusal(strict.client.create("photos"), status.UNAVAILABLE);
-        assert.match(details, /127\.0\.0\.1/);
+        assert.match(details, /127\.0\.0\.1.*PGHOST/);
         const lax = await setting.startDriver({
           ...env,
           PGPORT: `${other.port}`,
@@ -273,7 +289,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       }
       const plain = await setting.startDriver({ PGSSLMODE: "", PGPORT: `${setting.server.port}` });
       const { details } = await refusal(plain.client.create("photos"), status.UNAVAILABLE);
-      assert.match(details, /SSL/);
+      assert.match(details, /does not use TLS.*PGSSLMODE=disable/);
     });
 
     it("encrypts without verifying the certificate if configured to", async () => {
