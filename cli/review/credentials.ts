@@ -1,5 +1,6 @@
 import { expiringToken } from "../../provider/contracts/credentials/expiry";
 import { bundledDriverName } from "../../provider/contracts/driver-name";
+import { isRecord, sameValue } from "../../provider/util/values";
 import { isControlled } from "./controller";
 import { deletedOrReplacedUrns, retainingOption, type RetainingOption } from "./deletion";
 import type { Category, Finding } from "./finding";
@@ -19,7 +20,7 @@ import {
   reasonOf,
 } from "./resources";
 import { secretFindings, secretsIn, type SecretOf } from "./secrets";
-import { isUnknown, readable, readableText } from "./values";
+import { isHidden, isUnknown, readable, readableText } from "./values";
 
 interface PreviewContext {
   readonly secretOf: SecretOf;
@@ -227,11 +228,21 @@ const retentionReasons: Readonly<Record<RetentionCause, string>> = {
 
 function explain(step: PlannedStep, category: Category, context: PreviewContext): string {
   if (category === "credential-minted") {
-    return step.op === "create" ? "added to the program" : reasonOf(step);
+    return step.op === "create" ? "added to the program" : reasonWithParameters(step);
   }
   const cause = category === "credential-left" ? retentionCause(step, context) : undefined;
   if (cause !== undefined) return retentionReasons[cause];
   if (step.op === "update" && isKeyRejected(step.before)) return "the store rejected its key";
   if (hasNoKeys(step.before) && step.op === "update") return "its keys were lost";
-  return renewalReason(step) ?? reasonOf(step);
+  return renewalReason(step) ?? reasonWithParameters(step);
+}
+
+/** Names the changed parameters, because inputs such as an AppBucket's `prefix` reach its access as parameters. */
+function reasonWithParameters(step: PlannedStep): string {
+  const [before, after] = [step.before, step.after].map((state) => state?.inputs["parameters"] ?? {});
+  if (!step.replaceReasons.includes("parameters") || !isRecord(before) || !isRecord(after))
+    return reasonOf(step);
+  const changed = Object.keys({ ...before, ...after }).filter((key) => !sameValue(before[key], after[key]));
+  const isVisible = changed.length > 0 && !isHidden(before) && !isHidden(after);
+  return isVisible ? `${reasonOf(step)} (${changed.join(", ")})` : reasonOf(step);
 }

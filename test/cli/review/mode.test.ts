@@ -21,6 +21,16 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(said(mode("theirs"), mode("others")), []);
     });
 
+    it("names the parameter that narrows a key, unless the parameters are secret", () => {
+      const reasons = (parameters: unknown) => {
+        const replaced = step("replace", access, "a", mode("rw"), { parameters });
+        const findings = findingsOf({ ...replaced, replaceReasons: ["parameters"] });
+        return findings.filter(({ category }) => category === "credential-minted").map(({ why }) => why);
+      };
+      assert.deepEqual(reasons({ accessMode: "rw", prefix: "a/" }), ["parameters changed (prefix)"]);
+      assert.deepEqual(reasons(secretOfState), ["parameters changed"]);
+    });
+
     it("reports widening if the preview hides the new or old mode", () => {
       const isHidden = ["the account may get more access (the preview does not show accessMode)"];
       for (const word of ["[secret]", secretOfState, unknownText]) {
