@@ -103,8 +103,14 @@ describe("the options of components", function () {
     for (const { maker, asked } of found) {
       assert.ok(asked.length > 0, `${maker.what} has no children`);
       const modeAlias = maker.what.replace(/.*\./, "alias pulumi-nodejs:dynamic/cosi/controller:");
+      // Each child repeats its inherited alias, which the engine forgets after a failed update.
+      const isInherited = (option: string) => /^alias urn:.*::before/.test(option);
+      assert.ok(
+        asked.every(({ own }) => own.some(isInherited)),
+        maker.what,
+      );
       assert.deepEqual(
-        asked.flatMap(({ own }) => own).toSorted(),
+        asked.flatMap(({ own }) => own.filter((option) => !isInherited(option))).toSorted(),
         [
           ...(withModes.includes(maker.what) ? [modeAlias] : []),
           ...Array<string>(replaceable[maker.what] ?? 0).fill("retainOnDelete"),

@@ -64,8 +64,9 @@ describe("the diff of a resource that records its owning stack", () => {
       const id = "shop/photos/uid-1/new/bucket-1";
       // In a Secret, `owner` is the name for the ownerReference.
       const key = file === "resources/kubernetes/app-secret.ts" ? "stack" : "owner";
-      const before = { ...recorded, [key]: recorded.owner };
-      const renamed = { ...recorded, [key]: "organization/shop/after" };
+      const model = file.includes("/deployment/") ? "deployment-v1alpha1:platform.plural.sh" : recorded.model;
+      const before = { ...recorded, model, [key]: recorded.owner };
+      const renamed = { ...before, [key]: "organization/shop/after" };
       const planned = await lifecycle.diff(before, renamed, id);
       assert.deepEqual([planned.changes, planned.replaces], [true, []]);
       assert.equal((await lifecycle.diff(renamed, renamed, id)).changes, false);
