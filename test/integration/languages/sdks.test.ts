@@ -68,9 +68,13 @@ describe("a generated SDK", function () {
   const everyClass = Object.keys(schema.resources).map((token) =>
     token.replace(":index:", ":").replaceAll(":", "."),
   );
+  // The pattern `/...` would also load the modules of other platforms, which the set-up does not download.
+  const goPackages = new Set(
+    everyClass.map((name) => ["example.com/pulumi-cosi/sdk/go", ...name.split(".").slice(0, -1)].join("/")),
+  );
   const checks = [
     ["python", ["-c", `import pulumi_cosi as cosi; ${everyClass.join("; ")}`]],
-    ["go", ["build", "example.com/pulumi-cosi/sdk/go/cosi/..."]],
+    ["go", ["build", ...goPackages]],
   ] as const;
 
   for (const [language, args] of checks) {
