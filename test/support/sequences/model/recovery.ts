@@ -83,12 +83,15 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
 
 /**
  * A known limit: the failed update removed a claim or a renamed resource, so no state has its generated name. That
- * update must have named the retained bucket.
+ * update or its revert must have named the retained bucket.
  */
-function mustBeAdopted({ stack, reverts }: Run, address: Address): boolean {
+function mustBeAdopted(run: Run, address: Address): boolean {
+  const { stack, reverts } = run;
   const { failed = [], state = [] } = reverts ?? {};
   return (
-    failed.some(({ result }) => result.output.includes(`Retained bucket ${partsOf(address)[1]} `)) &&
+    [...failed, run].some(({ result }) =>
+      result.output.includes(`Retained bucket ${partsOf(address)[1]} `),
+    ) &&
     declarationsFor(address, stack.inForce.slice(0, 1), state).some(
       (bucket) =>
         bucket.bucket === undefined &&
