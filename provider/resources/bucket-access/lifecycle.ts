@@ -201,7 +201,7 @@ export async function read(
     outputs.keyRejected = true;
     outputs.drift = [...(outputs.drift ?? []), "the store rejects the key"];
   }
-  return refreshed(id, outputs, inputKeys);
+  return refreshed(id, outputs, [...inputKeys, "typedParameters"]);
 }
 
 /** True if the key has to be reissued. An inconclusive probe keeps the previous finding. */

@@ -141,7 +141,8 @@ export async function read(
     ...(props.parametersUnsettled === true ? { parametersUnsettled: true } : {}),
     ...(props.notReady === true ? { notReady: true } : {}),
   };
-  return refreshed(id, outputs, inputKeys);
+  // These two are stored but never compared. A refresh must return them too.
+  return refreshed(id, outputs, [...inputKeys, "plainEndpoint", "secretSettings"]);
 }
 
 function keepAccount(ctx: RunContext, inputs: CheckedInputs, created: KnownBucket): void {

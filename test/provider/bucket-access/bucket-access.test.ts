@@ -541,6 +541,11 @@ forEachContract("BucketAccess", (contract) => {
   });
 
   describe("read", () => {
+    it("keeps the inputs that it does not compare through a refresh", async () => {
+      const read = await access.read((await access.create(inputs({ typedParameters: ["prefix"] }))).outputs);
+      assert.deepEqual(read.inputs["typedParameters"], ["prefix"]);
+    });
+
     it("sends nothing and causes no diff for an unchanged program", async () => {
       const news = inputs({ parameters: { k: "v" }, bucketInfo: { protocol: "Azure", storageAccount: "a" } });
       const { outputs } = await access.create(news);

@@ -307,6 +307,12 @@ forEachContract("Bucket", (contract) => {
       assert.equal(driver.calls.length, calls);
     });
 
+    it("keeps the inputs that it does not compare through a refresh", async () => {
+      const program = inputs({ plainEndpoint: true, secretSettings: true });
+      const read = await bucket.read((await bucket.create(program)).outputs);
+      assert.deepEqual(read.inputs, (await bucket.check({}, program)).inputs);
+    });
+
     it("lists the properties that force a replacement, and creates a new name first [DATA-005]", async () => {
       const { outputs } = await bucket.create(inputs());
       const { inputs: news } = await bucket.check(outputs, inputs({ parameters: { k: "v" } }));
