@@ -8,12 +8,13 @@ import { Stack } from "../../support/stack";
 /** Resources declared by type token, as in another language. The leader is not the plugin's. */
 const source = `
 import * as pulumi from "@pulumi/pulumi";
-const provider = { create: async () => ({ id: "leader", outs: {} }) };
-const leader = new (class extends pulumi.dynamic.Resource {})(provider, "leader", {}, {
-  replacementTrigger: process.env["TRIGGER"], deleteBeforeReplace: true,
-});
 class Cosi extends pulumi.CustomResource { declare readonly reference: pulumi.Output<unknown>; }
 const store = new Cosi("cosi:index:Driver", "store", { endpoint: process.env["DRIVER"], reference: undefined });
+const provider = { create: async () => ({ id: "leader", outs: {} }) };
+// For replaceWith, the engine does not start the bucket's plugin: it fails unless an earlier resource has started it.
+const leader = new (class extends pulumi.dynamic.Resource {})(provider, "leader", {}, {
+  replacementTrigger: process.env["TRIGGER"], deleteBeforeReplace: true, dependsOn: store,
+});
 new Cosi("cosi:index:Bucket", "photos", { driver: store.reference, deletionPolicy: "Delete" }, {
   replaceWith: process.env["FOLLOWS"] === "no" ? [] : [leader],
 });
