@@ -1,18 +1,20 @@
 import assert from "node:assert/strict";
-import { expectedOwnersMetadata } from "../../provider/contracts/metadata";
+import { expectedOwnersMetadata, recordedPolicies } from "../../provider/contracts/metadata";
 
-/** Asserts that a call's expected owners hold only hashes, flags and the bucket ids of its own request. */
+/** Asserts that a call's expected owners hold only hashes, flags, a policy and the bucket ids of its own request. */
 export function assertOpaqueOwners(call: {
   metadata: Readonly<Record<string, unknown>>;
   body: Uint8Array;
 }): void {
   const header = call.metadata[expectedOwnersMetadata];
   assert.ok(Buffer.isBuffer(header));
-  const { owners, buckets, ...flags } = JSON.parse(header.toString()) as {
+  const { owners, buckets, policy, ...flags } = JSON.parse(header.toString()) as {
     owners: string[];
     buckets: string[];
+    policy?: string;
   };
   for (const owner of owners) assert.match(owner, /^[0-9a-f]{32}$/);
   for (const id of buckets) assert.ok(Buffer.from(call.body).includes(id), id);
+  assert.ok(policy === undefined || recordedPolicies.some((known) => known === policy), policy);
   for (const flag of Object.values(flags)) assert.equal(typeof flag, "boolean");
 }

@@ -168,7 +168,9 @@ declare(cosi.AppBucket, "web", { namespace: "reverts", bucketClassName: "gold", 
 
     await kill(stack, "destroy", ({ metadata }) => metadata.deletionTimestamp !== undefined);
     await stack.destroy();
-    const verbs = controller.calls.filter((call) => !call.endsWith("logs")).map((call) => call.split(" ")[0]);
+    const verbs = controller.calls
+      .filter((call) => call.includes(" shop/") && !call.endsWith("logs"))
+      .map((call) => call.split(" ")[0]);
     assert.deepEqual(verbs, ["create", "grant", "grant", "revoke", "revoke", "delete"]);
     assert.deepEqual(await env.client.list(secretKind, { namespace: "shop" }), []);
     assert.deepEqual((await s3Client(env.store).listBuckets({})).Buckets ?? [], []);

@@ -73,7 +73,7 @@ for (const name of ["good", "unmade", "ungranted"]) {
 
   it("reports each failure with its object and the driver's message", () => {
     const said = diagnostics(failed);
-    assertCode(said, "DriverCallFailed", /no such tier.*BucketRequest .*\/unmade/);
+    assertCode(said, "DriverCallFailed", /BucketRequest \S+\/unmade: no such tier/);
     assert.match(said, /cut.*BucketAccessRequest .*\/ungranted/);
   });
 

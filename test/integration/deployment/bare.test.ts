@@ -218,7 +218,8 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       );
       const up = await stack.up(traced);
       const rpcs = tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo" && !rpc.endsWith("Status"));
-      assert.ok(rpcs.indexOf("DriverDeleteDeployment") < rpcs.indexOf("DriverCreateDeployment"), rpcs.join());
+      // Workloads move to the new database before the old one is deleted.
+      assert.deepEqual([rpcs[0], rpcs.at(-1)], ["DriverCreateDeployment", "DriverDeleteDeployment"]);
       assert.doesNotMatch(up, /rpc \/\S*Update/);
       assert.equal((await contents.databases()).length, 2);
     });

@@ -134,7 +134,9 @@ describe("buckets that outlive their stack, on a real store and a real API serve
 
       it("has revoked every access", async () => {
         for (const bucket of [existing, existingStatic, fresh]) {
-          assert.deepEqual(callsAbout(bucket, destroy), ["DriverRevokeBucketAccess"]);
+          // Only a bucket that the stack created has its release recorded.
+          const release = bucket === fresh ? ["RecordDeletionPolicy"] : [];
+          assert.deepEqual(callsAbout(bucket, destroy), ["DriverRevokeBucketAccess", ...release]);
         }
         assert.deepEqual(
           (await admin.users()).filter((user) => accounts.includes(user)),
