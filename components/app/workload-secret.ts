@@ -40,6 +40,9 @@ export function standardKeys({ serviceAccountName }: AppAccessArgs): string[] {
   ];
 }
 
+/** An access that `--target` skips keeps its earlier kind of credentials. */
+const targetAdvice = "If you changed serviceAccountName, run the update without --target.";
+
 /**
  * Validates the Secret's arguments, and returns the function that declares it for a key of any source.
  *
@@ -67,7 +70,7 @@ export function workloadSecret(
         if (granted.webIdentity !== undefined)
           return { ...granted, ...known, accessKeyId: null, accessSecretKey: null };
         throw new LayoutError(
-          "The driver returned no role. Remove serviceAccountName, or use cosi-driver-s3.",
+          `The driver returned no role. Remove serviceAccountName, or use cosi-driver-s3. ${targetAdvice}`,
         );
       },
     );
@@ -117,7 +120,9 @@ function connectionOf(scope: AppScope, args: AppAccessArgs, grant: Grant) {
   const key = (value: pulumi.Output<string | null>) =>
     validateInput<string | null, string>(scope, value, (known) => {
       if (nonEmpty(known) !== undefined || args.serviceAccountName !== undefined) return known ?? "";
-      throw new LayoutError("The source returned no S3 key. Use a driver or class that issues S3 keys.");
+      throw new LayoutError(
+        `The source returned no S3 key. Use a driver or class that issues S3 keys. ${targetAdvice}`,
+      );
     });
   return {
     endpoint: validateInput<(string | null | undefined)[], string>(

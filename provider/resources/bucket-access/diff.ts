@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { stringAt } from "../../kubernetes/fields";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { warnOfGap } from "../../lifecycle/workloads";
 import type { RunContext } from "../../run/context";
@@ -23,10 +24,15 @@ import { isOtherServiceAccount } from "./service-account";
 import { ownedAccount, type AccessOutputs } from "./state";
 
 /** An access holds no data, so every replacement is allowed. */
-export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): pulumi.dynamic.DiffResult {
+export async function diff(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  news: AccessInputs,
+): Promise<pulumi.dynamic.DiffResult> {
   maskGranted(ctx, olds);
   const replaces = replacingInputs(olds, news);
-  if (replaces.length === 0 && followsRecreatedBucket(ctx, olds)) replaces.push("bucketName");
+  if (replaces.length === 0 && followsRecreatedBucket(ctx, olds) && !(await isBucketRenamed(ctx, olds, news)))
+    replaces.push("bucketName");
   if (losesReplacedBucket(ctx, olds, news)) replaces.push("additionalBuckets");
   if (replaces.length > 0) return planReplacement(ctx, olds, news, replaces);
   // The Secret still belongs to the lost object when a new account is granted in this run.
@@ -102,6 +108,23 @@ function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): boolean {
     describeResource(olds.logicalName, olds.parent),
   );
   return isGenerated && retainedAccount(olds) === undefined && isCreated(ctx, olds, olds.bucketName);
+}
+
+/**
+ * True if the create only gave the bucket to a resource with another name. Its keys keep their rights. A retry has no
+ * such create, so it would abandon a rotation that this run had started (DATA-016).
+ */
+async function isBucketRenamed(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): Promise<boolean> {
+  const stack = ctx.origins.stackOf(news);
+  const entries = stack === undefined ? [] : await ctx.state.resources(stack);
+  const creators = (entries ?? []).filter(
+    (entry) =>
+      stringAt(entry, "id") === olds.bucketName &&
+      stringAt(entry, "outputs", "driver", "seed") === olds.driver.seed &&
+      stringAt(entry, "outputs", "onDelete") !== null &&
+      ["existingBucketId", "existingDeploymentId"].every((key) => !stringAt(entry, "outputs", key)),
+  );
+  return new Set(creators.map((entry) => stringAt(entry, "urn"))).size > 1;
 }
 
 /** True if this run has created the bucket after the account was granted. */

@@ -19,7 +19,7 @@ export function accessOperations(ctx: RunContext, resourceKind: string) {
     ctx,
     withOverlap(ctx, {
       check: (olds, news) => Promise.resolve(check(ctx, olds, news, resourceKind)),
-      diff: (_id, olds, news) => Promise.resolve(diff(ctx, withCheckedTerms(olds, news), news)),
+      diff: (_id, olds, news) => diff(ctx, withCheckedTerms(olds, news), news),
       create: (inputs) => create(ctx, inputs),
       read: (id, props) => read(ctx, id, props),
       update: async (_id, olds, news) => update(ctx, olds, withGrantedTerms(olds, news)),

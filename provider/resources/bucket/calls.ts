@@ -8,7 +8,13 @@ import type {
 import { withoutOverridden } from "../../contracts/extension/declared";
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
-import { hasCode, outcomeIsUnknown, provesNothingCreated, succeededEarlier } from "../../driver/call/outcome";
+import {
+  hasCode,
+  isAlreadyExists,
+  outcomeIsUnknown,
+  provesNothingCreated,
+  succeededEarlier,
+} from "../../driver/call/outcome";
 import type { DriverReference } from "../../driver/reference";
 import { hasAccount } from "../../lifecycle/bucket-account";
 import { FailedResourceError } from "../../pulumi/failed";
@@ -221,6 +227,12 @@ export async function recoverBucket(
     const cause = error instanceof FailedResourceError ? error.cause : error;
     if (provesNothingCreated(cause, outputs.driver)) return null;
     const { object } = contractTerms(outputs.driver);
+    // The bundled drivers return a bucket that an earlier attempt created, so this one has another origin.
+    if (isAlreadyExists(cause) && servesExtension(ctx, outputs.driver)) {
+      const text = `its creation was never confirmed, and the ${object} of that name is not recorded as this resource's. It was not deleted.`;
+      ctx.log.warn(object, outputs.name, text);
+      return null;
+    }
     throw new CosiError(
       "UnconfirmedCreate",
       `The ${object} ${outputs.name} may exist, but the driver does not return its id. ${errorDetail(error)} ` +

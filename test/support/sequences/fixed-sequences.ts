@@ -133,6 +133,11 @@ export const recoverySequences: Readonly<Record<string, string>> = {
     staging add slot=b; staging up
     staging take-ownership slot=a bucket=photos from=owner delete=emptying app
     staging up-failing-step at=1 of=access then=revert`,
+  "a bucket's new parent without an alias, in an update that is killed": `minio minio
+    staging add slot=a access=ro bucket=photos; staging up; staging wrap slot=a; staging up-killed after=2`,
+  "a create of another stack's bucket whose reply is lost, and its revert": `minio minio
+    production add slot=a bucket=photos; production up
+    staging add slot=a bucket=photos delete=emptying; staging up-in-outage at=1 lost-reply then=retry`,
   "an expiry on a store without tags": `plain plain
     staging add slot=a setting=expire-tmp delete; staging up
     staging set slot=a setting=expire-all; staging up-twice`,

@@ -60,7 +60,25 @@ const reasons: Readonly<Record<string, Reason>> = {
 
   "a grant was never confirmed, and its bucket is missing": {
     error: /\[GrantUnconfirmed\] .*no such bucket/,
-    applies: (run) => earlier(run).some(({ address }) => address && !run.before.buckets.has(address)),
+    applies: (run) =>
+      earlier(run).some(
+        ({ address }) => address && ![run.before, run.after].every(({ buckets }) => buckets.has(address)),
+      ),
+  },
+
+  "--target skips an AppBucket that changes between a key and a role": {
+    error: /\[InvalidSecretContent\] .*without --target/,
+    applies: (run) => {
+      const roles = (bucket: BucketSpec) =>
+        accessesOf(bucket).map((each) => each.serviceAccount !== undefined);
+      return wanted(run).some(
+        ({ bucket }) =>
+          ![undefined, bucket.slot].includes(run.command.target) &&
+          earlier(run).some(
+            (each) => continues(bucket, each.bucket) && !isDeepStrictEqual(roles(bucket), roles(each.bucket)),
+          ),
+      );
+    },
   },
 
   "somebody else has a bucket's name": {
