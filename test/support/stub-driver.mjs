@@ -67,8 +67,10 @@ function serve() {
   server.bindAsync(address, grpc.ServerCredentials.createInsecure(), (error) => {
     if (error !== null) throw error;
   });
+  // Opened now, because the signal can arrive while the test removes the folder.
+  const signals = STUB_SIGNALS === undefined ? undefined : fs.openSync(STUB_SIGNALS, "a");
   process.on("SIGTERM", () => {
-    if (STUB_SIGNALS !== undefined) fs.appendFileSync(STUB_SIGNALS, `${process.pid}\n`);
+    if (signals !== undefined) fs.writeSync(signals, `${process.pid}\n`);
     if (STUB_STUBBORN !== undefined) return;
     server.forceShutdown();
     process.exit(0);

@@ -40,7 +40,7 @@ export class StubDriver {
   /** Ids of the processes that got a SIGTERM, one per signal. */
   terminated(): number[] {
     if (!fs.existsSync(this.#signals)) return [];
-    return fs.readFileSync(this.#signals, "utf8").trim().split("\n").map(Number);
+    return fs.readFileSync(this.#signals, "utf8").split("\n").slice(0, -1).map(Number);
   }
 
   /** One report per start. */
