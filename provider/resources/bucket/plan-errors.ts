@@ -4,7 +4,7 @@ import type { BucketOutputs, StoredBucket } from "./state";
 import { policyInput } from "./retention";
 
 /** The cause of a replacement that bypasses `diff`. */
-export const byOption = "replacementTrigger or a similar option";
+export const byOption = "replacementTrigger, replaceWith or a similar option";
 
 /** OBC-076: COSI cannot update a bucket's parameters. */
 export function parametersMessage({ name, driver: { driverName }, adopted }: BucketOutputs): string {
