@@ -17,8 +17,8 @@ import { isOfOtherRegion, kindOf, rejectionReason } from "../core/store-error";
 import { type Tags, TAG, fromTagEntries, toTagEntries, withoutTag } from "../core/tags";
 import { TagHistory } from "./tag-history";
 
-/** S3 allows no more tags on a bucket. */
-const MAX_TAGS = 50;
+/** Every store allows this many tags on a bucket. It is the limit of SeaweedFS 4.18; that of S3 is 50. */
+const LOWEST_TAG_LIMIT = 10;
 
 /** Buckets that are managed through S3 and keep their record in bucket tags. */
 export class TaggedBuckets implements BucketStore {
@@ -77,21 +77,21 @@ export class TaggedBuckets implements BucketStore {
   }
 
   async setRecord(name: string, record: Tags): Promise<void> {
-    const put = async (tags: Tags) => {
+    const put = async (tags: Tags): Promise<void> => {
       const TagSet = toTagEntries(tags);
-      if (TagSet.length === 0) await this.store.s3.send(new DeleteBucketTaggingCommand({ Bucket: name }));
-      else await this.store.s3.send(new PutBucketTaggingCommand({ Bucket: name, Tagging: { TagSet } }));
-      this.history.noteWrite(name, tags);
+      try {
+        if (TagSet.length === 0) await this.store.s3.send(new DeleteBucketTaggingCommand({ Bucket: name }));
+        else await this.store.s3.send(new PutBucketTaggingCommand({ Bucket: name, Tagging: { TagSet } }));
+        this.history.noteWrite(name, tags);
+      } catch (error) {
+        // Stores limit the number of tags, and the optional ones must not take the place of a user's tag.
+        const isLast = !(TAG.origin in tags) && TagSet.length > LOWEST_TAG_LIMIT;
+        const fewer = withoutTag(tags, isLast ? TAG.policy : TAG.origin);
+        if (isDeepStrictEqual(fewer, tags) || rejectionReason(error) === undefined) throw error;
+        await put(fewer);
+      }
     };
-    try {
-      await put(record);
-    } catch (error) {
-      // Stores limit the number of tags, and the optional ones must not take the place of a user's tag.
-      const rest = withoutTag(record, TAG.origin);
-      const fewer = Object.keys(rest).length > MAX_TAGS ? withoutTag(rest, TAG.policy) : rest;
-      if (isDeepStrictEqual(fewer, record) || rejectionReason(error) === undefined) throw error;
-      await put(fewer);
-    }
+    await put(record);
     if (Object.keys(record).length > 0) this.recent?.note(`bucket ${name}`);
     else this.recent?.forget(`bucket ${name}`);
   }
