@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { mkdir, symlink, writeFile } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { cp, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 
@@ -60,10 +60,9 @@ export async function importImage(ctr: string, socket: string, image: Image): Pr
 /** @returns the digest of layer.tar. */
 async function writeLayer(folder: string, files: Readonly<Record<string, string>>): Promise<string> {
   const [root, layer] = [join(folder, "root"), join(folder, "layer.tar")];
-  for (const [path, source] of Object.entries(files)) {
-    await mkdir(dirname(join(root, path)), { recursive: true });
-    await symlink(source, join(root, path));
-  }
+  // Copies, because tar fails if another process links to a file that it is reading.
+  for (const [path, source] of Object.entries(files))
+    await cp(source, join(root, path), { recursive: true, dereference: true });
   await run("tar", ["-chf", layer, "--owner=0", "--group=0", "--mode=a+rX", "-C", root, "."]);
   const hash = createHash("sha256");
   await pipeline(createReadStream(layer), hash);
