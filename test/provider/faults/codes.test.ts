@@ -4,6 +4,7 @@ import { status } from "@grpc/grpc-js";
 import type { ConnectionSettings } from "../../../provider/driver/settings";
 import { driverName, paths } from "../../support/cosi-v1alpha1";
 import { assertCode } from "../../support/errors";
+import { useFakeClock } from "../../support/fake-clock";
 import { DriverWorld, secretParameter } from "../../support/faults/driver-world";
 import { RpcProxy, type RpcName, type RpcStage } from "../../support/faults/rpc-proxy";
 import { assertEnded, type RunResult, type SmallStack } from "../../support/faults/small-stack";
@@ -266,6 +267,7 @@ describe("a proxy that responds instead of the driver", function () {
       ["with a bare UNIMPLEMENTED", inGrpc, /no reason.*\n\w+: UNIMPLEMENTED/],
     ] as const) {
       it(`${what} to a ${rpc} that timed out earlier causes no loss of state [GRPC-053] [GRPC-054]`, async () => {
+        useFakeClock();
         const small = stack();
         let lost = 0;
         front.at = (path, stage) => {
@@ -302,6 +304,7 @@ describe("a proxy that responds instead of the driver", function () {
     [403, "administrator"],
   ] as const) {
     it(`briefly with HTTP ${code} causes no advice to check the store's ${what} [GRPC-053]`, async () => {
+      useFakeClock();
       const small = stack();
       let left = 2;
       front.at = (path) => (path === paths.create && left-- > 0 ? { status: code } : undefined);
