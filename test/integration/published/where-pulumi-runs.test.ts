@@ -191,7 +191,11 @@ describe("docs/installation.md, with npm 12", function () {
       variables,
     );
     const outputs = await first.outputs();
-    const key = keyOf({ ...outputs, bucketId: outputs["bucket"] });
+    const key = keyOf({
+      ...outputs,
+      bucketId: outputs["bucket"],
+      accessSecretKey: outputs["secretAccessKey"],
+    });
 
     assert.match((await finalize({ runProgram: false })).text, /Cannot find module/);
     await assertWorks(key);

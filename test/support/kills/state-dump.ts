@@ -11,6 +11,8 @@ const unsteady = new Set([
   "grantedAt",
   "rotationSince",
   "checksum",
+  // The history of a claim's replacements, which depends on the stack's earlier commands.
+  "formerBuckets",
 ]);
 
 const guard = ":NameGuard::";
