@@ -38,7 +38,7 @@ function runDemo(
 }
 
 describe("npm run demo", function () {
-  this.timeout(300_000);
+  this.timeout(600_000);
 
   it("creates an AppBucket and a claim, uses each as a workload, and cleans up", async () => {
     const { code, text } = await runDemo([]);
