@@ -35,6 +35,9 @@ export const victims = [
 ] as const;
 export type Victim = (typeof victims)[number];
 
+/** Must exceed the restart of a driver, which takes over 10 s on a busy machine. A dead driver costs this long. */
+export const retryBudgetSeconds = 40;
+
 /** A kill point: the command, the moment and the target. */
 export interface Point {
   /** Name of the command. */

@@ -1,3 +1,4 @@
+import { retryBudgetSeconds } from "../point";
 import type { ProgramChoice } from "../subject";
 
 /** Namespace of another user of the bucket. */
@@ -32,7 +33,7 @@ import { Driver, cosi20200227 as february } from "pulumi-cosi";
 february.install({ sourceSecretNamespace: "${sourceNamespace(namespace)}" });
 const driver = new Driver("store", {
   endpoint: ${JSON.stringify(endpoint)}, contract: "cosi-2020-02", driverName: "store.example.com",
-  firstRetryDelayMilliseconds: 50, retryBudgetSeconds: 8,
+  firstRetryDelayMilliseconds: 50, retryBudgetSeconds: ${retryBudgetSeconds},
 });
 ${["gold", "silver"].map(classOf).join("")}
 export const classes = [gold.className, silver.className];

@@ -1,3 +1,4 @@
+import { retryBudgetSeconds } from "../point";
 import type { ProgramChoice } from "../subject";
 
 /** Namespace of another user of the bucket. */
@@ -41,7 +42,7 @@ import { Driver, cosi20200708 as july } from "pulumi-cosi";
 const driver = new Driver("store", {
   endpoint: ${JSON.stringify(endpoint)}, contract: "cosi-2020-07",
   driverName: "${driverNamespace(namespace)}/store.example.com",
-  firstRetryDelayMilliseconds: 50, retryBudgetSeconds: 8,
+  firstRetryDelayMilliseconds: 50, retryBudgetSeconds: ${retryBudgetSeconds},
 });
 ${["gold", "silver"].map(bucketClassOf).join("")}
 ${["keys", "spare"].map(accessClassOf).join("")}

@@ -1,3 +1,4 @@
+import { retryBudgetSeconds } from "../point";
 import type { ProgramChoice } from "../subject";
 
 /** A request with one access. */
@@ -18,7 +19,7 @@ const ${name} = new cosi.deployment.DeploymentAccessClass("${name}", {
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("server", {
   endpoint: ${JSON.stringify(endpoint)}, contract: "deployment.v1alpha1",
-  firstRetryDelayMilliseconds: 50, retryBudgetSeconds: 8,
+  firstRetryDelayMilliseconds: 50, retryBudgetSeconds: ${retryBudgetSeconds},
 });
 ${["gold", "silver"].map(classOf).join("")}
 ${["keys", "spare"].map(accessClassOf).join("")}

@@ -1,3 +1,4 @@
+import { retryBudgetSeconds } from "../point";
 import type { ProgramChoice } from "../subject";
 
 /** Namespace of another user of the bucket. */
@@ -23,7 +24,7 @@ new objectbucket.ObjectBucketClaim("guest", { namespace: "${guestNamespace(names
   return `
 import { Driver, objectbucket } from "pulumi-cosi";
 const driver = new Driver("store", {
-  endpoint: ${JSON.stringify(endpoint)}, firstRetryDelayMilliseconds: 50, retryBudgetSeconds: 8,
+  endpoint: ${JSON.stringify(endpoint)}, firstRetryDelayMilliseconds: 50, retryBudgetSeconds: ${retryBudgetSeconds},
 });
 ${["gold", "silver"].map(classOf).join("")}
 export const classes = [gold.className, silver.className];

@@ -1,3 +1,4 @@
+import { retryBudgetSeconds } from "../point";
 import type { ProgramChoice } from "../subject";
 
 /** A claim with one access. */
@@ -17,7 +18,7 @@ const ${name} = new cosi.objectstorage.BucketAccessClass("${name}", {
   return `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", {
-  endpoint: ${JSON.stringify(endpoint)}, firstRetryDelayMilliseconds: 50, retryBudgetSeconds: 8,
+  endpoint: ${JSON.stringify(endpoint)}, firstRetryDelayMilliseconds: 50, retryBudgetSeconds: ${retryBudgetSeconds},
 });
 ${["gold", "silver"].map(bucketClassOf).join("")}
 ${["keys", "spare"].map(accessClassOf).join("")}
