@@ -64,8 +64,22 @@ export function readConfig(env: Environment): Config {
   };
 }
 
+const REQUIRED_VARIABLES = {
+  PGHOST: "the server's name or address",
+  PGUSER: "the role that administers the server",
+  PGPASSWORD: "the password of the role PGUSER",
+};
+
+/** The error lists all missing variables, so that one rerun is enough. */
+function requiredVariable(env: Environment, name: keyof typeof REQUIRED_VARIABLES): string {
+  const missing = Object.entries(REQUIRED_VARIABLES)
+    .filter(([variable]) => optional(env, variable) === undefined)
+    .map(([variable, meaning]) => `${variable === name ? "it" : variable} to ${meaning}`);
+  return required(env, name, `set ${missing.join(", and ")}`);
+}
+
 function readServerConfig(env: Environment): ServerConfig {
-  const host = readHost(env, "PGHOST") ?? required(env, "PGHOST", "set it to the server's name or address");
+  const host = readHost(env, "PGHOST") ?? requiredVariable(env, "PGHOST");
   const port = readPort(env, "PGPORT") ?? DEFAULT_PORT;
   const sslMode = choice(env, "PGSSLMODE", SSL_MODES, "verify-full");
   const clientSslMode = choice(
@@ -84,8 +98,8 @@ function readServerConfig(env: Environment): ServerConfig {
   return {
     host,
     port,
-    user: required(env, "PGUSER", "set it to the role that administers the server"),
-    password: required(env, "PGPASSWORD", "set it to the password of the role PGUSER"),
+    user: requiredVariable(env, "PGUSER"),
+    password: requiredVariable(env, "PGPASSWORD"),
     maintenanceDatabase: optional(env, "PGDATABASE") ?? "postgres",
     sslMode,
     certificateAuthorities: authorities,

@@ -111,7 +111,7 @@ export class Accounts {
     if (record.deployment !== requested.deployment) {
       throw new DriverError(
         "already-exists",
-        `the account has access to deployment ${quote(record.deployment)}; revoke that first, or use another name`,
+        `the account has access to database ${quote(record.deployment)}; revoke that first, or use another name`,
       );
     }
     requireSame(record, requested);
@@ -131,7 +131,7 @@ export class Accounts {
     if (record.deployment !== deployment) {
       throw new DriverError(
         "failed-precondition",
-        `the account has access to another deployment, ${quote(record.deployment)}`,
+        `the account has access to another database, ${quote(record.deployment)}`,
       );
     }
     return record;

@@ -144,7 +144,7 @@ export class Deployments {
     if (role?.record?.complete !== true || database.broken) {
       throw new DriverError(
         "failed-precondition",
-        "a create or delete of the deployment was interrupted; repeat that first",
+        "a create or delete of the database was interrupted; repeat that first",
       );
     }
   }
@@ -324,9 +324,9 @@ export class Deployments {
     if (contents.length === 0) return;
     throw new DriverError(
       "failed-precondition",
-      `its database holds tables, views, sequences or large objects, such as ${contents.join(", ")}; ` +
+      `it holds tables, views, sequences or large objects, such as ${contents.join(", ")}; ` +
         "drop them first, as the administrator or with a login that pulumi up grants again; " +
-        'only a deployment that was created with the parameter onDelete "drop" is deleted with its data',
+        'only a database that was created with the parameter onDelete "drop" is deleted with its data',
     );
   }
 
@@ -336,8 +336,8 @@ export class Deployments {
     if (prepared.length === 0) return;
     throw new DriverError(
       "failed-precondition",
-      `its database holds ${describePrepared(prepared)}, which may contain data; ` +
-        'COMMIT PREPARED or ROLLBACK PREPARED them first, or create the deployment with the parameter onDelete "drop"',
+      `it holds ${describePrepared(prepared)}, which may contain data; ` +
+        'COMMIT PREPARED or ROLLBACK PREPARED them first, or create the database with the parameter onDelete "drop"',
     );
   }
 
@@ -398,5 +398,5 @@ export class Deployments {
 }
 
 function notFound(): DriverError {
-  return new DriverError("not-found", "the server has no such deployment");
+  return new DriverError("not-found", "the server has no such database");
 }

@@ -65,7 +65,7 @@ export async function withPreparedHint<T>(
     if (prepared.length === 0) throw error;
     throw new DriverError(
       "aborted",
-      `${reasonOf(error)}; its database holds ${describePrepared(prepared)}, which may be blocking the call: COMMIT PREPARED or ` +
+      `${reasonOf(error)}; the database holds ${describePrepared(prepared)}, which may be blocking the call: COMMIT PREPARED or ` +
         "ROLLBACK PREPARED them",
       { cause: error },
     );

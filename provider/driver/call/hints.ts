@@ -161,6 +161,9 @@ export async function withOutput(
         : retry;
     return { ...failure, reason: rewritten, hint };
   }
+  // A bundled driver gives its own advice after a semicolon.
+  if (code === status.FAILED_PRECONDITION && verb === "delete" && output.hidesLog && reason.includes("; "))
+    return { ...failure, hint: failure.hint ?? retry };
   const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).terms, verb);
   if (hintForChildProcess(advice, []) === undefined) return failure;
   if (output.hidesLog) return { ...failure, hint: retry };

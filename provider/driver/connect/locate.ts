@@ -135,7 +135,8 @@ async function timeoutFailure(
   );
 }
 
-const commandHint = "Correct the Driver's command or environment.";
+const commandHint =
+  "Correct the Driver's command or environment, or the variables of the shell that runs Pulumi.";
 
 /** @throws ConnectFailure if a child driver or a relay has exited. */
 export function throwIfExited({ process, output, tunnel }: LocatedDriver): void {

@@ -117,7 +117,7 @@ describe("PostgreSQL driver accounts on a real server", function () {
     const login = await grant(deployment, name, { mode: "readonly" });
     const before = await admin.look(name);
     for (const [of, params, reason] of [
-      [other, { mode: "readonly" }, `to deployment "${deployment}"`],
+      [other, { mode: "readonly" }, `to database "${deployment}"`],
       [deployment, { mode: "readwrite" }, "other parameters: mode"],
       [deployment, {}, "other parameters: mode"],
     ] as const) {

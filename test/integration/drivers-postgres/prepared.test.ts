@@ -89,7 +89,7 @@ describe("prepared transactions of PostgreSQL driver accounts", function () {
 
   it("count as database contents, and are dropped only by a delete that drops contents [DEP-024]", async () => {
     for (const [onDelete, answer] of [
-      ["refuse-tables", /^failed-precondition: its database holds 1 prepared transactions, such as "kept"/],
+      ["refuse-tables", /^failed-precondition: it holds 1 prepared transactions, such as "kept"/],
       ["drop", /^OK$/],
     ] as const) {
       const login = await grant(await create({ onDelete }), "admin");

@@ -41,7 +41,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
   return {
     driverCreateDeployment: calls.unary({
       rpc: "DriverCreateDeployment",
-      attempt: ({ name }) => `create deployment ${quote(name)}`,
+      attempt: ({ name }) => `create database ${quote(name)}`,
       subject: ({ name }) => ({ deployment: quote(name) }),
       handle: async ({ name, parameters }, owner) => {
         checkRequired("name", name);
@@ -55,7 +55,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
 
     driverDeleteDeployment: calls.unary({
       rpc: "DriverDeleteDeployment",
-      attempt: ({ deploymentId }) => `delete deployment ${quote(deploymentId)}`,
+      attempt: ({ deploymentId }) => `delete database ${quote(deploymentId)}`,
       subject: ({ deploymentId }) => ({ deployment: quote(deploymentId) }),
       handle: async ({ deploymentId, deleteContext }) => {
         checkRequired("deployment_id", deploymentId);
@@ -69,7 +69,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
     driverGrantDeploymentAccess: calls.unary({
       rpc: "DriverGrantDeploymentAccess",
       attempt: ({ deploymentId, name }) =>
-        `grant account ${quote(name)} access to deployment ${quote(deploymentId)}`,
+        `grant account ${quote(name)} access to database ${quote(deploymentId)}`,
       subject: ({ deploymentId, name }) => ({ deployment: quote(deploymentId), account: quote(name) }),
       handle: async ({ deploymentId, name, authenticationType, parameters }, owner) => {
         checkRequired("deployment_id", deploymentId);
@@ -86,7 +86,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
     driverRevokeDeploymentAccess: calls.unary({
       rpc: "DriverRevokeDeploymentAccess",
       attempt: ({ deploymentId, accountId }) =>
-        `revoke the access of account ${quote(accountId)} to deployment ${quote(deploymentId)}`,
+        `revoke the access of account ${quote(accountId)} to database ${quote(deploymentId)}`,
       subject: ({ deploymentId, accountId }) => ({
         deployment: quote(deploymentId),
         account: quote(accountId),
@@ -103,7 +103,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
 
     driverGetDeploymentStatus: calls.unary({
       rpc: "DriverGetDeploymentStatus",
-      attempt: ({ deploymentId }) => `get the status of deployment ${quote(deploymentId)}`,
+      attempt: ({ deploymentId }) => `get the status of database ${quote(deploymentId)}`,
       subject: ({ deploymentId }) => ({ deployment: quote(deploymentId) }),
       handle: async ({ deploymentId }) => {
         checkRequired("deployment_id", deploymentId);
