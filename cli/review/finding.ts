@@ -58,4 +58,6 @@ export interface Rename {
   readonly to: readonly string[];
   /** The resource option, in TypeScript. */
   readonly option: string;
+  /** The same option in Python. Present if the program uses the plugin. */
+  readonly pythonOption?: string;
 }

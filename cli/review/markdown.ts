@@ -57,9 +57,10 @@ function location({ store, driver }: ReportedFinding): string {
   return driver.startsWith("(") ? "" : ` (driver ${escaped(driver)})`;
 }
 
-function aliasAdvice({ to, option }: Rename): string {
-  const code = option.includes("`") ? escaped(option) : `\`${printable(option)}\``;
-  return `If it is now ${to.map(escaped).join(" or ")}, add the resource option ${code} there to keep it.`;
+function aliasAdvice({ to, option, pythonOption }: Rename): string {
+  const code = (text: string) => (text.includes("`") ? escaped(text) : `\`${printable(text)}\``);
+  const python = pythonOption === undefined ? "" : ` (in Python, ${code(pythonOption)})`;
+  return `If it is now ${to.map(escaped).join(" or ")}, add the resource option ${code(option)}${python} there to keep it.`;
 }
 
 /** Prevents names from becoming markup, links or mentions. A backslash does not stop a GitHub mention. */

@@ -3,7 +3,7 @@ import { storedDriverLocation } from "../../provider/plugin/stored-state";
 import { canonical, isRecord, withoutNulls } from "../../provider/util/values";
 import { isControlled } from "./controller";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isData, nounOf } from "./resources";
+import { isData, dataKindOf } from "./resources";
 import { containsHidden, isHidden, knownProperties } from "./values";
 
 /** True if the bucket of a deleted or replaced resource is still managed afterwards. */
@@ -143,7 +143,7 @@ function keysOf(
   if (isControlled(step)) return [];
   const keys = ids.flatMap((id) => backendKeys(driver, id, current));
   const shared = process?.includes("pulumi:providers:pulumi-nodejs::") ? current.plugin : undefined;
-  return keys.map((key) => canonical([shared ?? process, nounOf(step), key]));
+  return keys.map((key) => canonical([shared ?? process, dataKindOf(step), key]));
 }
 
 interface CurrentDrivers {

@@ -1,3 +1,5 @@
+import { pluginPrefix } from "../../provider/models/descriptors";
+import { aliasOption, pythonAliasOption, type FormerName } from "../../provider/util/alias-option";
 import { sameValue } from "../../provider/util/values";
 import { declaredUrn, describeUrn } from "./declared";
 import type { Rename } from "./finding";
@@ -29,6 +31,7 @@ export function findRenames(steps: readonly PlannedStep[]): ReadonlyMap<string, 
   const added = new Map(steps.filter(({ op }) => op === "create").map((step) => [step.urn, step]));
   const candidates = Map.groupBy(mainSteps(added), kindOf);
   const renames = new Map<string, Rename>();
+  const usesPlugin = steps.some(isFromPlugin);
   for (const old of mainSteps(removed)) {
     const alike = (candidates.get(kindOf(old)) ?? []).filter(({ after }) => isAlike(old.before, after));
     const moved = alike.filter(({ name }) => name === old.name);
@@ -39,8 +42,14 @@ export function findRenames(steps: readonly PlannedStep[]): ReadonlyMap<string, 
     const [first] = pairs;
     if (first === undefined) continue;
     const alias = aliasOf(first);
-    const to = pairs.filter((pair) => aliasOf(pair) === alias).map((pair) => describeUrn(pair.to.urn));
-    renames.set(declaredUrn(old), { to: [...new Set(to)], option: `aliases: [${alias}]` });
+    const to = pairs
+      .filter((pair) => sameValue(aliasOf(pair), alias))
+      .map((pair) => describeUrn(pair.to.urn));
+    renames.set(declaredUrn(old), {
+      to: [...new Set(to)],
+      option: aliasOption(alias),
+      ...(usesPlugin ? { pythonOption: pythonAliasOption(alias) } : {}),
+    });
   }
   return renames;
 }
@@ -89,12 +98,15 @@ function depthOf(urn: string): number {
   return (urn.split("::")[2] ?? "").split("$").length;
 }
 
-function aliasOf({ from, to }: Pair): string {
+function aliasOf({ from, to }: Pair): FormerName {
+  const renamed = from.name === to.name ? {} : { name: from.name };
   const parent = from.before?.links.parent;
-  const fields = from.name === to.name ? [] : [`name: ${JSON.stringify(from.name)}`];
-  if (parent !== to.after?.links.parent) {
-    const isRoot = parent === undefined || typeOfUrn(parent) === "pulumi:pulumi:Stack";
-    fields.push(`parent: ${isRoot ? "pulumi.rootStackResource" : JSON.stringify(parent)}`);
-  }
-  return `{ ${fields.join(", ")} }`;
+  if (parent === to.after?.links.parent) return renamed;
+  const isRoot = parent === undefined || typeOfUrn(parent) === "pulumi:pulumi:Stack";
+  return { ...renamed, parent: isRoot ? null : parent };
+}
+
+/** The plugin's components have the same types as in TypeScript, so only its provider and Driver identify it. */
+function isFromPlugin({ type }: PlannedStep): boolean {
+  return type === "pulumi:providers:cosi" || type === `${pluginPrefix}Driver`;
 }

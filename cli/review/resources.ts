@@ -40,8 +40,15 @@ export function describeStep({ type, name }: PlannedStep): string {
   return `${typeName(type)} ${name}`;
 }
 
-export function nounOf({ type }: PlannedStep): string {
+/** What the driver calls the step's data. */
+export function dataKindOf({ type }: PlannedStep): "bucket" | "deployment" {
   return typeName(type).includes("Deployment") ? "deployment" : "bucket";
+}
+
+/** What findings call the step's data. */
+export function nounOf(step: PlannedStep): string {
+  const kind = dataKindOf(step);
+  return kind === "deployment" && step.urn.includes(`${pluginPrefix}AppDatabase$`) ? "database" : kind;
 }
 
 /** The driver's ID of a bucket or deployment, or else its requested name. */

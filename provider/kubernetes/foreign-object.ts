@@ -19,6 +19,7 @@ import {
   stackIdProblem,
   type StackOwner,
 } from "./ownership";
+import { aliasInError } from "../util/alias-option";
 import { splitUrn } from "../util/type-token";
 import type { StackIdentity } from "./stack-identity";
 
@@ -47,8 +48,8 @@ export async function requireNameAvailable(
   throw new RejectedError(
     "ForeignObject",
     `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack. If you ` +
-      `renamed it to ${JSON.stringify(writer.resource)}, add aliases: [{ ${aliasOf(resource, writer.resource)} ` +
-      `}]. Otherwise choose another name.`,
+      `renamed it to ${JSON.stringify(writer.resource)}, add ${aliasOf(resource, writer.resource)}. ` +
+      "Otherwise choose another name.",
   );
 }
 
@@ -77,15 +78,12 @@ export function recordedUidOf(
   return (identity.hasUid(metadata.uid) ? metadata.uid : uid) ?? null;
 }
 
-/** The alias fields that map a component's old URN to its new one. */
+/** The `aliases` option that maps a component's old URN to its new one. */
 function aliasOf(before: string, now: string): string {
   const [type, name] = splitUrn(before);
   const [typeNow, nameNow] = splitUrn(now);
-  const parent = type.includes("$") ? "<previous parent>" : "pulumi.rootStackResource";
-  return [
-    ...(name === nameNow ? [] : [`name: ${JSON.stringify(name)}`]),
-    ...(type === typeNow ? [] : [`parent: ${parent}`]),
-  ].join(", ");
+  const parent = type.includes("$") ? "<URN of the previous parent>" : null;
+  return aliasInError({ ...(name === nameNow ? {} : { name }), ...(type === typeNow ? {} : { parent }) });
 }
 
 /** Describes the owner of a foreign object, as the predicate of a sentence. */

@@ -4,6 +4,7 @@ import { fieldAt, stringAt } from "../kubernetes/fields";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, type KubernetesKind, type ObjectReference } from "../kubernetes/object";
 import type { RunContext } from "../run/context";
+import { aliasInError } from "../util/alias-option";
 import { CosiError } from "../util/errors";
 import { belowStack, childUrn, isOwnComponentUrn, isOwnDynamicType, splitUrn } from "../util/type-token";
 import { readRecord } from "../util/values";
@@ -60,10 +61,10 @@ export async function rejectMissingAlias(
 function explain({ createdAs, current }: Rename, urn: string): string {
   const [type, name] = splitUrn(belowStack(current));
   // The reverted program may not have the parent any more.
-  const alias = type === splitUrn(urn)[0] ? `{ name: ${JSON.stringify(name)} }` : JSON.stringify(current);
+  const option = type === splitUrn(urn)[0] ? aliasInError({ name }) : `aliases: [${JSON.stringify(current)}]`;
   return (
     `An earlier update renamed "${createdAs}" to "${belowStack(current)}", which Pulumi would now delete. ` +
-    `To revert the rename, add aliases: [${alias}] to "${urn}".`
+    `To revert the rename, add ${option} to "${urn}".`
   );
 }
 

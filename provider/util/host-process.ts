@@ -8,6 +8,11 @@ export function serveEngine(address: string): void {
   pluginEngineAddress = address;
 }
 
+/** True in the plugin, which serves programs in YAML, Python and Go. */
+export function runsAsPlugin(): boolean {
+  return pluginEngineAddress !== undefined;
+}
+
 /** The engine's address is the last argument: Pulumi puts `-v=3` and `--tracing <endpoint>` before it. */
 export function engineArgument(args: readonly string[] = process.argv.slice(2)): string | undefined {
   const last = args.at(-1) ?? "";

@@ -31,6 +31,12 @@ describe("the declared resource of a finding", () => {
     assert.equal((await reviewOf(args, JSON.stringify({ steps }))).code, 0);
   });
 
+  it("gives an AppDatabase's data the name database", () => {
+    const children = { [languages.TypeScript("Deployment")]: { name: "orders-1", deletionPolicy: "Delete" } };
+    const [finding] = findingsOf(...component("delete", "cosi:index:AppDatabase", "orders", children));
+    assert.equal(finding?.what, "database orders-1 is deleted");
+  });
+
   it("is the resource itself if the program chose its parent", () => {
     for (const parent of [`${appBucket}::photos`, "shop:index:Storage::logs"]) {
       const own = step("delete", bucket, "logs", {}, undefined, {
@@ -137,6 +143,24 @@ describe("the alias that a review suggests", () => {
     assert.deepEqual(renames(app("create", "b"), app("delete", "photos", {}, parent)), [
       { to: ["AppBucket b"], option: `aliases: [{ name: "photos", parent: "${parent}" }]` },
     ]);
+  });
+
+  it("is also in Python if the program uses the plugin", async () => {
+    const parent = "urn:pulumi:prod::shop::shop:index:Storage::shop";
+    const steps = [step("same", "cosi:index:Driver", "store", {}, {}), ...app("delete", "photos")];
+    const python = (added: object[]) => renames(steps, added).map(({ pythonOption }) => pythonOption);
+    assert.deepEqual(python(app("create", "pictures")), ['aliases=[pulumi.Alias(name="photos")]']);
+    assert.deepEqual(python(app("create", "photos", {}, parent)), [
+      "aliases=[pulumi.Alias(parent=pulumi.ROOT_STACK_RESOURCE)]",
+    ]);
+    const { out } = await reviewOf(
+      ["-"],
+      JSON.stringify({ steps: [...steps, ...app("create", "pictures")] }),
+    );
+    assert.ok(
+      out.includes(`\`${byName}\` (in Python, \`aliases=[pulumi.Alias(name="photos")]\`) there`),
+      out,
+    );
   });
 
   it("belongs on the program's own component if that was renamed", () => {

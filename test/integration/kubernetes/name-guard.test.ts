@@ -149,7 +149,7 @@ describe("the name guard", function () {
     await moved(resource, "my:App$cosi:objectstorage:BucketClaim::films");
     assert.deepEqual(seen, [
       "parent: pulumi.rootStackResource",
-      "parent: <previous parent>",
+      'parent: "<URN of the previous parent>"',
       'name: "photos", parent: pulumi.rootStackResource',
     ]);
   });

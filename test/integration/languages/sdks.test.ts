@@ -164,6 +164,31 @@ describe("a TypeScript stack with a claim and an AppBucket", function () {
     assert.deepEqual(await secrets(), before);
     assert.deepEqual(driver.paths().slice(calls), ["DriverGetInfo"]);
     await stack.succeed(["preview", "--expect-no-changes"]);
+  });
+
+  it("rejects a rename with an alias that works in Python, and destroys everything", async () => {
+    const rename = (options: string) => {
+      fs.writeFileSync(
+        path.join(stack.folder, "__main__.py"),
+        `import pulumi\n${python}`.replace(
+          'BucketClaim("photos",',
+          `BucketClaim("pictures", name="photos", ${options}`,
+        ),
+      );
+    };
+    rename("");
+    const [, option] = /\(in Python, (aliases=.*?\])\)/.exec(await stack.fail(["up", "--yes"])) ?? [];
+    assert.equal(option, 'aliases=[pulumi.Alias(name="photos")]');
+    rename(`opts=pulumi.ResourceOptions(${option}),`);
+    const calls = driver.paths().length;
+    await stack.up();
+    assert.deepEqual(
+      driver
+        .paths()
+        .slice(calls)
+        .filter((rpc) => rpc !== "DriverGetInfo"),
+      [],
+    );
 
     await stack.destroy();
     assert.equal(driver.paths().filter((rpc) => rpc === "DriverDeleteBucket").length, 2);
