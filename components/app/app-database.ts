@@ -65,6 +65,20 @@ export interface AppDatabaseArgs extends ClusterArgs, SecretKeysArgs {
    */
   secretName?: pulumi.Input<string>;
   /**
+   * Adds keys of your choice to the Secret: `{ DB_PASSWORD: "PGPASSWORD" }`. The variables are `DATABASE_URL`, `PGHOST`,
+   * `PGPORT`, `PGDATABASE`, `PGUSER`, `PGPASSWORD` and `PGSSLMODE`, and with a private CA `caBundle` and `caFile`.
+   *
+   * @default none
+   */
+  secretKeys?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Maps keys to templates that use the variables of `secretKeys`: `{ "db.yaml": "url: {{ DATABASE_URL | yaml }}" }`.
+   * The filters are `json`, `yaml`, `shell`, `url`, `xml` and `base64`.
+   *
+   * @default none
+   */
+  secretTemplates?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
    * Labels of the Secret.
    *
    * @default none
