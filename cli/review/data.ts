@@ -97,7 +97,7 @@ function uncertainty(outcome: DataOutcome): string {
 /** A replacement retains the old data if the state or the program says `Retain`. */
 export function stepOutcome({ op, after }: PlannedStep, before: PlannedState): DataOutcome {
   if (op !== "replace" || after === undefined) return storedOutcome(before);
-  // Under --replace, the provider cannot match a renamed resource to its old state. Neither can another provider process.
+  // Under --replace, the provider may not match a renamed resource to its old state. Neither can another provider process.
   const isMatched =
     before.links.provider === after.links.provider &&
     ["logicalName", "parent"].every((key) => before.inputs[key] === after.inputs[key]);

@@ -84,7 +84,10 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         const checked = withoutNulls(checkedInputs(news, before));
         const { aliased } = checked as { aliased?: Aliased };
         Reflect.deleteProperty(checked, "aliased");
-        if (aliased && Object.keys(before).length === 0) await rejectMissingAlias(ctx, aliased);
+        if (aliased && Object.keys(before).length === 0) {
+          ctx.records.declareAliases(aliased.urn, aliased.aliases);
+          await rejectMissingAlias(ctx, aliased);
+        }
         rejectSourceChange(before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);

@@ -2,7 +2,7 @@ import { traitsOf } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { observedPolicy, type ObservedPolicy } from "../util/deletion-decision";
-import { belowStack, describeResource } from "../util/type-token";
+import { belowStack, childUrn, describeResource, dynamicPrefix, isOwnComponentUrn } from "../util/type-token";
 import { digest, isUnknown } from "../util/values";
 
 /** A bucket or deployment, as the program declares it or the state stores it. */
@@ -58,6 +58,12 @@ interface Entry {
  */
 export class ResourceRecords {
   readonly #records = new Map<string, Entry>();
+  readonly #aliases = new Map<string, readonly string[]>();
+
+  /** Records the aliases of a resource that is about to be checked without its state. URNs are below the stack. */
+  declareAliases(urn: string, aliases: readonly string[]): void {
+    this.#aliases.set(urn, aliases);
+  }
 
   /** Records a bucket of the program. @param stored Its inputs in the state. */
   declareBucket(
@@ -77,6 +83,9 @@ export class ResourceRecords {
     const component = this.#records.get(belowStack(parent));
     if (component !== undefined) component.awaitingCreate = undefined;
     if (stored !== undefined) return;
+    // `--replace` hides the state, which has the former name.
+    if (record.policy === "Retain")
+      for (const alias of this.#aliases.get(declaredUrn(bucket)) ?? []) this.#index(`alias ${alias}`, record);
     if (objects === undefined && existingBucketId === undefined) record.awaitingCreate = "bucket";
     // `--target-replace` skips the other resources of the claim.
     if (objects?.claim) this.#index(claimKey({ ...objects.claim, kubernetes: objects.kubernetes }), record);
@@ -181,6 +190,7 @@ export class ResourceRecords {
     const claim = objects && this.ofClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource });
     const policy = own === "Retain" ? own : (claim?.policy ?? own ?? this.#ofBackendName(bucket.name).policy);
     if (policy !== undefined) return policy;
+    if (this.#records.has(`alias ${declaredUrn(bucket)}`)) return "Retain";
     // After an alias, `--replace` checks the new name without the state and then deletes the old name. Removed
     // resources are deleted after all creates, so an unrecognized delete before a create may be such a replacement.
     const kind = objects === undefined ? "bucket" : "claim";
@@ -229,6 +239,13 @@ export class ResourceRecords {
 /** A bucket and a deployment can have the same logical name. */
 function programKey({ driver, logicalName, parent }: BucketIdentity): string {
   return `${traitsOf(driver.contract)?.terms.object ?? "bucket"} ${describeResource(logicalName, parent)}`;
+}
+
+/** The URN, below the stack, of the bucket's component, or else of the bucket. */
+function declaredUrn({ driver, logicalName, parent = "" }: BucketIdentity): string {
+  if (isOwnComponentUrn(parent)) return belowStack(parent);
+  const kind = traitsOf(driver.contract)?.terms.object === "deployment" ? "Deployment" : "Bucket";
+  return childUrn(parent, `${dynamicPrefix}cosi:${kind}`, logicalName);
 }
 
 function stateKey(bucket: BucketIdentity): string {

@@ -131,10 +131,14 @@ export function check(
   const kept = describeResource(inputs.logicalName, inputs.parent);
   recordStateName(ctx, inputs.driver, resource, olds.name === undefined ? undefined : kept);
   const { driver, name } = inputs;
+  // Removing `existingBucketId` replaces the resource, and the next check generates its name.
+  const getsNewName =
+    olds.existingBucketId !== undefined && (inputs.existingBucketId ?? news.name) === undefined;
   // Two resources with one name would own the same bucket.
-  const problem = isOwned(inputs)
-    ? duplicateNameProblem(ctx.buckets, object, { driver, name, resource: news })
-    : undefined;
+  const problem =
+    isOwned(inputs) && !getsNewName
+      ? duplicateNameProblem(ctx.buckets, object, { driver, name, resource: news })
+      : undefined;
   if (problem !== undefined)
     failures.add(inputs.existingBucketId === undefined ? nameInput : existingId, problem, "DuplicateName");
   if (inputs.existingBucketId === undefined) {

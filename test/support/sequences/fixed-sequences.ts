@@ -117,6 +117,13 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "an alias and a replacement in one update": `minio minio
     staging add slot=a setting=versioning; staging up
     staging rename slot=a alias; staging change-bucket slot=a bucket=photos; staging up`,
+  "an alias, Retain and --replace in one update": `minio minio
+    staging add slot=a delete=emptying; staging add slot=b app delete=emptying; staging up
+    staging wrap slot=a alias; staging toggle-policy slot=a; staging up-replace slot=a
+    staging rename slot=b alias; staging toggle-policy slot=b; staging up-replace slot=b`,
+  "the revert of a failed adoption of the stack's own bucket": `minio minio
+    staging add slot=a bucket=photos; staging add slot=b; staging up; staging remove slot=b
+    staging adopt slot=b access=wo bucket=photos; staging up-failing-step at=1 of=access then=revert`,
   "failed steps on a bucket with retention": `minio minio
     staging add slot=a delete=emptying; staging lock slot=a setting=lock-for-a-day
     staging up-failing-step at=1 of=bucket then=retry
