@@ -477,8 +477,10 @@ describe("the credentials of a kubeconfig's user", () => {
     "is interrupted": 'process.kill(process.pid, "SIGINT")',
   })) {
     it(`leave no plugin running when this process ${how}`, async () => {
-      const pid = join(folder, "pid");
-      const user = { exec: { command: "sh", args: ["-c", `echo $$ > '${pid}'; sleep 1000`] } };
+      const pid = join(folder, `pid ${how}`);
+      const user = {
+        exec: { command: "sh", args: ["-c", `echo $$ > '${pid}.new'; mv '${pid}.new' '${pid}'; sleep 1000`] },
+      };
       const kubeconfig = await server.kubeconfig({}, user);
       const transport = require.resolve("../../../provider/kubernetes/transport");
       const program = `
