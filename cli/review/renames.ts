@@ -43,7 +43,7 @@ export function findRenames(steps: readonly PlannedStep[]): ReadonlyMap<string, 
     if (first === undefined) continue;
     const alias = aliasOf(first);
     const to = pairs
-      .filter((pair) => sameValue(aliasOf(pair), alias))
+      .filter((pair) => aliasOption(aliasOf(pair)) === aliasOption(alias))
       .map((pair) => describeUrn(pair.to.urn));
     renames.set(declaredUrn(old), {
       to: [...new Set(to)],

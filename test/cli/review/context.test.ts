@@ -145,6 +145,13 @@ describe("the alias that a review suggests", () => {
     ]);
   });
 
+  it("omits a candidate that needs another alias", () => {
+    const moved = app("create", "b", {}, "urn:pulumi:prod::shop::shop:index:Storage::shop");
+    assert.deepEqual(renames(app("create", "a"), moved, app("delete", "photos")), [
+      { to: ["AppBucket a"], option: byName },
+    ]);
+  });
+
   it("is also in Python if the program uses the plugin", async () => {
     const parent = "urn:pulumi:prod::shop::shop:index:Storage::shop";
     const steps = [step("same", "cosi:index:Driver", "store", {}, {}), ...app("delete", "photos")];
