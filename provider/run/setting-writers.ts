@@ -44,6 +44,12 @@ export class SettingWriters {
     this.#add(this.#declared, setting, resource);
   }
 
+  /** Removes a resource's declaration, because its replacement has another bucket. */
+  withdraw(setting: BucketSetting, resource: string): void {
+    for (const key of keysOf(setting))
+      this.#declared.set(key, this.#declared.get(key)?.filter((entry) => entry.resource !== resource) ?? []);
+  }
+
   /** A resource other than `except` that declares the setting. */
   declaredBy(setting: BucketSetting, except?: string): string | undefined {
     return this.#find(this.#declared, setting, except);

@@ -135,7 +135,15 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs) {
   const { stored } = ctx.records.ofProgram(inputs);
   const former = stored && resourceOf(stored);
   // After a rename, the bucket's parameters are still declared.
-  for (const { field } of settingsInForce({}, existingBucketId === undefined ? inputs.parameters : {}))
+  const byParameters = settingsInForce({}, existingBucketId === undefined ? inputs.parameters : {}).map(
+    ({ field }) => field,
+  );
+  // The first check also declared the new inputs for the bucket that is replaced.
+  if (stored?.name !== undefined && stored.name !== id) {
+    for (const field of [...byParameters, ...declaredFields(settings)])
+      ctx.settingWriters.withdraw({ driver, ids: [stored.name], field }, resourceOf(stored));
+  }
+  for (const field of byParameters)
     ctx.settingWriters.declare({ driver, ids: [id], field }, resourceOf(inputs));
   for (const field of declaredFields(settings)) {
     if (!appliesTo({ ...inputs, adopted: false }, field)) continue;
