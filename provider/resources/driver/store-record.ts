@@ -71,6 +71,8 @@ export function withStoreRecord<Inputs extends OwnedResource & OriginInputs, Out
     news: Inputs | undefined,
     operation: (scope: StoreScope) => Promise<Result>,
   ): Promise<Result> {
+    // The access's Secret has masked its access key ID, which many stores also use as the account's id.
+    if (typeof olds?.accountId === "string") ctx.log.secrets.forget(olds.accountId);
     const scope: StoreScope = { ...scopeOf(expect(olds, news)), origin: news && ctx.origins.get(news) };
     const record = <T extends object>(outputs: T): T => ({
       ...outputs,

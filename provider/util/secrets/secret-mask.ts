@@ -10,7 +10,8 @@ const masked = "[secret]";
  * common encoding.
  */
 export class SecretMask {
-  readonly #encodings = new Set<string>();
+  /** By secret. */
+  readonly #encodings = new Map<string, readonly string[]>();
   /** Secrets whose encodings are not computed yet. Most runs print nothing. */
   readonly #pending = new Set<string>();
 
@@ -30,10 +31,15 @@ export class SecretMask {
     }
   }
 
+  /** Stops masking a value that has turned out to be public. A secret that contains it is still masked. */
+  forget(value: string): void {
+    this.#pending.delete(value);
+    this.#encodings.delete(value);
+  }
+
   /** Replaces every known secret. Overlapping matches are merged so that no part remains. */
   apply(text: string): string {
-    for (const secret of this.#pending)
-      for (const encoding of encodingsOf(secret)) this.#encodings.add(encoding);
+    for (const secret of this.#pending) this.#encodings.set(secret, [...new Set(encodingsOf(secret))]);
     this.#pending.clear();
     if (this.#encodings.size === 0) return text;
     const found = viewsOf(text).flatMap((view) => this.#find(view));
@@ -42,7 +48,7 @@ export class SecretMask {
 
   #find(view: TextView): Range[] {
     const found: Range[] = [];
-    for (const encoding of this.#encodings) {
+    for (const encoding of [...this.#encodings.values()].flat()) {
       let start = view.text.indexOf(encoding);
       while (start >= 0) {
         found.push(originOf(view, [start, start + encoding.length]));

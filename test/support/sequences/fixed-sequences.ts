@@ -124,6 +124,12 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "the revert of a failed adoption of the stack's own bucket": `minio minio
     staging add slot=a bucket=photos; staging add slot=b; staging up; staging remove slot=b
     staging adopt slot=b access=wo bucket=photos; staging up-failing-step at=1 of=access then=revert`,
+  "the replacement of a retained bucket that is public": `minio minio
+    staging add slot=b setting=public-read; staging up
+    staging change-parameter slot=b parameter=expire-tagged; staging up`,
+  "the removal of a claim's access after a move to another store": `minio minio
+    staging add-claim slot=a access=rw; staging add-claim slot=b access=rw; staging up
+    staging move-store copy=tags; staging remove slot=a; staging up-accepting-store`,
   "failed steps on a bucket with retention": `minio minio
     staging add slot=a delete=emptying; staging lock slot=a setting=lock-for-a-day
     staging up-failing-step at=1 of=bucket then=retry

@@ -25,6 +25,14 @@ describe("SecretMask", () => {
     assert.equal(mask.apply("hunter22-and-more hunter22"), "[secret] [secret]");
   });
 
+  it("shows a forgotten value, but not a secret that contains it", () => {
+    const mask = new SecretMask();
+    for (const secret of ["account-1", "account-1:password"]) mask.remember(secret);
+    assert.equal(mask.apply("account-1"), "[secret]");
+    mask.forget("account-1");
+    assert.equal(mask.apply("account-1 account-1:password"), "account-1 [secret]");
+  });
+
   it("leaves ordinary text alone for secrets of fewer than 4 characters", () => {
     const mask = new SecretMask();
     for (const short of ["", "a", "abc"]) mask.remember(short);
