@@ -40,6 +40,8 @@ export class Session {
   readonly model: StackModel;
   /** Something has happened since this stack's last command. */
   #hasNews = true;
+  /** The state is an imported one, so a revert returns to its program and not to what is deployed. */
+  #isStateOld = false;
   /** The states after the complete updates of this deployment, oldest first. */
   #backups: Backup[] = [];
 
@@ -98,7 +100,7 @@ export class Session {
       state: model.state,
       handouts: witness.handouts(model, model.state),
     };
-    const wasComplete = model.inForce.length === 1;
+    const wasComplete = model.inForce.length === 1 && !this.#isStateOld;
     // Repeating `--replace` would replace the resource twice.
     const repeated = {
       command: command.command,
@@ -149,6 +151,7 @@ export class Session {
     await backup.restore();
     Object.assign(this.model, { state: backup.state, inForce: backup.inForce, hasImported: true });
     this.witness.recordImport(this.model);
+    this.#isStateOld = true;
     this.#hasNews = true;
     return this.run({ command: "up", refresh: true, skipPreview: true }, then);
   }
@@ -322,6 +325,7 @@ export class Session {
     const empty = { ...model.program, buckets: [] };
     if (isFullUpdate(run)) {
       model.inForce = [model.program];
+      this.#isStateOld = false;
       this.#backups.push({ state: stateAfter, inForce: model.inForce, restore: this.executor.backUp() });
     } else if (command.command === "destroy" && result.status === "succeeded") {
       this.#backups = [];

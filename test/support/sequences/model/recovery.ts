@@ -108,8 +108,11 @@ export function recordHazards(run: Run): void {
     const earlier = wasLost(address, run) ? [] : hazardsOf(before.buckets.get(address));
     const isOwn = (hazard: string) =>
       stack.hazards.get(address)?.has(hazard) === true || !earlier.includes(hazard);
+    // After a failed replacement, the state still has the name of the released bucket.
+    const isReleased = run.result.output.includes(`${partsOf(address)[1]}: is released and keeps`);
     const isNamed = (hazard: string) =>
-      isReported(run, address) && !declaredHazards(run, address).includes(hazard);
+      isReported(run, address) &&
+      ((isReleased && run.result.status === "failed") || !declaredHazards(run, address).includes(hazard));
     const own = hazardsOf(after.buckets.get(address)).filter((hazard) => isOwn(hazard) && !isNamed(hazard));
     stack.hazards.set(address, new Set(own));
   }

@@ -133,11 +133,7 @@ export function isAccountOf(account: string, access: string): boolean {
 /** True if a warning names the bucket or account. */
 export function isReported({ result }: Pick<Run, "result">, address: Address): boolean {
   const [, name] = partsOf(address);
-  const isMasked = (line: string) =>
-    name.startsWith(`cosi-${/access (\S+): .*account \[secret]/.exec(line)?.[1] ?? ""}-`);
-  return result.output
-    .split("\n")
-    .some((line) => line.includes("warning: ") && (line.includes(name) || isMasked(line)));
+  return result.output.split("\n").some((line) => line.includes("warning: ") && line.includes(name));
 }
 
 /** True if the store has another role for the key's ServiceAccount. On MinIO, a session has the rights of both. */
