@@ -67,7 +67,8 @@ const advice: Readonly<Record<number, Partial<Record<RpcName, RegExp>>>> = {
 /** Settings of the matrix, in milliseconds and seconds. */
 const firstPause = 10;
 const shortBudget = 0.15;
-const shortConnect = 0.5;
+/** Also the deadline of the last attempt, so it ends well after that attempt begins, at about 0.63 s. */
+const shortConnect = 1;
 
 /** The result of one fault. */
 interface Course {
