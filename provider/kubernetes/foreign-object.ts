@@ -45,6 +45,7 @@ export async function requireNameAvailable(
   const [writer] = writers;
   const resource = found.metadata.annotations?.[resourceAnnotation];
   if (resource === undefined || writers.some((known) => known.resource === resource)) return found;
+  if (identity.isAliasOf(writer.resource, resource)) return found;
   throw new RejectedError(
     "ForeignObject",
     `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack. If you ` +

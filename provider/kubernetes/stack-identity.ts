@@ -21,6 +21,8 @@ export class StackIdentity {
   readonly #installedIds = new Set<string>();
   /** `<stack id> <cluster UID>` for the current and former clusters of those resources. */
   readonly #installedClusters = new Set<string>();
+  /** The aliases of the components that were checked without a state. URNs are below the stack. */
+  readonly #aliases = new Map<string, readonly string[]>();
   #hasInstallation = false;
 
   /** Records a CRD resource of the program, with its `stackId` option. */
@@ -91,6 +93,15 @@ export class StackIdentity {
     const { name, uid } = state;
     if (typeof name === "string" && typeof uid === "string" && uid !== "") this.#uids.add(uid);
     for (const value of Object.values(state)) this.recordState(value);
+  }
+
+  recordAliases(resource: string, aliases: readonly string[]): void {
+    this.#aliases.set(resource, aliases);
+  }
+
+  /** An object keeps the first URN of its component, which a replaced child of that component has forgotten. */
+  isAliasOf(resource: string, former: string): boolean {
+    return this.#aliases.get(resource)?.includes(former) === true;
   }
 
   /** True if the object is annotated with the stack's current name and id. */

@@ -86,6 +86,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         Reflect.deleteProperty(checked, "aliased");
         if (aliased && Object.keys(before).length === 0) {
           ctx.records.declareAliases(aliased.urn, aliased.aliases);
+          ctx.identity.recordAliases(aliased.urn, aliased.aliases);
           await rejectMissingAlias(ctx, aliased);
         }
         rejectSourceChange(before, checked);

@@ -81,6 +81,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "a claim's new parent in a rejected update, and its revert": `minio minio
     staging add-claim slot=a delete=emptying; staging up
     staging move-claim slot=a; staging wrap slot=a alias; staging up skip-preview`,
+  "the rejected move of a claim that got a parent earlier, and its revert": `minio minio
+    staging add-claim slot=a delete=emptying; staging up; staging wrap slot=a alias; staging up
+    staging move-claim slot=a; staging up skip-preview`,
   "a failed second rename of an AppBucket and of a Bucket, and its revert": `minio minio
     staging add slot=a app delete=emptying; staging add slot=b delete=emptying; staging up
     staging rename slot=a alias; staging wrap slot=b alias; staging up
