@@ -91,8 +91,10 @@ describe("docs/getting-started.md", function () {
       const [, namespace = "", name = ""] =
         /^kubectl logs --namespace (\S+) deployment\/(\S+) --tail 1$/m.exec(block) ?? assert.fail(block);
       const api = new ApiServer(issuer.plane.kubeconfig);
-      const [, [pod = ""] = [], ...others] = await api.table(`/api/v1/namespaces/${namespace}/pods`);
-      assert.deepEqual(others, []);
+      const pods = async () => (await api.table(`/api/v1/namespaces/${namespace}/pods`)).slice(1);
+      // A stopped Pod stays listed until the kubelet has removed it.
+      await until("a single Pod", async () => (await pods()).length === 1);
+      const [[pod = ""] = []] = await pods();
       assert.ok(pod.startsWith(`${name}-`));
       let log = "";
       await until("a line in the Pod's log", async () => (log = await api.podLog(namespace, pod)) !== "");
