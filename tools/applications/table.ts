@@ -56,7 +56,11 @@ export const applications: readonly Application[] = [
     language: "python",
     setup: lines("import os, deltalake, pyarrow.csv", pythonFolderUrl),
     write: `deltalake.write_deltalake(folder + "events", pyarrow.csv.read_csv("data.csv"), mode="overwrite")`,
-    read: `print(deltalake.DeltaTable(folder + "events").to_pyarrow_table())`,
+    // With to_pyarrow_table(), Python sometimes aborts at exit, after a successful read.
+    read: lines(
+      `query = deltalake.QueryBuilder().register("events", deltalake.DeltaTable(folder + "events"))`,
+      `print(query.execute("SELECT * FROM events").read_all())`,
+    ),
   },
   {
     name: "duckdb",
