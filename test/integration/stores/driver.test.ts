@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { STORE_NAMES, type StoreName } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
@@ -46,6 +47,17 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
     after(async () => {
       for (const server of running) await server.stop();
     });
+
+    /** SeaweedFS 4.18 reloads all users after each change, and an overlapping reload can miss a new key briefly. */
+    async function firstUse(request: () => Promise<unknown>) {
+      try {
+        await request();
+      } catch (error) {
+        if (name !== "seaweedfs-4.18") throw error;
+        await sleep(2000);
+        await request();
+      }
+    }
 
     /** Creates a bucket with the object `seed`, and returns the grant that wrote it. */
     async function seeded(bucket: string, parameters = {}) {
@@ -168,7 +180,7 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
         Array.from({ length: 20 }, (_, index) => driver.grant("shared", `app-${index}`)),
       );
       assert.equal(new Set(grants.map(({ accessKeyId }) => accessKeyId)).size, 20);
-      await Promise.all(grants.map(assertWorks));
+      await Promise.all(grants.map((grant) => firstUse(() => assertWorks(grant))));
       await Promise.all(grants.map(({ accountId }) => client.revoke("shared", accountId)));
       await Promise.all(grants.map(assertDenied));
       assert.deepEqual(await inventory(admin), before);
@@ -180,7 +192,7 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
         Array.from({ length: 10 }, async (_, index) => {
           const { bucketId } = await client.create(`parallel-${index}`);
           const grant = await driver.grant(bucketId, bucketId);
-          await s3Client(grant).listObjectsV2({ Bucket: bucketId });
+          await firstUse(() => s3Client(grant).listObjectsV2({ Bucket: bucketId }));
           await client.revoke(bucketId, grant.accountId);
           await client.delete(bucketId);
         }),
