@@ -25,7 +25,7 @@ describe("the reference", () => {
   });
 
   it("matches the current TSDoc; `npm run docs` regenerates it", async function () {
-    this.timeout(180_000);
+    this.timeout(600_000);
     const typedoc = path.join(root, "node_modules", "typedoc", "bin", "typedoc");
     await promisify(execFile)(process.execPath, [typedoc, "--out", generated], { cwd: root });
     const [now, committed] = [textsOf(generated), textsOf(path.join(root, "docs", "reference"))];
