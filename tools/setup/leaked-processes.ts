@@ -12,8 +12,12 @@ export const runVariable = "COSI_TEST_RUN";
  */
 export async function stopLeakedProcesses(run: string, graceMs = 10_000): Promise<string[]> {
   const deadline = Date.now() + graceMs;
-  while (processesOf(run).length > 0 && Date.now() < deadline) await sleep(200);
-  return processesOf(run).flatMap((pid) =>
+  let running = processesOf(run);
+  while (running.length > 0 && Date.now() < deadline) {
+    await sleep(200);
+    running = processesOf(run);
+  }
+  return running.flatMap((pid) =>
     unlessGone(() => {
       const command = readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ").trim();
       process.kill(Number(pid), "SIGKILL");

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { runVariable, stopLeakedProcesses } from "../../../tools/setup/leaked-processes";
 
 describe("the processes that tests leave running", () => {
@@ -20,6 +22,8 @@ describe("the processes that tests leave running", () => {
     const run = randomUUID();
     const [own, other] = [start(run, "60"), start(`${run}0`, "61")];
     const exits = Promise.all([once(own, "exit"), once(other, "exit")]);
+    // spawn() can return before /proc shows the new environment.
+    while (!readFileSync(`/proc/${own.pid}/environ`, "utf8").includes(run)) await sleep(10);
     const leaked = await stopLeakedProcesses(run, 0);
     other.kill("SIGTERM");
     assert.deepEqual(leaked, ["sleep 60"]);
