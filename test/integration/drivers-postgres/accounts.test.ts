@@ -284,8 +284,10 @@ describe("PostgreSQL driver accounts on a real server", function () {
     const logs = setting.logs();
     assert.match(logs, /"statement":"CREATE ROLE"/);
     assert.match(logs, new RegExp(`"rpc":"DriverGrantDeploymentAccess".*${login.user}`));
-    for (const secret of [login.password, setting.server.password, "SCRAM-SHA-256", "4321"]) {
-      assert.ok(!logs.includes(secret));
-    }
+    assert.ok(!logs.includes(login.password), "the log contains the account's password");
+    assert.ok(!logs.includes(setting.server.password), "the log contains the administrator's password");
+    assert.doesNotMatch(logs, /SCRAM-SHA-256/);
+    // A duration, a port or a hashed name can have the parameter's digits by chance.
+    assert.doesNotMatch(logs, /(?<!"ms":)\b4321\b/);
   });
 });
