@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { provideTool } from "../../tools/toolchain/toolchain";
+import { runMarker } from "../../tools/setup/leaked-processes";
 
 /** Releases of upstream's messages: v0.1 has no contexts in delete and revoke. */
 export const recorderReleases = ["cosi-recorder", "cosi-recorder-v0.1"] as const;
@@ -29,7 +30,9 @@ export class Recorder {
 
   async start(release: RecorderRelease): Promise<this> {
     const { path } = await provideTool(release);
-    this.#process = spawn(path, { env: { COSI_ENDPOINT: this.endpoint, RECORDER_LOG: this.#log } });
+    this.#process = spawn(path, {
+      env: { ...runMarker, COSI_ENDPOINT: this.endpoint, RECORDER_LOG: this.#log },
+    });
     return this;
   }
 

@@ -4,6 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** Identifies the processes that one mocha process started. Pulumi's test environment drops names with `PULUMI_`. */
 export const runVariable = "COSI_TEST_RUN";
 
+/** Add this to the environment of a server that does not inherit the test's. */
+export const runMarker = { [runVariable]: process.env[runVariable] };
+
 /**
  * Kills the processes that inherited a value of {@link runVariable} and do not exit by themselves. Finds none without
  * /proc.

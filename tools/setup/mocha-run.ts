@@ -6,6 +6,7 @@ import { runVariable, stopLeakedProcesses } from "./leaked-processes";
 import type { Outcome } from "./outcome";
 import { step } from "./progress.mjs";
 import { runChild } from "./run-child.mjs";
+import { onShutdown } from "./shutdown.mjs";
 
 /** Which tests one mocha runs. */
 export interface MochaRun {
@@ -33,10 +34,16 @@ export async function runMocha(root: string, { title, files, times, log }: Mocha
     async ({ detail }) => {
       let outcome: Outcome | undefined;
       const run = randomUUID();
+      // runChild does not return after a signal. Cleanups run in reverse order, so mocha has exited by then.
+      const unregister = onShutdown(async () => {
+        await stopLeakedProcesses(run, 0);
+      });
       const end = await runChild(process.execPath, mochaArguments(root, files, times), {
         cwd: root,
         env: { ...process.env, [runVariable]: run },
         ownsChildren: true,
+        // Leaves time for the cleanup above before run.mjs kills this process.
+        killAfterMs: 20_000,
         ...(log === undefined ? {} : { log }),
         onMessage: (message) => {
           outcome = outcomeOf(message) ?? outcome;
@@ -47,6 +54,7 @@ export async function runMocha(root: string, { title, files, times, log }: Mocha
       const leaks = (await stopLeakedProcesses(run)).map((command) =>
         [`killed a process that a test left running: ${command}`, ...files].join("\n"),
       );
+      unregister();
       if (log !== undefined) console.log(await readFile(log, "utf8"));
       if (outcome === undefined || (outcome.failed === 0 && end.code !== 0)) {
         const crash = `mocha crashed (exit code ${end.code ?? "none"}, signal ${end.signal ?? "none"}) in:`;

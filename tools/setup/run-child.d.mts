@@ -12,6 +12,8 @@ export interface ChildOptions {
    * @default false: the child's whole process group is signalled
    */
   readonly ownsChildren?: boolean;
+  /** How long the child may take to exit after a signal. @default 25000 */
+  readonly killAfterMs?: number;
   /** Called with the pid as soon as the process runs. */
   readonly onStart?: (pid: number) => void;
   /** Called with what a child that `ownsChildren` sends over its channel. */

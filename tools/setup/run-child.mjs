@@ -17,6 +17,20 @@ const send = (pid, signal) => {
   }
 };
 
+/** @typedef {(signal: NodeJS.Signals) => Promise<void>} Stop */
+
+/** @type {Set<Stop>} */
+const running = new Set();
+
+/**
+ * Stops all children at once. One after the other, they could exceed the limit in shutdown.mjs.
+ *
+ * @type {Stop}
+ */
+const stopAll = async (signal) => {
+  await Promise.all([...running].map((stop) => stop(signal)));
+};
+
 /** @returns {Promise<never>} */
 const forever = () => new Promise(() => undefined);
 
@@ -47,12 +61,18 @@ export const runChild = async (command, args, options = {}) => {
     const pid = child.pid;
     if (pid === undefined) return await ended;
     options.onStart?.(pid);
-    const unregister = onShutdown(async (signal) => {
+    /** @type {Stop} */
+    const stop = async (signal) => {
       send(options.ownsChildren ? pid : -pid, signal);
-      const kill = setTimeout(() => send(-pid, "SIGKILL"), KILL_AFTER_MS);
+      const kill = setTimeout(() => send(-pid, "SIGKILL"), options.killAfterMs ?? KILL_AFTER_MS);
       await ended.finally(() => clearTimeout(kill));
+    };
+    running.add(stop);
+    const unregister = onShutdown((signal) => stopAll(signal));
+    const end = await ended.finally(() => {
+      running.delete(stop);
+      unregister();
     });
-    const end = await ended.finally(unregister);
     return isShuttingDown() ? await forever() : end;
   } finally {
     await log?.close();

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { runMarker } from "../../../tools/setup/leaked-processes";
 
 const ROOT = resolve(__dirname, "../../..");
 
@@ -45,6 +46,7 @@ export class DriverProcess {
       {
         cwd: workFolder,
         env: {
+          ...runMarker,
           NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
           ...env,
           AWS_EC2_METADATA_DISABLED: "true",

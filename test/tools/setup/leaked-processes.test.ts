@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { runVariable, stopLeakedProcesses } from "../../../tools/setup/leaked-processes";
+import { startFixture } from "../fixtures/start-fixture";
 
 describe("the processes that tests leave running", () => {
   const start = (run: string, seconds: string) =>
@@ -38,5 +39,16 @@ describe("the processes that tests leave running", () => {
     const exit = once(start(run, "0.3"), "exit");
     assert.deepEqual(await stopLeakedProcesses(run), []);
     assert.deepEqual(await exit, [0, null]);
+  });
+
+  it("are killed when the run is interrupted", async function () {
+    this.timeout(120_000);
+    const batch = startFixture("leaking-batch.ts", []);
+    while ((await batch.nextLine()) !== "started");
+    batch.process.kill("SIGTERM");
+    // The detached process shares stdout, which closes only when it has exited.
+    const { code, output } = await batch.ended;
+    assert.equal(code, 143);
+    assert.doesNotMatch(output.join("\n"), /survived/);
   });
 });

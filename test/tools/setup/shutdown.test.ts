@@ -16,6 +16,15 @@ describe("shutdown on a signal", () => {
     });
   }
 
+  it("signals all children before it waits for one, and kills those that do not exit", async () => {
+    const run = startFixture("stubborn-children.ts", []);
+    assert.deepEqual([await run.nextLine(), await run.nextLine()], ["ready", "ready"]);
+    run.process.kill("SIGTERM");
+    const end = await run.ended;
+    assert.deepEqual(end.output.slice(2), ["the other child was killed"]);
+    assert.equal(end.code, 143);
+  });
+
   it("ignores a second signal", async () => {
     const run = startFixture("closing.ts", []);
     await run.nextLine();
