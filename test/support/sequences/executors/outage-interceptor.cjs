@@ -23,7 +23,8 @@ module.exports = (options, nextCall) => {
         next(metadata, { onReceiveStatus: (_, forward) => forward(failure) }),
     });
   }
-  return new InterceptingCall(nextCall(options), {
+  // This call never starts, so nothing would clear the timer of a deadline.
+  return new InterceptingCall(nextCall({ ...options, deadline: Infinity }), {
     start: (_metadata, listener) => process.nextTick(() => listener.onReceiveStatus(failure)),
     sendMessage: () => undefined,
     halfClose: () => undefined,
