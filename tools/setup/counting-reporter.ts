@@ -34,7 +34,7 @@ function recordTimes(runner: Mocha.Runner, output: string): void {
 
 /**
  * Mocha's `spec` reporter, which also sends each failure to the parent process at once, and the counts at the end. If a
- * test leaks a handle that keeps mocha running, the reporter exits with code 70.
+ * test leaks a handle that keeps mocha running, the reporter sends the open handles and exits with code 70.
  */
 class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
@@ -46,14 +46,14 @@ class CountingReporter extends Mocha.reporters.Spec {
       const failures = this.failures.map(failureOf);
       process.send?.({ passed: this.stats.passes, failed: this.stats.failures, failures });
       const end = (): void => {
-        console.error(
-          `The tests are over, and mocha does not end: a test has left behind ${process.getActiveResourcesInfo().join(", ")}`,
-        );
+        const hang = `mocha did not exit after the last test (open handles: ${process.getActiveResourcesInfo().join(", ")})`;
+        console.error(hang);
         // Mocha sets its own code at the exit.
         process.once("exit", () => {
           process.exitCode = 70;
         });
-        process.exit();
+        if (process.send === undefined) process.exit();
+        process.send({ hang }, () => process.exit());
       };
       setTimeout(end, given === undefined ? END_WITHIN_MS : Number(given)).unref();
     });

@@ -33,6 +33,7 @@ export async function runMocha(root: string, { title, files, times, log }: Mocha
     title,
     async ({ detail }) => {
       let outcome: Outcome | undefined;
+      let hang: string | undefined;
       const run = randomUUID();
       // runChild does not return after a signal. Cleanups run in reverse order, so mocha has exited by then.
       const unregister = onShutdown(async () => {
@@ -47,7 +48,8 @@ export async function runMocha(root: string, { title, files, times, log }: Mocha
         ...(log === undefined ? {} : { log }),
         onMessage: (message) => {
           outcome = outcomeOf(message) ?? outcome;
-          if (log !== undefined && isFailure(message))
+          if (hasText(message, "hang")) hang = message.hang;
+          if (log !== undefined && hasText(message, "failure"))
             console.log(`\n✗ ${title}: ${message.failure.replaceAll("\n", "\n  ")}\n`);
         },
       });
@@ -57,8 +59,8 @@ export async function runMocha(root: string, { title, files, times, log }: Mocha
       unregister();
       if (log !== undefined) console.log(await readFile(log, "utf8"));
       if (outcome === undefined || (outcome.failed === 0 && end.code !== 0)) {
-        const crash = `mocha crashed (exit code ${end.code ?? "none"}, signal ${end.signal ?? "none"}) in:`;
-        throw new Error([crash, ...files].join("\n"));
+        const crash = `mocha crashed (exit code ${end.code ?? "none"}, signal ${end.signal ?? "none"})`;
+        throw new Error([`${hang ?? crash} in:`, ...files].join("\n"));
       }
       if (outcome.passed + outcome.failed === 0) throw new Error("mocha found no test to run.");
       detail(`${outcome.passed} passed, ${outcome.failed} failed`);
@@ -78,8 +80,8 @@ function mochaArguments(root: string, files: readonly string[], times: string | 
   ];
 }
 
-function isFailure(message: unknown): message is { failure: string } {
-  return message !== null && typeof message === "object" && "failure" in message;
+function hasText<Key extends string>(message: unknown, key: Key): message is Record<Key, string> {
+  return message !== null && typeof message === "object" && key in message;
 }
 
 function outcomeOf(message: unknown): Outcome | undefined {

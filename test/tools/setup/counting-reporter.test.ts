@@ -5,6 +5,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
+import { startFixture } from "../fixtures/start-fixture";
 
 const root = path.join(__dirname, "..", "..", "..");
 
@@ -60,8 +61,16 @@ describe("a mocha run", function () {
     await assert.rejects(run(test), (error: unknown) => {
       assert.ok(error instanceof Error && "code" in error && "stderr" in error);
       assert.equal(error.code, 70);
-      assert.match(String(error.stderr), /mocha does not end: a test has left behind .*TCPServerWrap/);
+      assert.match(String(error.stderr), /mocha did not exit .*TCPServerWrap/);
       return true;
     });
+  });
+
+  it("names a leaked handle and the test files in the error for the summary", async () => {
+    const file = path.join(folder, "timer.test.js");
+    fs.writeFileSync(file, 'it("leaves a timer", () => void setInterval(() => {}, 1000));');
+    const batch = startFixture("run-batch.ts", [file, "--reporter-option", "endWithinMs=500"]);
+    const { output } = await batch.ended;
+    assert.match(output.join("\n"), /^Error: mocha did not exit .*Timeout.* in:\n.*timer\.test\.js$/m);
   });
 });

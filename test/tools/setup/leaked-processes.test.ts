@@ -43,7 +43,7 @@ describe("the processes that tests leave running", () => {
 
   it("are killed when the run is interrupted", async function () {
     this.timeout(120_000);
-    const batch = startFixture("leaking-batch.ts", []);
+    const batch = startFixture("run-batch.ts", [require.resolve("../fixtures/leaking-test.ts")]);
     while ((await batch.nextLine()) !== "started");
     batch.process.kill("SIGTERM");
     // The detached process shares stdout, which closes only when it has exited.
