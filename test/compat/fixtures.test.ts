@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Fixtures } from "./support/fixtures";
+import { waitingKeys } from "./support/waiting-keys";
 
 for (const fixtures of Fixtures.all()) {
   describe(`the fixtures of release ${fixtures.version}`, () => {
@@ -84,5 +85,41 @@ describe("the fixtures of release 0.3.0", () => {
       afterDestroy.filter((line) => line.startsWith("bucket ")),
       ["bucket adopted", "bucket backups"],
     );
+  });
+});
+
+describe("the fixtures of release 0.4.0", () => {
+  const fixtures = new Fixtures("0.4.0");
+  const apps = fixtures.read("apps");
+
+  for (const [type, names] of [
+    ["AppDatabase", ["apps", "plugin"]],
+    ["WorkloadAnchor", ["complete", "controller", "plugin"]],
+  ] as const) {
+    it(`include the type ${type}`, () => {
+      for (const name of names) {
+        const { resources } = fixtures.read(name).state.deployment;
+        assert.ok(
+          resources.some((each) => each.type.endsWith(`:${type}`)),
+          name,
+        );
+      }
+    });
+  }
+
+  it("include waiting keys in both modes", () => {
+    assert.equal(waitingKeys(apps.state).length, 3);
+    assert.equal(waitingKeys(fixtures.read("controller").state).length, 1);
+  });
+
+  it("include a notification", () => {
+    assert.deepEqual(apps.store.settings?.["events"]?.notifications?.[0]?.Events, ["s3:ObjectCreated:*"]);
+  });
+
+  it("include each recorded policy", () => {
+    const policyOf = (bucket: string) =>
+      apps.store.buckets[bucket]?.find(({ Key }) => Key === "cosi-deletion-policy")?.Value;
+    assert.deepEqual(["backups", "released", "unowned"].map(policyOf), ["Retain", "Released", "Inherited"]);
+    assert.ok(apps.databases.some(({ sql }) => sql.includes('"policy":"Retain"')));
   });
 });

@@ -33,6 +33,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     const sandbox = await startSandbox(release, "controller");
     await createClasses(release, sandbox, { gold: "Delete", safe: "Retain" }, "keys");
     await sandbox.startController();
+    await sandbox.stack.up({ UPDATE: "1" });
     await sandbox.stack.up();
     fixtures.write("controller", await recordStack(release, sandbox));
   },
@@ -43,6 +44,11 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     await otherStack.create("taken");
     await otherStack.stop();
     for (const Bucket of ["unowned", "adopted"]) await sandbox.store.s3.createBucket({ Bucket });
+    // A bucket that has data when it is taken gets the policy `Inherited`. Fixtures hold no objects.
+    const object = { Bucket: "unowned", Key: "data" };
+    await sandbox.store.s3.putObject({ ...object, Body: "data" });
+    await sandbox.stack.up({ UPDATE: "1" });
+    await sandbox.store.s3.deleteObject(object);
     await sandbox.stack.up();
     fixtures.write("apps", await recordStack(release, sandbox));
   },

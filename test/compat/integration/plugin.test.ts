@@ -14,7 +14,7 @@ for (const fixtures of Fixtures.all().filter((each) => each.has("plugin"))) {
       const sandbox = await skipIfUnavailable(this, "minio", Sandbox.restore(Checkout.current, fixture));
       try {
         const isResource = (text: string) => !text.includes("pulumi:providers:cosi");
-        assert.deepEqual(withoutNewAnchors(await sandbox.preview()).filter(isResource), []);
+        assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()).filter(isResource), []);
         const objects = await sandbox.cluster.capture();
         await sandbox.stack.up();
         assert.deepEqual(await sandbox.cluster.capture(), objects);
@@ -29,7 +29,7 @@ for (const fixtures of Fixtures.all().filter((each) => each.has("plugin"))) {
           storedValues(each).filter(isResource).sort(),
         );
         assert.deepEqual(
-          updated?.filter((value) => !value.includes(":WorkloadAnchor::")),
+          updated?.filter((value) => !(fixtures.isBefore("0.4.0") && value.includes(":WorkloadAnchor::"))),
           recorded,
         );
         await sandbox.refresh();

@@ -1,12 +1,18 @@
-// AppBucket with a driver: narrow keys, a role, taken buckets, plain S3, and the Deployments that use them.
+// AppBucket and AppDatabase with a driver, and the Deployments that use them.
+// Recorded in two updates: the second replaces keys that have an overlap, and removes a retained bucket.
 const { env } = require("node:process");
 const k8s = require("@pulumi/kubernetes");
 const cosi = require("pulumi-cosi");
 
+const isFirstUpdate = env.UPDATE === "1";
 const namespace = "shop";
 const address = { endpoint: env.S3_DRIVER_S3_ENDPOINT, clientEndpoint: env.S3_DRIVER_CLIENT_ENDPOINT };
 const oidc = { issuer: env.TOKEN_ISSUER, audience: "cosi-sts" };
 const driver = new cosi.Driver("store", { s3: { ...address, credentialsFromEnv: "STORE", oidc } });
+const postgres = new cosi.Driver("postgres", {
+  command: ["deployment-driver-postgres"],
+  contract: "deployment.v1alpha1",
+});
 const app = { namespace, driver, deletionPolicy: "Delete" };
 
 // No controller runs, so nothing becomes ready and nothing collects garbage.
@@ -86,7 +92,39 @@ function plainS3() {
   deploy("hosted", hosted);
 }
 
+function waitingKeys() {
+  const rotation = { trigger: isFirstUpdate ? "first" : "second", overlapHours: 24 };
+  const reports = new cosi.AppBucket("reports", { ...app, rotation });
+  deploy("reports", reports);
+  new cosi.AppBucketAccess("narrowed", {
+    bucket: reports,
+    prefix: "daily/",
+    allowBucketListing: true,
+    ...(isFirstUpdate ? {} : { allowDelete: false, deletePrefixes: ["locks/"] }),
+    rotation: { overlapHours: 24 },
+  });
+  deploy("orders", new cosi.AppDatabase("orders", { ...app, driver: postgres, rotation }));
+}
+
+function recordedPolicies() {
+  new cosi.AppDatabase("ledger", { namespace, driver: postgres, secretKeys: { DB_PASSWORD: "PGPASSWORD" } });
+  if (isFirstUpdate) new cosi.Bucket("released", { driver, name: "released" });
+}
+
+function notifications() {
+  const notification = { target: env.NOTIFICATION_TARGET, events: ["s3:ObjectCreated:*"], suffix: ".png" };
+  new cosi.Bucket("events", {
+    driver,
+    name: "events",
+    deletionPolicy: "Delete",
+    settings: { notifications: [notification] },
+  });
+}
+
 keys();
 role();
 existingBuckets();
 plainS3();
+waitingKeys();
+recordedPolicies();
+notifications();

@@ -1,4 +1,6 @@
 // Controller mode. The classes exist, and a stand-in controller provisions.
+// Recorded in two updates: the second rotates a key that has an overlap.
+const { env } = require("node:process");
 const cosi = require("pulumi-cosi");
 
 const { BucketAccess, BucketClaim, BucketClass } = cosi.objectstorage;
@@ -32,4 +34,8 @@ const media = new cosi.AppBucket("media", {
   bucketAccessClassName: "keys",
 });
 new cosi.AppBucketAccess("encoder", { bucket: media, rotation: { trigger: "first" } });
+new cosi.AppBucketAccess("archiver", {
+  bucket: media,
+  rotation: { trigger: env.UPDATE === "1" ? "first" : "second", overlapHours: 24 },
+});
 new cosi.AppBucket("reports", { namespace: "shop", storageClassName: "gold" });

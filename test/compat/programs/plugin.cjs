@@ -3,8 +3,8 @@ const k8s = require("@pulumi/kubernetes");
 const pulumi = require("@pulumi/pulumi");
 const { version } = require("pulumi-cosi/package.json");
 
-const create = (type, args) =>
-  new pulumi.CustomResource(`cosi:index:${type}`, "plugin", { ...args, reference: undefined }, { version })
+const create = (type, args, name = "plugin") =>
+  new pulumi.CustomResource(`cosi:index:${type}`, name, { ...args, reference: undefined }, { version })
     .reference;
 const construct = (type, name, args) =>
   new pulumi.ComponentResource(`cosi:${type}`, name, args, { version }, true);
@@ -17,6 +17,15 @@ create("BucketAccess", { bucket: create("Bucket", { driver, deletionPolicy }) })
 const outputs = { envFrom: undefined, podAnnotations: undefined };
 const photos = construct("index:AppBucket", "photos", { namespace, driver, deletionPolicy, ...outputs });
 construct("index:AppBucketAccess", "viewer", { bucket: photos, accessMode: "ro" });
+construct("index:AppDatabase", "orders", {
+  namespace,
+  driver: create(
+    "Driver",
+    { command: ["deployment-driver-postgres"], contract: "deployment.v1alpha1" },
+    "postgres",
+  ),
+  deletionPolicy,
+});
 
 // No controller runs, so nothing becomes ready and nothing collects garbage.
 const annotations = { "pulumi.com/skipAwait": "true", "pulumi.com/deletionPropagationPolicy": "background" };

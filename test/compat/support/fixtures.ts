@@ -26,6 +26,8 @@ interface Contents extends Record<StackName, StackFixture> {
 
 const root = path.join(__dirname, "..", "fixtures");
 
+const compareVersions = (a: string, b: string): number => a.localeCompare(b, "en", { numeric: true });
+
 /** The recordings of one release. They are compressed, which also keeps a search-and-replace from changing them. */
 export class Fixtures {
   readonly folder: string;
@@ -39,10 +41,12 @@ export class Fixtures {
   /** Oldest first. */
   static all(): Fixtures[] {
     const folders = fs.readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-    const versions = folders
-      .map(({ name }) => name)
-      .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+    const versions = folders.map(({ name }) => name).sort(compareVersions);
     return versions.map((version) => new Fixtures(version));
+  }
+
+  isBefore(version: string): boolean {
+    return compareVersions(this.version, version) < 0;
   }
 
   read<Name extends keyof Contents>(name: Name): Contents[Name] {

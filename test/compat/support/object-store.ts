@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import type { IAM, Tag } from "@aws-sdk/client-iam";
-import type { BucketVersioningStatus, LifecycleRule, S3 } from "@aws-sdk/client-s3";
+import type { BucketVersioningStatus, LifecycleRule, QueueConfiguration, S3 } from "@aws-sdk/client-s3";
 import { startLocalStore, type StoreName } from "../../../tools/local/store";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { administratorOf, type Administrator } from "../../../tools/local/stores/administrator";
 import { iamClient, s3Client } from "../../../tools/local/stores/clients";
 import { s3OnlyKey } from "../../support/stores/s3-only-key";
 import type { TokenIssuer } from "../../support/stores/token-issuer";
+import { notificationTarget, startWebhook } from "../../support/stores/webhook";
 import { cephRecords, garageRecords, minioRecords } from "./admin-records";
 import { iamRecords } from "./iam-records";
 
@@ -29,6 +30,8 @@ interface Settings {
   readonly rules?: LifecycleRule[] | undefined;
   /** Recorded only on MinIO. */
   readonly objectLock?: boolean;
+  /** Recorded only on MinIO. */
+  readonly notifications?: QueueConfiguration[] | undefined;
   /** In the format of the store's admin API. */
   readonly quota?: string | undefined;
 }
@@ -91,7 +94,9 @@ export class ObjectStore {
 
   /** @param issuer The store trusts its tokens. */
   static async start(name: StoreName = "seaweedfs", issuer?: TokenIssuer): Promise<ObjectStore> {
-    const server = await (issuer?.startStore(name) ?? startLocalStore(name));
+    const variables = name === "minio" ? await startWebhook() : {};
+    const server = await (issuer?.startStore(name, variables) ??
+      startLocalStore(name, undefined, undefined, variables));
     const store = new ObjectStore(name, server, issuer?.url);
     if (name === "minio") {
       // The key is the same on every server, so Secrets can store it.
@@ -115,6 +120,7 @@ export class ObjectStore {
     return {
       STORE_ACCESS_KEY_ID: this.server.accessKeyId,
       STORE_SECRET_ACCESS_KEY: this.server.secretAccessKey,
+      NOTIFICATION_TARGET: notificationTarget,
       ...this.#plainKey,
       ...(this.issuer === undefined ? {} : { TOKEN_ISSUER: this.issuer }),
     };
@@ -163,10 +169,18 @@ export class ObjectStore {
         name,
         withIssuer(role, identity?.["issuer"] ?? "", this.issuer ?? ""),
       );
-    for (const [Bucket, { versioning: Status, rules: Rules, quota }] of Object.entries(settings)) {
+    for (const [Bucket, { versioning: Status, rules: Rules, quota, notifications }] of Object.entries(
+      settings,
+    )) {
       const s3 = await this.#clientOf(Bucket);
       if (Status) await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status } });
       if (Rules) await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } });
+      if (notifications) {
+        await s3.putBucketNotificationConfiguration({
+          Bucket,
+          NotificationConfiguration: { QueueConfigurations: notifications },
+        });
+      }
       if (quota) await this.#records.quota?.write(Bucket, quota);
     }
   }
@@ -201,7 +215,12 @@ export class ObjectStore {
       versioning: (await s3.getBucketVersioning({ Bucket })).Status,
       rules: lifecycle?.Rules,
       quota: await this.#records.quota?.read(Bucket),
-      ...(this.name === "minio" ? { objectLock: await this.#hasObjectLock(Bucket) } : {}),
+      ...(this.name === "minio"
+        ? {
+            objectLock: await this.#hasObjectLock(Bucket),
+            notifications: (await s3.getBucketNotificationConfiguration({ Bucket })).QueueConfigurations,
+          }
+        : {}),
     };
   }
 

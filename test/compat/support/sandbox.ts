@@ -10,6 +10,7 @@ import type { Checkout } from "./checkout";
 import { Cluster, type ClusterSnapshot } from "./cluster";
 import { DatabaseServer, type DatabaseSnapshot } from "./database-server";
 import { ObjectStore, type StoreSnapshot } from "./object-store";
+import { withOverlapsSince } from "./waiting-keys";
 
 /** The output of `pulumi stack export --show-secrets`. */
 export interface State {
@@ -42,6 +43,7 @@ export class Sandbox {
     readonly databases: DatabaseServer,
   ) {}
 
+  readonly #startedAt = new Date();
   #stopController: (() => Promise<void>) | undefined;
 
   /** If the program reads `TOKEN_ISSUER`, the store trusts the ServiceAccount tokens of the cluster. */
@@ -93,8 +95,10 @@ export class Sandbox {
     return sandbox;
   }
 
-  /** The recorded state, as if the release had run against this sandbox's servers. */
-  stateOf({ state, store, databaseIdentity }: StackSnapshot): State {
+  /** The recorded state, as if the release had just run against this sandbox's servers. */
+  stateOf(snapshot: StackSnapshot): State {
+    const { store, databaseIdentity } = snapshot;
+    const state = withOverlapsSince(snapshot.state, this.#startedAt);
     const own = { ...this.store.identity, ...this.databases.identity };
     const recorded = Object.entries({ ...store.identity, ...databaseIdentity });
     const current = new Map(recorded.map(([key, text]) => [text, own[key]]));

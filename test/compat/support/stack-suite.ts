@@ -3,6 +3,7 @@ import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { Checkout } from "./checkout";
 import { Fixtures, type StackName } from "./fixtures";
 import { Sandbox, type State } from "./sandbox";
+import { waitingKeys, waitingKeysIn, withOverlapsSince } from "./waiting-keys";
 
 /** The file in ../integration that runs each stack. Several files spread the work over the workers. */
 const files = {
@@ -19,6 +20,7 @@ const files = {
 const previewed: Readonly<Record<string, readonly StackName[]>> = {
   "0.1.0": ["complete", "interrupted"],
   "0.2.0": ["minio", "garage", "ceph", "interrupted"],
+  "0.4.0": ["complete", "minio", "garage", "ceph", "interrupted"],
 };
 
 /** Declares the tests of `npm test` for one file's stacks of every release. */
@@ -56,7 +58,7 @@ function describeStack(fixtures: Fixtures, name: StackName, { previewOnly }: { p
     it(
       name === "interrupted" ? "plans only the unfinished steps" : "has an empty preview [DATA-010]",
       async () => {
-        assert.deepEqual(withoutNewAnchors(await sandbox.preview()), expected.preview);
+        assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()), expected.preview);
       },
     );
 
@@ -71,15 +73,38 @@ function describeStack(fixtures: Fixtures, name: StackName, { previewOnly }: { p
         [],
       );
       assert.deepEqual(await sandbox.cluster.capture(), objects);
-      assert.deepEqual(withoutNewAnchors(await sandbox.preview()), expected.previewAfterRefresh);
+      assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()), expected.previewAfterRefresh);
     });
 
     it("is destroyed without an update, and retains exactly what the release retains", async () => {
       await sandbox.importState(sandbox.stateOf(fixture));
       await sandbox.stack.destroy();
-      assert.deepEqual((await sandbox.inventory()).map(withoutRelease), expected.afterDestroy);
+      const inventory = await sandbox.inventory();
+      assert.deepEqual(
+        fixtures.isBefore("0.4.0") ? inventory.map(withoutRelease) : inventory,
+        expected.afterDestroy,
+      );
       assert.deepEqual((await sandbox.stack.state()).resources, []);
     });
+
+    const waiting = waitingKeys(fixture.state);
+    if (waiting.length > 0) {
+      it("loses its waiting keys, and no other, in the first update after their overlap", async () => {
+        await sandbox.stop();
+        sandbox = await Sandbox.restore(Checkout.current, fixture);
+        const twoDaysAgo = new Date(Date.now() - 48 * 3_600_000);
+        await sandbox.importState(withOverlapsSince(sandbox.stateOf(fixture), twoDaysAgo));
+        await sandbox.stack.up();
+        const remaining = accountsIn(await sandbox.inventory());
+        assert.deepEqual(
+          accountsIn(expected.afterUp)
+            .filter((account) => !remaining.includes(account))
+            .sort(),
+          waiting.map(({ accountId }) => accountId).sort(),
+        );
+        assert.deepEqual(waitingKeys(await sandbox.exportState()), []);
+      });
+    }
 
     if (name === "interrupted") {
       it("is completed by an update, with no duplicate bucket and no orphaned key", async () => {
@@ -93,8 +118,13 @@ function describeStack(fixtures: Fixtures, name: StackName, { previewOnly }: { p
   });
 }
 
-/** The only step that an upgrade may plan is the creation of an anchor, which exists only in the state. */
-export function withoutNewAnchors(steps: readonly string[]): string[] {
+function accountsIn(inventory: readonly string[]): string[] {
+  return inventory.flatMap((entry) => /^(?:user|role) (\S+)/.exec(entry)?.[1] ?? []);
+}
+
+/** An upgrade from a release without anchors may create them. They exist only in the state. */
+export function withoutNewAnchors(fixtures: Fixtures, steps: string[]): string[] {
+  if (!fixtures.isBefore("0.4.0")) return steps;
   return steps.filter(
     (step) => !/^create \S+\$pulumi-nodejs:dynamic\/cosi\/kubernetes:WorkloadAnchor::/.test(step),
   );
@@ -104,7 +134,9 @@ export function withoutNewAnchors(steps: readonly string[]): string[] {
 export function storedValues({ deployment }: State): string[] {
   return deployment.resources
     .filter(({ type }) => type.includes("cosi") && !type.startsWith("kubernetes:"))
-    .flatMap(({ urn, id = "", outputs }) => flatten(`${urn} ${id} `, outputs));
+    .flatMap(({ urn, id = "", outputs }) =>
+      flatten(`${urn} ${id} `, { ...outputs, retiredAccounts: waitingKeysIn(outputs) }),
+    );
 }
 
 function flatten(path: string, value: unknown): string[] {

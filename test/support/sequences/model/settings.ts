@@ -1,12 +1,6 @@
 import type { Settings } from "../../../../provider/contracts/extension/settings";
-import {
-  expiringObjects,
-  isPublic,
-  notificationTarget,
-  seedObjects,
-  type Backend,
-  type BucketView,
-} from "../stores/test-store";
+import { notificationTarget } from "../../stores/webhook";
+import { expiringObjects, isPublic, seedObjects, type Backend, type BucketView } from "../stores/test-store";
 
 /** One value of a bucket setting or parameter that sequences use. */
 export interface Setting {

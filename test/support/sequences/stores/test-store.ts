@@ -1,6 +1,3 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import type { OidcSettings } from "../../../../provider/contracts/extension/roles";
 import { startLocalStore } from "../../../../tools/local/store";
 import { driverEnvironment, type LocalStore, type Store } from "../../../../tools/local/store-access";
@@ -8,6 +5,7 @@ import { administratorOf, type AccessKey } from "../../../../tools/local/stores/
 import { adminClient } from "../../../../tools/local/stores/clients";
 import { garageCall } from "../../../../tools/local/stores/garage";
 import { audience, openSession, type TokenIssuer } from "../../stores/token-issuer";
+import { startWebhook } from "../../stores/webhook";
 import { s3Request, type S3Response } from "./s3-request";
 import { forwardTo, StoreFront } from "./store-front";
 import { elements } from "./xml";
@@ -30,8 +28,6 @@ type Issuer = Pick<TokenIssuer, "url" | "token">;
 
 /** Every bucket gets these objects as soon as it exists. */
 export const seedObjects = ["data/seed", "tmp/seed"] as const;
-
-export const notificationTarget = "arn:minio:sqs::events:webhook";
 
 /** The configuration documents that are read from each bucket, by their S3 query parameter. */
 const documents = {
@@ -265,17 +261,6 @@ export class TestStore {
     if (status >= 300) throw new Error(`${method} ${target} returned ${status} on ${this.backend}: ${body}`);
     return body;
   }
-}
-
-/** Starts the receiver of {@link notificationTarget}, and returns MinIO's variables. It does not keep the process alive. */
-async function startWebhook(): Promise<Record<string, string>> {
-  const server = createServer((_request, response) => response.end());
-  server.on("connection", (socket) => socket.unref());
-  await once(server.listen(0, "127.0.0.1").unref(), "listening");
-  return {
-    MINIO_NOTIFY_WEBHOOK_ENABLE_events: "on",
-    MINIO_NOTIFY_WEBHOOK_ENDPOINT_events: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-  };
 }
 
 /** The seed objects that the bucket's lifecycle rules will delete. They have no tags. */
