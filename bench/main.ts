@@ -12,10 +12,11 @@ import { ApiReader } from "./parts/api-reader";
 import { DriverProcess } from "./parts/driver-process";
 import { profileOf } from "./profile/profile";
 import { tableOf, yamlTableOf } from "./report/table";
+import { toolBuilds } from "./report/tool-builds";
 
 async function main({ n, large, repeats, results, profile, scenarios }: BenchArguments): Promise<void> {
   if (profile) {
-    console.log(`\n${await withServers((parts) => profileOf(parts, n))}`);
+    console.log(`\n${await withServers((parts) => profileOf(parts, n))}\n\n${await toolBuilds()}`);
     return;
   }
   fs.mkdirSync(path.dirname(results), { recursive: true });
@@ -36,6 +37,7 @@ async function main({ n, large, repeats, results, profile, scenarios }: BenchArg
   ];
   console.log(`Raw measurements: ${results}\n\n${tables.join("\n\n")}\n`);
   console.log(`${runs} on ${machine}, with Node.js ${process.versions.node} and Pulumi SDK ${sdkVersion}.`);
+  console.log(await toolBuilds());
 }
 
 /** Runs an action against a new API server and a new driver. */

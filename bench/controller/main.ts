@@ -8,6 +8,7 @@ import { ApiProxy } from "../../test/support/faults/api-proxy";
 import { SecretWatch } from "../measure/secret-watch";
 import { precompiledStack, withoutCheckpoints } from "../measure/stack";
 import { ApiReader } from "../parts/api-reader";
+import { toolBuilds } from "../report/tool-builds";
 
 const program = (namespace: string, claims: number) => `
 import { BucketAccess, BucketClaim } from "pulumi-cosi/objectstorage";
@@ -60,6 +61,7 @@ async function main(args: readonly string[]): Promise<void> {
     for (const [index, claims] of (args.length === 0 ? [1, 10, 100] : args.map(Number)).entries()) {
       console.log(await measure(env, `bench-${index}`, claims));
     }
+    console.log(`\n${await toolBuilds()}`);
   } finally {
     await env.stop();
   }

@@ -4,6 +4,7 @@ import { startFaultProxy } from "../../test/drivers/s3/support/fault-proxy";
 import { Stack } from "../../tools/local/stack";
 import { startLocalStore } from "../../tools/local/store";
 import { driverEnvironment } from "../../tools/local/store-access";
+import { toolBuilds } from "../report/tool-builds";
 
 const program = (buckets: number) => `
 import * as cosi from "pulumi-cosi/core";
@@ -55,6 +56,7 @@ async function main(): Promise<void> {
         `| ${[command[0], buckets, identity, rpcs.length - identity, probes, seconds].join(" | ")} |`,
       );
     }
+    console.log(`\n${await toolBuilds()}`);
   } finally {
     await stack?.remove();
     await clientProxy.stop();

@@ -6,8 +6,8 @@ import { contentHash } from "../setup/content-hash.mjs";
 import { lastLines, runChild, type ChildOptions } from "../setup/run-child.mjs";
 import { addEntry } from "../toolchain/cache-entry";
 import { cacheFolder } from "../toolchain/cache-folder";
+import { goBuildEnvironment, goProfile } from "../toolchain/go-profile";
 import { mayInstall } from "../toolchain/inside-tests";
-import { goBuildEnvironment } from "../toolchain/tool-cache";
 import { provideTool, ToolUnavailableError } from "../toolchain/toolchain";
 import { isExecutable } from "../toolchain/user-source";
 
@@ -66,13 +66,14 @@ async function provideEnvironment(name: EnvironmentName, source: string): Promis
  */
 export async function provideGoPackages(): Promise<Record<string, string>> {
   const cwd = join(__dirname, "..", "..", "examples", "other-languages", "go");
-  const options = { cwd, env: { ...process.env, ...goBuildEnvironment } };
+  const variables = goBuildEnvironment(goProfile(process.env));
+  const options = { cwd, env: { ...process.env, ...variables } };
   if (mayInstall("go-packages")) {
     await run("go", ["build", "github.com/pulumi/pulumi/sdk/v3/go/pulumi/config"], "go-packages", options);
   }
   const { stdout } = await promisify(execFile)("go", ["env", "GOROOT", "GOCACHE", "GOMODCACHE"], options);
   const [root = "", GOCACHE = "", GOMODCACHE = ""] = stdout.split("\n");
-  const { CGO_ENABLED, GOFLAGS, GOWORK } = goBuildEnvironment;
+  const { CGO_ENABLED, GOFLAGS, GOWORK } = variables;
   const PATH = [join(root, "bin"), process.env["PATH"]].join(delimiter);
   return { CGO_ENABLED, GOFLAGS, GOWORK, GOCACHE, GOMODCACHE, GOPROXY: "off", GOTOOLCHAIN: "local", PATH };
 }

@@ -16,7 +16,7 @@ import { step } from "./progress.mjs";
 import type { Requirement } from "./required-tools";
 
 /**
- * Installs tools before a command starts. Downloads come first, so that the time of all builds is known in advance.
+ * Installs tools before a command starts. Downloads come first, so that all builds are announced together.
  *
  * @param optional - Tools whose absence is only reported.
  * @throws ToolUnavailableError for the first other tool that cannot be installed.
@@ -25,11 +25,24 @@ export async function provideTools(
   names: readonly Requirement[],
   optional: readonly Requirement[] = [],
 ): Promise<void> {
+  await buildTools(await downloadTools(names, optional));
+}
+
+/** Installs the tools that need no build. @returns The others, without the optional ones. */
+export async function downloadTools(
+  names: readonly Requirement[],
+  optional: readonly Requirement[],
+): Promise<Requirement[]> {
   const missing: Requirement[] = [];
   for (const name of names) if (!(await providePrebuilt(name))) missing.push(name);
+  return missing.filter((name) => !optional.includes(name));
+}
+
+/** @throws ToolUnavailableError for the first tool that cannot be built. */
+export async function buildTools(missing: readonly Requirement[]): Promise<void> {
   const notice = buildNotice(missing);
   if (notice !== undefined) console.log(`\n${notice}\n`);
-  for (const name of missing.filter((each) => !optional.includes(each))) {
+  for (const name of missing) {
     await step("tools", async ({ note, detail }) => {
       detail(name);
       detail(await provide(name, note, true));
@@ -46,7 +59,7 @@ export function providePrebuilt(name: Requirement): Promise<boolean> {
       return true;
     } catch (error) {
       if (!(error instanceof ToolUnavailableError)) throw error;
-      if (buildMinutes(name) === undefined) note(error.message);
+      if (!isBuildable(name)) note(error.message);
       detail(`${name} is not available prebuilt`);
       return false;
     }
@@ -55,15 +68,14 @@ export function providePrebuilt(name: Requirement): Promise<boolean> {
 
 /** Announces the builds among the tools that could not be downloaded. */
 export function buildNotice(missing: readonly Requirement[]): string | undefined {
-  const built = missing.filter((name) => buildMinutes(name) !== undefined);
+  const built = missing.filter(isBuildable);
   if (built.length === 0) return undefined;
-  const minutes = built.reduce((sum, name) => sum + (buildMinutes(name) ?? 0), 0);
-  return `Building ${built.join(", ")} with Go. This takes about ${minutes} min on two cores, and is cached.`;
+  return `Building ${built.join(", ")} with Go. Later runs use the cached builds.`;
 }
 
-function buildMinutes(name: Requirement): number | undefined {
+function isBuildable(name: Requirement): boolean {
   const known: Partial<Record<Requirement, Tool>> = tools;
-  return known[name]?.go?.minutes;
+  return known[name]?.go !== undefined;
 }
 
 /** @returns The name, version and source, for the progress line. */

@@ -19,8 +19,8 @@ export function cacheSource(cache: ToolCache, releases: ReleaseCache): ToolSourc
       }
       const installed = await findCondaTool(cache.folder, tool);
       if (installed !== undefined && tool.conda) return { path: installed, version: tool.conda.version };
-      const path = isGoTool(tool) ? await cache.find(tool) : undefined;
-      return path === undefined ? { reason: "not cached" } : { path, version: tool.version };
+      const built = isGoTool(tool) ? await cache.find(tool) : undefined;
+      return built === undefined ? { reason: "not cached" } : { ...built, version: tool.version };
     },
   };
 }

@@ -5,9 +5,11 @@ import { promisify } from "node:util";
 
 import { lastLines, runChild } from "../setup/run-child.mjs";
 import { openLedger } from "../local/process-ledger";
+import { goBuildEnvironment } from "./go-profile";
+import { countPackages, listStalePackages, reportProgress } from "./go-progress";
 import { isGoTool, type GoRecipe, type GoTool } from "./tool";
-import { goBuildEnvironment, type ToolCache } from "./tool-cache";
-import type { ToolSource } from "./tool-source";
+import type { ToolCache } from "./tool-cache";
+import type { Report, ToolSource } from "./tool-source";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -22,7 +24,7 @@ export function goBuildSource(cache: ToolCache, environment: Environment): ToolS
     description: `go build of ${cache.modules}`,
     find: async (tool, report) => {
       if (!isGoTool(tool)) return { reason: "it has no pinned Go module" };
-      const goEnvironment = { ...environment, ...goBuildEnvironment };
+      const goEnvironment = { ...environment, ...goBuildEnvironment(cache.profile) };
       if (!(await hasGo(goEnvironment))) {
         return {
           reason: "go is not on your PATH",
@@ -36,17 +38,15 @@ export function goBuildSource(cache: ToolCache, environment: Environment): ToolS
         const path = await cache.add(
           tool,
           async (folder) => {
-            report(
-              `building ${tool.name} ${tool.version} from its Go module: about ${tool.go.minutes} min the first time`,
-            );
+            report(`building ${tool.name} ${tool.version} from its Go module`);
             const onStart = (pid: number) => {
               ledger.recordProcess(`go build ${tool.name}`, pid);
             };
-            await build({ tool, modules: cache.modules, folder, env: goEnvironment, log, onStart });
+            await build({ tool, modules: cache.modules, folder, env: goEnvironment, log, onStart, report });
           },
           report,
         );
-        return { path, version: tool.version };
+        return { path, version: tool.version, profile: cache.profile };
       } catch (error) {
         return {
           reason: error instanceof Error ? error.message : String(error),
@@ -72,6 +72,7 @@ interface Build {
   readonly env: Environment;
   readonly log: string;
   readonly onStart: (pid: number) => void;
+  readonly report: Report;
 }
 
 async function build(job: Build): Promise<void> {
@@ -83,7 +84,10 @@ async function build(job: Build): Promise<void> {
   const source =
     tool.go.embedded === undefined ? module : await copyWithEmbedded(job, tool.go.embedded, module, work);
   const output = join(folder, tool.name);
-  await go(job, source, work, ["build", "-o", output, "-ldflags", tool.go.ldflags, tool.go.package]);
+  await go(job, source, work, [...listStalePackages, tool.go.package]);
+  const stopReports = reportProgress(job.log, countPackages(job.log), job.report);
+  const args = ["build", "-o", output, "-v", "-ldflags", tool.go.ldflags, tool.go.package];
+  await go(job, source, work, args).finally(stopReports);
   const { beside } = tool.go;
   if (beside !== undefined) {
     await copyFile(

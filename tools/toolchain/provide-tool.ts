@@ -1,3 +1,4 @@
+import type { GoProfile } from "./go-profile";
 import type { Tool } from "./tool";
 import type { Report, ToolSource } from "./tool-source";
 
@@ -9,6 +10,8 @@ export interface ProvidedTool {
   readonly path: string;
   /** Where it came from: "yours", "cache", "release", "built". */
   readonly source: string;
+  /** Set if it was compiled on this machine. */
+  readonly profile?: GoProfile;
 }
 
 /** No source has the tool. The message lists each failure and its remedy. */
@@ -31,7 +34,7 @@ export async function provideFrom(
   for (const source of sources) {
     const answer = await source.find(tool, report);
     if (answer.path !== undefined) {
-      return { name: tool.name, version: answer.version, path: answer.path, source: source.label };
+      return { name: tool.name, ...answer, source: source.label };
     }
     tried.push(`  - ${source.description}: ${answer.reason}`);
     if (answer.remedy !== undefined) remedies.push(answer.remedy);

@@ -3,18 +3,10 @@ import { dirname, join } from "node:path";
 
 import { contentHash } from "../setup/content-hash.mjs";
 import { addEntry } from "./cache-entry";
+import { goBuildEnvironment, type GoProfile } from "./go-profile";
 import type { GoTool } from "./tool";
 import type { Report } from "./tool-source";
 import { isExecutable } from "./user-source";
-
-/** The variables that `go build` gets in addition to the user's. They affect its output. */
-export const goBuildEnvironment = {
-  CGO_ENABLED: "0",
-  GOFLAGS: "-buildvcs=false",
-  GOWORK: "off",
-  GOOS: undefined,
-  GOARCH: undefined,
-} as const;
 
 /**
  * Built tools, in `tools/<name>/<version>-<hash>/<name>` of the cache. The hash covers all build inputs, including
@@ -24,21 +16,26 @@ export class ToolCache {
   /**
    * @param folder - The project's cache folder.
    * @param modules - The folder of the Go modules, tools/go.
+   * @param profile - The profile of new builds.
    */
   constructor(
     readonly folder: string,
     readonly modules: string,
+    readonly profile: GoProfile = "quick",
   ) {}
 
   /** The tool's path in the cache, whether or not it exists. */
-  async pathOf(tool: GoTool): Promise<string> {
-    return join(await this.#entry(tool), tool.name);
+  async pathOf(tool: GoTool, profile = this.profile): Promise<string> {
+    return join(await this.#entry(tool, profile), tool.name);
   }
 
-  /** Returns the tool's path if it is cached. */
-  async find(tool: GoTool): Promise<string | undefined> {
-    const path = await this.pathOf(tool);
-    return (await isExecutable(path)) ? path : undefined;
+  /** Returns the tool's build if it is cached. An optimized build serves either profile. */
+  async find(tool: GoTool): Promise<{ path: string; profile: GoProfile } | undefined> {
+    for (const profile of new Set(["optimized", this.profile] as const)) {
+      const path = await this.pathOf(tool, profile);
+      if (await isExecutable(path)) return { path, profile };
+    }
+    return undefined;
   }
 
   /**
@@ -48,8 +45,9 @@ export class ToolCache {
    * @returns the path of the tool.
    */
   async add(tool: GoTool, make: (folder: string) => Promise<void>, report: Report): Promise<string> {
-    return addEntry(await this.#entry(tool), {
-      find: () => this.find(tool),
+    const path = await this.pathOf(tool);
+    return addEntry(dirname(path), {
+      find: async () => ((await isExecutable(path)) ? path : undefined),
       make: async (folder) => {
         await make(folder);
         // Override the umask.
@@ -61,7 +59,7 @@ export class ToolCache {
     });
   }
 
-  async #entry(tool: GoTool): Promise<string> {
+  async #entry(tool: GoTool, profile: GoProfile): Promise<string> {
     const hash = await contentHash(
       dirname(join(this.modules, tool.go.module)),
       [tool.go.module],
@@ -70,7 +68,7 @@ export class ToolCache {
         tool.go.package,
         tool.go.ldflags,
         JSON.stringify(tool.go.embedded ?? null),
-        JSON.stringify(goBuildEnvironment),
+        JSON.stringify(goBuildEnvironment(profile)),
         process.platform,
         process.arch,
         ...Object.values(tool.go.beside ?? {}),

@@ -1,8 +1,9 @@
+import type { GoProfile } from "./go-profile";
 import type { Tool } from "./tool";
 
 /** The tool's location, or the reason why the source cannot provide it. */
 export type Answer =
-  | { readonly path: string; readonly version: string }
+  | { readonly path: string; readonly version: string; readonly profile?: GoProfile }
   | {
       readonly path?: undefined;
       /** Shown after the source's description. */

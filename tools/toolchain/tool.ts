@@ -8,8 +8,6 @@ export interface GoRecipe {
   readonly package: string;
   /** Linker flags. */
   readonly ldflags: string;
-  /** The estimated duration of the first build on two cores, shown to the user. */
-  readonly minutes: number;
   /**
    * Files of a required module that the main package embeds: they are copied beside it, and the module's folder is
    * built as a copy outside the repository.

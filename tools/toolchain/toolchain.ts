@@ -4,6 +4,7 @@ import { cacheFolder } from "./cache-folder";
 import { cacheSource } from "./cache-source";
 import { condaSource } from "./conda-source";
 import { goBuildSource } from "./go-build-source";
+import { goProfile } from "./go-profile";
 import { mayInstall } from "./inside-tests";
 import { provideFrom, type ProvidedTool } from "./provide-tool";
 import { ReleaseCache } from "./release/release-cache";
@@ -28,7 +29,7 @@ let sources: Sources | undefined;
 /** Shared by all tools of a run, so an unreachable host is tried only once. */
 function toolSources(): Sources {
   if (sources === undefined) {
-    const cache = new ToolCache(cacheFolder(), resolve(__dirname, "..", "go"));
+    const cache = new ToolCache(cacheFolder(), resolve(__dirname, "..", "go"), goProfile(process.env));
     const releases = new ReleaseCache(cache.folder);
     sources = {
       installed: [userSource(process.env), cacheSource(cache, releases)].map(once),

@@ -39,7 +39,6 @@ export const tools = {
       module: "pulumi",
       package: "github.com/pulumi/pulumi/pkg/v3/cmd/pulumi",
       ldflags: `-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v${PULUMI}`,
-      minutes: 7,
     },
   },
   "pulumi-language-nodejs": {
@@ -52,7 +51,6 @@ export const tools = {
       module: "pulumi-language-nodejs",
       package: "github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs",
       ldflags: "-s -w",
-      minutes: 1,
     },
   },
   "pulumi-language-yaml": {
@@ -65,7 +63,6 @@ export const tools = {
       module: "pulumi-language-yaml",
       package: "github.com/pulumi/pulumi-yaml/cmd/pulumi-language-yaml",
       ldflags: "-s -w",
-      minutes: 2,
     },
   },
   "pulumi-language-python": {
@@ -77,7 +74,6 @@ export const tools = {
       module: "pulumi-language-python-go",
       package: "github.com/pulumi/pulumi/sdk/v3/python/cmd/pulumi-language-python",
       ldflags: "-s -w",
-      minutes: 1,
       beside: { module: "github.com/pulumi/pulumi/sdk/v3", file: "python/cmd/pulumi-language-python-exec" },
     },
   },
@@ -90,7 +86,6 @@ export const tools = {
       module: "pulumi-language-python-go",
       package: "github.com/pulumi/pulumi/sdk/v3/go/pulumi-language-go",
       ldflags: "-s -w",
-      minutes: 1,
     },
   },
   "pulumi-resource-kubernetes": {
@@ -102,7 +97,6 @@ export const tools = {
       module: "pulumi-resource-kubernetes",
       package: ".",
       ldflags: "-s -w",
-      minutes: 8,
       embedded: {
         module: "github.com/pulumi/pulumi-kubernetes/provider/v4",
         files: [
@@ -124,7 +118,7 @@ export const tools = {
     },
     release: etcdRelease("3.7.3"),
     conda: { package: "etcd", version: "3.4.16" },
-    go: { module: "etcd", package: "go.etcd.io/etcd/server/v3", ldflags: "-s -w", minutes: 1 },
+    go: { module: "etcd", package: "go.etcd.io/etcd/server/v3", ldflags: "-s -w" },
   },
   "kube-apiserver": {
     name: "kube-apiserver",
@@ -136,7 +130,6 @@ export const tools = {
       module: "kubernetes",
       package: "k8s.io/kubernetes/cmd/kube-apiserver",
       ldflags: kubernetesLdflags,
-      minutes: 9,
     },
   },
   "kube-controller-manager": {
@@ -149,7 +142,6 @@ export const tools = {
       module: "kubernetes",
       package: "k8s.io/kubernetes/cmd/kube-controller-manager",
       ldflags: kubernetesLdflags,
-      minutes: 3,
     },
   },
   "kube-scheduler": {
@@ -176,7 +168,6 @@ export const tools = {
       module: "seaweedfs",
       package: "github.com/seaweedfs/seaweedfs/weed",
       ldflags: "-s -w",
-      minutes: 6,
     },
   },
   // A SeaweedFS whose IAM API has no user tags.
@@ -280,7 +271,6 @@ export const tools = {
       module: "actionlint",
       package: "github.com/rhysd/actionlint/cmd/actionlint",
       ldflags: "-s -w",
-      minutes: 1,
     },
   },
   // A driver and client on upstream's own messages and grpc-go: it checks our bytes against another implementation.
@@ -289,14 +279,14 @@ export const tools = {
     version: "0.2.2",
     user: { kind: "own" },
     release: noRelease,
-    go: { module: "recording-driver", package: "./cmd/cosi-recorder", ldflags: "-s -w", minutes: 1 },
+    go: { module: "recording-driver", package: "./cmd/cosi-recorder", ldflags: "-s -w" },
   },
   "cosi-recorder-v0.1": {
     name: "cosi-recorder-v0.1",
     version: "0.1.0",
     user: { kind: "own" },
     release: noRelease,
-    go: { module: "recording-driver", package: "./cmd/cosi-recorder-v0.1", ldflags: "-s -w", minutes: 1 },
+    go: { module: "recording-driver", package: "./cmd/cosi-recorder-v0.1", ldflags: "-s -w" },
   },
   // The ObjectBucketClaim controller that Rook and NooBaa embed. The version is the date of its commit.
   "bucket-operator": {
@@ -304,7 +294,7 @@ export const tools = {
     version: "2022-11-22",
     user: { kind: "own" },
     release: noRelease,
-    go: { module: "bucket-operator", package: ".", ldflags: "-s -w", minutes: 3 },
+    go: { module: "bucket-operator", package: ".", ldflags: "-s -w" },
   },
   // Calls Pulumi's generators for Python and Go. The version is theirs.
   "sdk-generator": {
@@ -312,7 +302,7 @@ export const tools = {
     version: PULUMI,
     user: { kind: "own" },
     release: noRelease,
-    go: { module: "sdk-generator", package: ".", ldflags: "-s -w", minutes: 3 },
+    go: { module: "sdk-generator", package: ".", ldflags: "-s -w" },
   },
 } as const satisfies Record<string, Tool>;
 

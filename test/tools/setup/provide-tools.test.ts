@@ -50,8 +50,8 @@ describe("the tools installed before the tests", () => {
     assert.throws(() => storesOfTests("test", { PULUMI_COSI_TEST_STORES: "ceph-19" }), /"ceph-19".*ceph-20/);
   });
 
-  it("announce the total time of the builds", () => {
-    assert.match(buildNotice(["pulumi", "minio", "weed"]) ?? "", /^Building pulumi, weed with Go\b.* 13 min/);
+  it("announce the builds", () => {
+    assert.match(buildNotice(["pulumi", "minio", "weed"]) ?? "", /^Building pulumi, weed with Go\./);
     assert.equal(buildNotice(["minio", "ceph"]), undefined);
   });
 });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { readFile, readdir, stat } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -6,10 +7,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { identityOf } from "../../../tools/setup/process-identity.mjs";
 import { cacheSource } from "../../../tools/toolchain/cache-source";
 import { goBuildSource } from "../../../tools/toolchain/go-build-source";
+import { goProfile } from "../../../tools/toolchain/go-profile";
 import { provideFrom } from "../../../tools/toolchain/provide-tool";
 import { ReleaseCache } from "../../../tools/toolchain/release/release-cache";
 import { releaseSource } from "../../../tools/toolchain/release-source";
 import { ToolCache } from "../../../tools/toolchain/tool-cache";
+import type { Report } from "../../../tools/toolchain/tool-source";
 import { userSource } from "../../../tools/toolchain/user-source";
 import { fakeTool, writeFakeGo, writeFakeModule } from "../fixtures/fake-tool";
 import { startFixture, type Fixture } from "../fixtures/start-fixture";
@@ -35,6 +38,19 @@ describe("a tool that is built with Go", () => {
     JSON.parse((await fixture.ended).output.at(-1) ?? "null");
   const pathInCache = () => new ToolCache(cache(), modules()).pathOf(fakeTool);
 
+  const provide = (variables: NodeJS.ProcessEnv = {}, report: Report = () => undefined) => {
+    const environment = { PATH: [bin(), "/usr/bin", "/bin"].join(delimiter), ...variables };
+    const tools = new ToolCache(cache(), modules(), goProfile(environment));
+    const releases = new ReleaseCache(cache());
+    const sources = [
+      userSource(environment),
+      cacheSource(tools, releases),
+      releaseSource(releases, { environment }),
+      goBuildSource(tools, environment),
+    ];
+    return provideFrom(sources, fakeTool, report);
+  };
+
   beforeEach(() => writeFakeModule(modules()));
 
   it("is built once and found in the cache from then on", async () => {
@@ -44,6 +60,29 @@ describe("a tool that is built with Go", () => {
     assert.deepEqual(await resultOf(start()), { path, source: "cache" });
     assert.equal(await calls(), 1);
     assert.equal((await stat(path)).mode & 0o777, 0o755);
+  });
+
+  it("is compiled without inlining, until an optimized build is requested and cached", async () => {
+    await writeFakeGo(bin(), 'echo "$GOFLAGS" > "$out"');
+    const quick = await provide();
+    assert.equal(quick.profile, "quick");
+    assert.match(await readFile(quick.path, "utf8"), /-gcflags=all=-l /);
+
+    const optimized = await provide({ PULUMI_COSI_TOOLS_OPTIMIZE: "1" });
+    assert.equal(optimized.profile, "optimized");
+    assert.doesNotMatch(await readFile(optimized.path, "utf8"), /-gcflags/);
+    assert.deepEqual(await provide(), { ...optimized, source: "cache" });
+  });
+
+  it("reports its progress in packages while the build runs", async () => {
+    const reported = join(folder(), "reported");
+    const wait = `until [ -e "${reported}" ]; do sleep 0.1; done`;
+    await writeFakeGo(bin(), `[ "$4" = -v ] || exit 2; seq -f example.test/p%g 200 >&2; ${wait}; ${BUILD}`);
+    const lines: string[] = [];
+    await provide({}, (line) => {
+      if (lines.push(line) > 1) writeFileSync(reported, "");
+    });
+    assert.deepEqual(lines.slice(1), ["compiling package 200 of 300"]);
   });
 
   it("is rebuilt next to the old build when the pinned module changes", async () => {
@@ -102,19 +141,6 @@ describe("a tool that is built with Go", () => {
   });
 
   describe("and is unavailable", () => {
-    const provide = () => {
-      const tools = new ToolCache(cache(), modules());
-      const releases = new ReleaseCache(cache());
-      const environment = { PATH: [bin(), "/usr/bin", "/bin"].join(delimiter) };
-      const sources = [
-        userSource(environment),
-        cacheSource(tools, releases),
-        releaseSource(releases, { environment }),
-        goBuildSource(tools, environment),
-      ];
-      return provideFrom(sources, fakeTool, () => undefined);
-    };
-
     it("shows Go's output when the build fails", async () => {
       await writeFakeGo(bin(), "echo 'module lookup disabled' >&2; exit 4");
       await assert.rejects(provide(), (error) => {
