@@ -13,6 +13,8 @@ export interface MochaRun {
   readonly title: string;
   /** Test files or globs. */
   readonly files: readonly string[];
+  /** Added to the environment of mocha. */
+  readonly variables?: Readonly<Record<string, string>>;
   /** File to which the seconds per test file are appended. */
   readonly times?: string;
   /**
@@ -28,7 +30,10 @@ export interface MochaRun {
  *
  * @throws Error if mocha exits without reporting its counts, or fails without a failed test.
  */
-export async function runMocha(root: string, { title, files, times, log }: MochaRun): Promise<Outcome> {
+export async function runMocha(
+  root: string,
+  { title, files, variables, times, log }: MochaRun,
+): Promise<Outcome> {
   return step(
     title,
     async ({ detail }) => {
@@ -41,7 +46,7 @@ export async function runMocha(root: string, { title, files, times, log }: Mocha
       });
       const end = await runChild(process.execPath, mochaArguments(root, files, times), {
         cwd: root,
-        env: { ...process.env, [runVariable]: run },
+        env: { ...process.env, ...variables, [runVariable]: run },
         ownsChildren: true,
         // Leaves time for the cleanup above before run.mjs kills this process.
         killAfterMs: 20_000,

@@ -8,8 +8,14 @@ import { providedToolsVariable } from "../toolchain/inside-tests";
 import { importGraph, type ImportGraph } from "./import-graph";
 import { runMocha } from "./mocha-run";
 import { NOTHING_RAN, sumOf, type Outcome } from "./outcome";
-import { provideTools } from "./provide-tools";
-import { optionalTools, storesOfTests, storesVariable, toolsOfTests } from "./required-tools";
+import { buildTools, downloadTools } from "./provide-tools";
+import {
+  optionalTools,
+  storesOfTests,
+  storesVariable,
+  toolsOfTests,
+  type Requirement,
+} from "./required-tools";
 import { batchesOf, parseDurations, parseShard, shardOf, type Batch } from "./schedule";
 import { runCheck, staticChecks, type Check } from "./static-checks";
 
@@ -86,42 +92,81 @@ export async function runPlan(root: string, { checks, batches, listOnly, tier }:
       console.log([`${titleOf(index)}, about ${Math.round(seconds)} s`, ...files].join("\n  "));
     return NOTHING_RAN;
   }
-  await provideForTests(tier === undefined ? batches.flatMap(({ files }) => files.map(tierOf)) : [tier]);
+  const { missing, variables } = await downloadForTests(
+    tier === undefined ? batches.flatMap(({ files }) => files.map(tierOf)) : [tier],
+  );
   const times = join(root, ".setup", "test-times.tsv");
   await writeFile(times, "");
   const steps = batches.map(({ files, isUnit }, index) => {
     const log = join(root, ".setup", `mocha-${index + 1}.log`);
-    return { isUnit, run: () => runMocha(root, { title: titleOf(index), files, times, log }) };
+    return { isUnit, run: () => runMocha(root, { title: titleOf(index), files, variables, times, log }) };
   });
+  return runSteps(
+    {
+      checks: checks.map((check) => () => runCheck(root, check)),
+      unit: steps.flatMap(({ isUnit, run }) => (isUnit ? [run] : [])),
+      others: steps.flatMap(({ isUnit, run }) => (isUnit ? [] : [run])),
+    },
+    missing.length === 0 ? undefined : () => buildTools(missing),
+  );
+}
+
+/** The steps of a run. Only `others` use tools. */
+type Steps = Readonly<Record<"checks" | "unit" | "others", readonly (() => Promise<Outcome>)[]>>;
+
+/** Runs all steps together. If tools must be built, the steps that need none run before the build. */
+export async function runSteps(
+  steps: Steps,
+  build: (() => Promise<void>) | undefined,
+  report: (message: string) => void = console.log,
+): Promise<Outcome> {
+  if (build === undefined) return runInParallel(steps);
+  const early = await runInParallel({ ...steps, others: [] });
+  report(
+    `\nWithout tools: ${early.passed} passed, ${early.failed} failed. The other tests need a build first.`,
+  );
+  const remaining = async () => {
+    await build();
+    return runInParallel({ ...steps, checks: [], unit: [] });
+  };
+  return sumOf([early, await collect([remaining], report)]);
+}
+
+async function runInParallel(steps: Steps): Promise<Outcome> {
   // The workers share these iterators, so each step runs once.
-  const unit = steps.flatMap(({ isUnit, run }) => (isUnit ? [run] : [])).values();
-  const others = steps.flatMap(({ isUnit, run }) => (isUnit ? [] : [run])).values();
+  const unit = steps.unit.values();
+  const others = steps.others.values();
   const worker = async () => sumOf([await collect(others), await collect(unit)]);
   // One more worker gives the quick results first, without delaying the longest batches.
-  const quickWorker = async () =>
-    sumOf([await collect(checks.map((check) => () => runCheck(root, check))), await collect(unit)]);
+  const quickWorker = async () => sumOf([await collect(steps.checks), await collect(unit)]);
   // Tests wait much of the time, unit tests most of all, so more processes than cores keep the cores busy.
-  const workers = Math.min(availableParallelism() + (batches.every(({ isUnit }) => isUnit) ? 5 : 2), 7);
+  const workers = Math.min(availableParallelism() + (steps.others.length === 0 ? 5 : 2), 7);
   return sumOf(await Promise.all([quickWorker(), ...Array.from({ length: workers }, worker)]));
 }
 
-/** Installs the tools of the tiers, and restricts the tests to them. */
-async function provideForTests(needed: readonly Tier[]): Promise<void> {
+/**
+ * Installs the prebuilt tools of the tiers.
+ *
+ * @returns the tools that remain to be built, and the variables that restrict the tests to the tiers' tools and stores.
+ */
+async function downloadForTests(
+  needed: readonly Tier[],
+): Promise<{ missing: Requirement[]; variables: Record<string, string> }> {
   const names = [...new Set(needed.flatMap((tier) => toolsOfTests(tier, process.env)))];
-  await provideTools(names, process.env["CI"] === "true" ? [] : optionalTools);
-  process.env[providedToolsVariable] = names.join(",");
-  process.env[storesVariable] = storesOfTests(
-    needed.includes("test:full") ? "test:full" : "test",
-    process.env,
-  ).join(",");
+  const stores = storesOfTests(needed.includes("test:full") ? "test:full" : "test", process.env);
+  return {
+    missing: await downloadTools(names, process.env["CI"] === "true" ? [] : optionalTools),
+    variables: { [providedToolsVariable]: names.join(","), [storesVariable]: stores.join(",") },
+  };
 }
 
 async function runNamed(root: string, files: readonly string[]): Promise<Outcome> {
   const needed = files
     .filter((file) => file.includes("integration"))
     .map((file) => tierOf(relative(root, file)));
-  await provideForTests(needed);
-  return runMocha(root, { title: "tests (mocha)", files });
+  const { missing, variables } = await downloadForTests(needed);
+  await buildTools(missing);
+  return runMocha(root, { title: "tests (mocha)", files, variables });
 }
 
 /** Runs steps in order and adds up their outcomes. A step that throws is reported and counts as one failure. */

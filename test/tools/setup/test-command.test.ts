@@ -1,6 +1,38 @@
 import assert from "node:assert/strict";
+import { setImmediate } from "node:timers/promises";
 
-import { collect, lastLinesOf } from "../../../tools/setup/test-command";
+import { collect, lastLinesOf, runSteps } from "../../../tools/setup/test-command";
+
+describe("the order of a test run", () => {
+  let events: string[];
+  const fakeStep = (name: string) => async () => {
+    events.push(`start ${name}`);
+    await setImmediate();
+    events.push(`end ${name}`);
+    return { passed: 1, failed: 0, failures: [] };
+  };
+  const steps = { checks: [fakeStep("lint")], unit: [fakeStep("unit")], others: [fakeStep("cli")] };
+  const ignore = () => undefined;
+  beforeEach(() => {
+    events = [];
+  });
+
+  it("finishes the checks and unit tests before it builds a tool", async () => {
+    const { passed } = await runSteps(steps, () => fakeStep("build")().then(ignore), ignore);
+    assert.deepEqual(events.slice(4), ["start build", "end build", "start cli", "end cli"]);
+    assert.equal(passed, 3);
+  });
+
+  it("keeps their results if the build fails", async () => {
+    const outcome = await runSteps(steps, () => Promise.reject(new Error("go is missing")), ignore);
+    assert.deepEqual(outcome, { passed: 2, failed: 1, failures: ["go is missing"] });
+  });
+
+  it("starts the long tests at once if the tools are cached", async () => {
+    await runSteps(steps, undefined);
+    assert.deepEqual(events.slice(0, 3), ["start lint", "start cli", "start unit"]);
+  });
+});
 
 describe("the counts of a test run", () => {
   it("add up, and a crashed step counts as one failure without stopping the others", async () => {
