@@ -1,37 +1,35 @@
 /**
- * Deploys an AppBucket and a claim on a real API server and store, uses each bucket as a workload would, destroys both
- * stacks and verifies that nothing is left. `--store` selects the store. `--keep` leaves everything running until Ctrl-C.
- * `--pods` shows a rotation under load instead.
+ * Deploys an AppBucket on a real API server and store, uses and rotates its key, reviews a rename, destroys the stack
+ * and verifies that nothing is left. options.ts describes the arguments.
  */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { parseArgs } from "node:util";
 import { ApiServer } from "../local/api-server";
 import { startControlPlane } from "../local/control-plane";
 import type { ControlPlane } from "../local/control-plane-access";
 import { setEndpoint, storeCredentials, withStoreInputs } from "../local/example-store";
 import { Stack } from "../local/stack";
-import { parseStoreName, startLocalStore, startStore, STORE_NAMES, type StoreName } from "../local/store";
+import { startLocalStore, startStore, type StoreName } from "../local/store";
 import { driverEnvironment, type Store } from "../local/store-access";
 import { administratorOf, type Administrator } from "../local/stores/administrator";
 import { step } from "../setup/progress.mjs";
 import { onShutdown } from "../setup/shutdown.mjs";
+import { Cli } from "./cli";
+import { createNamespace } from "./namespace";
+import { readDemoOptions } from "./options";
 import { headline, printTable } from "./output";
 import { showRotation } from "./pods";
+import { appProgram, type ProgramInputs } from "./program";
 import { withoutNodes } from "./without-nodes";
 import { Workload } from "./workload";
 
-const namespace = "shop";
 const group = "/apis/objectstorage.k8s.io/v1alpha1";
-const lists = [
-  `${group}/bucketclasses`,
-  `${group}/bucketaccessclasses`,
-  `${group}/namespaces/${namespace}/bucketclaims`,
-  `${group}/buckets`,
-  `${group}/namespaces/${namespace}/bucketaccesses`,
-  `/api/v1/namespaces/${namespace}/secrets`,
-];
+const cosiKinds = ["bucketclasses", "bucketaccessclasses", "bucketclaims", "bucketaccesses", "buckets"];
+const objectKey = "hello.txt";
+
+const options = readDemoOptions(process.argv.slice(2));
+const cli = new Cli(options.verbose);
 
 /** Cleanups run in reverse order, even if the demo fails. */
 const cleanups: (() => Promise<void>)[] = [];
@@ -41,18 +39,23 @@ function withCleanup<T>(started: T, end: (started: T) => Promise<void>): T {
   return started;
 }
 
+interface Servers {
+  readonly controlPlane: ControlPlane;
+  readonly store: Store;
+  readonly api: ApiServer;
+  readonly admin: Administrator;
+}
+
+/** Undoes a change at the servers, once. A user-supplied server outlives the demo, so also on interruption. */
+function undoAtExit({ controlPlane, store }: Servers, undo: () => Promise<void>): void {
+  let undone: Promise<void> | undefined;
+  const undoOnce = () => (undone ??= undo());
+  cleanups.unshift(undoOnce);
+  if (!controlPlane.local || !store.local) onShutdown(undoOnce);
+}
+
 /** The stacks that may have resources. */
 const deployed = new Set<Stack>();
-
-async function destroy(stack: Stack): Promise<void> {
-  if (deployed.delete(stack)) await stack.run(["destroy", "--yes", "--skip-preview"]);
-}
-
-interface Options {
-  readonly keep: boolean;
-  readonly pods: boolean;
-  readonly storeName: StoreName | undefined;
-}
 
 function openStore(name: StoreName | undefined): Promise<Store> {
   return step("S3 store", async ({ detail, note }) => {
@@ -63,85 +66,132 @@ function openStore(name: StoreName | undefined): Promise<Store> {
   });
 }
 
-async function main({ keep, pods, storeName }: Options): Promise<void> {
-  if (pods) return showRotation(storeName ?? "seaweedfs", withCleanup);
+async function main(): Promise<void> {
+  if (options.pods) return showRotation(options.store ?? "seaweedfs", cli, withCleanup);
   const controlPlane = withCleanup(await step("API server", () => startControlPlane()), (it) => it.stop());
-  const store = withCleanup(await openStore(storeName), (it) => it.stop());
-  const api = new ApiServer(controlPlane.kubeconfig);
-  const admin = administratorOf(store);
+  const store = withCleanup(await openStore(options.store), (it) => it.stop());
+  const servers = {
+    controlPlane,
+    store,
+    api: new ApiServer(controlPlane.kubeconfig),
+    admin: administratorOf(store),
+  };
+  const namespace = await createNamespace(controlPlane.kubeconfig);
+  undoAtExit(servers, namespace.remove);
 
-  headline("AppBucket: one declaration gives a Deployment its bucket");
-  const app = await openStack("app-bucket", controlPlane, store);
-  app.write(withoutNodes + readFileSync(join(app.folder, "index.ts"), "utf8"));
-  await deploy(app);
-  const variables = await api.secretData(String((await app.outputs())["namespace"]), "photos");
-  headline("A workload uses the variables from its Secret");
-  console.log(`${Object.keys(variables).join("\n")}\n`);
-  const workload = Workload.fromEnvironment(variables);
-  await useAsWorkload(workload, admin);
+  const app = await openStack({ source: "" }, servers);
+  const bucket = await showAppBucket(app, namespace.name, servers);
+  if (options.claims) await showClaims(servers);
+  if (options.keep) await waitForInterrupt(app, controlPlane, store);
 
-  headline("Claims: the same job with COSI's classes, claims and accesses");
-  const claims = await openStack("quickstart", controlPlane, store);
-  await deploy(claims);
-  headline("Kubernetes objects");
-  for (const list of lists) printTable(list.slice(list.lastIndexOf("/") + 1), await api.table(list));
-  headline("A workload uses the credentials from its Secret");
-  await useAsWorkload(Workload.fromBucketInfo(await api.secretData(namespace, "photos-creds")), admin);
-
-  if (keep) await waitForInterrupt(claims, controlPlane, store);
-
-  for (const stack of [app, claims]) {
-    headline("pulumi preview: the unchanged program has no changes");
-    await stack.show(["preview", "--expect-no-changes"]);
-    headline("pulumi destroy");
-    await stack.show(["destroy", "--yes", "--skip-preview"]);
+  headline("Destroy everything");
+  for (const stack of deployed) {
+    await cli.pulumi(stack, "destroy");
     deployed.delete(stack);
   }
-  await verifyCleanup(api, admin, workload.bucket);
+  await verifyCleanup(servers, namespace.name, bucket);
+  console.log();
+  if (!options.claims)
+    console.log(
+      "`npm run demo -- --claims` compiles Pulumi's Kubernetes plugin, and adds a Deployment and COSI claims.",
+    );
+  if (!options.verbose) console.log("`npm run demo -- --verbose` prints Pulumi's whole output.");
 }
 
-async function openStack(example: string, controlPlane: ControlPlane, store: Store): Promise<Stack> {
-  const program = step(`program examples/${example}`, () =>
-    Stack.create(
-      { example },
-      // --keep prints the driver's variables for the AWS CLI and for inventory.
-      { KUBECONFIG: controlPlane.kubeconfig, ...driverEnvironment(store), ...storeCredentials(store) },
-      { color: process.stdout.isTTY },
-    ),
-  );
-  const stack = withCleanup(await program, async (it) => {
-    await destroy(it);
-    await it.remove();
-  });
+/** @returns the name of the bucket. */
+async function showAppBucket(stack: Stack, namespace: string, servers: Servers): Promise<string> {
+  const { store, api } = servers;
+  let inputs: ProgramInputs = {
+    store,
+    namespace,
+    deployment: options.claims,
+    name: "photos",
+    trigger: "first",
+  };
+  const edit = (changes: Partial<ProgramInputs>) => {
+    inputs = { ...inputs, ...changes };
+    stack.write(withoutNodes + appProgram(inputs));
+  };
+  const startWorkload = async () => Workload.fromEnvironment(await api.secretData(namespace, "photos"));
+
+  headline("One declaration gives an application a bucket, a key and a Secret");
+  console.log(`${appProgram(inputs)}\n`);
+  edit({});
+  await cli.upWithSteps(stack);
+
+  headline("A client with only the variables from the Secret");
+  const first = await startWorkload();
+  await useBucket(first, servers);
+
+  headline('Rotate the key: change the trigger to "second"');
+  edit({ trigger: "second" });
+  await cli.upWithSteps(stack);
+  const second = await startWorkload();
+  await check("the new key reads the object", async () => JSON.stringify(await second.read(objectKey)));
+  await check("the old key is revoked", () => first.expectRevoked(objectKey));
+
+  headline('Stop data loss in review: rename "photos" to "pictures"');
+  edit({ name: "pictures" });
+  await cli.expectDataLoss(stack);
+  console.log("After the rename is reverted:");
+  edit({ name: "photos" });
+  await cli.pulumi(stack, "preview");
+
+  for (const workload of [first, second]) workload.close();
+  return second.bucket;
+}
+
+async function showClaims(servers: Servers): Promise<void> {
+  const { store, api } = servers;
+  headline("The Kubernetes plugin is available: the same with COSI claims (examples/quickstart)");
+  const stack = await openStack({ example: "quickstart" }, servers);
   await setEndpoint(stack, store);
   stack.write(withStoreInputs(readFileSync(join(stack.folder, "index.ts"), "utf8"), store));
-  // A user-supplied cluster or store outlives the demo, so clean up on interruption too.
-  if (!controlPlane.local || !store.local) onShutdown(() => destroy(stack));
+  await cli.pulumi(stack, "up");
+  for (const kind of options.verbose ? cosiKinds : ["bucketclaims"])
+    printTable(kind, await api.table(`${group}/${kind}`));
+  const workload = Workload.fromBucketInfo(await api.secretData("shop", "photos-creds"));
+  await useBucket(workload, servers);
+  // Without emptyOnDelete, the driver only deletes empty buckets.
+  await workload.delete(objectKey);
+  workload.close();
+  await cli.pulumi(stack, "preview");
+}
+
+async function openStack(program: Parameters<typeof Stack.create>[0], servers: Servers): Promise<Stack> {
+  const { controlPlane, store } = servers;
+  const stack = await Stack.create(
+    program,
+    // --keep prints the driver's variables for the AWS CLI and for inventory.
+    {
+      KUBECONFIG: controlPlane.kubeconfig,
+      ...driverEnvironment(store),
+      ...storeCredentials(store),
+      PULUMI_NODEJS_TRANSPILE_ONLY: "true",
+    },
+    { kubernetesPlugin: options.claims },
+  );
+  deployed.add(withCleanup(stack, (it) => it.remove()));
+  undoAtExit(servers, async () => {
+    if (deployed.has(stack)) await stack.run(["destroy", "--yes", "--skip-preview"]);
+  });
   return stack;
 }
 
-async function deploy(stack: Stack): Promise<void> {
-  headline("pulumi preview: show the plan without calling the driver");
-  await stack.show(["preview"]);
-  headline("pulumi up");
-  deployed.add(stack);
-  await stack.show(["up", "--yes", "--skip-preview"]);
+/** Runs a step, and prints its result beside the title. */
+function check(title: string, result: () => Promise<string>): Promise<void> {
+  return step(title, async ({ detail }) => {
+    detail(await result());
+  });
 }
 
-async function useAsWorkload(workload: Workload, admin: Administrator): Promise<void> {
+async function useBucket(workload: Workload, { admin }: Servers): Promise<void> {
   const other = "another-teams-bucket";
-  await step("writes an object", () => workload.write("hello.txt", "hello"));
-  await step("reads it", async ({ detail }) => {
-    detail(JSON.stringify(await workload.read("hello.txt")));
-  });
+  await step("writes an object", () => workload.write(objectKey, "hello"));
+  await check("reads it", async () => JSON.stringify(await workload.read(objectKey)));
   const otherId = await admin.createBucket(other);
-  await step("cannot write to another bucket", async ({ detail }) => {
-    detail(await workload.expectDenied(other));
-  });
+  await check("cannot write to another bucket", () => workload.expectDenied(other));
   await admin.deleteBucket(otherId);
-  // The driver only deletes empty buckets.
-  await step("deletes the object", () => workload.delete("hello.txt"));
-  workload.close();
 }
 
 async function waitForInterrupt(stack: Stack, { kubeconfig }: ControlPlane, store: Store): Promise<void> {
@@ -155,7 +205,8 @@ async function waitForInterrupt(stack: Stack, { kubeconfig }: ControlPlane, stor
   console.log(`export PATH='${dirname(environment.pulumi)}':$PATH`);
   console.log(`cd '${folder}'`);
   console.log("pulumi stack");
-  console.log(`kubectl --kubeconfig '${kubeconfig}' get bucketclaims,bucketaccesses,buckets -A`);
+  const kinds = options.claims ? "secrets,deployments,bucketclaims,bucketaccesses,buckets" : "secrets";
+  console.log(`kubectl --kubeconfig '${kubeconfig}' get ${kinds} -A`);
   // Garage has no S3 administrator that could list all buckets.
   if ("AWS_ACCESS_KEY_ID" in variables) console.log(`aws --endpoint-url ${store.endpoint} s3 ls`);
   // Keep the process alive. The shutdown hooks stop the servers on Ctrl-C.
@@ -163,17 +214,26 @@ async function waitForInterrupt(stack: Stack, { kubeconfig }: ControlPlane, stor
   await once(process, "exit");
 }
 
-async function verifyCleanup(api: ApiServer, admin: Administrator, appBucket: string): Promise<void> {
-  headline("Remaining resources");
+async function verifyCleanup({ api, admin }: Servers, namespace: string, appBucket: string): Promise<void> {
   const expectNone = (what: string, found: Promise<readonly unknown[] | number>): Promise<void> =>
-    step(what, async ({ detail }) => {
+    check(what, async () => {
       const left = await found;
       const count = typeof left === "number" ? left : left.length;
       if (count > 0) throw new Error(`${what}: ${String(left)} left`);
-      detail("none");
+      return "none";
     });
-  for (const kind of ["bucketclasses", "bucketaccessclasses", "bucketclaims", "bucketaccesses", "buckets"]) {
-    await expectNone(`${kind} in the cluster`, api.count(`${group}/${kind}`));
+  await expectNone(
+    "Secrets of the AppBucket",
+    api.count(`/api/v1/namespaces/${namespace}/secrets?fieldSelector=metadata.name=photos`),
+  );
+  if (options.claims) {
+    const names = cosiKinds.map(async (kind) =>
+      (await api.table(`${group}/${kind}`)).slice(1).map(([name]) => `${kind}/${name}`),
+    );
+    await expectNone(
+      "COSI objects in the cluster",
+      Promise.all(names).then((lists) => lists.flat()),
+    );
   }
   await expectNone("buckets in the store", withPrefix(admin.buckets(), "bucket-", appBucket));
   await expectNone("users in the store", withPrefix(admin.users(), "cosi-"));
@@ -184,33 +244,16 @@ async function withPrefix(names: Promise<string[]>, ...prefixes: string[]): Prom
   return (await names).filter((name) => prefixes.some((prefix) => name.startsWith(prefix)));
 }
 
-function readOptions(): Options {
-  try {
-    const {
-      keep = false,
-      pods = false,
-      store,
-    } = parseArgs({
-      options: { keep: { type: "boolean" }, pods: { type: "boolean" }, store: { type: "string" } },
-    }).values;
-    if (keep && pods) throw new Error("--keep cannot be combined with --pods.");
-    return { keep, pods, storeName: store === undefined ? undefined : parseStoreName(store) };
-  } catch (error) {
-    console.error(error instanceof Error ? error.message : error);
-    console.error(`Usage: npm run demo -- [--keep | --pods] [--store ${STORE_NAMES.join("|")}]`);
-    return process.exit(2);
-  }
+function fail(error: unknown): void {
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = 1;
 }
 
-main(readOptions())
+void main()
   .catch((error: unknown) => {
-    console.error(error instanceof Error ? error.message : error);
-    process.exitCode = 1;
+    if (cli.transcript !== "") console.error(`\n${cli.transcript}`);
+    fail(error);
   })
   .finally(async () => {
-    for (const end of cleanups) await end();
-  })
-  .catch((error: unknown) => {
-    console.error(error);
-    process.exitCode = 1;
+    for (const end of cleanups) await end().catch(fail);
   });

@@ -1,5 +1,5 @@
 export function headline(text: string): void {
-  console.log(`\n── ${text} ${"─".repeat(Math.max(0, 100 - text.length))}\n`);
+  console.log(`\n── ${text} ${"─".repeat(Math.max(0, 100 - text.length))}`);
 }
 
 /** Prints a table with aligned columns under its title. */

@@ -5,6 +5,7 @@ import { requireNode } from "../local/node/node";
 import { Stack } from "../local/stack";
 import { startLocalStore, type StoreName } from "../local/store";
 import { step } from "../setup/progress.mjs";
+import type { Cli } from "./cli";
 import { headline, printTable } from "./output";
 
 const namespace = "shop";
@@ -29,7 +30,7 @@ type WithCleanup = <T>(started: T, end: (started: T) => Promise<void>) => T;
  *
  * @throws Error if a request fails.
  */
-export async function showRotation(storeName: StoreName, withCleanup: WithCleanup): Promise<void> {
+export async function showRotation(storeName: StoreName, cli: Cli, withCleanup: WithCleanup): Promise<void> {
   await requireNode();
   const stop = (server: { stop: () => Promise<void> }) => server.stop();
   const plane = withCleanup(
@@ -38,18 +39,15 @@ export async function showRotation(storeName: StoreName, withCleanup: WithCleanu
   );
   const store = withCleanup(await step("S3 store", ({ note }) => startLocalStore(storeName, note)), stop);
   const { traffic, variables } = withCleanup(await step("node", () => startLoadNode(plane, store)), stop);
-  const stack = withCleanup(
-    await Stack.create({ source: program("first") }, variables, { color: process.stdout.isTTY }),
-    (it) => it.remove(),
-  );
+  const stack = withCleanup(await Stack.create({ source: program("first") }, variables), (it) => it.remove());
 
   headline("pulumi up: two Pods write and read continuously, also for 5 s after SIGTERM");
-  await stack.show(["up", "--yes", "--skip-preview"]);
+  await cli.upWithSteps(stack);
   traffic.expectRunning(namespace, ["web"]);
 
   headline("pulumi up with a new rotation.trigger: grant, roll out, revoke");
   stack.write(program("second"));
-  await stack.show(["up", "--yes", "--skip-preview"]);
+  await cli.upWithSteps(stack);
   await traffic.settle(namespace);
 
   headline("Requests to the bucket, without retries");

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   GetObjectCommand,
   PutObjectCommand,
@@ -19,6 +20,10 @@ interface BucketInfo {
       readonly accessSecretKey: string;
     };
   };
+}
+
+function isDenied(error: unknown): error is S3ServiceException {
+  return error instanceof S3ServiceException && error.$metadata.httpStatusCode === 403;
 }
 
 /** An application configured only by its Secret. */
@@ -78,10 +83,26 @@ export class Workload {
     try {
       await this.#s3.send(new PutObjectCommand({ Bucket: bucket, Key: "intruder", Body: "x" }));
     } catch (error) {
-      if (error instanceof S3ServiceException && error.$metadata.httpStatusCode === 403) return error.name;
+      if (isDenied(error)) return error.name;
       throw error;
     }
     throw new Error(`The credentials for bucket ${this.bucket} can also write to bucket ${bucket}.`);
+  }
+
+  /** Reads until the store rejects the key, and returns its error code. @throws Error if the key stays valid. */
+  async expectRevoked(key: string): Promise<string> {
+    // Some stores cache keys for a few seconds.
+    const deadline = Date.now() + 30_000;
+    while (Date.now() < deadline) {
+      try {
+        await this.read(key);
+      } catch (error) {
+        if (isDenied(error)) return error.name;
+        throw error;
+      }
+      await sleep(250);
+    }
+    throw new Error(`The old key can still read bucket ${this.bucket}.`);
   }
 
   close(): void {

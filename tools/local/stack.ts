@@ -1,4 +1,4 @@
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import {
@@ -49,7 +49,7 @@ export class Stack {
   static async create(
     program: { example: string } | { source: string },
     variables: Readonly<Record<string, string>> = {},
-    options: Pick<PulumiEnvironmentOptions, "color"> = {},
+    options: Pick<PulumiEnvironmentOptions, "kubernetesPlugin"> = {},
   ): Promise<Stack> {
     const environment = await createPulumiEnvironment(options);
     const folder = path.join(environment.folder, "program");
@@ -91,20 +91,6 @@ export class Stack {
         },
       );
     });
-  }
-
-  /** Runs a command that must succeed, with its output on the terminal. */
-  async show(args: readonly string[]): Promise<void> {
-    const code = await new Promise<number | null>((resolve, reject) => {
-      const cli = spawn(this.environment.pulumi, [...args, "--suppress-progress"], {
-        cwd: this.folder,
-        env: { ...this.environment.env, ...this.variables },
-        stdio: ["ignore", "inherit", "inherit"],
-      });
-      cli.once("error", reject);
-      cli.once("close", resolve);
-    });
-    if (code !== 0) throw new Error(`pulumi ${args.join(" ")} exited with ${code ?? "a signal"}`);
   }
 
   /** Runs a command that must succeed, and returns its output. */

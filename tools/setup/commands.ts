@@ -1,9 +1,10 @@
+import { readDemoOptions } from "../demo/options";
 import { buildPackage } from "./build-package";
 import { runChanged } from "./changed-command";
-import { chooseDemoStore } from "./demo-store";
+import { planDemo } from "./demo-plan";
 import { step } from "./progress.mjs";
 import { provideTools } from "./provide-tools";
-import { nodeTools, toolsOfBench, toolsOfDemo, toolsOfSoak } from "./required-tools";
+import { toolsOfBench, toolsOfSoak } from "./required-tools";
 import { runChild } from "./run-child.mjs";
 import { runTests, runTier } from "./test-command";
 
@@ -52,12 +53,9 @@ export async function runCommand(command: string, args: readonly string[], root:
 }
 
 async function runDemo(args: readonly string[], root: string): Promise<number> {
-  // A node needs a local cluster and store, even if the user supplies others.
-  const pods = args.includes("--pods");
-  const environment = pods ? {} : process.env;
-  const store = await chooseDemoStore(args, environment);
-  await provideTools([...toolsOfDemo(environment), ...store.tools, ...(pods ? nodeTools : [])]);
-  return runScript("tools/demo/main.ts", [...args, ...store.args], root);
+  const plan = await planDemo(readDemoOptions(args), process.env);
+  await provideTools(plan.tools);
+  return runScript("tools/demo/main.ts", [...args, ...plan.args], root);
 }
 
 /** Runs a script in a process of its own. */

@@ -47,6 +47,8 @@ export function storesOfTests(tier: Tier, environment: Environment): readonly St
   });
 }
 
+export const kubernetesPlugin = "pulumi-resource-kubernetes";
+
 /** The local node. Only Linux can provide it. */
 export const nodeTools: readonly Requirement[] = ["kube-scheduler", "kubelet", "containerd"];
 
@@ -78,6 +80,7 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
   const stores = new Set([...DEFAULT_STORES, "seaweedfs-4.18" as const, ...storesOfTests(tier, environment)]);
   const always: Requirement[] = [
     ...toolsOfDemo({}),
+    kubernetesPlugin,
     ...[...stores].map((name) => storeTools[name]),
     "socat",
     "rclone",
@@ -109,17 +112,19 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
 export function toolsOfSoak(environment: Environment): readonly Requirement[] {
   return [
     ...toolsOfDemo(environment),
+    kubernetesPlugin,
     ...(isStoreGiven(environment) ? [] : (["weed"] as const)),
     "minio",
     "garage",
   ];
 }
 
-/** The tools of the demo, without its store. A cluster that the user supplies needs none. */
+/** The tools of every demo, without its store. A cluster that the user supplies needs none. */
 export function toolsOfDemo(environment: Environment): readonly ToolName[] {
   return [
-    ...toolsOfBench(environment),
-    ...(isClusterGiven(environment) ? [] : (["kube-controller-manager"] as const)),
+    "pulumi",
+    "pulumi-language-nodejs",
+    ...(isClusterGiven(environment) ? [] : (["etcd", "kube-apiserver", "kube-controller-manager"] as const)),
   ];
 }
 
@@ -128,7 +133,7 @@ export function toolsOfBench(environment: Environment): readonly ToolName[] {
   return [
     "pulumi",
     "pulumi-language-nodejs",
-    "pulumi-resource-kubernetes",
+    kubernetesPlugin,
     ...(isClusterGiven(environment) ? [] : (["etcd", "kube-apiserver"] as const)),
   ];
 }

@@ -6,7 +6,6 @@ import { createRunFolder } from "../local/run-folder";
 import { cacheFolder } from "./cache-folder";
 import { providePulumiBin } from "./pulumi-bin";
 import { provideTool } from "./toolchain";
-import { tools } from "./tools";
 
 /** All that a program needs to run `pulumi` without an account, without a network and without the user's own settings. */
 export interface PulumiEnvironment {
@@ -32,8 +31,8 @@ export interface PulumiEnvironmentOptions {
   readonly backendUrl?: string;
   /** Encrypts the secrets in the state. @default random */
   readonly passphrase?: string;
-  /** Whether output is coloured. @default false */
-  readonly color?: boolean;
+  /** Whether the Kubernetes plugin is installed. @default true */
+  readonly kubernetesPlugin?: boolean;
 }
 
 /**
@@ -49,7 +48,7 @@ export async function createPulumiEnvironment(
   const [pulumi, languageHost, plugin] = [
     await provideTool("pulumi"),
     await provideTool("pulumi-language-nodejs"),
-    await provideTool("pulumi-resource-kubernetes"),
+    options.kubernetesPlugin === false ? undefined : await provideTool("pulumi-resource-kubernetes"),
   ];
   const bin = await providePulumiBin(join(cacheFolder(), "pulumi"), [
     pulumi.path,
@@ -59,16 +58,14 @@ export async function createPulumiEnvironment(
   ]);
   const { path: folder, remove } = await createRunFolder("pulumi");
   const home = join(folder, "home");
-  const plugins = join(
-    home,
-    "plugins",
-    `resource-kubernetes-v${tools["pulumi-resource-kubernetes"].version}`,
-  );
-  await mkdir(plugins, { recursive: true, mode: 0o700 });
-  await symlink(plugin.path, join(plugins, basename(plugin.path)));
   const backend = join(folder, "backend");
   const userHome = join(folder, "user");
-  for (const each of [backend, userHome]) await mkdir(each, { mode: 0o700 });
+  for (const each of [home, backend, userHome]) await mkdir(each, { mode: 0o700 });
+  if (plugin !== undefined) {
+    const plugins = join(home, "plugins", `resource-kubernetes-v${plugin.version}`);
+    await mkdir(plugins, { recursive: true, mode: 0o700 });
+    await symlink(plugin.path, join(plugins, basename(plugin.path)));
+  }
   // Without it, the CLI keeps a second file beside each state, which it writes in two steps: a kill between them leaves an
   // empty one, with which no command starts ("failed to load checkpoint: EOF").
   const backendUrl = options.backendUrl ?? `file://${backend}?metadata=skip`;
@@ -83,7 +80,7 @@ export async function createPulumiEnvironment(
     PULUMI_SKIP_UPDATE_CHECK: "true",
     PULUMI_SKIP_CONFIRMATIONS: "true",
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
-    ...(options.color === true ? {} : { NO_COLOR: "1" }),
+    NO_COLOR: "1",
   };
   return { pulumi: join(bin, "pulumi"), home, backendUrl, backend, folder, env, remove };
 }

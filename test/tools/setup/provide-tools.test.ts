@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 
 import { provideConsumers } from "../../../tools/consumers/provide-consumers";
+import { readDemoOptions } from "../../../tools/demo/options";
 import { provideCeph } from "../../../tools/local/stores/ceph-programs";
-import { chooseDemoStore } from "../../../tools/setup/demo-store";
+import { planDemo } from "../../../tools/setup/demo-plan";
 import { buildNotice } from "../../../tools/setup/provide-tools";
-import { optionalTools, storesOfTests, toolsOfDemo, toolsOfTests } from "../../../tools/setup/required-tools";
+import { optionalTools, storesOfTests, toolsOfTests } from "../../../tools/setup/required-tools";
 import { mayInstall, providedToolsVariable } from "../../../tools/toolchain/inside-tests";
 import { provideTool, ToolUnavailableError } from "../../../tools/toolchain/toolchain";
 import { tools } from "../../../tools/toolchain/tools";
@@ -81,13 +82,28 @@ describe("a tool that a test asks for", () => {
 });
 
 describe("the demo", () => {
-  const choose = (args: string[], prebuilt: string[], environment = {}) =>
-    chooseDemoStore(args, environment, (name) => Promise.resolve(prebuilt.includes(name)));
+  const plugin = "pulumi-resource-kubernetes";
+  const pulumi = ["pulumi", "pulumi-language-nodejs"];
+  const always = [...pulumi, "etcd", "kube-apiserver", "kube-controller-manager"];
+  const plan = (args: string[], prebuilt: string[], environment = {}) =>
+    planDemo(readDemoOptions(args), environment, (name) => Promise.resolve(prebuilt.includes(name)));
 
   it("prefers a prebuilt store, and builds SeaweedFS only if there is none", async () => {
-    assert.deepEqual(await choose([], ["weed", "minio"]), { args: ["--store", "seaweedfs"], tools: [] });
-    assert.deepEqual(await choose(["--keep"], ["minio"]), { args: ["--store", "minio"], tools: [] });
-    assert.deepEqual(await choose([], []), { args: ["--store", "seaweedfs"], tools: ["weed"] });
+    assert.deepEqual(await plan([], ["weed", "minio"]), { args: ["--store", "seaweedfs"], tools: always });
+    assert.deepEqual(await plan(["--keep"], ["minio"]), { args: ["--store", "minio"], tools: always });
+    assert.deepEqual(await plan([], []), { args: ["--store", "seaweedfs"], tools: [...always, "weed"] });
+  });
+
+  it("shows the claims if the Kubernetes plugin needs no build", async () => {
+    assert.deepEqual(await plan([], ["minio", plugin]), {
+      args: ["--store", "minio", "--claims"],
+      tools: always,
+    });
+  });
+
+  it("builds the Kubernetes plugin for --claims and --pods", async () => {
+    for (const flag of ["--claims", "--pods"])
+      assert.ok((await plan([flag], ["minio"])).tools.includes(plugin), flag);
   });
 
   it("installs the store that the user selects", async () => {
@@ -95,7 +111,7 @@ describe("the demo", () => {
       ["--store", "ceph"],
       ["--keep", "--store=ceph"],
     ]) {
-      assert.deepEqual(await choose(args, ["minio"]), { args: [], tools: ["ceph"] });
+      assert.deepEqual(await plan(args, ["minio"]), { args: [], tools: [...always, "ceph"] });
     }
   });
 
@@ -104,7 +120,6 @@ describe("the demo", () => {
       PULUMI_COSI_TEST_KUBECONFIG: "kubeconfig",
       PULUMI_COSI_TEST_S3_ENDPOINT: "http://127.0.0.1:1",
     };
-    assert.deepEqual(toolsOfDemo(given), ["pulumi", "pulumi-language-nodejs", "pulumi-resource-kubernetes"]);
-    assert.deepEqual(await choose([], ["minio"], given), { args: [], tools: [] });
+    assert.deepEqual(await plan([], ["minio"], given), { args: [], tools: pulumi });
   });
 });
