@@ -2,7 +2,7 @@
 // component, both options are meant for its removal. These are transformations because the constructors reject
 // `deletedWith`.
 import type * as pulumi from "@pulumi/pulumi";
-import { isMocked, isProtected } from "../../provider/pulumi/sdk-workarounds";
+import { appendTransformation, isMocked, isProtected } from "../../provider/pulumi/sdk-workarounds";
 import { engineAddress } from "../../provider/util/host-process";
 import { select } from "../../provider/util/select";
 import { retentionOf } from "./component-resource";
@@ -17,7 +17,7 @@ export const retainedOnlyWithComponent: pulumi.ResourceTransformation = (args) =
 export const replaceableKey: pulumi.ResourceTransformation = (args) => replaceable(args, true);
 
 function replaceable(
-  { props, opts }: pulumi.ResourceTransformationArgs,
+  { resource, props, opts }: pulumi.ResourceTransformationArgs,
   isKey: boolean,
 ): pulumi.ResourceTransformationResult | undefined {
   const { parent } = opts;
@@ -33,14 +33,21 @@ function replaceable(
   if (isMocked() || engineAddress() !== undefined)
     return { props, opts: { ...opts, ...overrides(retention === true) } };
   // Only the engine knows an inherited `retainOnDelete`, and older language hosts drop an option that is `false`.
-  const inEngine: pulumi.ResourceTransform = ({ opts: resolved }) => {
-    const isRetained = resolved.retainOnDelete === true;
-    if (!isRetained && !unprotects) return undefined;
-    // In the engine's copy of the inputs and the trigger, a partly unknown value would become wholly unknown.
-    return {
-      props,
-      opts: { ...resolved, ...select(opts, ["replacementTrigger"]), ...overrides(isRetained) },
+  appendTransformation(resource, (final) => {
+    const inEngine: pulumi.ResourceTransform = ({ opts: resolved }) => {
+      const isRetained = resolved.retainOnDelete === true;
+      if (!isRetained && !unprotects) return undefined;
+      // In the engine's copy of the inputs and the trigger, a partly unknown value would become wholly unknown.
+      return {
+        props: final.props,
+        opts: { ...resolved, ...select(final.opts, ["replacementTrigger"]), ...overrides(isRetained) },
+      };
     };
-  };
-  return { props, opts: { ...opts, transforms: [...(opts.transforms ?? []), inEngine] } };
+    // It returns the program's inputs, so it must follow every transformation and precede every other transform.
+    return {
+      props: final.props,
+      opts: { ...final.opts, transforms: [inEngine, ...(final.opts.transforms ?? [])] },
+    };
+  });
+  return undefined;
 }

@@ -5,7 +5,7 @@ import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
 import { programInputs } from "./program-inputs";
 import { checkInstallation } from "./project-installation";
-import { registerWithoutTraces } from "./sdk-workarounds";
+import { registerWithoutTraces, requirePrivateFields } from "./sdk-workarounds";
 import { completeMockedOutputs } from "./test-mocks";
 import { dynamicPrefix } from "../util/type-token";
 import { withCode } from "../util/errors";
@@ -50,7 +50,8 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     // The aliases are known only after the SDK's constructor has run.
     let constructed: ((resource: pulumi.Resource) => void) | undefined;
     const namesNewData = generatesDataName(type, props);
-    const aliased = (namesNewData || ("owner" in props && "resource" in props)) && {
+    const holdsData = namesNewData || type === "Bucket" || type === "Deployment";
+    const aliased = (holdsData || ("owner" in props && "resource" in props)) && {
       aliased: new Promise<pulumi.Resource>((resolve) => (constructed = resolve)).then((resource) =>
         aliasedInput(resource, namesNewData),
       ),
@@ -73,6 +74,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     } finally {
       Error.stackTraceLimit = stackTraceLimit;
     }
+    requirePrivateFields(this, opts?.parent !== undefined);
     constructed?.(this);
     completeMockedOutputs(this, `${module}:${type}`, name, props);
     completePreviewOutputs(this, inputs);

@@ -96,25 +96,66 @@ export function startedAs(): "program" | "component package" | undefined {
   return script === "run" ? "program" : "component package";
 }
 
-/** True if a resource has or inherits the `protect` option. The SDK has no public accessor. */
-export function isProtected(resource: pulumi.Resource): boolean {
-  return Reflect.get(resource, "__protect") === true;
+/** The fields of a resource that have no public accessor. One that only stands for a URN lacks most of them. */
+interface PrivateFields {
+  readonly __name?: string;
+  readonly __pulumiType?: string;
+  readonly __parentResource?: pulumi.Resource;
+  readonly __aliases?: pulumi.Output<string>[];
+  readonly __protect?: boolean;
+  readonly __transformations?: pulumi.ResourceTransformation[];
 }
 
-/** A resource's name, parent and own aliases, after transformations. The SDK has no public accessors. */
+const fieldsOf = (resource: pulumi.Resource) => resource as PrivateFields;
+
+const PRIVATE_FIELDS = [
+  "__name",
+  "__pulumiType",
+  "__parentResource",
+  "__aliases",
+  "__protect",
+  "__transformations",
+] as const satisfies readonly (keyof PrivateFields)[];
+
+const OUTPUT_INTERNALS = [
+  "isKnown",
+  "isSecret",
+  "promise",
+  "resources",
+  "allResources",
+] as const satisfies readonly (keyof OutputInternals)[];
+
+/** Checks a resource that the SDK has just constructed. A missing field would silently turn off a guard. */
+export function requirePrivateFields(resource: pulumi.Resource, hasParent: boolean): void {
+  const missing = [
+    ...PRIVATE_FIELDS.filter(
+      (name) => !Object.hasOwn(resource, name) && (hasParent || name !== "__parentResource"),
+    ),
+    ...OUTPUT_INTERNALS.filter((name) => !(name in resource.urn)).map((name) => `Output.${name}`),
+  ];
+  if (missing.length > 0) throw unsupportedSdk("Resources cannot be created safely", missing);
+}
+
+/** True if a resource has or inherits the `protect` option. */
+export function isProtected(resource: pulumi.Resource): boolean {
+  return fieldsOf(resource).__protect === true;
+}
+
+/** A resource's name, parent and own aliases, after transformations. */
 export function placementOf(resource: pulumi.Resource) {
-  const fields = resource as {
-    __name?: string;
-    __parentResource?: pulumi.Resource;
-    __aliases?: pulumi.Output<string>[];
-  };
+  const fields = fieldsOf(resource);
   return { name: fields.__name ?? "", parent: fields.__parentResource, aliases: fields.__aliases ?? [] };
 }
 
-/** The type token of a resource. The SDK has no public accessor. */
+/** The type token of a resource. */
 export function typeToken(resource: pulumi.Resource): string {
-  const type: unknown = Reflect.get(resource, "__pulumiType");
-  return typeof type === "string" ? type : "unknown";
+  return fieldsOf(resource).__pulumiType ?? "unknown";
+}
+
+/** Call from a transformation of `resource`. Runs `last` after those of its ancestors and of the stack. */
+export function appendTransformation(resource: pulumi.Resource, last: pulumi.ResourceTransformation): void {
+  // The constructor is iterating over this list, which children inherit.
+  fieldsOf(resource).__transformations?.push((args) => (args.resource === resource ? last(args) : undefined));
 }
 
 /**
@@ -166,14 +207,18 @@ const PRIVATE_FUNCTIONS = [
 /** The version of `@pulumi/pulumi` in the lock file. */
 const LAST_TESTED_SDK = "3.279.0";
 
-/** Checked on use, so that TypeScript programs, which need none of the functions, work with any SDK. */
+/** Checked on use, so that TypeScript programs, which need none of the functions, work without them. */
 function sdk(): PrivateFunctions {
   const exported: Record<string, unknown> = { ...sdkResource, ...sdkSettings, ...sdkState };
   const missing = PRIVATE_FUNCTIONS.filter((name) => typeof exported[name] !== "function");
   if (missing.length === 0) return exported as unknown as PrivateFunctions;
-  throw new CosiError(
+  throw unsupportedSdk("Components cannot be created from this language", missing);
+}
+
+function unsupportedSdk(failure: string, missing: readonly string[]): CosiError {
+  return new CosiError(
     "UnsupportedPulumiSdk",
-    `Components cannot be created from this language, because the installed @pulumi/pulumi lacks ${missing.join(", ")}. ` +
+    `${failure}, because the installed @pulumi/pulumi lacks ${missing.join(", ")}. ` +
       `The last version tested is ${LAST_TESTED_SDK}. Run "npm install --save-exact @pulumi/pulumi@${LAST_TESTED_SDK}", or upgrade pulumi-cosi.`,
   );
 }

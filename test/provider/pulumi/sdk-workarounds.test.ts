@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import * as pulumi from "@pulumi/pulumi";
 import { ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
-import { errorForHost, hooksOf } from "../../../provider/pulumi/sdk-workarounds";
+import { DynamicResource } from "../../../provider/pulumi/resource";
+import { errorForHost, hooksOf, requirePrivateFields } from "../../../provider/pulumi/sdk-workarounds";
 import { CosiError } from "../../../provider/util/errors";
 import { SecretMask } from "../../../provider/util/secrets/secret-mask";
 import { errorWith } from "../../support/errors";
@@ -33,6 +35,43 @@ describe("errors in the provider host", () => {
       assert.match(error.stack ?? "", /^TypeError: cannot parse \[secret\]\n.*sdk-workarounds\.test/);
       if (error instanceof FailedResourceError) assert.deepEqual(error.reasons, [error.message]);
     }
+  });
+});
+
+describe("the private fields of Pulumi's SDK", () => {
+  class Probe extends DynamicResource {
+    constructor(opts: pulumi.CustomResourceOptions) {
+      super("cosi", "Probe", "probe", "probe", {}, opts);
+    }
+  }
+  before(() => pulumi.runtime.setMocks({ newResource: () => ({ id: "id", state: {} }), call: () => ({}) }));
+
+  for (const name of [
+    "__name",
+    "__pulumiType",
+    "__parentResource",
+    "__aliases",
+    "__protect",
+    "__transformations",
+    "isKnown",
+  ]) {
+    it(`report a missing ${name}`, async () => {
+      const resource = new Probe({ parent: new Probe({}) });
+      await new Promise((resolve) => resource.id.apply(resolve));
+      for (const owner of [resource, resource.urn]) Reflect.deleteProperty(owner, name);
+      assert.throws(
+        () => {
+          requirePrivateFields(resource, true);
+        },
+        errorWith("UnsupportedPulumiSdk", name),
+      );
+    });
+  }
+
+  it("are checked by the constructor of every resource", () => {
+    const dropField: pulumi.ResourceTransformation = ({ resource }) =>
+      void Reflect.deleteProperty(resource, "__pulumiType");
+    assert.throws(() => new Probe({ transformations: [dropField] }), errorWith("UnsupportedPulumiSdk"));
   });
 });
 
