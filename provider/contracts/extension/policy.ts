@@ -46,6 +46,12 @@ export function gainsAllow(before: string, after: string): boolean {
   return hasOwnStatement("Allow", after, before);
 }
 
+/** True if the new policy is the old one without some of its Allow statements. */
+export function onlyLosesAllow(before: string, after: string): boolean {
+  const hasSameDenies = !losesDeny(before, after) && !losesDeny(after, before);
+  return hasSameDenies && gainsAllow(after, before) && !gainsAllow(before, after);
+}
+
 function hasOwnStatement(effect: string, policy: string, other: string): boolean {
   const shared = new Set(statementsOf(other).map(unordered));
   return statementsOf(policy).some(

@@ -1,6 +1,9 @@
+import { declaredFields } from "../../contracts/extension/declared";
+import type { SettingField } from "../../contracts/extension/fields";
 import { propertyName, contractTerms } from "../../contracts/registry";
+import { isAppBucketUrn } from "../../util/type-token";
 import { modelNamed } from "../model-registry";
-import type { BucketOutputs, StoredBucket } from "./state";
+import type { BucketOutputs, CheckedInputs, StoredBucket } from "./state";
 import { policyInput } from "./retention";
 
 /** The cause of a replacement that bypasses `diff`. */
@@ -65,6 +68,20 @@ function retentionAdvice(
   return bucketClassName === undefined
     ? `To keep the data, set deletionPolicy to "Retain" and run pulumi up before this change${renaming} (the old ${object} can then be adopted by its id)`
     : `To keep the data, copy it out of the ${object} first (editing the class ${bucketClassName} changes no existing ${object})`;
+}
+
+/** How to apply a setting that the driver accepts only for an adopted bucket. */
+export function adoptionSteps(bucket: CheckedInputs, field: SettingField): string {
+  const { objects, parent, nameComputed, deletionPolicy, settings } = bucket;
+  if (objects !== undefined)
+    return `Keep the claim, move its setting ${field} to a cosi.Bucket with that existingBucketId, and run pulumi up.`;
+  const name = isAppBucketUrn(parent) ? "bucketName" : "name";
+  const adopt = nameComputed === true ? "Add existingBucketId" : `Replace ${name} with existingBucketId`;
+  const retain = deletionPolicy === "Delete" ? ', and set deletionPolicy to "Retain"' : "";
+  // An adoption removes neither a setting nor a Deny statement.
+  if (retain === "" && field !== "policy" && declaredFields(settings).includes(field))
+    return `${adopt}, and run pulumi up.`;
+  return `Run pulumi up after each of these steps: (1) Undo only the change to ${field}${retain}. (2) ${adopt}. (3) Change ${field} again.`;
 }
 
 export function lateRetainMessage(name: string, { driver }: Pick<StoredBucket, "driver">): string {

@@ -26,6 +26,7 @@ import { recordedUnsupported, requireCapabilities } from "../driver/capabilities
 import { connect } from "../driver/driver-reference";
 import { parametersChanged } from "../shared-plan";
 import { reportOverwritten, withOverwritten, type Overwritten } from "./overwritten-settings";
+import { adoptionSteps } from "./plan-errors";
 import {
   checked,
   inputKeys,
@@ -38,6 +39,7 @@ import { maskSettings, withoutSetting } from "./secret-settings";
 import { withStackOwners } from "./stack-owners";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
+import { withdrawnAccess } from "./withdrawn-access";
 
 type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
 
@@ -193,7 +195,7 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
   let overwritten: Overwritten = {};
   const failed = (error: unknown, field?: SettingField) =>
     new FailedResourceError(
-      errorText(explain(outs, error, (reason) => (field ? withoutSetting(reason, inputs, field) : reason))),
+      errorText(explain(outs, error, field && { inputs, field })),
       name,
       incomplete(withOverwritten(outs, olds, overwritten)),
       { cause: error },
@@ -201,56 +203,75 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
 
   // A bucket that this call has created has no earlier values. One that was missing may have any.
   const isNew = olds === undefined && !isAdopted(outs);
-  const fields = declared.filter(
-    (field) => field !== "emptyOnDelete" && (!managed.has(field) || olds?.bucketMissing === true),
-  );
-  if (!isNew && fields.length > 0) {
+  const readOverwritten = async (written: readonly SettingField[]): Promise<void> => {
+    const fields = declared.filter(
+      (field) =>
+        written.includes(field) &&
+        field !== "emptyOnDelete" &&
+        (!managed.has(field) || olds?.bucketMissing === true),
+    );
+    if (isNew || fields.length === 0) return;
     try {
       const { settings: stored = wanted } = await client().getBucketSettings({ bucketId, fields });
-      overwritten = reportOverwritten(ctx, name, {
-        fields,
-        stored,
-        wanted,
-        isProtected: inputs.protectData && isAdopted(outs),
-      });
+      const isProtected = inputs.protectData && isAdopted(outs);
+      overwritten = {
+        ...overwritten,
+        ...reportOverwritten(ctx, name, { fields, stored, wanted, isProtected }),
+      };
     } catch (error) {
       throw failed(error);
     }
-  }
+  };
 
   const applied = new AppliedSettings(olds && knownFields(ctx, olds, inputs), olds?.settings, bucketId);
   const kept: SettingField[] = [];
-  const write = async (field: SettingField): Promise<void> => {
+  const write = async (field: SettingField, value: WireSettings): Promise<void> => {
     if (!declared.includes(field)) {
       const setting = settingOf({ ...outs, driver }, field);
       // The setting has moved to another resource.
       if (ctx.settingWriters.declaredBy(setting, resourceOf(inputs)) !== undefined) return;
       if (ctx.settingWriters.mayBeSkipped(field, resourceOf(inputs))) {
-        kept.push(field);
+        if (!kept.includes(field)) kept.push(field);
         return;
       }
       ctx.settingWriters.recordRemoval(setting, resourceOf(inputs));
     }
-    const request = { bucketId, fields: [field], settings: wanted, ...applied.before(field, declared) };
+    const request = { bucketId, fields: [field], settings: value, ...applied.before(field, declared) };
     const send = (stackOwners?: string[]) => client(stackOwners).updateBucketSettings(request);
     const isGuarded = inputs.protectData && !isOwned(outs);
     const { warnings } = await (isGuarded ? withStackOwners(ctx, inputs, bucketId, send) : send());
-    applied.note(field, wanted);
+    applied.note(field, value);
+    // An undeclared field that is still managed after a failure is reported as possibly in force.
+    if (declared.includes(field)) managed.add(field);
+    else if (value === wanted && settingTable[field].lasting !== undefined) managed.delete(field);
     for (const warning of warnings) ctx.log.warn("bucket", name, warning);
   };
-  // Turning emptyOnDelete off protects data, so it must not depend on the other fields.
-  const first: SettingField[] = settings.emptyOnDelete === true ? [] : ["emptyOnDelete"];
   // One call per field shows which ones a failed update wrote. Reverting the program must not remove the others.
-  for (const field of new Set([...first, ...settingFields])) {
-    if (!(declared.includes(field) || managed.has(field)) || !appliesTo(outs, field)) continue;
+  const tryWrite = async (field: SettingField, value: WireSettings) => {
+    if (!(declared.includes(field) || managed.has(field)) || !appliesTo(outs, field)) return undefined;
     try {
-      await ctx.settingWriters.lock.run(bucketId, () => write(field));
-      managed.add(field);
+      await ctx.settingWriters.lock.run(bucketId, () => write(field, value));
+      return undefined;
     } catch (error) {
       if (outcomeIsUnknown(error)) managed.add(field);
-      throw failed(error, field);
+      return { error, field };
     }
+  };
+  // Turning emptyOnDelete off and taking access away protect data, so they depend on no other field.
+  const urgent = new Map([
+    ...(settings.emptyOnDelete === true ? [] : [["emptyOnDelete", wanted] as const]),
+    ...(olds === undefined ? [] : withdrawnAccess(olds, wanted, bucketId)),
+  ]);
+  await readOverwritten([...urgent.keys()]);
+  let failure;
+  for (const [field, value] of urgent) {
+    const outcome = await tryWrite(field, value);
+    failure ??= outcome;
   }
+  const others = settingFields.filter((field) => urgent.get(field) !== wanted);
+  if (failure === undefined) await readOverwritten(others);
+  for (const field of others) failure ??= await tryWrite(field, wanted);
+  if (failure !== undefined) throw failed(failure.error, failure.field);
   const outputs = withOverwritten(outs, olds, overwritten);
   if (kept.length === 0) return { ...result, outs: outputs };
   ctx.log.warn(
@@ -266,10 +287,14 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
 export function warnOfReleasedSettings(ctx: RunContext, olds: BucketOutputs): void {
   if (olds.bucketId === null) return;
   const unwritten: readonly string[] = settingFields.filter((field) => !managedFields(olds).includes(field));
-  const lasting = settingsInForce(
-    olds.settings,
-    olds.existingBucketId === undefined ? olds.parameters : {},
-  ).filter(
+  const declared = settingsInForce(olds.settings, olds.existingBucketId === undefined ? olds.parameters : {});
+  // A failed update has not removed these.
+  const pending = managedFields(olds)
+    .filter(
+      (field) => settingTable[field].lasting !== undefined && !declaredFields(olds.settings).includes(field),
+    )
+    .map((field) => ({ field, path: `settings.${field}` }));
+  const lasting = [...declared, ...pending].filter(
     ({ field }) =>
       !unwritten.includes(field) && ctx.settingWriters.declaredBy(settingOf(olds, field)) === undefined,
   );
@@ -436,12 +461,19 @@ function isAdopted({ adopted, existingBucketId }: Origin): boolean {
   return adopted || existingBucketId !== undefined;
 }
 
-function explain(bucket: BucketOutputs, error: unknown, mask = (reason: string) => reason): unknown {
+function explain(
+  bucket: BucketOutputs,
+  error: unknown,
+  write?: { inputs: CheckedInputs; field: SettingField },
+): unknown {
   if (hasCode(error, status.INVALID_ARGUMENT)) {
-    return new CosiError(
-      "SettingRejected",
-      `Driver ${bucket.driver.driverName}: ${mask(error.details.reason)}. Change or remove the setting, then run pulumi up.`,
-    );
+    const { reason } = error.details;
+    const advice =
+      write && reason.includes("adopt it with existingBucketId")
+        ? adoptionSteps(write.inputs, write.field)
+        : "Change or remove the setting, then run pulumi up.";
+    const masked = write ? withoutSetting(reason, write.inputs, write.field) : reason;
+    return new CosiError("SettingRejected", `Driver ${bucket.driver.driverName}: ${masked}. ${advice}`);
   }
   if (hasCode(error, status.ALREADY_EXISTS)) {
     return new CosiError(

@@ -101,6 +101,18 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
     });
   }
 
+  it("removes the policy although the lifecycle rules are rejected", async () => {
+    answerWith(({ method, url }) => {
+      if (method === "GET" && url.includes("?policy")) return storeError(404, "NoSuchBucketPolicy");
+      return url.includes("?lifecycle") ? storeError(501, "NotImplemented") : undefined;
+    }, ours);
+    const parameters = { bucketPolicy: "", bucketLifecycle: LIFECYCLE };
+    const requests = await asked(() =>
+      refusal(client.create("photos", parameters), status.FAILED_PRECONDITION),
+    );
+    assert.match(requests.join("\n"), /^DELETE \?policy/m);
+  });
+
   describe("that the store does not support", () => {
     for (const [key, value, fits, response] of [
       [

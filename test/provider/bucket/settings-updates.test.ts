@@ -74,6 +74,30 @@ describe("updates of bucket settings, with a fake driver", () => {
     });
   }
 
+  const notifications = [{ target: "arn:aws:sns:default::a", events: ["s3:ObjectCreated:*"] }];
+  const open = { publicRead: true, website: { indexDocument: "index.html" }, notifications };
+
+  for (const field of ["emptyOnDelete", "versioning", "website"]) {
+    it(`takes access away although ${field} is rejected`, async () => {
+      const created = await create({ ...open, emptyOnDelete: true });
+      failures = { [field]: status.INVALID_ARGUMENT };
+      await failedUpdate(created, { versioning: true });
+      assert.deepEqual([stored.policy, stored.notifications], ["", []]);
+      assert.equal(stored.website !== undefined, field === "website");
+    });
+  }
+
+  it("names only the settings that a failed update did not remove, when the bucket is released [DATA-013]", async () => {
+    const created = await create(open);
+    failures = { policy: status.PERMISSION_DENIED };
+    const state = { ...(await failedUpdate(created, {})), deletionPolicy: "Retain" };
+    beginRun();
+    assert.match(
+      String(await printed(() => bucket.delete(state))),
+      /is released and keeps settings\.policy: /,
+    );
+  });
+
   it("masks the parts of a secret setting that the store quotes", async () => {
     const user = "arn:aws:iam::1234:user/auditor";
     const policy = JSON.stringify({

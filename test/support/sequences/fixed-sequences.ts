@@ -154,6 +154,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "a create of another stack's bucket whose reply is lost, and its revert": `minio minio
     production add slot=a bucket=photos; production up
     staging add slot=a bucket=photos delete=emptying; staging up-in-outage at=1 lost-reply then=retry`,
+  "public access that a rejected expiry replaces, on a store without tags": `plain plain
+    staging add slot=a setting=public-read delete; staging up
+    staging set slot=a setting=expire-tmp; staging up-twice`,
   "an expiry on a store without tags": `plain plain
     staging add slot=a setting=expire-tmp delete; staging up
     staging set slot=a setting=expire-all; staging up-twice`,

@@ -39,10 +39,15 @@ export async function applyParameters(
     invalidSetting(given[field]?.[0] ?? field, `${reason}; change or remove the parameter`);
   // Parameters have never required the permission to read a setting. Unverified lifecycle rules could delete data.
   const mayBeUnreadable = fields.filter((field) => field !== "lifecycleRules");
-  const more = await backend.buckets.withClient(bucket, (s3) =>
-    applySettings({ s3, backend, Bucket: bucket }, { fields, wanted, invalid, mayBeUnreadable }),
-  );
-  warnCaller(...warnings, ...more);
+  // Removing the policy ends public access, so it must not depend on the other settings.
+  const isUrgent = (field: SettingField) => field === "policy" && policy === "";
+  await backend.buckets.withClient(bucket, async (s3) => {
+    for (const group of [fields.filter(isUrgent), fields.filter((field) => !isUrgent(field))]) {
+      const change = { fields: group, wanted, invalid, mayBeUnreadable };
+      warnings.push(...(await applySettings({ s3, backend, Bucket: bucket }, change)));
+    }
+  });
+  warnCaller(...warnings);
 }
 
 /**

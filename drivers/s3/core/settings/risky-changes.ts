@@ -1,5 +1,5 @@
 import { type SettingField, hasEffect } from "../../../../provider/contracts/extension/fields";
-import { losesDeny } from "../../../../provider/contracts/extension/policy";
+import { losesDeny, onlyLosesAllow } from "../../../../provider/contracts/extension/policy";
 import { risks, settingTable } from "../../../../provider/contracts/extension/setting-table";
 import { OwnerGuard } from "../../../common/calls/owner-guard";
 import { DriverError } from "../../../common/driver-error";
@@ -19,7 +19,8 @@ export function unverifiedProblem(
   stored: StoreSettings,
 ): string | undefined {
   if (backend.recordsAreOptional !== true || !OwnerGuard.current().isUnverified(Bucket)) return undefined;
-  // Any policy can lock the bucket's real owner out.
+  if (field === "policy" && onlyLosesAllow(stored.policy, wanted.policy)) return undefined;
+  // Any other policy can lock the bucket's real owner out.
   const changesPolicy = field === "policy" && (wanted.policy !== "" || losesDeny(stored.policy, ""));
   // Only a bucket with a record is ever emptied.
   if (settingTable[field].risk === "purge" || !(changesPolicy || raisesRisk(field, wanted, stored)))

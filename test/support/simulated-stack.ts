@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import type { Declaration, Executor, Invocation, StackExecutor } from "./sequences/executors/executor";
+import { simulatedExecutor } from "./sequences/executors/simulated";
+import { TestCluster } from "./sequences/stores/test-cluster";
+import { TestStore, type Backend } from "./sequences/stores/test-store";
+import { skipIfUnavailable } from "./stores/start-or-skip";
+
+/** Gives each test of a suite an empty stack of the simulated engine, on a real store and API server. */
+export function useSimulatedStack(backend: Backend) {
+  let cluster: TestCluster, store: TestStore, executor: Executor, stack: StackExecutor;
+  const stops: (() => Promise<void>)[] = [];
+  before(async function () {
+    cluster = await TestCluster.start();
+    stops.unshift(() => cluster.issuer.plane.stop());
+    store = await skipIfUnavailable(
+      this,
+      backend,
+      TestStore.start(backend, () => Promise.resolve(cluster.issuer)),
+    );
+    stops.unshift(() => store.server.stop());
+    executor = await simulatedExecutor();
+    stops.unshift(() => executor.stop());
+  });
+  beforeEach(async () => {
+    await Promise.all([store.clear(), cluster.clear()]);
+    stack = await executor.createStack("staging");
+  });
+  after(async () => {
+    for (const stop of stops) await stop();
+  });
+
+  const driver = { type: "Driver", name: "driver", args: { command: ["cosi-driver-s3"] } };
+  const update =
+    (expected: "succeeded" | "failed") =>
+    async (program: readonly Declaration[], options: Partial<Invocation> = {}): Promise<string> => {
+      const variables = { ...store.variables, ...cluster.variables };
+      const { status, output } = await stack.run({
+        command: "up",
+        program: [driver, ...program],
+        variables,
+        ...options,
+      });
+      assert.equal(status, expected, output);
+      return output;
+    };
+  return {
+    driver: { $resource: driver.name },
+    store: () => store,
+    up: update("succeeded"),
+    failingUp: update("failed"),
+  };
+}
