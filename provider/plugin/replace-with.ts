@@ -1,4 +1,3 @@
-import { originOf } from "../contracts/origin";
 import { fieldAt, stringAt } from "../kubernetes/fields";
 import type { RunContext } from "../run/context";
 import { CosiError } from "../util/errors";
@@ -22,12 +21,15 @@ export class ReplaceWithGuard {
   async requireAbsent(kind: ResourceKind, urn: string, outputs: Properties): Promise<void> {
     const isProtected = outputs["deletionPolicy"] === "Delete" && outputs["protectData"] !== false;
     if (!isProtected || !this.hasProject) return;
-    const resources = await this.ctx.state.resources(originOf(urn).stack ?? "");
+    const resources = await this.ctx.state.resources();
     const { name } = parseUrn(urn);
     if (resources === undefined) {
-      const text = "skipped the check for the option replaceWith, because `pulumi stack export` failed.";
-      this.ctx.log.warn(kind.type, name, text);
-      return;
+      throw new CosiError(
+        "DataProtected",
+        `${kind.type} ${name} was kept: the option replaceWith may have caused its deletion. That could not be checked, ` +
+          `because ${this.ctx.state.failure}. Select this stack with pulumi stack select, make that command work, and ` +
+          "try again. Alternatively, first apply protectData: false.",
+      );
     }
     const hasOption = resources.some((resource) => {
       const leaders = fieldAt(resource, "replaceWith");

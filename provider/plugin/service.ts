@@ -84,14 +84,15 @@ export function providerService(
   const resourceCall = <Request extends ResourceRequest, Reply>(
     reply: (request: Request) => Promise<Reply>,
   ): Unary<Request, Reply> =>
-    unary((request) =>
-      log.during(request.getUrn(), () =>
+    unary((request) => {
+      ctx.state.sampleUrn = request.getUrn();
+      return log.during(request.getUrn(), () =>
         reply(request).catch((error: unknown) => {
           if (error instanceof Error && !isExpected(error)) ctx.log.info(error.stack ?? "");
           throw error;
         }),
-      ),
-    );
+      );
+    });
   const forwarded = new ForwardedCalls(ctx, log);
   let firstCheck: Promise<void> | undefined;
   let components: Promise<Components> | undefined;

@@ -3,8 +3,9 @@ import { belowStack, childUrn, isOwnComponentUrn, splitUrn } from "../util/type-
 import { placementOf, typeToken, valueWithoutDependencies } from "./sdk-workarounds";
 import { organization } from "./test-mocks";
 
-/** An input for the checks in reverted-rename.ts. It is not stored. The URNs are below the stack. */
+/** An input for the checks that read the state. It is not stored. The URNs are below the stack. */
 export interface Aliased {
+  /** `<organization>/<project>/<stack>`. */
   readonly stack: string;
   readonly urn: string;
   readonly aliases: readonly string[];
@@ -19,16 +20,12 @@ export function generatesDataName(type: string, props: pulumi.Inputs): boolean {
   return (type === "Bucket" || type === "Deployment") && name === undefined;
 }
 
-/** Describes the resource that the user declared: this one, or its component. `undefined` if it has no aliases. */
-export async function aliasedInput(
-  resource: pulumi.Resource,
-  namesNewData: boolean,
-): Promise<Aliased | undefined> {
+/** Describes the resource that the user declared: this one, or its component. */
+export async function aliasedInput(resource: pulumi.Resource, namesNewData: boolean): Promise<Aliased> {
   const { name, parent } = placementOf(resource);
   const parentUrn = (parent && (await valueWithoutDependencies(parent.urn))) ?? "";
   const isChild = parent !== undefined && isOwnComponentUrn(parentUrn);
   const aliases = await Promise.all(aliasesOf(isChild ? parent : resource).map(valueWithoutDependencies));
-  if (aliases.length === 0) return undefined;
   return {
     stack: [organization(), pulumi.getProject(), pulumi.getStack()].join("/"),
     urn: isChild ? belowStack(parentUrn) : childUrn(parentUrn, typeToken(resource), name),

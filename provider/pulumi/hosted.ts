@@ -84,7 +84,9 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         const checked = withoutNulls(checkedInputs(news, before));
         const { aliased } = checked as { aliased?: Aliased };
         Reflect.deleteProperty(checked, "aliased");
-        if (aliased && Object.keys(before).length === 0) {
+        if (aliased) ctx.state.name = aliased.stack;
+        if (aliased?.namesNewData) ctx.state.dataResources.set(aliased.urn, aliased.aliases);
+        if (aliased?.aliases.length && Object.keys(before).length === 0) {
           ctx.records.declareAliases(aliased.urn, aliased.aliases);
           ctx.identity.recordAliases(aliased.urn, aliased.aliases);
           await rejectMissingAlias(ctx, aliased);

@@ -28,12 +28,20 @@ interface Rename {
 export async function rejectRevertedRename(
   ctx: RunContext,
   kind: KubernetesKind,
-  object: ObjectReference & { readonly owner: string; readonly resource: string },
+  object: ObjectReference & { readonly resource: string },
 ): Promise<void> {
-  const { owner, resource } = object;
-  const renamed = (await renamesIn(ctx, owner, resource)).find(
-    ({ createdAs, name }) => createdAs === resource && name === object.name,
-  );
+  const { resource } = object;
+  const renames = await renamesIn(ctx);
+  // Once two resources share a claim, nothing shows that the deletion of the renamed one is a mistake.
+  if (renames === undefined && ctx.state.dataResources.has(resource)) {
+    throw new RejectedError(
+      "DataProtected",
+      `${describe(kind, object)} exists and was not changed. It may belong to a renamed resource that Pulumi would ` +
+        `now delete. ${unknownState(ctx)}`,
+    );
+  }
+  if (renames === undefined) warnOfSkippedCheck(ctx, resource);
+  const renamed = renames?.find(({ createdAs, name }) => createdAs === resource && name === object.name);
   if (renamed === undefined) return;
   throw new RejectedError(
     "ForeignObject",
@@ -44,11 +52,14 @@ export async function rejectRevertedRename(
 /** Call for a resource without a state. After the return to a later name, it would get a new, empty bucket. */
 export async function rejectMissingAlias(
   ctx: RunContext,
-  { stack, urn, aliases, namesNewData }: Aliased,
+  { urn, aliases, namesNewData }: Aliased,
 ): Promise<void> {
   for (const alias of aliases) ctx.state.aliases.add(alias);
   if (!namesNewData) return;
-  const renamed = (await renamesIn(ctx, stack, urn)).find(
+  const renames = await renamesIn(ctx);
+  // This may be an ordinary create. If it is not, `rejectDeletionByRevert` keeps the data.
+  if (renames === undefined) warnOfSkippedCheck(ctx, urn);
+  const renamed = renames?.find(
     ({ createdAs, current }) => aliases.includes(createdAs) && belowStack(current) !== urn,
   );
   if (renamed === undefined) return;
@@ -56,6 +67,46 @@ export async function rejectMissingAlias(
     "DataProtected",
     `${explain(renamed, urn)} To start without its data, remove the existing aliases instead.`,
   );
+}
+
+/**
+ * Call before protected data is deleted. Completes a `rejectMissingAlias` that could not read the state, in this run or
+ * in an earlier one.
+ *
+ * @param firstUrn The URN, below the stack, under which the deleted resource or its component was created.
+ */
+export async function rejectDeletionByRevert(
+  ctx: RunContext,
+  firstUrn: string,
+  subject: string,
+): Promise<void> {
+  const [urn] = [...ctx.state.dataResources].find(([, aliases]) => aliases.includes(firstUrn)) ?? [];
+  if (urn === undefined) return;
+  const kept = `${subject} was not deleted: it was created as "${firstUrn}", which is an alias of "${urn}".`;
+  const renames = await renamesIn(ctx);
+  if (renames === undefined)
+    throw new CosiError(
+      "DataProtected",
+      `${kept} This update may be the revert of a rename. ${unknownState(ctx)}`,
+    );
+  const renamed = renames.find(
+    ({ createdAs, current }) => createdAs === firstUrn && belowStack(current) !== urn,
+  );
+  if (renamed === undefined) return;
+  throw new CosiError(
+    "DataProtected",
+    `${kept} That resource started empty, because a rename was reverted without an alias. To return to the data, ` +
+      `save anything written since, rename the resource to "${belowStack(renamed.current)}", remove its aliases and ` +
+      "run pulumi up. To delete the data instead, only remove the aliases.",
+  );
+}
+
+function unknownState(ctx: RunContext): string {
+  return `That could not be checked, because ${ctx.state.failure}. Make that command work, then run pulumi up again.`;
+}
+
+function warnOfSkippedCheck(ctx: RunContext, urn: string): void {
+  ctx.log.warn("resource", urn, `skipped the check for a reverted rename, because ${ctx.state.failure}.`);
 }
 
 function explain({ createdAs, current }: Rename, urn: string): string {
@@ -68,15 +119,9 @@ function explain({ createdAs, current }: Rename, urn: string): string {
   );
 }
 
-async function renamesIn(ctx: RunContext, stack: string, subject: string): Promise<Rename[]> {
-  const entries = await ctx.state.resources(stack);
-  if (entries === undefined)
-    ctx.log.warn(
-      "resource",
-      subject,
-      "skipped the check for a reverted rename, because `pulumi stack export` failed.",
-    );
-  return (entries ?? []).flatMap((entry) => {
+/** `undefined` if the state is unknown. */
+async function renamesIn(ctx: RunContext): Promise<Rename[] | undefined> {
+  return (await ctx.state.resources())?.flatMap((entry) => {
     const [type, parent] = [stringAt(entry, "type") ?? "", stringAt(entry, "parent") ?? ""];
     if (!isOwnDynamicType(type)) return [];
     const inputs = decodeState(readRecord(fieldAt(entry, "inputs")));

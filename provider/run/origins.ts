@@ -21,11 +21,6 @@ export class Origins {
     if (isRecord(origin)) this.#byResource.set(keyOf(inputs), origin);
   }
 
-  /** The name of the stack that declares the resource. */
-  stackOf(inputs: OriginInputs): string | undefined {
-    return this.#byResource.get(keyOf(inputs))?.stack;
-  }
-
   /** The value of the request metadata. */
   get(inputs: OriginInputs): string | undefined {
     const origin = this.#byResource.get(keyOf(inputs));

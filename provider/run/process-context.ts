@@ -6,6 +6,7 @@ import { RunContext } from "./context";
  * separately, so they meet here. Use it only to bind an entry point; other code takes the context as an argument.
  */
 export const processContext = new RunContext();
+processContext.state.exists = true;
 
 onHostCancel(() => {
   processContext.connections.cancel();

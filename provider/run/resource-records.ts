@@ -44,6 +44,8 @@ interface Entry {
   deletedFirst?: { readonly name: string; readonly losesData: boolean } | undefined;
   /** This run has asked the driver to create it. */
   isCreated?: boolean;
+  /** The resource that asked. */
+  createdBy?: Pick<BucketIdentity, "logicalName" | "parent">;
   /** `diff` planned a replacement. */
   isReplaced?: boolean;
   /** It is replaced but retained, so its keys keep working while the new bucket is created. */
@@ -140,7 +142,8 @@ export class ResourceRecords {
   beginCreate(bucket: BucketIdentity): void {
     const { driver, name = "", existingBucketId } = bucket;
     this.#at(programKey(bucket)).awaitingCreate = undefined;
-    if (existingBucketId === undefined) Object.assign(this.ofDriver(driver, name), { isCreated: true });
+    if (existingBucketId === undefined)
+      Object.assign(this.ofDriver(driver, name), { isCreated: true, createdBy: bucket });
   }
 
   /** The record of a bucket in the program. */
@@ -242,7 +245,7 @@ function programKey({ driver, logicalName, parent }: BucketIdentity): string {
 }
 
 /** The URN, below the stack, of the bucket's component, or else of the bucket. */
-function declaredUrn({ driver, logicalName, parent = "" }: BucketIdentity): string {
+export function declaredUrn({ driver, logicalName, parent = "" }: BucketIdentity): string {
   if (isOwnComponentUrn(parent)) return belowStack(parent);
   const kind = traitsOf(driver.contract)?.terms.object === "deployment" ? "Deployment" : "Bucket";
   return childUrn(parent, `${dynamicPrefix}cosi:${kind}`, logicalName);

@@ -1,36 +1,64 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { fieldAt } from "../kubernetes/fields";
+import { fieldAt, stringAt } from "../kubernetes/fields";
 import { engineAddress } from "../util/host-process";
+import { findRunningCli } from "../util/running-cli";
+import { isRecord } from "../util/values";
 
 const exportTimeoutMs = 120_000;
 
 /**
  * The stack's other resources, which the provider protocol does not carry. Reading them starts the CLI, so use this
- * only before a rare step that could lose data.
+ * only before a rare step that could lose data or a key.
  */
 export class StackState {
   /** The URNs, below the stack, that new or replaced resources of the program have as aliases. */
   readonly aliases = new Set<string>();
+  /** The aliases of the program's resources that would get a new bucket without their state, by URN below the stack. */
+  readonly dataResources = new Map<string, readonly string[]>();
+  /** `<organization>/<project>/<stack>`, once a resource of the program has passed it. */
+  name: string | undefined;
+  /** The URN of any resource. For its own resources, the plugin learns nothing else about the stack. */
+  sampleUrn: string | undefined;
+  /** False for a context that Pulumi does not call, which has no stack. */
+  exists = false;
   #resources: Promise<unknown[] | undefined> | undefined;
 
-  /** The resources as `pulumi stack export` prints them, with encrypted secrets. `undefined` if that command fails. */
-  resources(stack: string): Promise<unknown[] | undefined> {
-    if (engineAddress() === undefined) return Promise.resolve([]);
-    return (this.#resources ??= exportResources(stack));
+  /**
+   * The resources as `pulumi stack export` prints them, with encrypted secrets. `undefined` means unknown, not empty.
+   *
+   * Rely only on entries from before the update. The state is read once, and may lack any of this run's steps.
+   */
+  resources(): Promise<unknown[] | undefined> {
+    if (!this.exists) return Promise.resolve([]);
+    // The CLI's output is not shown, because it may quote the state.
+    return (this.#resources ??= this.#export().catch(() => undefined));
+  }
+
+  /** Says why the resources are unknown. */
+  get failure(): string {
+    return `\`pulumi stack export${this.name === undefined ? "" : ` --stack ${this.name}`}\` failed`;
+  }
+
+  async #export(): Promise<unknown[] | undefined> {
+    const { name, sampleUrn } = this;
+    const cli = await findRunningCli();
+    if (cli === undefined && engineAddress() === undefined) return undefined;
+    // The name in a URN lacks the organization, and could select a stack of the user's default organization.
+    const stack = name ?? cli?.stack;
+    const args = ["stack", "export", "--non-interactive", ...(stack ? [`--stack=${stack}`] : [])];
+    const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" };
+    const options = { env, timeout: exportTimeoutMs, maxBuffer: Infinity };
+    const { stdout } = await promisify(execFile)(cli?.command ?? "pulumi", args, options);
+    const deployment = fieldAt(JSON.parse(stdout), "deployment");
+    const resources = isRecord(deployment) ? (deployment["resources"] ?? []) : undefined;
+    if (!Array.isArray(resources)) return undefined;
+    const isThisStack = (entry: unknown) =>
+      stackOf(stringAt(entry, "urn") ?? "") === stackOf(sampleUrn ?? "");
+    return name !== undefined || resources.some(isThisStack) ? (resources as unknown[]) : undefined;
   }
 }
 
-async function exportResources(stack: string): Promise<unknown[] | undefined> {
-  const args = ["stack", "export", "--non-interactive", `--stack=${stack}`];
-  const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" };
-  try {
-    const options = { env, timeout: exportTimeoutMs, maxBuffer: Infinity };
-    const { stdout } = await promisify(execFile)("pulumi", args, options);
-    const resources = fieldAt(JSON.parse(stdout), "deployment", "resources");
-    return Array.isArray(resources) ? (resources as unknown[]) : [];
-  } catch {
-    // The caller warns. The CLI's output is not shown, because it may quote the state.
-    return undefined;
-  }
+function stackOf(urn: string): string {
+  return urn.split("::", 2).join("::");
 }

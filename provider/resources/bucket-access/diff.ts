@@ -1,5 +1,4 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { stringAt } from "../../kubernetes/fields";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { warnOfGap } from "../../lifecycle/workloads";
 import type { RunContext } from "../../run/context";
@@ -7,6 +6,7 @@ import type { RetiringAccount } from "../../run/rotations";
 import { select } from "../../util/select";
 import { describeResource } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
+import { isBucketRenamed } from "../bucket/renamed-bucket";
 import { isOtherDriver } from "../driver/driver-reference";
 import { storeOf } from "../driver/store-record";
 import { parametersChanged, sameInputs } from "../shared-plan";
@@ -31,7 +31,11 @@ export async function diff(
 ): Promise<pulumi.dynamic.DiffResult> {
   maskGranted(ctx, olds);
   const replaces = replacingInputs(olds, news);
-  if (replaces.length === 0 && followsRecreatedBucket(ctx, olds) && !(await isBucketRenamed(ctx, olds, news)))
+  if (
+    replaces.length === 0 &&
+    followsRecreatedBucket(ctx, olds) &&
+    !(await isBucketRenamed(ctx, olds.driver, olds.bucketName))
+  )
     replaces.push("bucketName");
   if (losesReplacedBucket(ctx, olds, news)) replaces.push("additionalBuckets");
   if (replaces.length > 0) return planReplacement(ctx, olds, news, replaces);
@@ -108,23 +112,6 @@ function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): boolean {
     describeResource(olds.logicalName, olds.parent),
   );
   return isGenerated && retainedAccount(olds) === undefined && isCreated(ctx, olds, olds.bucketName);
-}
-
-/**
- * True if the create only gave the bucket to a resource with another name. Its keys keep their rights. A retry has no
- * such create, so it would abandon a rotation that this run had started (DATA-016).
- */
-async function isBucketRenamed(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): Promise<boolean> {
-  const stack = ctx.origins.stackOf(news);
-  const entries = stack === undefined ? [] : await ctx.state.resources(stack);
-  const creators = (entries ?? []).filter(
-    (entry) =>
-      stringAt(entry, "id") === olds.bucketName &&
-      stringAt(entry, "outputs", "driver", "seed") === olds.driver.seed &&
-      stringAt(entry, "outputs", "onDelete") !== null &&
-      ["existingBucketId", "existingDeploymentId"].every((key) => !stringAt(entry, "outputs", key)),
-  );
-  return new Set(creators.map((entry) => stringAt(entry, "urn"))).size > 1;
 }
 
 /** True if this run has created the bucket after the account was granted. */

@@ -2,10 +2,12 @@ import { contractTerms } from "../../contracts/registry";
 import { outcomeIsUnknown } from "../../driver/call/outcome";
 import { hasAccount, rememberAccount } from "../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
+import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource } from "../../run/deletion";
 import { gatherFacts } from "../../run/deletion-facts";
+import { declaredUrn } from "../../run/resource-records";
 import { decideDeletion, deletesData, storedFacts } from "../../util/deletion-decision";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
@@ -46,6 +48,8 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
   }
   const lifecycle = lifecycleOf(ctx, outputs);
   const mayExist = outputs.nothingMade !== true;
+  if (action === "delete" && mayExist && outputs.protectData)
+    await rejectDeletionByRevert(ctx, declaredUrn(outputs), `The ${contractTerms(driver).object} ${name}`);
   // OS1-072: the objects are deleted under Retain too, and another owner's access may need them.
   const plan = await lifecycle?.beforeDelete({ name, bucketId, driverName, mayExist, facts });
   const decision = decideDeletion(gatherFacts(ctx, subject, { inUse, live: plan?.live }));

@@ -39,8 +39,11 @@ function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucket
 
 /** A claim's owner derives from the id of its CRD resource, which this update may be removing along with the claim. */
 async function claimOwners(ctx: RunContext, inputs: CheckedInputs): Promise<string[]> {
-  const stack = ctx.origins.stackOf(inputs);
-  const entries = stack === undefined ? [] : await ctx.state.resources(stack);
+  const entries = await ctx.state.resources();
+  if (entries === undefined) {
+    const text = `its owner may be a claim of this stack. That could not be checked, because ${ctx.state.failure}.`;
+    ctx.log.warn("bucket", inputs.name, text);
+  }
   return (entries ?? [])
     .filter((entry) => isOwnDynamicType(stringAt(entry, "type") ?? ""))
     .flatMap((entry) => stringAt(entry, "outputs", "stackId") ?? [])

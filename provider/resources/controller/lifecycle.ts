@@ -14,6 +14,7 @@ import { waitForObject } from "../../kubernetes/wait";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { stateFormat } from "../../pulumi/state-format";
+import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import type { RetiredObject } from "../../run/controller-objects";
 import { gatherFacts } from "../../run/deletion-facts";
@@ -222,6 +223,8 @@ class Lifecycle {
     const decision = decideDeletion(gatherFacts(this.ctx, subject, { live, isReplaced }));
     if (decision.action === "reject")
       throw deletionRejected(model, state, decision.reason, controllerPolicy(live), "the change");
+    if (decision.action === "delete" && hasBucket && state.protectData !== false)
+      await rejectDeletionByRevert(this.ctx, state.resource, describe(model.kind, object.metadata));
     const resourceVersion = await model.beforeDelete?.(observer, observation, state);
     const unreadable =
       observation.bucket === null

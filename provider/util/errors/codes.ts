@@ -19,7 +19,7 @@ interface InputCodes {
   UnsupportedOption: never;
   /** A newer version of pulumi-cosi wrote the state. Install the tarball of that version. */
   UnsupportedState: never;
-  /** The installed `@pulumi/pulumi` lacks a private function that components in other languages need. Install the version in the message, or a newer pulumi-cosi. */
+  /** The installed `@pulumi/pulumi` lacks a private function or field that this package needs. Install the version in the message, or a newer pulumi-cosi. */
   UnsupportedPulumiSdk: never;
   /** A bucket or account was not deleted, because another resource of the program may use it. Resolve the conflict in the message and run `pulumi up`. */
   OwnershipUnclear: never;
@@ -67,7 +67,7 @@ interface DriverCodes {
 
 /** Buckets */
 interface BucketCodes {
-  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, or expire, lock or publish the objects of another stack's bucket. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. */
+  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, or expire, lock or publish the objects of another stack's bucket. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. The error also stops a deletion if [the state cannot be read](recovery.md#when-the-state-cannot-be-read). */
   DataProtected: never;
   /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
   IncompleteReference: never;

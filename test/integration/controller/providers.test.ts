@@ -108,6 +108,20 @@ describe("controller mode with a stand-in controller", function () {
     }
   }
 
+  it("keeps a claim that a reverted rename may delete while the state is unknown [DATA-016]", async () => {
+    const bucket = await create(claims, claim());
+    ctx.state.resources = () => Promise.resolve(undefined);
+    const aliased = {
+      stack: "org/shop/test",
+      urn: "Component::images",
+      aliases: ["Component::photos"],
+      namesNewData: true,
+    };
+    await claims.check({}, claim({ name: "images", resource: aliased.urn, aliased }));
+    await assert.rejects(claims.delete(bucket), errorWith("DataProtected", "pulumi stack export"));
+    assert.equal((await liveClaim()).metadata.deletionTimestamp, undefined);
+  });
+
   it("waits for a slow controller and writes only the claim and the access [OS1-082] [OS1-083]", async () => {
     const proxy = await ApiProxy.start(env.cluster.plane, env.store.folder);
     try {

@@ -22,6 +22,8 @@ export interface Invocation {
   readonly variables: Readonly<Record<string, string>>;
   readonly skipPreview?: boolean;
   readonly refresh?: boolean;
+  /** Makes `pulumi stack export` fail for the providers. Only the simulated engine can. */
+  readonly exportFails?: boolean;
   /** For `destroy`. */
   readonly runProgram?: boolean;
   /** The ends of the URNs for `--target`, which is used with `--target-dependents`. */

@@ -57,7 +57,9 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
         isPreview,
       },
     );
-    ctx.state.resources = () => Promise.resolve(deployment.state);
+    // As without checkpoints, an export has none of this run's steps.
+    const exported = invocation.exportFails === true ? undefined : stack.state;
+    ctx.state.resources = () => Promise.resolve(exported);
     let running: ProgramRun | undefined;
     const restoreListeners = onUnhandledRejection((error) => {
       if (running === undefined) throw error;

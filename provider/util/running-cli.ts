@@ -1,0 +1,55 @@
+import { execFile } from "node:child_process";
+import { readFile, readlink } from "node:fs/promises";
+import { basename, isAbsolute } from "node:path";
+import { parseArgs, promisify } from "node:util";
+
+/** The Pulumi CLI that started this process. */
+export interface RunningCli {
+  readonly command: string;
+  /** Its `--stack` option. Without one, it works on the selected stack. */
+  readonly stack: string | undefined;
+}
+
+/** Searches this process's ancestors. Pulumi does not pass its path to a provider, and need not be on `PATH`. */
+export async function findRunningCli(): Promise<RunningCli | undefined> {
+  const table = process.platform === "linux" ? procfs : ps;
+  try {
+    for (let pid = process.ppid; pid > 0; pid = await table.parent(pid)) {
+      const program = await table.program(pid);
+      if (!/^pulumi([-_]?v?[\d.]+)?$/.test(basename(program))) continue;
+      const command = isAbsolute(program) ? program : basename(program);
+      return { command, stack: stackOption(await table.args(pid)) };
+    }
+  } catch {
+    // The search has reached another user's process, or the system has no process table that it can read.
+  }
+  return undefined;
+}
+
+function stackOption(args: string[]): string | undefined {
+  const { values } = parseArgs({ args, options: { stack: { type: "string", short: "s" } }, strict: false });
+  return typeof values.stack === "string" ? values.stack.replace(/^=/, "") : undefined;
+}
+
+interface ProcessTable {
+  parent(pid: number): Promise<number>;
+  program(pid: number): Promise<string>;
+  args(pid: number): Promise<string[]>;
+}
+
+const procfs: ProcessTable = {
+  parent: async (pid) => Number(/^PPid:\s*(\d+)/m.exec(await readFile(`/proc/${pid}/status`, "utf8"))?.[1]),
+  program: (pid) => readlink(`/proc/${pid}/exe`),
+  args: async (pid) => (await readFile(`/proc/${pid}/cmdline`, "utf8")).split("\0"),
+};
+
+const ps: ProcessTable = {
+  parent: async (pid) => Number(await column(pid, "ppid")),
+  program: (pid) => column(pid, "comm"),
+  args: async (pid) => (await column(pid, "args")).split(" "),
+};
+
+async function column(pid: number, name: string): Promise<string> {
+  const args = ["-ww", "-o", `${name}=`, "-p", String(pid)];
+  return (await promisify(execFile)("/bin/ps", args, { timeout: 10_000 })).stdout.trim();
+}

@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { assertCode } from "../../support/errors";
+import { seedObjects } from "../../support/sequences/stores/test-store";
+import { useSimulatedStack } from "../../support/simulated-stack";
+
+describe("renames and the exported state, with a simulated engine [DATA-016]", function () {
+  this.timeout(180_000);
+  const { driver, store, up, failingUp } = useSimulatedStack("minio");
+  const unreadable = { exportFails: true };
+  const purged = { deletionPolicy: "Delete", settings: { emptyOnDelete: true } };
+  const aliasOption = (names: string[]) => ({ aliases: names.map((name) => ({ name })) });
+  const bucketClass = { type: "objectstorage.BucketClass", name: "class", args: { driver } };
+
+  for (const [type, args] of Object.entries({
+    Bucket: { driver },
+    AppBucket: { driver, namespace: "staging" },
+    "objectstorage.BucketClaim": {
+      namespace: "staging",
+      bucketClass: { $resource: "class" },
+      protocols: ["S3"],
+    },
+  })) {
+    const isClaim = "bucketClass" in args;
+    const named = (name: string, ...aliases: string[]) => [
+      ...(isClaim ? [bucketClass] : []),
+      { type, name, args: { ...args, ...purged }, options: aliasOption(aliases) },
+    ];
+
+    it(`keeps the data of ${type} through a revert while the state is unknown`, async () => {
+      await up(named("a", "unused"), unreadable);
+      const [bucket = ""] = await store().buckets();
+      await store().seed(bucket);
+      await up(named("b", "a"), unreadable);
+      await up(named("c", "a", "b"), unreadable);
+      if (isClaim) assertCode(await failingUp(named("a"), unreadable), "DataProtected", "was not changed");
+
+      const reverted = named("b", "a");
+      for (let attempt = 0; attempt < 2; attempt++)
+        assertCode(
+          await failingUp(reverted, unreadable),
+          "DataProtected",
+          "--stack organization/program/staging",
+        );
+      assertCode(await failingUp(reverted), "DataProtected", '::c", remove its aliases');
+      await up(named("c"));
+      assert.deepEqual(await store().buckets(), [bucket]);
+      assert.deepEqual((await store().view(bucket)).objects, seedObjects);
+
+      await up([], unreadable);
+      assert.deepEqual(await store().buckets(), []);
+    });
+  }
+
+  const withKey = (name: string, resource: string, ...aliases: string[]) => [
+    { type: "Bucket", name: resource, args: { driver, name }, options: aliasOption(aliases) },
+    { type: "BucketAccess", name: `${name}-key`, args: { bucket: { $resource: resource } } },
+  ];
+
+  it("keeps the keys of two renamed Buckets that keep their name, even if the state is unknown", async () => {
+    const program = (suffix: string) => ["logs", "photos"].flatMap((name) => withKey(name, name + suffix));
+    const keys = async () => (await store().accounts()).toSorted();
+    await up(program("-a"));
+    const before = await keys();
+    await up(program("-b"));
+    assert.deepEqual(await keys(), before);
+    assert.match(await up(program("-c"), unreadable), /its keys are kept/);
+    assert.deepEqual(await keys(), before);
+  });
+
+  for (const [resource, ...aliases] of [["a"], ["b", "a"]] as const) {
+    it(`replaces the key of a lost Bucket that --replace creates again, with ${aliases.length} aliases`, async () => {
+      await up(withKey("logs", "a"));
+      const before = await store().accounts();
+      await store().deleteBucket("logs");
+      await up(withKey("logs", resource, ...aliases), { replace: `Bucket::${resource}` });
+      assert.notDeepEqual(await store().accounts(), before);
+    });
+  }
+});

@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import * as fs from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import type { StackState } from "../../../provider/run/stack-state";
+import { createRunFolder } from "../../../tools/local/run-folder";
+
+describe("the reader of the stack's state, under a fake CLI", function () {
+  this.timeout(60_000);
+  const urn = "urn:pulumi:prod::shop::cosi:index:Bucket::photos";
+  const exportsArguments = `echo '{ "deployment": { "resources": [{ "urn": "${urn}", "stack": "'$3'" }] } }'`;
+  const provider = `
+    const { StackState } = require(${JSON.stringify(require.resolve("pulumi-cosi/provider/run/stack-state"))});
+    Object.assign(new StackState(), { exists: true }, JSON.parse(process.env.KNOWN)).resources()
+      .then((resources) => console.log(JSON.stringify(resources ?? "unknown")));`;
+
+  before(function () {
+    // macOS does not run a copy of its shell.
+    if (process.platform !== "linux") this.skip();
+  });
+
+  /** The fake is a shell named `pulumi`, so its commands are scripts. It is not on `PATH`. */
+  async function read(
+    known: Partial<StackState>,
+    args: string[],
+    script = exportsArguments,
+  ): Promise<unknown> {
+    const { path: cwd, remove } = await createRunFolder("cli");
+    try {
+      await fs.copyFile("/bin/bash", join(cwd, "pulumi"));
+      await fs.writeFile(join(cwd, "up"), '"$NODE" -e "$PROVIDER"; exit');
+      await fs.writeFile(join(cwd, "stack"), script);
+      const env = {
+        PATH: "/nonexistent",
+        NODE: process.execPath,
+        PROVIDER: provider,
+        KNOWN: JSON.stringify(known),
+      };
+      return JSON.parse(
+        (await promisify(execFile)(join(cwd, "pulumi"), ["up", ...args], { cwd, env })).stdout,
+      );
+    } finally {
+      await remove();
+    }
+  }
+
+  it("names the program's stack with its organization", async () => {
+    assert.deepEqual(await read({ name: "acme/shop/prod" }, ["-s", "prod"]), [
+      { urn, stack: "--stack=acme/shop/prod" },
+    ]);
+  });
+
+  it("selects the stack as the running CLI did, if no program has named it", async () => {
+    for (const args of [["--yes", "--stack", "acme/prod"], ["-ys", "acme/prod"], ["-s=acme/prod"]])
+      assert.deepEqual(await read({ sampleUrn: urn }, args), [{ urn, stack: "--stack=acme/prod" }]);
+    assert.deepEqual(await read({ sampleUrn: urn }, []), [{ urn, stack: "" }]);
+  });
+
+  it("distinguishes an empty state from a failure, other output and another stack", async () => {
+    const known = { name: "acme/shop/prod" };
+    assert.deepEqual(await read(known, [], `echo '{ "deployment": {} }'`), []);
+    assert.equal(await read(known, [], "exit 1"), "unknown");
+    assert.equal(await read(known, [], "echo {}"), "unknown");
+    assert.equal(await read({ sampleUrn: urn.replace("prod", "dev") }, []), "unknown");
+  });
+});
