@@ -159,13 +159,13 @@ async function findHolders(
   }
 }
 
-function isLeaving({ terminatesAt, isRolledOut, annotations }: SecretUser, key: OldKey): boolean {
+function isLeaving({ terminatesAt, workload, annotations }: SecretUser, key: OldKey): boolean {
   if (terminatesAt !== undefined) return Date.now() < terminatesAt + overdueMs;
   const { name, formerName = name } = key.secret;
   const hasChecksum =
     [name, formerName].some((secret) => checksumAnnotation(secret) in annotations) ||
     Object.values(annotations).some((value) => value === key.checksum);
-  return isRolledOut && hasChecksum;
+  return workload.obstacle === undefined && hasChecksum;
 }
 
 function warnOfHolders(ctx: RunContext, key: OldKey, pods: readonly SecretUser[]): void {

@@ -8,6 +8,8 @@ export interface WorkloadSecret {
   readonly name: string;
   /** Its name in the state, which running Pods still use if this update renames it. */
   readonly formerName?: string | undefined;
+  /** A change of the Secret restarts the workloads that use it. */
+  readonly restartWorkloads?: boolean | undefined;
 }
 
 /** The Secrets of AppBuckets. Their accesses do not store them, so that moving a Secret never touches the key. */

@@ -1,0 +1,125 @@
+// Finds the workload that controls a Pod, and whether it is replacing that Pod.
+import type { KubernetesClient } from "./client";
+import { fieldAt, stringAt } from "./fields";
+import { KubernetesError } from "./kubernetes-error";
+import { deploymentKind, type KubernetesKind, type KubernetesObject } from "./object";
+
+const appsKind = (kind: string) => ({ apiVersion: "apps/v1", kind, plural: `${kind.toLowerCase()}s` });
+
+export const replicaSetKind: KubernetesKind = appsKind("ReplicaSet");
+
+/** The kinds that replace their Pods when the Pod template changes. */
+export const rollingKinds: readonly KubernetesKind[] = [
+  deploymentKind,
+  appsKind("StatefulSet"),
+  appsKind("DaemonSet"),
+];
+
+/** The controller of a Pod, or the Pod itself if it has none. */
+export interface Workload {
+  readonly kind: string;
+  readonly name: string;
+  /** Only for one of {@link rollingKinds} that the user may read. */
+  readonly object?: KubernetesObject | undefined;
+  /** Why a change of the Pod template would not replace the Pod. */
+  readonly obstacle?: "no controller" | "Job" | "paused" | "OnDelete" | "partition" | undefined;
+  /** A rollout or the deletion of the workload is about to terminate the Pod. */
+  readonly isReplacingPod: boolean;
+}
+
+const revisionAnnotation = "deployment.kubernetes.io/revision";
+const revisionLabels = ["pod-template-hash", "rollouts-pod-template-hash", "controller-revision-hash"];
+
+/**
+ * Returns a function that finds the workload of a Pod. It reads each object once.
+ *
+ * @param pods All Pods of the namespace. They show the rollout of a workload that cannot be read.
+ */
+export function workloadReader(
+  client: KubernetesClient,
+  namespace: string,
+  pods: readonly KubernetesObject[],
+): (pod: KubernetesObject) => Promise<Workload> {
+  const reads = new Map<string, Promise<KubernetesObject | "unreadable" | undefined>>();
+  const read = (owner: { apiVersion: string; kind: string; name: string }) => {
+    const kind = [replicaSetKind, ...rollingKinds].find(
+      (known) => known.kind === owner.kind && known.apiVersion === owner.apiVersion,
+    );
+    if (kind === undefined) return Promise.resolve("unreadable" as const);
+    const key = `${owner.kind}/${owner.name}`;
+    const result =
+      reads.get(key) ??
+      client.get(kind, { namespace, name: owner.name }).catch((error: unknown) => {
+        if (error instanceof KubernetesError && error.forbidden) return "unreadable" as const;
+        throw error;
+      });
+    reads.set(key, result);
+    return result;
+  };
+
+  return async (pod) => {
+    const owner = controllerOf(pod);
+    if (owner === undefined)
+      return { kind: "Pod", name: pod.metadata.name, obstacle: "no controller", isReplacingPod: false };
+    if (owner.kind === "Job")
+      return { kind: "Job", name: owner.name, obstacle: "Job", isReplacingPod: false };
+    const parent = await read(owner);
+    const replicaSet = owner.kind === replicaSetKind.kind && typeof parent === "object" ? parent : undefined;
+    const top = (replicaSet && controllerOf(replicaSet)) ?? owner;
+    const { kind, name } = top;
+    const object = await read(top);
+    if (object === "unreadable") return { kind, name, isReplacingPod: hasNewerSibling(pod, pods) };
+    if (object === undefined || object.metadata.deletionTimestamp !== undefined)
+      return { kind, name, isReplacingPod: true };
+    if (object === replicaSet) return { kind, name, obstacle: "no controller", isReplacingPod: false };
+    const obstacle = obstacleOf(object, pod);
+    const isReplacingPod = obstacle === undefined && isOutdated(object, replicaSet, pod);
+    return { kind, name, object, obstacle, isReplacingPod };
+  };
+}
+
+function controllerOf({ metadata: { ownerReferences = [] } }: KubernetesObject) {
+  return ownerReferences.find(({ controller }) => controller === true) ?? ownerReferences[0];
+}
+
+function obstacleOf({ spec }: KubernetesObject, pod: KubernetesObject): Workload["obstacle"] {
+  if (fieldAt(spec, "paused") === true) return "paused";
+  if (stringAt(spec, "updateStrategy", "type") === "OnDelete") return "OnDelete";
+  const ordinal =
+    Number(pod.metadata.name.split("-").at(-1)) - Number(fieldAt(spec, "ordinals", "start") ?? 0);
+  const partition = Number(fieldAt(spec, "updateStrategy", "rollingUpdate", "partition"));
+  return ordinal < partition ? "partition" : undefined;
+}
+
+/** Compares revisions, because the counts in the status can be newer than the list of Pods. */
+function isOutdated(
+  { metadata, spec, status }: KubernetesObject,
+  replicaSet: KubernetesObject | undefined,
+  { metadata: { labels = {} } }: KubernetesObject,
+): boolean {
+  if (fieldAt(spec, "replicas") === 0) return true;
+  if (Number(fieldAt(status, "observedGeneration")) < Number(fieldAt(metadata, "generation"))) return true;
+  const { annotations = {} } = metadata;
+  if (replicaSet !== undefined)
+    return replicaSet.metadata.annotations?.[revisionAnnotation] !== annotations[revisionAnnotation];
+  const revision = stringAt(status, "updateRevision");
+  return revision === null
+    ? labels["pod-template-generation"] !== annotations["deprecated.daemonset.template.generation"]
+    : labels["controller-revision-hash"] !== revision;
+}
+
+function hasNewerSibling(pod: KubernetesObject, pods: readonly KubernetesObject[]): boolean {
+  const describePod = (one: KubernetesObject) => {
+    const revision = revisionLabels.map((label) => one.metadata.labels?.[label]).find(Boolean) ?? "";
+    // A ReplicaSet is named after its workload and revision.
+    const workload = controllerOf(one)?.name.replace(revision, "");
+    return { revision, workload, createdAt: stringAt(one.metadata, "creationTimestamp") ?? "" };
+  };
+  const own = describePod(pod);
+  return pods
+    .map(describePod)
+    .some(
+      ({ workload, revision, createdAt }) =>
+        workload === own.workload && revision !== own.revision && createdAt > own.createdAt,
+    );
+}

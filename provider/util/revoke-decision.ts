@@ -1,0 +1,98 @@
+// The only place that decides whether a key is revoked. run/revoke-facts.ts gathers the facts, and lifecycle/revoke.ts acts.
+
+/** Why a key is due to be revoked. */
+export type RevokeCause =
+  /** A schedule, a change of rights or a revert replaced it. */
+  | "routine"
+  /** `rotation.trigger` changed, so it may have leaked. */
+  | "trigger"
+  /** Its access moved to another bucket. */
+  | "move"
+  /** Its access is removed, swapped for another, destroyed, or deleted before its replacement. */
+  | "removal"
+  /** A grant for the same account would invalidate it before any Pod has the new key. */
+  | "reissue"
+  /** It was never handed out, has expired, or no longer works. */
+  | "unusable";
+
+/** What happens to a key whose Pods nothing restarts. */
+export type WhenInUse = "keep" | "revoke";
+
+/** The Pods that hold a key, by what moves them to the new one. */
+export interface Holders<Pod = unknown> {
+  /** Terminating, or in a rollout. */
+  readonly leaving: readonly Pod[];
+  /** A later step of this update rolls them out, so waiting for them now would never end. */
+  readonly upcoming: readonly Pod[];
+  readonly staying: readonly Pod[];
+}
+
+/** What is known about one key. An absent fact does not apply. */
+export interface RevokeFacts {
+  readonly cause: RevokeCause;
+  /** The account existed before its resource did. */
+  readonly adopted?: boolean | undefined;
+  /** Another resource has the same account. */
+  readonly shared?: boolean | undefined;
+  /** Why the new key cannot take its place yet. */
+  readonly replacement?: "notGranted" | "sameKey" | "notInSecret" | undefined;
+  /** The current account lists it as a waiting key. Only then does keeping it leave it in the state. */
+  readonly listed?: boolean | undefined;
+  /** `cancelled`: the key was already waiting, and the program sets `overlapHours` to 0. */
+  readonly overlap?: "running" | "cancelled" | undefined;
+  /** `forbidden`: the user may not list Pods. `unknown`: the request failed. */
+  readonly holders?: Holders | "forbidden" | "unknown" | undefined;
+  readonly whenInUse?: WhenInUse | undefined;
+  /** `PULUMI_COSI_POD_WAIT_SECONDS` is 0. */
+  readonly forced?: boolean | undefined;
+  /** The limit of the wait has not been reached. */
+  readonly mayWait?: boolean | undefined;
+  /** The Secret has just changed, so Reloader or a mounted file may still follow. */
+  readonly mayCatchUp?: boolean | undefined;
+}
+
+export type RevokeDecision =
+  | { readonly action: "revoke" }
+  | { readonly action: "wait"; readonly reason: "leaving" | "unknown" | "catchUp" }
+  /** The account is not this resource's to revoke, and leaves its state. */
+  | { readonly action: "release"; readonly reason: "adopted" | "shared" | "sameKey" }
+  /** The key stays in the state as a waiting key. */
+  | { readonly action: "keep"; readonly reason: "overlap" | "notInSecret" | "upcoming" | "staying" }
+  /** The key stays in the state because the operation fails. */
+  | {
+      readonly action: "reject";
+      readonly reason: "notGranted" | "notInSecret" | "leaving" | "unknown" | "staying" | "reissue";
+    };
+
+const revoke = { action: "revoke" } as const;
+
+/** Decides what happens to a key. The first rule that applies wins. */
+export function decideRevoke(facts: RevokeFacts): RevokeDecision {
+  const { cause, replacement, holders, listed = false, mayWait = false } = facts;
+  if (facts.shared === true) return { action: "release", reason: "shared" };
+  if (facts.adopted === true) return { action: "release", reason: "adopted" };
+  if (cause === "unusable") return revoke;
+  if (replacement === "notGranted") return { action: "reject", reason: replacement };
+  if (replacement === "sameKey") return { action: "release", reason: replacement };
+  if (facts.overlap === "cancelled") return revoke;
+  // The old bucket of a move may be deleted, and a removed access has no state to list its key.
+  const canStay = cause !== "move" && cause !== "removal";
+  if (facts.overlap === "running" && listed && canStay) return { action: "keep", reason: "overlap" };
+  if (replacement === "notInSecret") return { action: listed ? "keep" : "reject", reason: replacement };
+  if (holders === undefined || holders === "forbidden" || facts.forced === true) return revoke;
+
+  const waitFor = (reason: "leaving" | "unknown") =>
+    ({ action: mayWait ? "wait" : "reject", reason }) as const;
+  if (cause === "removal")
+    return holders !== "unknown" && holders.leaving.length > 0 && mayWait ? waitFor("leaving") : revoke;
+  if (holders === "unknown") return waitFor("unknown");
+
+  const keeps = canStay && (facts.whenInUse ?? (cause === "trigger" ? "revoke" : "keep")) === "keep";
+  const isStaying = holders.staying.length > 0;
+  if (cause === "reissue" && (isStaying || holders.upcoming.length > 0))
+    return keeps ? { action: "reject", reason: "reissue" } : revoke;
+  if (isStaying && keeps) return { action: listed ? "keep" : "reject", reason: "staying" };
+  if (holders.upcoming.length > 0) return { action: "keep", reason: "upcoming" };
+  if (holders.leaving.length > 0) return waitFor("leaving");
+  return isStaying && mayWait && facts.mayCatchUp === true ? { action: "wait", reason: "catchUp" } : revoke;
+}

@@ -1,0 +1,73 @@
+// The stored form of a waiting key, which the providers and the commands read.
+import type { RevokeFacts, WhenInUse } from "./revoke-decision";
+import { isUnknown, sameValue } from "./values";
+
+/** When to rotate the credentials of an access, and what happens to the old ones. */
+export interface RotationSchedule {
+  trigger?: string | number | boolean;
+  everyDays?: number;
+  overlapHours?: number;
+  whenInUse?: WhenInUse;
+  waitSeconds?: number;
+}
+
+/** An old key that is still valid. The output `retiredAccounts` of the current account lists it. Times are RFC 3339. */
+export interface WaitingKey {
+  /** The name that was sent to the driver, or in controller mode that of the BucketAccess object. */
+  readonly name: string;
+  readonly accountId: string;
+  /** When it was replaced. */
+  readonly since: string;
+  /** The `checksum` output while it was the current account. */
+  readonly checksum: string | null;
+  /** This and the following fields are absent in the state of release 0.4.0. */
+  readonly cause?: "routine" | "trigger";
+  /** The overlap that was last announced. It holds while the program sets none. */
+  readonly overlapHours?: number;
+  readonly grantedAt?: string | null;
+  /** The Secret that had it, which may have been renamed since. */
+  readonly secret?: { readonly namespace: string; readonly name: string };
+  /** By this time on the API server's clock, the Secret had a newer key. */
+  readonly overwrittenAt?: string;
+}
+
+const hourInMilliseconds = 3_600_000;
+
+/** The waiting keys of a stored access. A key without a recorded cause may have leaked if the access has a trigger. */
+export function waitingKeysOf<Key extends Partial<WaitingKey>>(stored: {
+  readonly retiredAccounts?: readonly Key[] | undefined;
+  readonly rotation?: RotationSchedule | undefined;
+}): Key[] {
+  const { trigger, overlapHours = 0 } = stored.rotation ?? {};
+  const cause = trigger === undefined ? "routine" : "trigger";
+  return (stored.retiredAccounts ?? []).map((key) => ({ cause, overlapHours, ...key }));
+}
+
+/** The end of a key's overlap in milliseconds since the epoch. Infinite while the input is unknown, and 0 without one. */
+export function overlapEnd(
+  key: Pick<WaitingKey, "since" | "overlapHours">,
+  rotation: RotationSchedule | undefined,
+): number {
+  if (isUnknown(rotation) || isUnknown(rotation?.overlapHours)) return Infinity;
+  const hours = rotation?.overlapHours ?? key.overlapHours ?? 0;
+  return hours === 0 ? 0 : Date.parse(key.since) + hours * hourInMilliseconds;
+}
+
+/** @param wasWaiting An earlier update replaced the key. */
+export function overlapOf(
+  key: Pick<WaitingKey, "since" | "overlapHours">,
+  rotation: RotationSchedule | undefined,
+  wasWaiting: boolean,
+): RevokeFacts["overlap"] {
+  if (wasWaiting && rotation?.overlapHours === 0) return "cancelled";
+  return Date.now() < overlapEnd(key, rotation) ? "running" : undefined;
+}
+
+/** True if the trigger was added or changed. */
+export function isTriggered(
+  before: RotationSchedule | undefined,
+  after: RotationSchedule | undefined,
+): boolean {
+  const trigger = after?.trigger;
+  return trigger !== undefined && !isUnknown(trigger) && !sameValue(before?.trigger, trigger);
+}
