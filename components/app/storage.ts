@@ -8,7 +8,7 @@ import {
   ControlledBucketClaim,
   ControlledObjectBucketClaim,
 } from "../../provider/resources/controller/resources";
-import type { WorkloadSecret } from "../../provider/run/workload-secrets";
+import type { WorkloadSecret } from "../../provider/run/access-records";
 import { protectKubeconfig } from "../kubernetes/providers";
 import type { AppBucketAccessArgs } from "./args";
 import type { AppScope } from "./scope";

@@ -6,19 +6,16 @@ import { ObjectWriters } from "../kubernetes/writers";
 import { KeyedLock } from "../util/locks";
 import { Logger } from "../util/logger";
 import { ControllerObjects } from "./controller-objects";
-import { AccountReplacements } from "./replacements";
+import { AccessRecords } from "./access-records";
 import { ResourceRecords } from "./resource-records";
-import type { CurrentClass } from "./current-classes";
 import { DefaultClasses } from "./default-classes";
 import { DriverNames, Drivers, OwnerSeeds } from "./drivers";
 import { ObjectUsage } from "./object-usage";
 import { SecretWriters } from "./secret-writers";
 import { SettingWriters } from "./setting-writers";
 import { RevokePolicies } from "./revoke-policies";
-import { Rotations } from "./rotations";
 import { BucketRecords } from "./store-records";
 import { OwnershipIndex } from "./ownership";
-import { WorkloadSecrets } from "./workload-secrets";
 import { FormerBuckets } from "./former-buckets";
 import { StackState } from "./stack-state";
 import { Origins } from "./origins";
@@ -62,18 +59,16 @@ export class RunContext {
 
   // Program settings that `delete` and `diff` do not receive.
   readonly records = new ResourceRecords();
+  readonly accesses = new AccessRecords();
   readonly revokePolicies = new RevokePolicies();
   /** By the name and parent of a bucket or an access. */
   readonly secretTargets = new Map<string, SecretTarget | undefined>();
   /** By the URN of the Secret's component, below the stack. */
   readonly deletedSecretClusters = new Map<string, KubernetesTarget>();
-  /** By access. */
-  readonly currentClasses = new Map<string, CurrentClass>();
+  /** The controller check by `<apiVersion>/<namespace>`. `null` means `allowController`. */
+  readonly controllerChecks = new Map<string, string | null>();
 
   // Replacements in progress.
-  readonly accountReplacements = new AccountReplacements();
-  readonly workloadSecrets = new WorkloadSecrets();
-  readonly rotations = new Rotations();
   readonly formerBuckets = new FormerBuckets(this.records, this.log);
   readonly controllerObjects = new ControllerObjects();
 }

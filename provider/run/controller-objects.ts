@@ -1,11 +1,3 @@
-import type { Credentials } from "../contracts/credentials/credentials";
-import type { WaitingKey } from "./rotations";
-
-/** An earlier generation of an access that stays valid for `overlapHours`. */
-export interface RetiredObject extends WaitingKey {
-  readonly uid: string;
-}
-
 /** Plans for controller-mode objects. Pulumi does not tell `create` or `delete` that a call is part of a replacement. */
 export class ControllerObjects {
   /** UIDs of the objects that the program still uses. They are never deleted. */
@@ -16,19 +8,6 @@ export class ControllerObjects {
   readonly awaitingCreate = new Map<string, boolean>();
   /** The claims whose replacement `diff` has accepted. */
   readonly replacedClaims = new Set<string>();
-  /** The generation that a planned rotation creates, by access. */
-  readonly generations = new Map<string, { generation: number; name: string; resource: string }>();
-  /** The generations that a planned rotation can keep valid, by access. */
-  readonly retiring = new Map<string, readonly RetiredObject[]>();
-  /** UIDs of the earlier generations whose overlap has not ended. They are not deleted. */
-  readonly waiting = new Set<string>();
-  /** Accesses whose current generation is not granted yet. Their earlier keys must remain valid. */
-  readonly ungranted = new Set<string>();
-  /** The generation that the program uses, by access. */
-  readonly current = new Map<
-    string,
-    { claimUid?: string; workloadSecretName?: string; credentials?: Credentials }
-  >();
   /** The ObjectBucketClaims that this run creates with an explicit bucket name, by cluster and that name. */
   readonly requestedBuckets = new Map<string, readonly { holder: string; storageClassName: string }[]>();
   /** Checks that must pass before a replacement deletes an object or its accesses, by UID. */

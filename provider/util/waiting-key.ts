@@ -25,8 +25,8 @@ export interface WaitingKey {
   /** The overlap that was last announced. It holds while the program sets none. */
   readonly overlapHours?: number;
   readonly grantedAt?: string | null;
-  /** The Secret that had it, which may have been renamed since. */
-  readonly secret?: { readonly namespace: string; readonly name: string };
+  /** The Secrets that had it, which may have been renamed since. */
+  readonly secrets?: readonly { readonly namespace: string; readonly name: string }[];
   /** By this time on the API server's clock, the Secret had a newer key. */
   readonly overwrittenAt?: string;
 }

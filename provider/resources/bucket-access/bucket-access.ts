@@ -15,7 +15,7 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
-import type { WorkloadSecret } from "../../run/workload-secrets";
+import type { WorkloadSecret } from "../../run/access-records";
 import { bucketRecordInput } from "../driver/record-input";
 import { type BucketSecretOptions, hasSecretOptions } from "./secret-data";
 import { originInput } from "../../pulumi/origin";
@@ -39,12 +39,26 @@ export interface BucketAccessRotation {
   everyDays?: pulumi.Input<number>;
   /**
    * Hours for which the old key stays valid after a rotation or a change of rights, for running Jobs and for consumers
-   * in other stacks. The first update after that revokes it. Lowering the value also applies to a key that is waiting.
-   * A move to another bucket has no overlap.
+   * in other stacks. The first update after that revokes it. A new value also applies to the keys that are waiting,
+   * and 0 revokes them even if Pods use them. A move to another bucket has no overlap.
    *
-   * @default 0: the old key is revoked in the same update
+   * @default no overlap; a key that is waiting keeps the one it has
    */
   overlapHours?: pulumi.Input<number>;
+  /**
+   * What happens to an old key that Pods still use, if nothing restarts them. `keep` leaves it valid until an update
+   * finds no such Pod. `revoke` gives them two minutes, which suits an application that rereads a mounted Secret.
+   *
+   * @default "revoke" after a change of `trigger`, otherwise "keep"
+   */
+  whenInUse?: pulumi.Input<"keep" | "revoke">;
+  /**
+   * Seconds to wait for the Pods that have the old key to exit. After that, the update fails and the key stays valid.
+   * `PULUMI_COSI_POD_WAIT_SECONDS` takes precedence.
+   *
+   * @default 300
+   */
+  waitSeconds?: pulumi.Input<number>;
 }
 
 /** An account created outside Pulumi. The driver never changes it. A rotation switches to a newly granted account. */

@@ -8,6 +8,7 @@ import { hasCode, isAlreadyExists, outcomeIsUnknown, provesNothingCreated } from
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccessObjects } from "../../lifecycle/model";
+import { revokeUnusableKey, type RevokePermit } from "../../lifecycle/revoke";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource, requireRevoked } from "../../run/deletion";
@@ -49,8 +50,10 @@ export async function grantNewAccount(
     if (!earlierAttempt || !isAlreadyExists(error)) throw error;
     // The earlier attempt created the account with the former values.
     const earlier = await recoverAccount(ctx, inputs).catch(fail);
-    if (earlier !== null && !isShared(ctx, inputs, earlier.accountId))
-      await revokeAccess(ctx, inputs, earlier, true).catch(fail);
+    if (earlier !== null)
+      await revokeUnusable(ctx, inputs, earlier, { shared: isShared(ctx, inputs, earlier.accountId) }).catch(
+        fail,
+      );
     return grant();
   });
   return { ...account, terms };
@@ -83,9 +86,9 @@ export async function grantAccess(
     // A template that cannot be rendered must fail here, where the account is still rolled back.
     secretDataOf(inputs, account);
     if (inputs.additionalBuckets !== undefined) await setAdditionalBuckets(ctx, inputs, accountId);
-    const retiring = ctx.rotations.retiring(describeResource(inputs.logicalName, inputs.parent));
+    const { replaced } = ctx.accesses.of(inputs);
     await KeyVerifier.for(ctx, inputs, granted)?.requireWorking(
-      KeyVerifier.for(ctx, inputs, retiring?.granted),
+      KeyVerifier.for(ctx, inputs, replaced?.granted),
     );
     return account;
   } catch (error) {
@@ -218,31 +221,26 @@ async function rollBackUnusable(
           `The grant for ${callTarget(ctx, inputs).subject} is unusable. ${errorDetail(cause)}. Fix the driver or change the protocol.`,
         )
       : errorText(cause);
-  if (isShared(ctx, inputs, accountId)) {
-    return new Error(
-      `${text} Its account ${accountId} also belongs to another access of this program and was not revoked.`,
-      { cause },
-    );
-  }
+  const shared = isShared(ctx, inputs, accountId);
   try {
-    await revokeAccess(ctx, inputs, { accountId, ...issued }, false);
+    await revokeUnusable(ctx, inputs, { accountId, ...issued }, { shared, earlierAttempt: false });
   } catch (error) {
     const account = { accountId, granted: null, ...issued, ...revokeProgress(error) };
     const message = `${text} Its account ${accountId} could not be revoked: ${errorDetail(error)}`;
     return failedAccess(inputs, account, message, cause);
   }
-  return new Error(`${text} Its account was revoked.`, { cause });
+  const result = shared
+    ? `${accountId} also belongs to another access of this program and was not revoked`
+    : "was revoked";
+  return new Error(`${text} Its account ${result}.`, { cause });
 }
 
 /** True if another resource of this run has the same account. */
-export function isShared(
-  ctx: RunContext,
-  { driver, bucketId, name, logicalName, parent }: CheckedInputs,
-  accountId: string,
-): boolean {
+export function isShared(ctx: RunContext, inputs: CheckedInputs, accountId: string): boolean {
+  const { driver, bucketId, name, logicalName, parent } = inputs;
   const account = { driver, ids: [[bucketId, accountId]] };
   const resource = describeResource(logicalName, parent);
-  if (ctx.rotations.retiring(resource)?.accountId === accountId) return true;
+  if (ctx.accesses.of(inputs).replaced?.accountId === accountId) return true;
   return accountId !== name && ctx.accounts.isInUse(account, resource);
 }
 
@@ -273,12 +271,29 @@ export interface RevocableAccount extends IssuedCredentials {
 }
 
 /**
- * Revokes an account.
+ * Revokes an account that no workload can use. By default NOT_FOUND counts as success, because the account may never
+ * have existed, or an interrupted run may have revoked it.
+ *
+ * @returns False if it is shared.
+ */
+export async function revokeUnusable(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: RevocableAccount,
+  { shared = false, earlierAttempt = true } = {},
+): Promise<boolean> {
+  const send = (permit: RevokePermit) => sendRevoke(permit, ctx, inputs, account, earlierAttempt);
+  return (await revokeUnusableKey({ shared }, send)).action === "revoke";
+}
+
+/**
+ * The only call that revokes the account of an access.
  *
  * @param earlierAttempt An earlier attempt may have succeeded.
  * @throws PartialRevokeError if only some credentials were revoked.
  */
-export async function revokeAccess(
+export async function sendRevoke(
+  _permit: RevokePermit,
   ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,

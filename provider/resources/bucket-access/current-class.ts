@@ -20,13 +20,10 @@ import type { AccessOutputs } from "./state";
 
 const termKeys = [...classInputs, "secretParameters"] as const;
 
-const keyOf = ({ logicalName, parent, bucketAccessClassName, objects }: AccessInputs) =>
-  canonical([logicalName, parent, bucketAccessClassName, objects?.access.uid]);
-
 /** Records where a grant in this run finds the class, because the checked inputs may hold an older copy. */
 export function recordClass(ctx: RunContext, checked: AccessInputs, current: CurrentClass): void {
-  if (checked.bucketAccessClassName === undefined || containsUnknown([checked.objects, current])) return;
-  ctx.currentClasses.set(keyOf(checked), current);
+  const isKnown = checked.bucketAccessClassName !== undefined && !containsUnknown([checked.objects, current]);
+  ctx.accesses.of(checked).currentClass = isKnown ? current : undefined;
 }
 
 /**
@@ -35,7 +32,7 @@ export function recordClass(ctx: RunContext, checked: AccessInputs, current: Cur
  * @throws CosiError if the access does not fit the class any more.
  */
 export async function currentTerms(ctx: RunContext, inputs: CheckedInputs): Promise<GrantedAccount["terms"]> {
-  const current = ctx.currentClasses.get(keyOf(inputs));
+  const current = ctx.accesses.of(inputs).currentClass;
   const terms = current && ("kind" in current ? await readTerms(ctx, inputs, current) : current);
   if (terms === undefined || sameTerms(inputs, terms)) return undefined;
   const { bucketAccessClassName: className = "", authenticationType, name } = inputs;

@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
-import { warnOfGap } from "../../lifecycle/workloads";
+import { warnOfGap } from "../../lifecycle/revoke";
 import type { RunContext } from "../../run/context";
-import type { RetiringAccount } from "../../run/rotations";
+import type { ReplacedAccount } from "../../run/rotations";
 import { select } from "../../util/select";
 import { describeResource } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
@@ -14,12 +14,9 @@ import { warnOfSharedAccount } from "./account";
 import { adopted, retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs } from "./inputs";
-import { loginOf } from "./login";
 import { recordedRotation, storedAccess } from "./naming";
-import { overlapCandidates } from "./overlap";
 import { plansRenewal } from "./renewal";
-import { guardReplacement } from "./replacement";
-import { lineageOf } from "./rotation";
+import { accountOf, guardReplacement } from "./replacement";
 import { isOtherServiceAccount } from "./service-account";
 import { ownedAccount, type AccessOutputs } from "./state";
 
@@ -41,14 +38,15 @@ export async function diff(
   if (replaces.length > 0) return planReplacement(ctx, olds, news, replaces);
   // The Secret still belongs to the lost object when a new account is granted in this run.
   if (isRecreated(olds.objects?.access, news.objects?.access)) ctx.objectUsage.replace(olds.objects);
+  const record = ctx.accesses.of(olds);
   if (rotates(olds, news)) {
     // The old account is revoked last, after all dependents have been updated.
-    ctx.rotations.retire(describeResource(olds.logicalName, olds.parent), {
-      ...retiringAccount(olds),
+    record.replaced = {
+      ...replacedAccount(ctx, olds),
       firstName: olds.rotation?.firstName ?? olds.name,
       granted: olds.granted,
       store: storeOf(olds),
-    });
+    };
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
   // A refresh also calls diff, with the stored inputs.
@@ -57,19 +55,17 @@ export async function diff(
     ctx.accounts.keep(ownedAccount(olds, olds.accountId), describeResource(olds.logicalName, olds.parent));
     ctx.objectUsage.use(olds.objects);
     if (olds.accountId !== null) warnOfSharedAccount(ctx, olds, olds.accountId);
-    if (olds.granted === null) ctx.accountReplacements.expect(lineageOf(olds), olds.name);
-    else ctx.accountReplacements.activate(lineageOf(olds), olds.name, loginOf(olds.granted));
+    record.current = accountOf(ctx, olds);
   }
   // The engine diffs with unknown values before it replaces a bucket. The new bucket may get the same ID, but on
   // some stores the permissions are deleted with the old one.
-  const { staleBucketLists } = ctx.accountReplacements;
   const isAnyCreated =
     olds.additionalBuckets?.some(({ bucketName }) => isCreated(ctx, olds, bucketName)) === true;
-  if (isAnyCreated || containsUnknown(news.additionalBuckets)) staleBucketLists.add(lineageOf(olds));
+  if (isAnyCreated || containsUnknown(news.additionalBuckets)) record.hasStaleBucketList = true;
   return {
     changes:
       (isDeclared && plansRenewal(ctx, olds, news)) ||
-      staleBucketLists.has(lineageOf(olds)) ||
+      record.hasStaleBucketList === true ||
       olds.granted === null ||
       (olds.drift ?? null) !== null ||
       !sameInputs(olds, news, inputKeys),
@@ -84,22 +80,20 @@ function planReplacement(
   news: AccessInputs,
   replaces: string[],
 ): pulumi.dynamic.DiffResult {
-  const lineage = lineageOf(olds);
-  const entry = describeResource(olds.logicalName, olds.parent);
-  const isGenerated = ctx.accountReplacements.withGeneratedNames.has(entry);
+  const record = ctx.accesses.ofReplaced(olds);
   if (!ctx.accounts.isRegistered(select(news, inputKeys))) {
     // The engine asks whether to delete the access along with a dependency. It is diffed again after its check.
     if (olds.objects === undefined && ctx.records.ofDriver(olds.driver, olds.bucketName).isReleased === true)
       return { changes: true, replaces: [] };
-    if (ctx.rotations.stored(entry) === undefined) ctx.rotations.store(entry, storedAccess(entry, olds));
+    record.stored ??= storedAccess(olds);
   }
-  ctx.rotations.record(entry, recordedRotation(olds));
+  record.storedRotation = recordedRotation(olds);
   // Another Driver may serve the same store, and could then get the same account.
-  if (isGenerated && !replaces.includes("driver")) {
-    ctx.rotations.retire(entry, retiringAccount(olds));
+  if (record.hasGeneratedName === true && !replaces.includes("driver")) {
+    record.replaced = { ...replacedAccount(ctx, olds), losesBucket: replaces.includes("additionalBuckets") };
     return { changes: true, replaces, deleteBeforeReplace: false };
   }
-  ctx.accountReplacements.revokeFirst(lineage, olds.name);
+  record.revokedFirst = olds.name;
   ctx.objectUsage.replace(olds.objects);
   guardReplacement(ctx, olds, news);
   if (olds.granted !== null && retainedAccount(olds) === undefined) warnOfGap(ctx, olds.logicalName);
@@ -108,9 +102,7 @@ function planReplacement(
 
 /** `--replace` creates a lost bucket again under its name. On some stores, the key has lost its rights with the bucket. */
 function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): boolean {
-  const isGenerated = ctx.accountReplacements.withGeneratedNames.has(
-    describeResource(olds.logicalName, olds.parent),
-  );
+  const isGenerated = ctx.accesses.of(olds).hasGeneratedName === true;
   return isGenerated && retainedAccount(olds) === undefined && isCreated(ctx, olds, olds.bucketName);
 }
 
@@ -127,8 +119,7 @@ function losesReplacedBucket(
   olds: AccessOutputs,
   { additionalBuckets = [] }: AccessInputs,
 ): boolean {
-  const entry = describeResource(olds.logicalName, olds.parent);
-  if (!ctx.accountReplacements.withGeneratedNames.has(entry) || isUnknown(additionalBuckets)) return false;
+  if (ctx.accesses.of(olds).hasGeneratedName !== true || isUnknown(additionalBuckets)) return false;
   return (olds.additionalBuckets ?? []).some(
     ({ bucketName, bucketId }) =>
       ctx.records.ofDriver(olds.driver, bucketName).isReplaced === true &&
@@ -136,9 +127,9 @@ function losesReplacedBucket(
   );
 }
 
-function retiringAccount(olds: AccessOutputs): RetiringAccount {
+function replacedAccount(ctx: RunContext, olds: AccessOutputs): ReplacedAccount {
   const { name, accountId } = olds;
-  return { name, accountId, adopted: retainedAccount(olds) !== undefined, overlap: overlapCandidates(olds) };
+  return { name, accountId, adopted: retainedAccount(olds) !== undefined, account: accountOf(ctx, olds) };
 }
 
 function rotates({ rotation: before }: AccessInputs, { rotation: after }: AccessInputs): boolean {

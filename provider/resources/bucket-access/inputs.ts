@@ -6,7 +6,7 @@ import type { AccessObjects } from "../../lifecycle/model";
 import type { LiveClass } from "../../run/current-classes";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { Rotation } from "../../run/rotations";
-import type { WorkloadSecret } from "../../run/workload-secrets";
+import type { WorkloadSecret } from "../../run/access-records";
 import { secretOptionNames, type SecretOptions } from "./secret-data";
 
 export interface ExistingAccount {

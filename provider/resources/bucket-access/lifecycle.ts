@@ -1,28 +1,20 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/call/outcome";
+import { isFinalFailure, isAlreadyExists } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
-import type { AccountKey } from "../../lifecycle/account-record";
 import { driftOf } from "../../lifecycle/objects";
-import { UnwantedGrantError, type CredentialDetector } from "../../lifecycle/model";
+import { UnwantedGrantError } from "../../lifecycle/model";
 import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
-import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
-import type { RetiringAccount } from "../../run/rotations";
+import type { ReplacedAccount } from "../../run/rotations";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
 import { describeResource } from "../../util/type-token";
-import { deleteAtDriver } from "../bucket/calls";
-import { accessLifecycle } from "../model-registry";
 import {
   grantAccess,
   grantNewAccount,
-  isUsedElsewhere,
-  isShared,
-  recoverAccount,
-  revokeAccess,
+  revokeUnusable,
   warnOfEarlierGrant,
-  type RevocableAccount,
   requireExtensionSupport,
   setAdditionalBuckets,
 } from "./calls";
@@ -30,7 +22,6 @@ import { adopted, adoptedAccount, retainedAccount } from "./existing-account";
 import { issuedFields, warnOfSharedAccount, type KnownAccount } from "./account";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs, type CheckedInputs } from "./inputs";
-import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import {
   requestedAccount,
   checked,
@@ -39,22 +30,14 @@ import {
   ownedAccount,
   type AccessOutputs,
 } from "./state";
-import {
-  oldCredentialDetector,
-  isFinalDeletion,
-  requireReplaceable,
-  requireReplacementActive,
-  activateAccount,
-  sharesLogin,
-} from "./replacement";
-import { errorDetail, withCode, CosiError } from "../../util/errors";
+import { activateAccount, guardReissue } from "./replacement";
+import { errorDetail, withCode } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
 import { isTrustChanged } from "./service-account";
 import { needsRenewal, renew, revokeExpired, revokeSuperseded } from "./renewal";
 import { followStoreAddress } from "./store-address";
-import { isRetired } from "./overlap";
-import { waitForWorkloads } from "./workload-secret";
+import { lifecycleOf, releaseObjects, revokeBeforeRegrant, revokeLost, revokeOrphans } from "./remove";
 import { withStoreAddress } from "./adopted-address";
 
 export async function create(
@@ -62,13 +45,14 @@ export async function create(
   news: AccessInputs,
 ): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
   const inputs = checked(ctx, news);
-  const resource = describeResource(inputs.logicalName, inputs.parent);
-  const inState = inputs.rotation === undefined ? undefined : ctx.rotations.stored(resource)?.name;
+  const { stored, replaced } = ctx.accesses.of(inputs);
+  const inState = inputs.rotation === undefined ? undefined : stored?.name;
   const outs = await activateAccount(ctx, inputs, async () => {
     // A rotation creates no object for a sidecar to act on, and replacing a leaked key must remain possible.
-    if (ctx.rotations.retiring(resource) === undefined) {
+    if (replaced === undefined) {
       await lifecycleOf(ctx, inputs)?.requireNoController(inputs.driver.driverName);
     }
+    await guardReissue(ctx, inputs);
     return grant(ctx, inputs, false, inState);
   });
   return { id: inputs.name, outs };
@@ -157,7 +141,7 @@ async function reissue(
   await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, false);
   await revokeSuperseded(ctx, inputs, old);
   // Some drivers would return the dead key again. NOT_FOUND is fine: the account may have been deleted with its key.
-  if (revokesFirst) await revokeAccess(ctx, inputs, old, true);
+  if (revokesFirst) await revokeUnusable(ctx, inputs, old);
   const granted = await (revokesFirst ? grantNewAccount : grantAccess)(ctx, inputs, false);
   const account = { ...granted, grantedAt: new Date().toISOString() };
   ctx.accounts.keep(ownedAccount(inputs, account.accountId));
@@ -218,81 +202,6 @@ async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<b
   return isManaged;
 }
 
-/** Revokes the account, then releases its Kubernetes objects. */
-export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
-  maskParameters(ctx, outputs);
-  maskGranted(ctx, outputs);
-  await requireReplaceable(ctx, outputs);
-  await revokeSuperseded(ctx, outputs, outputs);
-  if (isRetired(ctx, outputs)) return;
-  if (isUsedElsewhere(ctx, outputs, outputs.accountId)) {
-    // The new owner may use other objects. Release these, or their finalizers would block deletion.
-    if (!ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) {
-      await lifecycleOf(ctx, outputs)?.requireOwn();
-      await releaseObjects(ctx, outputs, outputs);
-    }
-    return;
-  }
-  const existing = retainedAccount(outputs);
-  if (existing === undefined) {
-    requireReplacementActive(ctx, outputs);
-    if (sharesLogin(ctx, outputs)) return lifecycleOf(ctx, outputs)?.secretUnchanged();
-    if (outputs.granted !== null) await waitForWorkloads(ctx, outputs);
-  }
-  if (existing !== undefined || outputs.accountId === null) await lifecycleOf(ctx, outputs)?.requireOwn();
-  if (existing !== undefined)
-    ctx.log.warn("access", outputs.name, `the adopted account ${existing.accountId} was retained`);
-  else if (outputs.nothingMade === true) await lifecycleOf(ctx, outputs)?.orphanRevoked(outputs);
-  else if (outputs.accountId === null) await revokeUnconfirmed(ctx, outputs);
-  else {
-    const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
-    await revokeStored(ctx, outputs, account, {
-      containsCredentials: oldCredentialDetector(ctx, outputs),
-      deletesObjects: isFinalDeletion(ctx, outputs),
-    }).catch((error: unknown) => {
-      // Pulumi keeps the state of a failed delete as it was, so a revert would find nothing to repair.
-      if (outcomeIsUnknown(error)) {
-        const text =
-          "The key may already be revoked. If you keep this access, run " +
-          "`pulumi up --replace <URN of the access>` to get a working key.";
-        ctx.log.warn("access", outputs.name, text);
-      }
-      throw error;
-    });
-  }
-  await revokeOrphans(ctx, outputs, true);
-  await releaseObjects(ctx, outputs, outputs);
-}
-
-/** Releases the objects of a revoked account, and deletes a bucket that was waiting for its last access. */
-async function releaseObjects(ctx: RunContext, inputs: CheckedInputs, key: AccountKey): Promise<void> {
-  const lifecycle = lifecycleOf(ctx, inputs);
-  const bucket = await lifecycle?.revoked(key);
-  if (bucket === undefined) return;
-  const { name, bucketId, protocol, parameters, bucketInfo, secrets } = bucket;
-  const request = { bucketId, protocol, context: parameters, bucketInfo, secrets };
-  await deleteAtDriver(ctx, inputs.driver, bucketId, request, {
-    subject: `bucket ${bucketId} of Bucket ${name}`,
-  });
-  await bucket.release();
-}
-
-/** Finds and revokes the account of a grant whose outcome is unknown. */
-async function revokeUnconfirmed(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
-  const account = await recoverAccount(ctx, outputs);
-  // Some drivers give one account to several accesses.
-  if (account === null || isUsedElsewhere(ctx, outputs, account.accountId)) return;
-  try {
-    await revoke(ctx, outputs, account, undefined, { deletesObjects: isFinalDeletion(ctx, outputs) });
-  } catch (error) {
-    throw new Error(
-      `${errorText(error)} Account ${account.accountId} of access ${outputs.name} is not in the state, because its grant was ` +
-        "never confirmed. Alternatively, delete the account in the store and run pulumi state delete.",
-      { cause: error },
-    );
-  }
-}
-
 /** Grants after a completed revoke. A failure must not leave the revoked account in the state. */
 async function regrant(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<KnownAccount> {
   try {
@@ -320,11 +229,11 @@ async function grant(
   const lifecycle = lifecycleOf(ctx, inputs);
   const { name } = inputs;
   const resource = describeResource(inputs.logicalName, inputs.parent);
-  const retiring = ctx.rotations.retiring(resource);
+  const { replaced } = ctx.accesses.of(inputs);
   const existing = await withStoreAddress(ctx, inputs, adoptedAccount(inputs));
   const isAdopted = existing !== undefined;
   const rotates = inputs.rotation !== undefined || isAdopted;
-  const requested = { name, rotates, adopted: isAdopted, inState, retiring };
+  const requested = { name, rotates, adopted: isAdopted, inState, retiring: replaced };
   let before = await lifecycle?.beforeGrant(requested);
   // GRPC-055: revoke an account that only the object's status records, because its credentials are lost.
   const recorded = before?.recordedAccountId;
@@ -357,7 +266,7 @@ async function grant(
   }
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
-    warnOfSameAccount(ctx, inputs, account, retiring);
+    warnOfSameAccount(ctx, inputs, account, replaced);
   }
   warnOfSharedAccount(ctx, inputs, account.accountId);
   ctx.accounts.recordCreated(ownedAccount(inputs, account.accountId), resource);
@@ -369,122 +278,14 @@ function warnOfSameAccount(
   ctx: RunContext,
   { name, driver }: CheckedInputs,
   { accountId }: KnownAccount,
-  retiring: RetiringAccount | undefined,
+  replaced: ReplacedAccount | undefined,
 ): void {
-  if (retiring?.accountId !== accountId) return;
+  if (replaced?.accountId !== accountId) return;
   ctx.log.warn(
     "access",
     name,
     `driver ${driver.driverName} returned account ${accountId} again, so nothing was rotated`,
   );
-}
-
-/**
- * Revokes the accounts of killed rotations, which are not in the state.
- *
- * @param deletesObjects The access is being deleted.
- */
-async function revokeOrphans(
-  ctx: RunContext,
-  inputs: CheckedInputs & { accountId: string | null },
-  deletesObjects: boolean,
-): Promise<void> {
-  const lifecycle = lifecycleOf(ctx, inputs);
-  const key = { name: inputs.name, accountId: inputs.accountId, deletesObjects };
-  for (const { name, accountId: recordedId } of (await lifecycle?.orphans(key)) ?? []) {
-    const orphan = { ...inputs, name };
-    const account = recordedId === undefined ? await recoverAccount(ctx, orphan) : { accountId: recordedId };
-    const ids = account === null ? [] : [[inputs.bucketId, account.accountId]];
-    const entry = describeResource(inputs.logicalName, inputs.parent);
-    if (ctx.accounts.usageOf({ ...requestedAccount(orphan), ids }, entry) !== undefined) continue;
-    await lifecycle?.beforeOrphanRevoke({ name });
-    // The account may not exist, so NOT_FOUND counts as success.
-    if (account !== null) await revokeAccess(ctx, orphan, account, true);
-    await lifecycle?.orphanRevoked({ name });
-  }
-}
-
-async function revokeLost(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<void> {
-  if (isShared(ctx, inputs, accountId)) return;
-  try {
-    await revoke(ctx, inputs, { accountId });
-  } catch (error) {
-    throw failedAccess(
-      inputs,
-      { accountId, granted: null },
-      withCode(
-        "GrantUnconfirmed",
-        `An interrupted run lost the credentials of account ${accountId}, and it could not be revoked: ${errorDetail(error)}`,
-      ),
-      error,
-    );
-  }
-}
-
-/** Revokes an account before a new grant. Partial progress is saved in the state. */
-async function revokeBeforeRegrant(
-  ctx: RunContext,
-  inputs: CheckedInputs,
-  account: KnownAccount,
-): Promise<void> {
-  await revokeSuperseded(ctx, inputs, account);
-  try {
-    await revokeStored(ctx, inputs, account);
-  } catch (error) {
-    if (!(error instanceof PartialRevokeError)) throw error;
-    const text = "Run pulumi up to revoke the rest and grant a new account.";
-    const partlyRevoked = { ...account, granted: null, ...revokeProgress(error) };
-    throw failedAccess(inputs, partlyRevoked, `${error.message} ${text}`, error);
-  }
-}
-
-/** Revokes a stored account, tracking per-credential progress in its Kubernetes objects. */
-function revokeStored(
-  ctx: RunContext,
-  inputs: CheckedInputs,
-  account: RevocableAccount,
-  options?: RevokeOptions,
-): Promise<void> {
-  return revoke(ctx, inputs, account, lifecycleOf(ctx, inputs), options);
-}
-
-interface RevokeOptions {
-  /** Detects the account's credentials in a Secret. */
-  readonly containsCredentials?: CredentialDetector;
-  /** The objects are deleted too, rather than reused for another account. */
-  readonly deletesObjects?: boolean;
-}
-
-/** Records the pending revoke in the Kubernetes objects, then calls the driver. */
-async function revoke(
-  ctx: RunContext,
-  inputs: CheckedInputs,
-  account: RevocableAccount,
-  journal?: RevokeJournal,
-  { containsCredentials = () => false, deletesObjects = false }: RevokeOptions = {},
-): Promise<void> {
-  const lifecycle = lifecycleOf(ctx, inputs);
-  const key = { name: inputs.name, accountId: account.accountId };
-  const before = await lifecycle?.beforeRevoke({ ...key, containsCredentials, deletesObjects });
-  if (before?.done === true) return;
-  const earlierAttempt = before?.earlierAttempt === true;
-  const verifier = KeyVerifier.for(ctx, inputs, account.granted);
-  try {
-    await revokeAccess(ctx, inputs, account, earlierAttempt, journal);
-  } catch (error) {
-    // NOT_FOUND is ambiguous, unless the store confirms that the key is gone.
-    const isNotFound = error instanceof CosiError && error.errorCode === "RevokeNotFound";
-    if (isNotFound && (await verifier?.isRejected()) === true) return;
-    const hadEffect = outcomeIsUnknown(error) || error instanceof PartialRevokeError;
-    const reason = ctx.log.secrets.apply(errorText(error));
-    await lifecycle?.revokeFailed(key, { outcomeUnknown: earlierAttempt || hadEffect, reason });
-    throw error;
-  }
-  await verifier?.requireRevoked(account.accountId);
-}
-
-function lifecycleOf(ctx: RunContext, { objects }: CheckedInputs): AccessLifecycle | undefined {
-  return objects === undefined ? undefined : accessLifecycle(ctx, objects);
 }
 
 /** Writes the status of a new account. Rolls back if the bucket was deleted in the meantime. */

@@ -1,4 +1,3 @@
-import type { AccessOutputs } from "./state";
 import { isAddressKey } from "../../contracts/credentials/masking";
 import { secretEntries, type GrantedCredentials } from "../../contracts/credentials/reader";
 import { isRecord } from "../../util/values";
@@ -33,7 +32,7 @@ export function isSameLogin(login: readonly string[], other: readonly string[]):
  * @param replacement The login of the new account. Values that both accounts share are ignored.
  */
 export function credentialDetector(
-  { granted }: AccessOutputs,
+  { granted }: { readonly granted: GrantedCredentials | null },
   replacement: readonly string[] = [],
 ): CredentialDetector {
   const login = loginOf(granted).filter((secret) => !replacement.includes(secret));

@@ -1,4 +1,5 @@
 import { keepNameFromUid } from "../../kubernetes/identity";
+import type { AccessRecord } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import type { RecordedRotation, StoredAccess } from "../../run/rotations";
 import { describeResource } from "../../util/type-token";
@@ -9,21 +10,20 @@ import { planRotation, rotatedName } from "./rotation";
 
 /**
  * Plans the rotation and returns the account name. For a replacement the engine calls `check` without the old inputs,
- * so the plan is carried over in the run context.
+ * so the plan is carried over in the record.
  */
 export function nameAccount(
   ctx: RunContext,
+  record: AccessRecord,
   olds: Partial<AccessInputs>,
   news: AccessInputs,
   inputs: AccessInputs,
 ): string {
   const resource = describeResource(news.logicalName, news.parent);
   const exists = olds.name !== undefined;
-  const entry = describeResource(inputs.logicalName, inputs.parent);
-  if (olds.name !== undefined)
-    ctx.rotations.store(resource, storedAccess(entry, { ...olds, name: olds.name }));
-  const replaced = exists ? undefined : ctx.rotations.stored(resource);
-  const before = exists ? undefined : ctx.rotations.retiring(resource);
+  if (olds.name !== undefined) record.stored = storedAccess({ ...olds, name: olds.name });
+  const replaced = exists ? undefined : record.stored;
+  const before = exists ? undefined : record.replaced;
   const kept = olds.rotation?.firstName ?? olds.name ?? before?.firstName;
   const object = inputs.objects?.access;
   // The second check of a rotation has no state, and is for the same object.
@@ -34,28 +34,28 @@ export function nameAccount(
   const isRenamed = isGenerated && kept === undefined;
   const lineage = olds.lineage ?? replaced?.lineage ?? (isRenamed ? replaced?.firstName : undefined);
   if (lineage !== undefined) inputs.lineage = lineage;
-  if (isGenerated && exists) ctx.accountReplacements.withGeneratedNames.add(entry);
+  if (isGenerated && exists) record.hasGeneratedName = true;
   // Rotated accounts keep the owner of the first account.
   inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, firstName], exists);
   if (isUnknown(news.rotation)) return olds.name ?? firstName;
-  if (exists) ctx.rotations.record(resource, recordedRotation(olds));
-  const rotation = planRotation(ctx.rotations.recorded(resource), news.rotation, new Date());
+  if (exists) record.storedRotation = recordedRotation(olds);
+  const rotation = planRotation(record.storedRotation, news.rotation, new Date());
   if (rotation === undefined) return firstName;
-  if (exists) ctx.rotations.plan(resource, rotation);
+  if (exists) record.plannedRotation = rotation;
   const { since, ...schedule } = rotation;
-  const planned = exists ? undefined : ctx.rotations.planned(resource);
+  const planned = exists ? undefined : record.plannedRotation;
   const { generation } = planned ?? rotation;
   inputs.rotation = { ...schedule, generation, firstName };
   inputs.rotationSince = planned?.since ?? since;
   return rotatedName(firstName, generation);
 }
 
-/** @param kept The resource's name in the state. */
-export function storedAccess(
-  kept: string,
-  { name, rotation, lineage }: Partial<AccessInputs> & { name: string },
-): StoredAccess {
-  return { kept, name, firstName: rotation?.firstName ?? name, lineage };
+export function storedAccess({
+  name,
+  rotation,
+  lineage,
+}: Partial<AccessInputs> & { name: string }): StoredAccess {
+  return { name, firstName: rotation?.firstName ?? name, lineage };
 }
 
 export function recordedRotation({ rotation, rotationSince }: Partial<AccessInputs>): RecordedRotation {

@@ -1,10 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { adopted, existingAccountProblem, withStoredNames } from "./existing-account";
-import { checkWorkloadSecret } from "./workload-secret";
 import { nameAccount } from "./naming";
 import { lineageOf, rotationProblem } from "./rotation";
 import { inputKeys, type AccessInputs } from "./inputs";
-import { requestedAccount } from "./state";
+import { newTokenFile, requestedAccount } from "./state";
 import { protocols, type AuthenticationType } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
@@ -116,9 +115,16 @@ export function check(
   failures.validate("existingAccount", news.existingAccount, (value) =>
     existingAccountProblem(value, inputs),
   );
-  const name = nameAccount(ctx, olds, news, inputs);
+  const { driver: storedDriver = inputs.driver, logicalName = news.logicalName } = olds;
+  const stored = olds.name === undefined ? undefined : { ...olds, driver: storedDriver, logicalName };
+  const record = ctx.accesses.declare(news, stored);
+  const name = nameAccount(ctx, record, olds, news, inputs);
   inputs.name = name;
-  checkWorkloadSecret(ctx, olds, news, inputs, workloadSecret);
+  ctx.accesses.index(inputs, record);
+  ctx.accesses.declareSecret(record, news.parent ?? "", workloadSecret);
+  // An existing access keeps the folder of its token, or its Pods would restart.
+  const tokenFile = stored === undefined ? newTokenFile({ ...inputs, workloadSecret }) : olds.tokenFile;
+  if (tokenFile !== undefined) inputs.tokenFile = tokenFile;
   const declared = {
     ...select(news, classInputs),
     authenticationType: normalizeAuthenticationType(news.authenticationType),

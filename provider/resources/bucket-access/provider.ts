@@ -1,7 +1,8 @@
-import { create, read, remove, update } from "./lifecycle";
+import { create, read, update } from "./lifecycle";
+import { remove } from "./remove";
 import { withCheckedTerms, withGrantedTerms } from "./current-class";
 import { diff } from "./diff";
-import { withOverlap } from "./overlap";
+import { withWaitingKeys } from "./waiting-keys";
 import { check } from "./plan";
 import type { AccessInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
@@ -17,7 +18,7 @@ import { processContext } from "../../run/process-context";
 export function accessOperations(ctx: RunContext, resourceKind: string) {
   return withAccessRecord(
     ctx,
-    withOverlap(ctx, {
+    withWaitingKeys(ctx, {
       check: (olds, news) => Promise.resolve(check(ctx, olds, news, resourceKind)),
       diff: (_id, olds, news) => diff(ctx, withCheckedTerms(olds, news), news),
       create: (inputs) => create(ctx, inputs),

@@ -3,13 +3,14 @@
 import { expiringToken, isShortLived } from "../../contracts/credentials/expiry";
 import { computedName } from "../../contracts/fields/naming";
 import { FailedResourceError } from "../../pulumi/failed";
+import { firstAccountOf } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource } from "../../run/deletion";
 import { errorDetail, withCode } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
 import { nonEmpty, readString } from "../../util/values";
 import type { GrantedAccount, KnownAccount, SupersededAccount } from "./account";
-import { grantNewAccount, recoverAccount, revokeAccess } from "./calls";
+import { grantNewAccount, recoverAccount, revokeUnusable } from "./calls";
 import { retainedAccount } from "./existing-account";
 import type { AccessInputs, CheckedInputs } from "./inputs";
 import { credentialsOf, failedAccess, ownedAccount, type AccessOutputs } from "./state";
@@ -48,9 +49,10 @@ export async function renew(
   const resource = describeResource(inputs.logicalName, inputs.parent);
   // If the driver returns the old account with unusable credentials, it must not be rolled back.
   ctx.accounts.keep(ownedAccount(inputs, old.accountId), resource);
+  const lineage = firstAccountOf(inputs) ?? inputs.name;
   let granted: KnownAccount;
   try {
-    granted = await grantNewAccount(ctx, { ...inputs, name }, others.length < earlier.length);
+    granted = await grantNewAccount(ctx, { ...inputs, name, lineage }, others.length < earlier.length);
   } catch (error) {
     if (!(error instanceof FailedResourceError)) throw error;
     const accountId = nonEmpty(readString(error.properties["accountId"])) ?? null;
@@ -97,15 +99,17 @@ export async function revokeExpired(
   for (const entry of account.renewal.superseded) {
     const { accountId, expiry } = entry;
     const isExpired = accountId !== null && expiry !== null && Date.parse(expiry) <= Date.now();
-    if (!isExpired || ctx.accounts.usageOf(ownedAccount(inputs, accountId), resource) !== undefined) {
+    if (!isExpired) {
       superseded.push(entry);
       continue;
     }
-    await revokeAccess(ctx, inputs, { accountId }, true).catch((error: unknown) => {
-      superseded.push(entry);
+    const shared = ctx.accounts.usageOf(ownedAccount(inputs, accountId), resource) !== undefined;
+    const isRevoked = await revokeUnusable(ctx, inputs, { accountId }, { shared }).catch((error: unknown) => {
       const text = `the expired account ${accountId} was not revoked. The next update retries. ${errorDetail(error)}`;
       ctx.log.warn("access", inputs.name, text);
+      return false;
     });
+    if (!isRevoked) superseded.push(entry);
   }
   return { ...account, renewal: { ...account.renewal, superseded } };
 }
@@ -121,10 +125,11 @@ export async function revokeSuperseded(
     const account = accountId === null ? await recoverAccount(ctx, access) : { accountId };
     if (account === null || account.accountId === current.accountId) continue;
     const owned = ownedAccount(access, account.accountId);
-    if (isUsedByAnotherResource(ctx, ctx.accounts, owned, access, { kind: "access", action: "revoked" }))
-      continue;
-    // An interrupted run may have revoked it, so NOT_FOUND counts as success.
-    await revokeAccess(ctx, access, account, true);
+    const shared = isUsedByAnotherResource(ctx, ctx.accounts, owned, access, {
+      kind: "access",
+      action: "revoked",
+    });
+    await revokeUnusable(ctx, access, account, { shared });
   }
 }
 

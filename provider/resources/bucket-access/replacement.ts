@@ -1,16 +1,66 @@
 import { credentialDetector, loginOf, isSameLogin } from "./login";
-import { lineageOf } from "./rotation";
+import { adopted } from "./existing-account";
 import type { KnownAccount } from "./account";
 import { requireExtensionSupport } from "./calls";
 import type { AccessInputs, CheckedInputs } from "./inputs";
-import { outputsOf, type AccessOutputs } from "./state";
+import { outputsOf, type AccessOutputs, type WaitingAccount } from "./state";
 import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
-import { CosiError } from "../../util/errors";
+import type { Account } from "../../run/access-records";
+import { listAt, fieldAt, stringAt } from "../../kubernetes/fields";
+import { permitReissue } from "../../lifecycle/revoke";
+import { waitingKeysOf } from "../../util/waiting-key";
+import { ownersOf } from "../driver/store-record";
 import { select } from "../../util/select";
-import { containsUnknown } from "../../util/values";
+import { containsUnknown, plain } from "../../util/values";
 import { isOtherDriver } from "../driver/driver-reference";
 import { accessLifecycle } from "../model-registry";
+
+/** Checked inputs or a state entry, for the decision about its keys. */
+export function accountOf(
+  ctx: RunContext,
+  access: AccessInputs & Partial<AccessOutputs>,
+): Account<WaitingAccount> {
+  const {
+    name = "",
+    accountId = null,
+    granted = null,
+    checksum = null,
+    objects,
+    additionalBuckets = [],
+  } = access;
+  const { parameters = {}, policyActions = null, serviceAccount = null, issued = null } = access;
+  const key = {
+    name,
+    accountId: accountId ?? "",
+    since: new Date().toISOString(),
+    checksum,
+    // Pods can hold the earlier tokens of a renewed account.
+    grantedAt: access.renewal === undefined ? (access.grantedAt ?? null) : null,
+    terms: { parameters, policyActions, serviceAccount, issued },
+    additionalBuckets,
+    owners: ownersOf(access),
+  };
+  const areIn = (values: readonly string[], except?: readonly string[]) =>
+    credentialDetector({ granted }, except)(values);
+  return {
+    record: ctx.accesses.of(access),
+    label: access.logicalName,
+    name,
+    rotation: access.rotation,
+    buckets: bucketsOf(access),
+    component: objects === undefined ? access.parent : undefined,
+    secrets: objects
+      ? [{ kubernetes: objects.kubernetes, namespace: objects.access.namespace, name: objects.secretName }]
+      : [],
+    credentials: accountId === null || granted === null ? undefined : { login: loginOf(granted), areIn, key },
+    waitingKeys: waitingKeysOf(access),
+  };
+}
+
+export function bucketsOf({ bucketId, additionalBuckets = [] }: AccessInputs): string[] {
+  return [bucketId, ...additionalBuckets.map((bucket) => bucket.bucketId)];
+}
 
 /** Obtains the account and records the success, which allows its predecessor to be revoked. */
 export async function activateAccount(
@@ -18,32 +68,48 @@ export async function activateAccount(
   inputs: CheckedInputs,
   obtain: () => Promise<KnownAccount>,
 ): Promise<AccessOutputs> {
-  const lineage = lineageOf(inputs);
-  ctx.accountReplacements.expect(lineage, inputs.name);
-  const account = await obtain();
-  ctx.accountReplacements.activate(lineage, inputs.name, loginOf(account.granted));
-  return outputsOf(inputs, account);
+  const record = ctx.accesses.of(inputs);
+  record.current = accountOf(ctx, inputs);
+  const outputs = outputsOf(inputs, await obtain());
+  record.current = accountOf(ctx, plain(outputs) as AccessOutputs);
+  return outputs;
 }
 
-/** Prevents a revoke that would leave workloads without valid keys. */
-export function requireReplacementActive(ctx: RunContext, outputs: AccessOutputs): void {
-  const { name, accountId, granted } = outputs;
-  const pending = ctx.accountReplacements.pendingReplacement(lineageOf(outputs), name);
-  if (pending === undefined || granted === null) return;
-  throw new CosiError(
-    "RotationIncomplete",
-    `Account ${accountId ?? ""} of access ${name} was not revoked, because its replacement ${pending} was not granted. ` +
-      "Run pulumi up to complete the rotation.",
-  );
+/** A create can request an account that exists: `--replace` hides the state, and an older state repeats a rotation. */
+export async function guardReissue(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
+  const account = accountOf(ctx, inputs);
+  const { replaced, revoked } = account.record;
+  if (adopted(inputs) !== undefined || revoked.has(inputs.name)) return;
+  await permitReissue(ctx, account, async ({ values, writtenAt }) => {
+    if (replaced === undefined) return (await mayBeInState(ctx, inputs)) ? 0 : undefined;
+    const { credentials } = replaced.account;
+    if (credentials === undefined || credentials.login.length === 0 || credentials.areIn(values))
+      return undefined;
+    return writtenAt > Date.parse(credentials.key.grantedAt ?? "") ? writtenAt : undefined;
+  });
 }
 
-/** Warns and returns true if the new account has the same credentials, which a revoke could invalidate. */
-export function sharesLogin(
+async function mayBeInState(ctx: RunContext, inputs: CheckedInputs): Promise<boolean> {
+  // An access that was diffed is only created again after its account was revoked.
+  if (ctx.accesses.of(inputs).revokedFirst !== undefined) return false;
+  const entries = await ctx.state.resources();
+  const hasAccount = (entry: unknown) =>
+    fieldAt(entry, "pendingReplacement") !== true &&
+    [fieldAt(entry, "outputs"), ...listAt(entry, "outputs", "retiredAccounts")].some(
+      (account) => stringAt(account, "name") === inputs.name && stringAt(account, "accountId") !== null,
+    );
+  return entries?.some(hasAccount) ?? true;
+}
+
+/** True if the new account has the same credentials, which a revoke could invalidate. */
+export function sharesLogin(ctx: RunContext, outputs: AccessOutputs): boolean {
+  return isSameLogin(loginOf(outputs.granted), replacementLogin(ctx, outputs));
+}
+
+export function warnOfSharedLogin(
   ctx: RunContext,
-  { name, accountId, granted, driver, objects, ...rest }: AccessOutputs,
-): boolean {
-  const after = ctx.accountReplacements.replacementLogin(lineageOf({ name, driver, ...rest }), name);
-  if (after === undefined || !isSameLogin(loginOf(granted), after)) return false;
+  { name, accountId, driver, objects }: AccessOutputs,
+): void {
   const advice =
     objects === undefined
       ? "Delete it in the store once the credentials are unused."
@@ -54,26 +120,28 @@ export function sharesLogin(
     `driver ${driver.driverName} returned the same credentials, so nothing was rotated. ` +
       `The old account ${accountId ?? ""} was retained. ${advice}`,
   );
-  return true;
 }
 
 /** An account that is revoked before its replacement is granted may still be in the Secret. */
 export function oldCredentialDetector(ctx: RunContext, outputs: AccessOutputs): CredentialDetector {
-  const lineage = lineageOf(outputs);
-  if (ctx.accountReplacements.isRevokedFirst(lineage, outputs.name)) return () => false;
-  return credentialDetector(outputs, ctx.accountReplacements.replacementLogin(lineage, outputs.name));
+  if (!isFinalDeletion(ctx, outputs)) return () => false;
+  return credentialDetector(outputs, replacementLogin(ctx, outputs));
+}
+
+function replacementLogin(ctx: RunContext, outputs: AccessOutputs): readonly string[] {
+  const { current } = ctx.accesses.of(outputs);
+  return current?.name === outputs.name ? [] : (current?.credentials?.login ?? []);
 }
 
 /** False for a delete-before-replace, which may reuse the Kubernetes objects. */
 export function isFinalDeletion(ctx: RunContext, outputs: AccessOutputs): boolean {
-  return !ctx.accountReplacements.isRevokedFirst(lineageOf(outputs), outputs.name);
+  return ctx.accesses.of(outputs).revokedFirst !== outputs.name;
 }
 
 /** Looks for obstacles to the new grant before the old Secret and key are deleted. */
 export function guardReplacement(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): void {
   const { objects, driver } = olds;
-  const { preconditions, controllerChecks } = ctx.accountReplacements;
-  preconditions.set(preconditionKey(olds), async () => {
+  ctx.accesses.of(olds).precondition = async () => {
     // The engine also diffs with unknown values, before it replaces a dependency. Then only the grant can check.
     if (!containsUnknown(news.driver) && !isOtherDriver(driver, news.driver)) {
       const { name, bucketId, bucketName, authenticationType } = olds;
@@ -88,17 +156,8 @@ export function guardReplacement(ctx: RunContext, olds: AccessOutputs, news: Acc
     }
     if (objects === undefined) return;
     // OS1-006: a running sidecar would stop the grant. The stored setting is that of the access's creation.
-    const current = controllerChecks.get(`${objects.model}/${objects.access.namespace}`);
+    const current = ctx.controllerChecks.get(`${objects.model}/${objects.access.namespace}`);
     const checked = current === undefined ? objects : { ...objects, conflictingDeployment: current };
     await accessLifecycle(ctx, checked).requireNoController(driver.driverName);
-  });
-}
-
-/** Runs the checks of {@link guardReplacement}, if the access is being replaced. */
-export async function requireReplaceable(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
-  await ctx.accountReplacements.preconditions.get(preconditionKey(outputs))?.();
-}
-
-function preconditionKey(outputs: AccessOutputs): string {
-  return outputs.objects?.access.uid ?? lineageOf(outputs);
+  };
 }

@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
 import { maximumNameLength } from "../../contracts/fields/naming";
-import type { PlannedRotation, RecordedRotation, Rotation, RotationSchedule } from "../../run/rotations";
-import { isUnknown, sameValue, digest } from "../../util/values";
+import type { PlannedRotation, RecordedRotation } from "../../run/rotations";
+import { firstAccountOf, type AccessIdentity } from "../../run/access-records";
+import { isTriggered, type RotationSchedule } from "../../util/waiting-key";
+import { isUnknown, digest } from "../../util/values";
 
 export const dayInMilliseconds = 86_400_000;
 /** One year. */
@@ -26,6 +28,8 @@ export function planRotation(
     const kept = { ...known, since: known.since ?? now.toISOString() };
     delete kept.everyDays;
     delete kept.overlapHours;
+    delete kept.whenInUse;
+    delete kept.waitSeconds;
     return kept;
   }
   const { generation = 0, since = now.toISOString() } = known ?? {};
@@ -33,10 +37,6 @@ export function planRotation(
     return { ...news, generation: generation + 1, since: now.toISOString() };
   }
   return { ...news, generation, since };
-}
-
-function isTriggered(known: RotationSchedule | undefined, { trigger }: RotationSchedule): boolean {
-  return trigger !== undefined && !isUnknown(trigger) && !sameValue(known?.trigger, trigger);
 }
 
 function isDue(
@@ -57,21 +57,16 @@ export function rotatedName(firstName: string, generation: number): string {
 }
 
 /** Identifies an access across its rotations and replacements. */
-export function lineageOf({
-  driver: { seed },
-  name,
-  rotation,
-  lineage,
-}: {
-  readonly driver: { readonly seed: string };
-  readonly name?: string;
-  readonly rotation?: Pick<Rotation, "firstName">;
-  readonly lineage?: string;
-}): string {
-  return digest(["access", seed, lineage ?? rotation?.firstName ?? name]);
+export function lineageOf(access: Partial<AccessIdentity> & Pick<AccessIdentity, "driver">): string {
+  return digest(["access", access.driver.seed, firstAccountOf(access)]);
 }
 
-export function rotationProblem({ trigger, everyDays, overlapHours }: RotationSchedule): string | undefined {
+export function rotationProblem(rotation: RotationSchedule): string | undefined {
+  const { trigger, everyDays, overlapHours, whenInUse = "keep", waitSeconds = 0 } = rotation;
+  if (!isUnknown(whenInUse) && !["keep", "revoke"].includes(whenInUse))
+    return `has whenInUse ${JSON.stringify(whenInUse)}. Use "keep" or "revoke".`;
+  if (!isUnknown(waitSeconds) && !(Number.isFinite(waitSeconds) && waitSeconds >= 0))
+    return `has waitSeconds ${JSON.stringify(waitSeconds)}. Use a number of at least 0.`;
   if (trigger !== undefined && !["string", "number", "boolean"].includes(typeof trigger)) {
     return `has a trigger that is an ${Array.isArray(trigger) ? "array" : typeof trigger}. Use a string, a number or a boolean.`;
   }

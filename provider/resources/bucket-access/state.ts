@@ -17,7 +17,7 @@ import { canonical, containsUnknown, secretOutput, digest } from "../../util/val
 import { select } from "../../util/select";
 import { stateFormat } from "../../pulumi/state-format";
 import { objectsOutput } from "../../lifecycle/objects";
-import type { RetiredAccount } from "../../run/rotations";
+import type { WaitingKey } from "../../util/waiting-key";
 import type { OwnedObject } from "../../run/ownership";
 import { keyPrefixOf } from "./enforced-rights";
 import { adopted, maskExisting } from "./existing-account";
@@ -28,7 +28,7 @@ import {
   needsNoKeys,
   type IssuedCredentials,
 } from "./account";
-import type { AccessInputs, CheckedInputs } from "./inputs";
+import type { AccessInputs, AdditionalBucketInput, CheckedInputs } from "./inputs";
 import type { RunContext } from "../../run/context";
 import { hasSecretOptions, prefixedLayouts, renderSecretData, secretConnection } from "./secret-data";
 import { storeBucketName } from "./store-bucket-name";
@@ -42,6 +42,16 @@ interface ProtocolOutputs {
   expiry: string | null;
 }
 
+/** A waiting key in direct mode. */
+export interface WaitingAccount extends WaitingKey {
+  /** The fields of its revoke request that can differ from those of its successor. Secret. */
+  readonly terms: Required<Pick<AccessOutputs, "parameters" | "policyActions" | "serviceAccount" | "issued">>;
+  /** This and the following field are absent in the state of release 0.4.0. */
+  readonly additionalBuckets?: AdditionalBucketInput[];
+  /** The owners that the store may have recorded for it. A renamed Driver gives new accounts another one. */
+  readonly owners?: readonly string[];
+}
+
 export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<ProtocolOutputs> {
   credentials: Credentials | CredentialEntries | null;
   checksum: string | null;
@@ -51,8 +61,8 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<Pr
   nothingMade?: boolean;
   /** A refresh found that the store rejects the key. The next `up` reissues it. */
   keyRejected?: boolean;
-  /** Earlier accounts that are still valid, oldest first. Absent if there are none. */
-  retiredAccounts?: readonly RetiredAccount[];
+  /** The waiting keys, oldest first. Absent if there are none. */
+  retiredAccounts?: readonly WaitingAccount[];
   /** Absent for deployments, for the children of components, and in older states. */
   secretData?: Record<string, string> | null;
   schemaVersion: typeof stateFormat;

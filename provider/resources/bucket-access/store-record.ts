@@ -1,7 +1,7 @@
 import type { ExpectedStore } from "../../contracts/metadata";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
-import { describeResource } from "../../util/type-token";
+import type { Ownership } from "../../run/store-records";
 import { containsUnknown } from "../../util/values";
 import { ownershipOf, storeOf, withStoreRecord } from "../driver/store-record";
 import type { BucketRecordInput } from "../driver/record-input";
@@ -23,7 +23,7 @@ export function withAccessRecord(ctx: RunContext, operations: Provider): Provide
         : [news, ...(news.additionalBuckets ?? [])].map(
             ({ bucketId }) => [bucketId, ctx.bucketRecords.get(news.driver, bucketId)?.ownership] as const,
           ),
-    account: ownershipOf(olds, news, hasUniqueName),
+    account: ownershipOfAccounts(olds, news),
   }));
   return {
     ...provider,
@@ -60,12 +60,19 @@ function storeOfAccess(
 }
 
 /** The store of the account that a rotation replaces, or else that of the bucket. */
-function storeOfGrant(
-  ctx: RunContext,
-  { logicalName, parent, driver, bucketId }: AccessInputs,
-): ExpectedStore | undefined {
-  const retiring = ctx.rotations.retiring(describeResource(logicalName, parent));
-  return retiring?.store ?? ctx.bucketRecords.get(driver, bucketId)?.store;
+function storeOfGrant(ctx: RunContext, access: AccessInputs): ExpectedStore | undefined {
+  return (
+    ctx.accesses.of(access).replaced?.store ?? ctx.bucketRecords.get(access.driver, access.bucketId)?.store
+  );
+}
+
+function ownershipOfAccounts(
+  olds: AccessOutputs | undefined,
+  news: AccessInputs | undefined,
+): Ownership | undefined {
+  const own = ownershipOf(olds, news, hasUniqueName);
+  const ofWaitingKeys = olds?.retiredAccounts?.flatMap(({ owners = [] }) => owners) ?? [];
+  return own && { ...own, owners: [...own.owners, ...ofWaitingKeys] };
 }
 
 function hasUniqueName({ name, rotation, objects }: AccessOutputs): boolean {

@@ -1,13 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { addressOutput } from "../../contracts/credentials/masking";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { fieldAt } from "../../kubernetes/fields";
 import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { KubernetesError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, changeObject, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
-import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { belongsToOtherStack, isOwnedByUid, resourceAnnotation, stackIdOf } from "../../kubernetes/ownership";
+import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { belongsToOtherStack, resourceAnnotation, stackIdOf } from "../../kubernetes/ownership";
 import { refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { targetOutput } from "../../kubernetes/target";
 import { waitForObject } from "../../kubernetes/wait";
@@ -16,7 +15,15 @@ import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { stateFormat } from "../../pulumi/state-format";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
-import type { RetiredObject } from "../../run/controller-objects";
+import type { Account } from "../../run/access-records";
+import { revokeKey, revokeUnusableKey, type RevokePermit } from "../../lifecycle/revoke";
+import {
+  deleteStep,
+  inheritWaitingKeys,
+  revokeWaitingKeys,
+  updateWaitingKeys,
+  type Revoker,
+} from "../../lifecycle/waiting-keys";
 import { gatherFacts } from "../../run/deletion-facts";
 import { controllerPolicy, decideDeletion } from "../../util/deletion-decision";
 import { errorText } from "../../util/error-text";
@@ -27,10 +34,16 @@ import { rotatedName } from "../bucket-access/rotation";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
 import { requireSource, type ControlledKind, type Observation } from "./kind";
-import { secretKeyOf } from "./old-keys";
+import { accountOf } from "./account";
 import { Observer } from "./observe";
-import { accessKey, check, deletionRejected, diff, oldKeysOf, survivesForcedReplacement } from "./plan";
-import { inputKeys, type ControlledInputs, type ControlledOutputs, type Provisioned } from "./state";
+import { check, deletionRejected, diff, survivesForcedReplacement } from "./plan";
+import {
+  inputKeys,
+  type ControlledInputs,
+  type ControlledOutputs,
+  type Provisioned,
+  type WaitingObject,
+} from "./state";
 import { Warnings } from "./warnings";
 
 const garbageCollectionMs = 60_000;
@@ -58,11 +71,11 @@ class Lifecycle {
   ) {}
 
   async create(inputs: ControlledInputs): Promise<pulumi.dynamic.CreateResult<ControlledOutputs>> {
-    const { awaitingCreate, generations, ungranted } = this.ctx.controllerObjects;
-    awaitingCreate.delete(inputs.resource);
-    if (inputs.claimUid !== undefined) ungranted.add(accessKey(inputs));
-    const generation = generations.get(accessKey(inputs))?.generation ?? 0;
+    this.ctx.controllerObjects.awaitingCreate.delete(inputs.resource);
+    const generation = this.ctx.accesses.ofControlled(inputs).nextGeneration?.generation ?? 0;
     const desired = desiredObject(inputs, generation);
+    const account = this.#use({ ...inputs, objectName: desired.metadata.name });
+    const { keys, announce } = await inheritWaitingKeys(this.ctx, account);
     const observer = await this.#observer({ ...inputs, objectName: desired.metadata.name });
     const existing = await this.#resumeOrAdopt(observer.client, inputs, desired);
     const { object, source } =
@@ -71,11 +84,11 @@ class Lifecycle {
         : { object: existing, source: undefined };
     const isResumed = existing !== undefined && inputs.adopt !== true;
     const id = object.metadata.uid ?? "";
-    const retired = listed(oldKeysOf(this.ctx, inputs).inherit());
+    announce(keys);
     const state = {
       ...inputs,
       ...identity(object),
-      ...retired,
+      ...listed(keys),
       schemaVersion: stateFormat,
       generation,
       ready: false,
@@ -90,7 +103,7 @@ class Lifecycle {
 
   async update(id: string, olds: ControlledOutputs, news: ControlledInputs): Promise<ControlledOutputs> {
     const { kind } = this.model;
-    if (news.claimUid !== undefined) this.ctx.controllerObjects.ungranted.add(accessKey(news));
+    this.#use({ ...news, objectName: olds.objectName });
     const observer = await this.#observer({ ...news, objectName: olds.objectName });
     const desired = desiredObject({ ...news, adopt: olds.adopted || news.adopt === true }, olds.generation);
     const found = await requireNameAvailable(
@@ -114,8 +127,8 @@ class Lifecycle {
         `${describe(kind, desired.metadata)} was deleted outside Pulumi. ${fix}`,
       );
     }
-    const remove = (old: RetiredObject) => this.#deleteGeneration(observer, olds, old);
-    const retired = listed(await oldKeysOf(this.ctx, news).deleteDue(olds, remove));
+    const account = { ...accountOf(this.ctx, olds), rotation: news.rotation };
+    const keys = await updateWaitingKeys(this.ctx, account, this.#revoker(observer, olds));
     const [, outputs] = split(
       olds,
       (key) => key === "retiredAccounts" || inputKeys.some((input) => input === key),
@@ -124,7 +137,7 @@ class Lifecycle {
     return this.#finish(
       observer,
       id,
-      { ...outputs, ...news, ...identity(object), ...retired, schemaVersion, generation, ready },
+      { ...outputs, ...news, ...identity(object), ...listed(keys), schemaVersion, generation, ready },
       object,
       { olds },
     );
@@ -165,14 +178,18 @@ class Lifecycle {
 
   async delete(state: ControlledOutputs): Promise<void> {
     const { model } = this;
-    const { inUse, preconditions, ungranted, waiting } = this.ctx.controllerObjects;
+    const { inUse, preconditions } = this.ctx.controllerObjects;
     const observer = await this.#observer(state);
     const { client } = observer;
-    if (ungranted.has(accessKey(state)) && state.retiredAccounts !== undefined)
-      throw replacementNotGranted(model, state);
-    for (const old of state.retiredAccounts ?? []) await this.#deleteGeneration(observer, state, old);
+    const step = deleteStep(accountOf(this.ctx, state));
+    // A waiting key must not end either if the replacement cannot be created.
+    const requireReplaceable = async () => {
+      for (const uid of [state.uid, state.claimUid ?? ""]) await preconditions.get(uid)?.();
+    };
+    if (state.retiredAccounts !== undefined) await requireReplaceable();
+    await revokeWaitingKeys(this.ctx, step, this.#revoker(observer, state));
     const object = await this.#findOwned(client, state);
-    if (object === undefined || waiting.has(state.uid)) return;
+    if (object === undefined) return;
     const { uid, adopted } = identity(object);
     if (model.bucket && survivesForcedReplacement(this.ctx, model.kind, state, state.protectData !== false))
       inUse.add(uid);
@@ -190,21 +207,35 @@ class Lifecycle {
       this.#warn(state, "the adopted object was released and remains in the cluster.");
       return;
     }
-    if (ungranted.has(accessKey(state))) throw replacementNotGranted(model, state);
-    if (object.metadata.deletionTimestamp === undefined) {
-      await preconditions.get(state.uid)?.();
-      if (state.claimUid !== undefined) {
-        await preconditions.get(state.claimUid)?.();
-        await this.#requireSecretRotated(client, state);
-        await oldKeysOf(this.ctx, state).waitForWorkloads(state);
-        await this.#deleteAbandonedRotation(observer, state);
-      }
-      const { resourceVersion, outcome } = await this.#requireDeletableClaim(observer, state, object);
-      const isDeleted = await client.delete(model.kind, object.metadata, { uid, resourceVersion });
-      if (outcome !== undefined) this.ctx.log.info(outcome);
-      if (isDeleted) return;
+    if (object.metadata.deletionTimestamp !== undefined) return observer.untilDeleted(object);
+    await requireReplaceable();
+    if (state.claimUid !== undefined) {
+      const send = async (permit: RevokePermit) => {
+        await this.#deleteAbandonedRotation(permit, observer, state);
+        if (!(await client.delete(model.kind, object.metadata, { uid }))) await observer.untilDeleted(object);
+      };
+      const key = step.account.credentials?.key;
+      await (key ? revokeKey(this.ctx, { ...step, key }, {}, send) : revokeUnusableKey({}, send));
+      return;
     }
-    await observer.untilDeleted(object);
+    const { resourceVersion, outcome } = await this.#requireDeletableClaim(observer, state, object);
+    const isDeleted = await client.delete(model.kind, object.metadata, { uid, resourceVersion });
+    if (outcome !== undefined) this.ctx.log.info(outcome);
+    if (!isDeleted) await observer.untilDeleted(object);
+  }
+
+  /** Records the generation of an access that the program uses. */
+  #use(state: Parameters<typeof accountOf>[1]): Account<WaitingObject> {
+    const account = accountOf(this.ctx, state);
+    if (state.claimUid !== undefined) account.record.current = account;
+    return account;
+  }
+
+  #revoker(observer: Observer, state: ControlledOutputs): Revoker<WaitingObject> {
+    return {
+      observe: ({ uid }) => ({ shared: this.ctx.controllerObjects.inUse.has(uid) }),
+      send: (permit, key) => this.#deleteGeneration(permit, observer, state, key),
+    };
   }
 
   /** DATA-011: the state can be stale, so the live objects decide. */
@@ -247,40 +278,26 @@ class Lifecycle {
     return { resourceVersion, outcome };
   }
 
-  /** `--target` can skip the workload's Secret. A destroy or a delete-first replacement has no current generation. */
-  async #requireSecretRotated(client: KubernetesClient, state: ControlledOutputs): Promise<void> {
-    const current = this.ctx.controllerObjects.current.get(accessKey(state));
-    const key = secretKeyOf(state);
-    if (current?.workloadSecretName === undefined || key === "" || key === secretKeyOf(current)) return;
-    const reference = { namespace: state.namespace, name: current.workloadSecretName };
-    const secret = await client.get(secretKind, reference);
-    // Until a new or renamed Secret is written, workloads use the previous one.
-    const isWritten = secret !== undefined && isOwnedByUid(secret, current.claimUid ?? "");
-    if (isWritten && !Object.values(decoded(secretFormat, secret)).some((value) => value.includes(key)))
-      return;
-    throw new CosiError(
-      "SecretNotRotated",
-      `BucketAccess ${state.objectName} was kept because ${describe(secretKind, reference)} does not contain the new key yet. ` +
-        "Run `pulumi up --refresh` without --target.",
-    );
-  }
-
   /** A rotation that was killed and then reverted leaves an access that is not in the state. */
-  async #deleteAbandonedRotation(observer: Observer, state: ControlledOutputs): Promise<void> {
-    const { current, generations } = this.ctx.controllerObjects;
-    // After a rotation in this run, the next generation is in the state.
-    if (generations.has(accessKey(state)) && current.has(accessKey(state))) return;
+  async #deleteAbandonedRotation(
+    permit: RevokePermit,
+    observer: Observer,
+    state: ControlledOutputs,
+  ): Promise<void> {
+    // A later generation is in the state, as the current one, a waiting key or a pending delete.
+    if (this.ctx.accesses.ofControlled(state).current !== undefined) return;
     const objectName = rotatedName(state.name, state.generation + 1);
-    await this.#deleteGeneration(observer, state, { name: objectName, uid: state.uid });
+    await this.#deleteGeneration(permit, observer, state, { name: objectName, uid: state.uid });
   }
 
   /** Deletes another generation of an access, unless the program still needs it. */
   async #deleteGeneration(
+    _permit: RevokePermit,
     observer: Observer,
     state: ControlledOutputs,
-    other: Pick<RetiredObject, "name" | "uid">,
+    other: Pick<WaitingObject, "name" | "uid">,
   ): Promise<void> {
-    const { inUse, waiting } = this.ctx.controllerObjects;
+    const { inUse } = this.ctx.controllerObjects;
     const found = await this.#findOwned(observer.client, {
       ...state,
       objectName: other.name,
@@ -288,7 +305,7 @@ class Lifecycle {
     });
     if (found === undefined) return;
     const { uid, adopted } = identity(found);
-    if (adopted || inUse.has(uid) || waiting.has(uid)) return;
+    if (adopted || inUse.has(uid)) return;
     if (await observer.client.delete(this.model.kind, found.metadata, { uid })) return;
     await observer.untilDeleted(found);
   }
@@ -422,8 +439,7 @@ class Lifecycle {
     { olds, isResumed = false }: { olds?: ControlledOutputs; isResumed?: boolean },
   ): Promise<ControlledOutputs> {
     const { model } = this;
-    const { current, inUse, ungranted } = this.ctx.controllerObjects;
-    inUse.add(state.uid);
+    this.ctx.controllerObjects.inUse.add(state.uid);
     try {
       let observation = await observer.untilReady(object, state, isResumed);
       if (olds !== undefined && (await model.afterUpdate?.(observer, observation, olds)) === true)
@@ -432,8 +448,7 @@ class Lifecycle {
       await this.#restoreLabels(observer, state, observation.object);
       const provisioned = this.#provisioned(observation, state);
       this.#warnOfLostRetain(state, provisioned);
-      ungranted.delete(accessKey(state));
-      if (state.claimUid !== undefined) current.set(accessKey(state), { ...state, ...provisioned });
+      this.#use({ ...state, ...provisioned });
       return withSecrets({ ...state, ...provisioned, drift: [] });
     } catch (error) {
       throw new FailedResourceError(
@@ -520,14 +535,7 @@ class Lifecycle {
   }
 }
 
-function replacementNotGranted({ kind }: ControlledKind, { namespace, objectName: name }: ControlledOutputs) {
-  return new CosiError(
-    "ObjectConflict",
-    `${describe(kind, { namespace, name })} was kept because its replacement is not granted yet. Run \`pulumi up\` again.`,
-  );
-}
-
-function listed(retiredAccounts: readonly RetiredObject[]): Pick<ControlledOutputs, "retiredAccounts"> {
+function listed(retiredAccounts: readonly WaitingObject[]): Pick<ControlledOutputs, "retiredAccounts"> {
   return retiredAccounts.length === 0 ? {} : { retiredAccounts };
 }
 

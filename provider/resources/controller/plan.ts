@@ -19,12 +19,13 @@ import {
 } from "../../util/deletion-decision";
 import { CosiError, withCode } from "../../util/errors";
 import { isAppBucketUrn } from "../../util/type-token";
-import { canonical, containsUnknown, isUnknown, sameValue } from "../../util/values";
+import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
 import { warnOfEditedClass } from "./class-drift";
 import { bucketOf, requireSource, type ControlledKind } from "./kind";
-import { OldKeys } from "./old-keys";
-import { warnOfGap } from "../../lifecycle/workloads";
+import { accountOf } from "./account";
+import { announceWaitingKeys } from "../../lifecycle/waiting-keys";
+import { warnOfGap } from "../../lifecycle/revoke";
 import { retainIncomplete } from "./object-bucket-conflicts";
 import { inputKeys, type ControlledInputs, type ControlledOutputs } from "./state";
 import { Warnings } from "./warnings";
@@ -36,19 +37,22 @@ export function check(
   { workloadSecret, ...given }: ControlledInputs,
 ): pulumi.dynamic.CheckResult<ControlledInputs> {
   rejectModeChange(olds, "controller");
-  const { awaitingCreate, generations } = ctx.controllerObjects;
+  const { awaitingCreate } = ctx.controllerObjects;
   if (olds.name === undefined && model.bucket !== undefined)
     awaitingCreate.set(given.resource, given.protectData !== false);
   // A rotation is checked again without the state.
-  const named = olds.name === undefined ? generations.get(accessKey(given)) : olds;
+  const named = olds.name === undefined ? ctx.accesses.ofControlled(given).nextGeneration : olds;
   const inputs = {
     ...keepNamed(named ?? {}, given),
     kubernetes: keepTarget(olds.kubernetes, given.kubernetes),
     spec: keepDerivedPrefix(olds, given),
   };
   const { kubernetes, namespace, name, spec } = inputs;
-  if (workloadSecret !== undefined && !containsUnknown(workloadSecret))
-    ctx.workloadSecrets.declare(accessKey(inputs), given.resource, workloadSecret);
+  if (model.bucket === undefined) {
+    const record = ctx.accesses.ofControlled(inputs);
+    record.declaredAs = given.resource;
+    ctx.accesses.declareSecret(record, given.resource, workloadSecret);
+  }
   const failures = new CheckFailures();
   failures.validate("namespace", namespace, namespaceProblem);
   failures.validate("name", name, objectNameProblem);
@@ -97,10 +101,6 @@ function keepDerivedPrefix(olds: Partial<ControlledInputs>, { resource, spec }: 
   return isDerived && generateBucketName !== null ? { ...spec, generateBucketName } : spec;
 }
 
-export function oldKeysOf(ctx: RunContext, access: ControlledInputs): OldKeys {
-  return new OldKeys(ctx, accessKey(access), access);
-}
-
 /** Only a rotation makes the controller grant again. */
 function warnOfExpiry(ctx: RunContext, access: ControlledOutputs): void {
   const token = expiringToken({ expiry: access.credentials?.expiry, grantedAt: access.grantedAt });
@@ -130,13 +130,14 @@ export function diff(
   if (olds.lost && !olds.adopted && news.protectData === false) changed.push("uid");
   const rotates = changed.length === 0 && isRotationDue(olds, news);
   if (rotates) changed.push("rotation");
+  const account = accountOf(ctx, olds);
 
   if (changed.length === 0) {
     // A refresh also calls diff, but only the program registers a writer.
     const isDeclared = ctx.objectWriters.writerOf({ ...news, kind: model.kind }) !== undefined;
     if (isDeclared) {
       ctx.controllerObjects.inUse.add(olds.uid);
-      if (olds.claimUid !== undefined) ctx.controllerObjects.current.set(accessKey(olds), olds);
+      if (olds.claimUid !== undefined) account.record.current = account;
       warnOfExpiry(ctx, olds);
       warnOfEditedClass(
         new Warnings(ctx.log, model.kind, olds),
@@ -146,7 +147,7 @@ export function diff(
       if (olds.deletionPolicy === "Delete" && news.classPolicy === "Retain")
         ctx.log.warn(model.kind.kind, pathOf(olds), retainIncomplete(olds.objectBucketName ?? ""));
     }
-    const isKeyDue = isDeclared && oldKeysOf(ctx, news).announce(olds.retiredAccounts ?? []);
+    const isKeyDue = isDeclared && announceWaitingKeys(ctx, { ...account, rotation: news.rotation });
     // The class's policy matters only if the state must stop promising Retain.
     const losesRetain = isDeclared && olds.deletionPolicy === "Retain" && news.classPolicy === "Delete";
     return diffResult(
@@ -165,12 +166,9 @@ export function diff(
     );
   }
   if (rotates) {
-    oldKeysOf(ctx, news).retire(olds);
-    ctx.controllerObjects.generations.set(accessKey(news), {
-      generation: olds.generation + 1,
-      name: olds.name,
-      resource: olds.resource,
-    });
+    const record = ctx.accesses.ofControlled(news);
+    record.replaced = { account, name: account.name, accountId: olds.accountId ?? null, adopted: false };
+    record.nextGeneration = { generation: olds.generation + 1, name: olds.name, resource: olds.resource };
     if (olds.generation === 0) {
       ctx.log.warn(
         model.kind.kind,
@@ -185,6 +183,7 @@ export function diff(
     planClaimReplacement(ctx, model, olds, news, changed);
   }
   if (model.bucket !== undefined) ctx.controllerObjects.replacedClaims.add(describe(model.kind, olds));
+  else if (!rotates) account.record.revokedFirst = account.name;
   planSourceCheck(ctx, model, olds, news);
   if (!rotates && olds.credentials !== undefined && !olds.lost) warnOfGap(ctx, pathOf(olds));
   const replaces = [...new Set(changed.map((path) => path.replace(/\..*/, "")))];
@@ -280,11 +279,6 @@ export function deletionRejected(
     `Replacing ${name} would delete its bucket. ${found}. ` +
       `Revert ${change}, or first apply protectData: false in a separate update.`,
   );
-}
-
-/** Identifies an access across its generations and across renames. */
-export function accessKey({ kubernetes, namespace, spec }: ControlledInputs): string {
-  return canonical([kubernetes?.stackId, namespace, stringAt(spec, "credentialsSecretName")]);
 }
 
 /** OBC-111: only `additionalConfig` changes in place. An unknown value is compared again during the update. */

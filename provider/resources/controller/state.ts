@@ -1,8 +1,7 @@
 import type { Credentials } from "../../contracts/credentials/credentials";
 import type { KubernetesTarget } from "../../kubernetes/target";
-import type { RetiredObject } from "../../run/controller-objects";
-import type { RotationSchedule } from "../../run/rotations";
-import type { WorkloadSecret } from "../../run/workload-secrets";
+import type { RotationSchedule, WaitingKey } from "../../util/waiting-key";
+import type { WorkloadSecret } from "../../run/access-records";
 
 /** Inputs of a claim or access that the cluster's controller provisions. */
 export interface ControlledInputs {
@@ -80,6 +79,11 @@ export interface Provisioned {
   checksum?: string;
 }
 
+/** A waiting key in controller mode: an earlier generation of the access. */
+export interface WaitingObject extends WaitingKey {
+  readonly uid: string;
+}
+
 export interface ControlledOutputs extends ControlledInputs, Provisioned {
   schemaVersion: number;
   uid: string;
@@ -97,7 +101,7 @@ export interface ControlledOutputs extends ControlledInputs, Provisioned {
   grantedClass?: string;
   /** The digest that the last refresh found, if it differs. */
   editedClass?: string;
-  /** The earlier generations that are still valid, oldest first. Absent if there are none. */
-  retiredAccounts?: readonly RetiredObject[];
+  /** The waiting keys, oldest first. Absent if there are none. */
+  retiredAccounts?: readonly WaitingObject[];
   drift?: string[];
 }

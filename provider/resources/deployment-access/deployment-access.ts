@@ -10,7 +10,7 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
-import type { WorkloadSecret } from "../../run/workload-secrets";
+import type { WorkloadSecret } from "../../run/access-records";
 
 /** An existing account for a deployment, with its credentials. */
 export interface ExistingDeploymentAccount {

@@ -156,7 +156,8 @@ function currentOwner({ driver, objects }: OwnedResource): string {
   return ownerOf(driver, objects?.kubernetes.stackId);
 }
 
-function ownersOf(resource: StoredResource): string[] {
+/** The owners that the store may have recorded for a resource's bucket or account. */
+export function ownersOf(resource: OwnedResource & RecordOutputs): string[] {
   return [...(resource.__formerOwners ?? []), currentOwner(resource)];
 }
 

@@ -22,7 +22,7 @@ import {
   type WrittenMetadata,
 } from "../../lifecycle/data-object";
 import { objectProvider, partialFailure } from "../../lifecycle/object-provider";
-import { requireNoReadersSince } from "../../lifecycle/workloads";
+import { requireNoReadersSince } from "../../lifecycle/revoke";
 import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
@@ -100,9 +100,11 @@ export function createProvider(ctx: RunContext) {
         advice: "Give one of them another secretName",
       });
       if (problem !== undefined) failures.add("", problem, "DuplicateName");
-      const { kubernetes, namespace, name } = inputs;
-      const secret = { kubernetes, namespace, name, formerName: olds.name };
-      ctx.workloadSecrets.confirm(news.resource, secret, contentOf(inputs));
+      ctx.accesses.confirmSecret(
+        news.resource,
+        { ...contentOf(inputs), kubernetes: inputs.kubernetes },
+        olds,
+      );
       return inputs;
     },
 
@@ -143,6 +145,7 @@ export function createProvider(ctx: RunContext) {
 
     async delete(_id, props) {
       ctx.deletedSecretClusters.set(props.resource, props.kubernetes ?? {});
+      ctx.accesses.deleteSecret(props.resource, props);
       rememberCredentials(ctx.log, props.data);
       const { client, otherCluster } = await connect(props, props.clusterUid);
       if (otherCluster !== undefined) throw otherCluster;
@@ -153,7 +156,7 @@ export function createProvider(ctx: RunContext) {
         return;
       }
       // After `--replace`, or a rename without an alias, the program declares the same Secret under another resource.
-      const declared = ctx.workloadSecrets.contentOf(
+      const declared = ctx.accesses.declaredSecret(
         ctx.objectWriters.writerOf({ ...props, kind: secretKind }),
       );
       if (declared !== undefined) await handBack(ctx, client, props, declared, found);
@@ -194,7 +197,8 @@ async function handBack(
     ctx.log.info(`Restored ${describe(secretKind, removed)}, which a failed update had overwritten.`);
   }
   if (since === undefined) return;
-  // The removed key is revoked next.
+  // The removed key is revoked next. Only this check can tell its Pods from those with the restored key.
+  ctx.accesses.deleteSecret(removed.resource, undefined);
   await requireNoReadersSince(ctx, removed, Date.parse(since));
   await write({ annotations: { [overwrittenAnnotation]: since } });
 }

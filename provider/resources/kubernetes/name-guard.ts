@@ -139,7 +139,7 @@ export function createProvider(ctx: RunContext) {
       const news = keepNamed(olds, given);
       if (news.conflictingSidecar !== undefined) {
         const key = `${news.kind.apiVersion}/${news.namespace ?? ""}`;
-        ctx.accountReplacements.controllerChecks.set(key, news.conflictingDeployment ?? null);
+        ctx.controllerChecks.set(key, news.conflictingDeployment ?? null);
       }
       failures.validate("namespace", news.namespace, namespaceProblem);
       failures.validate("name", news.name, objectNameProblem);

@@ -62,7 +62,7 @@ export function createProvider(ctx: RunContext) {
 
     async delete(id, props) {
       rememberCredentials(ctx.log, props.data);
-      await ctx.accountReplacements.preconditions.get(props.owner.uid)?.();
+      await ctx.accesses.ofObject(props.owner.uid)?.precondition?.();
       await written.delete(id, props);
     },
   });

@@ -117,11 +117,13 @@ interface AccessCodes {
   RotationIncomplete: never;
   /** Warning: the change revokes a key before it grants the new one. To avoid the gap, move the workloads to a second access first. */
   AccessInterrupted: never;
-  /** Warning: the named Pods started with a key that is now revoked. Restart them, and set `rotation.overlapHours` if they are Jobs. */
+  /** Workloads still use an old key, so it was not revoked or reissued. Fix their rollout or restart them, then run `pulumi up`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
+  OldKeyHeld: never;
+  /** Warning: the named workloads started with a key that is now revoked. Restart them, and set `rotation.overlapHours` if they are Jobs. */
   OldKeyInUse: never;
   /** Warning: a key was revoked without waiting for its Pods, because they could not be listed. Allow `list` on Pods in the Secret's namespace. */
   PodsUnchecked: never;
-  /** Warning: `rotation.overlapHours` keeps an old key valid. Run `pulumi up` after the stated time, or lower the input to revoke the key sooner. */
+  /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0. */
   OldKeyValid: never;
   /** The store rejects the key of an access. After a refresh, `pulumi up` reissues it. If the key is new, check the driver and its parameters. */
   KeyRejected: never;

@@ -601,7 +601,7 @@ describe("controller mode with a stand-in controller", function () {
     });
     await env.controller.play("failing");
     const error = await timeoutWith(/FailedGrantAccess/, () => accesses.create({ ...rotated, ...brief }));
-    await assert.rejects(accesses.delete(first), errorWith("ObjectConflict"));
+    await assert.rejects(accesses.delete(first), errorWith("RotationIncomplete"));
     await env.controller.play("normal");
     nextRun();
     const second = await accesses.update(wire(error.properties), rotated);
@@ -653,7 +653,10 @@ describe("controller mode with a stand-in controller", function () {
     await create(claims, claim());
     const version = (trigger: number, className?: string) =>
       access(
-        { rotation: { trigger }, workloadSecret: { kubernetes: { kubeconfig }, namespace, name: "app" } },
+        {
+          rotation: { trigger, waitSeconds: 0 },
+          workloadSecret: { kubernetes: { kubeconfig }, namespace, name: "app" },
+        },
         className,
       );
     const first = await create(accesses, version(1));

@@ -69,9 +69,7 @@ describe("rotation.overlapHours [DATA-015]", () => {
 
   for (const [title, edit] of [
     ["set to 0", () => program(2, 0)],
-    ["removed", () => program(2)],
-    ["removed with the rotation", () => program(2, 6, { rotation: undefined })],
-    ["removed in another rotation", () => program(3)],
+    ["set to 0 in another rotation", () => program(3, 0)],
     ["kept, but the bucket changes", () => program(2, 6, { bucketName: "b", bucketId: "b" })],
   ] as const) {
     it(`revokes the waiting key at once if it is ${title}`, async () => {
@@ -80,6 +78,37 @@ describe("rotation.overlapHours [DATA-015]", () => {
       assert.deepEqual(driver.liveKeys(), [currentKey()]);
     });
   }
+
+  for (const [title, edit] of [
+    ["removed", () => program(2)],
+    ["removed with the rotation", () => program(2, 6, { rotation: undefined })],
+    ["removed in another rotation", () => program(3)],
+  ] as const) {
+    it(`keeps the announced time of a waiting key if it is ${title}`, async () => {
+      await access.up(program(2, 6));
+      await access.up(edit());
+      assert.deepEqual(driver.liveKeys(), [first, currentKey()]);
+      afterHours(6);
+      await access.up(edit());
+      assert.deepEqual(driver.liveKeys(), [currentKey()]);
+    });
+  }
+
+  it("applies when the Driver is renamed in the same update, also after a failed rollout", async () => {
+    const renamed = program(2, 6, { driver: { ...program(2).driver, seed: "renamed" } });
+    await access.upUntilRollout(renamed);
+    await access.up(renamed);
+    assert.deepEqual(driver.liveKeys(), [first, currentKey()]);
+  });
+
+  it("leaves the old entry in the state if the engine deletes it after a rejected grant", async () => {
+    driver.on("received", ({ rpc }) =>
+      Promise.resolve(rpc === "grant" ? { code: status.PERMISSION_DENIED, message: "no" } : undefined),
+    );
+    await assert.rejects(access.up(program(2, 6)));
+    await assert.rejects(new Lifecycle(bucketAccessProvider).delete(access.outputs), /RotationIncomplete/);
+    assert.deepEqual(driver.liveKeys(), [first]);
+  });
 
   it("gives each of several old keys its own time", async () => {
     await access.up(program(2, 6));
@@ -155,10 +184,14 @@ describe("rotation.overlapHours [DATA-015]", () => {
     assert.deepEqual(driver.liveKeys(), [first]);
   });
 
-  it("rejects a value that is no duration", async () => {
+  it("rejects an invalid duration or whenInUse", async () => {
     for (const overlapHours of [-1, 1e9, NaN]) {
       const { failures } = await new Lifecycle(bucketAccessProvider).check({}, program(1, overlapHours));
       assert.match(failures.join(), /overlapHours/);
+    }
+    for (const rotation of [{ waitSeconds: -1 }, { waitSeconds: NaN }, { whenInUse: "wait" }]) {
+      const { failures } = await new Lifecycle(bucketAccessProvider).check({}, program(1, 0, { rotation }));
+      assert.match(failures.join(), new RegExp(Object.keys(rotation).join()));
     }
   });
 });

@@ -1,0 +1,221 @@
+// The only place that acts on `decideRevoke`: it waits, explains the result, and permits the revoke.
+import { setTimeout as pause } from "node:timers/promises";
+import { Progress, wholeSeconds } from "../driver/progress";
+import { RejectedError } from "../kubernetes/kubernetes-error";
+import { describe, secretKind } from "../kubernetes/object";
+import type { Account, WorkloadSecret } from "../run/access-records";
+import type { RunContext } from "../run/context";
+import {
+  gatherReissueFacts,
+  gatherRevertFacts,
+  gatherRevokeFacts,
+  waitVariable,
+  type GatheredFacts,
+  type Observations,
+  type OldKey,
+} from "../run/revoke-facts";
+import { errorDetail, withCode, type ErrorCode } from "../util/errors";
+import { decideRevoke, type Holders, type RevokeDecision } from "../util/revoke-decision";
+
+const pollMs = 1000;
+const maxNamedWorkloads = 20;
+const revokeNow = `To revoke it now, run \`pulumi up\` with ${waitVariable}=0.`;
+
+/** Proves that the decision allows a revoke. The functions that send one require it. */
+const permit = Symbol("revoke");
+export type RevokePermit = typeof permit;
+
+type Send = (permit: RevokePermit) => Promise<void>;
+type Settled = Exclude<RevokeDecision, { action: "wait" }>;
+
+/**
+ * Revokes a key that workloads may hold, if the decision allows it.
+ *
+ * @throws RejectedError if the key has to stay and no account lists it, or if its Pods do not leave in time.
+ */
+export async function revokeKey(
+  ctx: RunContext,
+  old: OldKey,
+  observed: Observations,
+  send: Send,
+): Promise<Settled> {
+  const { account, key, successor } = old;
+  const [decision, facts] = await settle(ctx, account.label, () => gatherRevokeFacts(ctx, old, observed));
+  if (decision.action === "reject") {
+    const [code, reason] = explain(decision.reason, facts, successor?.name);
+    throw new RejectedError(
+      code,
+      `Account ${key.accountId} of access ${account.label} was not revoked, ${reason}`,
+    );
+  }
+  if (decision.action === "keep" && decision.reason !== "overlap") {
+    const text = `The old account ${key.accountId} stays valid, ${explain(decision.reason, facts)[1]}`;
+    ctx.log.warn("access", account.label, withCode("OldKeyValid", text));
+  }
+  if (decision.action !== "revoke") return decision;
+  warnOfHolders(ctx, account.label, facts);
+  await send(permit);
+  return decision;
+}
+
+/** Revokes a key that was never handed out, has expired or no longer works, if it is this resource's to revoke. */
+export async function revokeUnusableKey(observed: Observations, send: Send): Promise<RevokeDecision> {
+  const decision = decideRevoke({ ...observed, cause: "unusable" });
+  if (decision.action === "revoke") await send(permit);
+  return decision;
+}
+
+/** Call before a grant. The grant for an account that exists can end its key. See {@link gatherReissueFacts}. */
+export async function permitReissue(
+  ctx: RunContext,
+  account: Account,
+  heldSince: Parameters<typeof gatherReissueFacts>[2],
+): Promise<void> {
+  const facts = await gatherReissueFacts(ctx, account, heldSince);
+  const decision = decideRevoke(facts);
+  if (decision.action === "reject") {
+    const [code, reason] = explain(decision.reason, facts);
+    throw facts.error ?? new RejectedError(code, `Access ${account.label} was not granted, ${reason}`);
+  }
+  if (facts.error === undefined) warnOfHolders(ctx, account.label, facts);
+}
+
+/** Call after a revert has restored a Secret. The key that it had since that time is revoked next. */
+export async function requireNoReadersSince(
+  ctx: RunContext,
+  secret: WorkloadSecret,
+  since: number,
+): Promise<void> {
+  const startedAt = Date.now();
+  const [decision, facts] = await settle(ctx, secret.name, () =>
+    gatherRevertFacts(ctx, secret, since, startedAt),
+  );
+  if (decision.action === "reject") {
+    throw new RejectedError(
+      "RevertedKeyInUse",
+      `${describe(secretKind, secret)} is restored. The key of the reverted update stays valid, ` +
+        explain(decision.reason, facts)[1],
+    );
+  }
+  warnOfHolders(ctx, secret.name, facts);
+}
+
+/** Reports why a replacement interrupts the workloads. Call it from `diff`, so that previews show it. */
+export function warnOfGap(ctx: RunContext, name: string): void {
+  const text =
+    "This change revokes the key before it grants a new one, so workloads have no access until they restart with " +
+    "the new key. To avoid the gap, declare a second access, move the workloads to it, then remove this one.";
+  ctx.log.warn("access", name, withCode("AccessInterrupted", text));
+}
+
+/** Names the workloads of the holders. Empty if there are none. */
+export function workloadsOf({ holders }: GatheredFacts, group?: keyof Holders): string {
+  if (typeof holders !== "object") return "";
+  const pods = group ? holders[group] : [...holders.leaving, ...holders.upcoming, ...holders.staying];
+  const all = [
+    ...new Set(pods.map(({ namespace, workload }) => `${workload.kind} ${namespace}/${workload.name}`)),
+  ];
+  const others = all.length - maxNamedWorkloads;
+  return all.slice(0, maxNamedWorkloads).join(", ") + (others > 0 ? ` and ${others} more` : "");
+}
+
+async function settle(
+  ctx: RunContext,
+  access: string,
+  gather: () => Promise<GatheredFacts>,
+): Promise<[Settled, GatheredFacts]> {
+  const start = Date.now();
+  const progress = new Progress(ctx.log);
+  for (let isFirst = true; ; isFirst = false) {
+    const facts = await gather();
+    const decision = decideRevoke(facts);
+    if (decision.action !== "wait") return [decision, facts];
+    const elapsed = Date.now() - start;
+    const [what, detail] = {
+      leaving: ["Pods to exit", workloadsOf(facts, "leaving")],
+      catchUp: ["Pods to restart or reload the Secret", workloadsOf(facts, "staying")],
+      unknown: ["the API server", "it does not respond"],
+    }[decision.reason];
+    progress[isFirst ? "reportNow" : "report"](
+      elapsed,
+      `Waiting for ${what} before revoking the old key of access ${access} (${wholeSeconds(elapsed)}): ${detail}`,
+    );
+    await pause(pollMs);
+  }
+}
+
+/** Why a key stays valid, and what to do. */
+function explain(
+  reason: Extract<RevokeDecision, { action: "reject" }>["reason"] | "upcoming",
+  facts: GatheredFacts,
+  successor = "",
+): [ErrorCode, string] {
+  switch (reason) {
+    case "notGranted":
+      return [
+        "RotationIncomplete",
+        `because its replacement ${successor} was not granted. Run pulumi up to complete the rotation.`,
+      ];
+    case "notInSecret":
+      return [
+        "SecretNotRotated",
+        `because ${secretOf(facts)} does not have the new key yet. Run \`pulumi up --refresh\` without --target ` +
+          "to update the Secret and revoke the key.",
+      ];
+    case "unknown":
+      return [
+        "OldKeyHeld",
+        `because Pods may still use it, and they could not be listed. ${errorDetail(facts.error)} ${revokeNow}`,
+      ];
+    case "upcoming":
+    case "leaving": {
+      const postpone =
+        reason === "leaving" && facts.listed === true
+          ? " If this program contains the fix, raise rotation.overlapHours until it is applied."
+          : "";
+      return [
+        "OldKeyHeld",
+        `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}. Fix their ` +
+          `rollout or let it finish, then run \`pulumi up\` again.${postpone} ${revokeNow}`,
+      ];
+    }
+    case "staying":
+      return [
+        "OldKeyHeld",
+        `because these workloads still use it: ${workloadsOf(facts, reason)}. Restart them or let them finish, ` +
+          `then run \`pulumi up\` again. ${revokeNow} If they reload the Secret, set rotation.whenInUse to "revoke".`,
+      ];
+    case "reissue":
+      return [
+        "OldKeyHeld",
+        `because its account already exists, and a new grant would end the key that these workloads use: ` +
+          `${workloadsOf(facts)}. Instead of --replace, change rotation.trigger. If the state is older than ` +
+          `${secretOf(facts)}, import the newer one. To reissue the key anyway, repeat the command with ` +
+          `${waitVariable}=0, then restart the workloads.`,
+      ];
+  }
+}
+
+function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFacts): void {
+  const { holders, cause, error, secret } = facts;
+  if (workloadsOf(facts) !== "") {
+    const advice =
+      cause === "removal"
+        ? "They have no access until they restart with another key."
+        : "Restart them, unless they reload the Secret. To let Jobs finish during later rotations, set " +
+          "rotation.overlapHours.";
+    const text = `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}. ${advice}`;
+    ctx.log.warn("access", access, withCode("OldKeyInUse", text));
+  }
+  if (error === undefined || (holders === "forbidden" && cause === "removal")) return;
+  const advice =
+    holders === "forbidden"
+      ? ` To wait for them, allow listing Pods in ${secret?.namespace ?? ""}, or set rotation.overlapHours.`
+      : "";
+  const text = `Could not check whether Pods still use the old key in ${secretOf(facts)}.${advice}`;
+  ctx.log.warn("access", access, withCode("PodsUnchecked", `${text} ${errorDetail(error)}`));
+}
+
+function secretOf({ secret }: GatheredFacts): string {
+  return secret === undefined ? "its Secret" : describe(secretKind, secret);
+}

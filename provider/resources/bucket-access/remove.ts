@@ -1,0 +1,241 @@
+// Removes the accounts of an access from the store and from its Kubernetes objects.
+import { outcomeIsUnknown } from "../../driver/call/outcome";
+import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
+import type { AccountKey } from "../../lifecycle/account-record";
+import type { CredentialDetector } from "../../lifecycle/model";
+import { revokeKey, revokeUnusableKey, type RevokePermit } from "../../lifecycle/revoke";
+import { deleteStep, revokeWaitingKeys } from "../../lifecycle/waiting-keys";
+import { maskParameters } from "../../pulumi/secret-input";
+import type { RunContext } from "../../run/context";
+import type { Observations } from "../../run/revoke-facts";
+import { errorText } from "../../util/error-text";
+import { CosiError, errorDetail, withCode } from "../../util/errors";
+import { describeResource } from "../../util/type-token";
+import { deleteAtDriver } from "../bucket/calls";
+import { accessLifecycle } from "../model-registry";
+import { issuedFields, type KnownAccount } from "./account";
+import { isShared, isUsedElsewhere, recoverAccount, sendRevoke, type RevocableAccount } from "./calls";
+import { retainedAccount } from "./existing-account";
+import { maskGranted } from "./granted-secrets";
+import type { CheckedInputs } from "./inputs";
+import { KeyVerifier } from "./key-verifier";
+import { revokeSuperseded } from "./renewal";
+import {
+  accountOf,
+  isFinalDeletion,
+  oldCredentialDetector,
+  sharesLogin,
+  warnOfSharedLogin,
+} from "./replacement";
+import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
+import { failedAccess, requestedAccount, type AccessOutputs } from "./state";
+import { narrowWaitingKeys, revokerOf } from "./waiting-keys";
+
+/** Revokes the keys of a state entry that its successor does not keep, then releases its Kubernetes objects. */
+export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+  maskParameters(ctx, outputs);
+  maskGranted(ctx, outputs);
+  const account = accountOf(ctx, outputs);
+  const { record, credentials } = account;
+  await record.precondition?.();
+  const step = deleteStep(account);
+  const buckets = step.successor?.buckets ?? [];
+  await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, step, revokerOf(ctx, outputs)), buckets);
+  if (record.revoked.get(outputs.name) === "waiting") return revokeSuperseded(ctx, outputs, outputs);
+
+  const observed: Observations = {
+    shared: isUsedElsewhere(ctx, outputs, outputs.accountId),
+    adopted: retainedAccount(outputs) !== undefined,
+    replacement: sharesLogin(ctx, outputs) ? "sameKey" : undefined,
+  };
+  const send = async (permit: RevokePermit) => {
+    await revokeSuperseded(ctx, outputs, outputs);
+    await revokeEntry(permit, ctx, outputs);
+    record.revoked.set(outputs.name, "entry");
+  };
+  const decision = await (credentials === undefined
+    ? revokeUnusableKey(observed, send)
+    : revokeKey(ctx, { ...step, key: credentials.key }, observed, send));
+  if (decision.action !== "revoke") {
+    await revokeSuperseded(ctx, outputs, outputs);
+    if (decision.action === "keep") {
+      await narrowWaitingKeys(ctx, outputs, credentials ? [credentials.key] : [], buckets);
+      return;
+    }
+    if (decision.reason === "sameKey") {
+      warnOfSharedLogin(ctx, outputs);
+      return lifecycleOf(ctx, outputs)?.secretUnchanged();
+    }
+    if (decision.reason === "shared") return releaseUnusedObjects(ctx, outputs);
+    await lifecycleOf(ctx, outputs)?.requireOwn();
+    const { accountId = "" } = outputs.existingAccount ?? {};
+    ctx.log.warn("access", outputs.name, `the adopted account ${accountId} was retained`);
+  }
+  await revokeOrphans(ctx, outputs, true);
+  await releaseObjects(ctx, outputs, outputs);
+}
+
+async function revokeEntry(permit: RevokePermit, ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+  const lifecycle = lifecycleOf(ctx, outputs);
+  if (outputs.accountId === null) await lifecycle?.requireOwn();
+  if (outputs.nothingMade === true) return lifecycle?.orphanRevoked(outputs);
+  if (outputs.accountId === null) return revokeUnconfirmed(ctx, outputs);
+  const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
+  await revoke(permit, ctx, outputs, account, {
+    journal: lifecycle,
+    containsCredentials: oldCredentialDetector(ctx, outputs),
+    deletesObjects: isFinalDeletion(ctx, outputs),
+  }).catch((error: unknown) => {
+    // Pulumi keeps the state of a failed delete as it was, so a revert would find nothing to repair.
+    if (outcomeIsUnknown(error)) {
+      const text =
+        "The key may already be revoked. If you keep this access, run " +
+        "`pulumi up --replace <URN of the access>` to get a working key.";
+      ctx.log.warn("access", outputs.name, text);
+    }
+    throw error;
+  });
+}
+
+/** The account's new owner may use other objects. Release these, or their finalizers would block deletion. */
+async function releaseUnusedObjects(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+  if (ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) return;
+  await lifecycleOf(ctx, outputs)?.requireOwn();
+  await releaseObjects(ctx, outputs, outputs);
+}
+
+/** Releases the objects of a revoked account, and deletes a bucket that was waiting for its last access. */
+export async function releaseObjects(ctx: RunContext, inputs: CheckedInputs, key: AccountKey): Promise<void> {
+  const lifecycle = lifecycleOf(ctx, inputs);
+  const bucket = await lifecycle?.revoked(key);
+  if (bucket === undefined) return;
+  const { name, bucketId, protocol, parameters, bucketInfo, secrets } = bucket;
+  const request = { bucketId, protocol, context: parameters, bucketInfo, secrets };
+  await deleteAtDriver(ctx, inputs.driver, bucketId, request, {
+    subject: `bucket ${bucketId} of Bucket ${name}`,
+  });
+  await bucket.release();
+}
+
+/** Finds and revokes the account of a grant whose outcome is unknown. */
+async function revokeUnconfirmed(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+  const account = await recoverAccount(ctx, outputs);
+  if (account === null) return;
+  // Some drivers give one account to several accesses.
+  const shared = isUsedElsewhere(ctx, outputs, account.accountId);
+  const deletesObjects = isFinalDeletion(ctx, outputs);
+  try {
+    await revokeUnusableKey({ shared }, (permit) =>
+      revoke(permit, ctx, outputs, account, { deletesObjects }),
+    );
+  } catch (error) {
+    throw new Error(
+      `${errorText(error)} Account ${account.accountId} of access ${outputs.name} is not in the state, because its grant was ` +
+        "never confirmed. Alternatively, delete the account in the store and run pulumi state delete.",
+      { cause: error },
+    );
+  }
+}
+
+/**
+ * Revokes the accounts of killed rotations, which are not in the state.
+ *
+ * @param deletesObjects The access is being deleted.
+ */
+export async function revokeOrphans(
+  ctx: RunContext,
+  inputs: CheckedInputs & { accountId: string | null },
+  deletesObjects: boolean,
+): Promise<void> {
+  const lifecycle = lifecycleOf(ctx, inputs);
+  const key = { name: inputs.name, accountId: inputs.accountId, deletesObjects };
+  for (const { name, accountId: recordedId } of (await lifecycle?.orphans(key)) ?? []) {
+    const orphan = { ...inputs, name };
+    const account = recordedId === undefined ? await recoverAccount(ctx, orphan) : { accountId: recordedId };
+    const ids = account === null ? [] : [[inputs.bucketId, account.accountId]];
+    const entry = describeResource(inputs.logicalName, inputs.parent);
+    const shared = ctx.accounts.usageOf({ ...requestedAccount(orphan), ids }, entry) !== undefined;
+    await revokeUnusableKey({ shared }, async (permit) => {
+      await lifecycle?.beforeOrphanRevoke({ name });
+      // The account may not exist, so NOT_FOUND counts as success.
+      if (account !== null) await sendRevoke(permit, ctx, orphan, account, true);
+      await lifecycle?.orphanRevoked({ name });
+    });
+  }
+}
+
+export async function revokeLost(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<void> {
+  const shared = isShared(ctx, inputs, accountId);
+  try {
+    await revokeUnusableKey({ shared }, (permit) => revoke(permit, ctx, inputs, { accountId }));
+  } catch (error) {
+    throw failedAccess(
+      inputs,
+      { accountId, granted: null },
+      withCode(
+        "GrantUnconfirmed",
+        `An interrupted run lost the credentials of account ${accountId}, and it could not be revoked: ${errorDetail(error)}`,
+      ),
+      error,
+    );
+  }
+}
+
+/** Revokes an account before a new grant. Partial progress is saved in the state. */
+export async function revokeBeforeRegrant(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: KnownAccount,
+): Promise<void> {
+  await revokeSuperseded(ctx, inputs, account);
+  try {
+    const journal = lifecycleOf(ctx, inputs);
+    await revokeUnusableKey({}, (permit) => revoke(permit, ctx, inputs, account, { journal }));
+  } catch (error) {
+    if (!(error instanceof PartialRevokeError)) throw error;
+    const text = "Run pulumi up to revoke the rest and grant a new account.";
+    const partlyRevoked = { ...account, granted: null, ...revokeProgress(error) };
+    throw failedAccess(inputs, partlyRevoked, `${error.message} ${text}`, error);
+  }
+}
+
+interface RevokeOptions {
+  /** Tracks which credentials of a stored account are revoked. */
+  readonly journal?: RevokeJournal | undefined;
+  /** Detects the account's credentials in a Secret. */
+  readonly containsCredentials?: CredentialDetector;
+  /** The objects are deleted too, rather than reused for another account. */
+  readonly deletesObjects?: boolean;
+}
+
+/** Records the pending revoke in the Kubernetes objects, then calls the driver. */
+async function revoke(
+  permit: RevokePermit,
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: RevocableAccount,
+  { journal, containsCredentials = () => false, deletesObjects = false }: RevokeOptions = {},
+): Promise<void> {
+  const lifecycle = lifecycleOf(ctx, inputs);
+  const key = { name: inputs.name, accountId: account.accountId };
+  const before = await lifecycle?.beforeRevoke({ ...key, containsCredentials, deletesObjects });
+  if (before?.done === true) return;
+  const earlierAttempt = before?.earlierAttempt === true;
+  const verifier = KeyVerifier.for(ctx, inputs, account.granted);
+  try {
+    await sendRevoke(permit, ctx, inputs, account, earlierAttempt, journal);
+  } catch (error) {
+    // NOT_FOUND is ambiguous, unless the store confirms that the key is gone.
+    const isNotFound = error instanceof CosiError && error.errorCode === "RevokeNotFound";
+    if (isNotFound && (await verifier?.isRejected()) === true) return;
+    const hadEffect = outcomeIsUnknown(error) || error instanceof PartialRevokeError;
+    const reason = ctx.log.secrets.apply(errorText(error));
+    await lifecycle?.revokeFailed(key, { outcomeUnknown: earlierAttempt || hadEffect, reason });
+    throw error;
+  }
+  await verifier?.requireRevoked(account.accountId);
+}
+
+export function lifecycleOf(ctx: RunContext, { objects }: CheckedInputs): AccessLifecycle | undefined {
+  return objects === undefined ? undefined : accessLifecycle(ctx, objects);
+}

@@ -1,0 +1,175 @@
+// The waiting keys of an access in direct mode.
+import { status } from "@grpc/grpc-js";
+import { hasCode } from "../../driver/call/outcome";
+import {
+  announceWaitingKeys,
+  inheritWaitingKeys,
+  updateWaitingKeys,
+  type Revoker,
+} from "../../lifecycle/waiting-keys";
+import { withProperties } from "../../pulumi/failed";
+import type { CompleteProvider } from "../../pulumi/hosted";
+import { maskParameters } from "../../pulumi/secret-input";
+import { firstAccountOf } from "../../run/access-records";
+import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
+import { select } from "../../util/select";
+import { plain, secretOutput } from "../../util/values";
+import { accessLifecycle } from "../model-registry";
+import { isUsedElsewhere, sendRevoke, setAdditionalBuckets } from "./calls";
+import { maskGranted } from "./granted-secrets";
+import { inputKeys, type AccessInputs } from "./inputs";
+import { isSameLogin, loginOf } from "./login";
+import { accountOf, bucketsOf } from "./replacement";
+import type { AccessOutputs, WaitingAccount } from "./state";
+
+type Provider = CompleteProvider<AccessInputs, AccessOutputs>;
+
+/** Maintains the output `retiredAccounts`. */
+export function withWaitingKeys(ctx: RunContext, provider: Provider): Provider {
+  /** Also tells the deletes of this run which keys are listed. */
+  function list<Outputs extends object>(
+    inputs: AccessInputs,
+    outputs: Outputs,
+    waitingKeys: WaitingAccount[],
+  ) {
+    const record = ctx.accesses.of(inputs);
+    record.current &&= { ...record.current, waitingKeys };
+    return withList(outputs, waitingKeys);
+  }
+
+  return {
+    ...provider,
+
+    async diff(id, olds, news) {
+      const result = await provider.diff(id, olds, news);
+      if (olds.retiredAccounts === undefined || result.replaces?.length) return result;
+      if (!ctx.accounts.isRegistered(select(news, inputKeys))) return result;
+      const isDue = announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
+      return isDue ? { ...result, changes: true } : result;
+    },
+
+    async create(inputs) {
+      const account = accountOf(ctx, inputs);
+      account.record.current = account;
+      const { keys, announce } = await inheritWaitingKeys(ctx, account);
+      const replaced = account.record.replaced?.account;
+      requireKnownBuckets(inputs, keys, replaced?.buckets ?? []);
+      const created = await provider.create(inputs).catch(listing(keys));
+      if (created.outs === undefined || keys.length === 0) return created;
+      // Some drivers return the same account or key again.
+      const { accountId, granted } = plain(created.outs) as AccessOutputs;
+      const isSameKey = isSameLogin(replaced?.credentials?.login ?? [], loginOf(granted));
+      const others = keys.filter(
+        (old) => old.accountId !== accountId && !(isSameKey && old.name === replaced?.name),
+      );
+      announce(others);
+      // The delete of the old entry takes the buckets away, after the rollout.
+      const narrowed = others.map((key) => limitedTo(key, account.buckets));
+      return { ...created, outs: list(inputs, created.outs, narrowed) };
+    },
+
+    async update(id, olds, news) {
+      // The driver may have moved, so use its new settings.
+      const stored = { ...olds, driver: news.driver };
+      const account = { ...accountOf(ctx, olds), rotation: news.rotation };
+      const kept = await updateWaitingKeys(ctx, account, revokerOf(ctx, stored));
+      requireKnownBuckets(news, kept, account.buckets);
+      const remaining = await narrowWaitingKeys(ctx, stored, kept, bucketsOf(news));
+      const { outs } = await provider.update(id, olds, news).catch(listing(remaining));
+      return outs === undefined ? {} : { outs: list(news, outs, remaining) };
+    },
+
+    async read(id, olds) {
+      const result = await provider.read(id, olds);
+      const { props } = result;
+      return props === undefined
+        ? result
+        : { ...result, props: withList(props, olds?.retiredAccounts ?? []) };
+    },
+  };
+}
+
+/** @param stored The state entry that lists the keys. */
+export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<WaitingAccount> {
+  return {
+    observe: (key) => ({ shared: isUsedElsewhere(ctx, accessOf(ctx, stored, key), key.accountId) }),
+    async send(permit, key) {
+      const { name, accountId, terms } = key;
+      const lifecycle = stored.objects && accessLifecycle(ctx, stored.objects);
+      await lifecycle?.beforeOrphanRevoke({ name });
+      // An earlier run may have revoked it, so NOT_FOUND counts as success.
+      await sendRevoke(permit, ctx, accessOf(ctx, stored, key), { accountId, issued: terms.issued }, true);
+      await lifecycle?.orphanRevoked({ name });
+    },
+  };
+}
+
+/**
+ * Takes away the additional buckets that the access no longer has. Such a bucket can be deleted next, and a key's
+ * policy would then cover whichever bucket gets that name.
+ */
+export async function narrowWaitingKeys(
+  ctx: RunContext,
+  stored: AccessOutputs,
+  keys: readonly WaitingAccount[],
+  buckets: readonly string[],
+): Promise<WaitingAccount[]> {
+  for (const key of keys) {
+    const { additionalBuckets = [] } = limitedTo(key, buckets);
+    if (additionalBuckets.length === (key.additionalBuckets?.length ?? 0)) continue;
+    const access = { ...accessOf(ctx, stored, key), additionalBuckets };
+    await setAdditionalBuckets(ctx, access, key.accountId).catch(async (error: unknown) => {
+      if (!hasCode(error, status.NOT_FOUND)) throw error;
+      // Either a remaining bucket is missing, or the account is already revoked.
+      await setAdditionalBuckets(ctx, { ...access, additionalBuckets: [] }, key.accountId).catch(
+        (again: unknown) => {
+          if (!hasCode(again, status.NOT_FOUND)) throw again;
+        },
+      );
+    });
+  }
+  return keys.map((key) => limitedTo(key, buckets));
+}
+
+function limitedTo(key: WaitingAccount, buckets: readonly string[]): WaitingAccount {
+  const additionalBuckets = key.additionalBuckets?.filter(({ bucketId }) => buckets.includes(bucketId));
+  return additionalBuckets === undefined ? key : { ...key, additionalBuckets };
+}
+
+/** The driver replaces a key's whole list, so guessing a list that release 0.4.0 did not store could widen it. */
+function requireKnownBuckets(
+  inputs: AccessInputs,
+  keys: readonly WaitingAccount[],
+  before: readonly string[],
+): void {
+  const key = keys.find(({ additionalBuckets }) => additionalBuckets === undefined);
+  const removed = before.find((id) => !bucketsOf(inputs).includes(id));
+  if (key === undefined || removed === undefined) return;
+  throw new CosiError(
+    "OldKeyHeld",
+    `Bucket ${removed} cannot be removed from access ${inputs.logicalName} yet, because the old account ` +
+      `${key.accountId} would keep its rights on it. Remove the bucket after that account's overlap, or set ` +
+      "rotation.overlapHours to 0 to revoke the account now.",
+  );
+}
+
+/** The state entry as it was while the key was its current one. */
+function accessOf(ctx: RunContext, stored: AccessOutputs, { name, accountId, terms }: WaitingAccount) {
+  const access = { ...stored, ...terms, name, accountId, lineage: firstAccountOf(stored) ?? name };
+  maskParameters(ctx, access);
+  maskGranted(ctx, access);
+  return access;
+}
+
+/** Keeps the list in the state of a failed resource. */
+function listing(keys: readonly WaitingAccount[]): (error: unknown) => never {
+  return (error) => {
+    throw withProperties(error, (properties) => withList(properties, keys));
+  };
+}
+
+function withList<Outputs extends object>(outputs: Outputs, keys: readonly WaitingAccount[]): Outputs {
+  if (keys.length === 0) return outputs;
+  return { ...outputs, retiredAccounts: keys.map((key) => ({ ...key, terms: secretOutput(key.terms) })) };
+}

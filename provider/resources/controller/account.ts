@@ -1,0 +1,43 @@
+import { pathOf } from "../../kubernetes/object";
+import type { Account } from "../../run/access-records";
+import type { RunContext } from "../../run/context";
+import { waitingKeysOf } from "../../util/waiting-key";
+import type { ControlledInputs, ControlledOutputs, WaitingObject } from "./state";
+
+/** One generation of an access, for the decision about its keys. */
+export function accountOf(
+  ctx: RunContext,
+  access: ControlledInputs & Partial<ControlledOutputs> & { objectName: string },
+): Account<WaitingObject> {
+  const { kubernetes, namespace, objectName: name, accountId = "", uid = "", checksum = null } = access;
+  const { workloadSecretName, secretName, claimUid } = access;
+  const { accessSecretKey, accessToken } = access.credentials ?? {};
+  const login = [accessSecretKey ?? accessToken ?? ""].filter((value) => value !== "");
+  const key = {
+    name,
+    accountId,
+    uid,
+    checksum,
+    grantedAt: access.grantedAt ?? null,
+    since: new Date().toISOString(),
+  };
+  const areIn = (values: readonly string[], except: readonly string[] = []) =>
+    login.some((secret) => !except.includes(secret) && values.some((value) => value.includes(secret)));
+  return {
+    record: ctx.accesses.ofControlled(access),
+    label: pathOf(access),
+    name,
+    rotation: access.rotation,
+    buckets: [claimUid ?? ""],
+    component: access.resource,
+    // Before the first rotation, Pods may use the controller's own Secret.
+    secrets: [
+      ...(workloadSecretName === undefined
+        ? []
+        : [{ kubernetes, namespace, name: workloadSecretName, ownerUid: claimUid }]),
+      ...(secretName === undefined ? [] : [{ kubernetes, namespace, name: secretName }]),
+    ],
+    credentials: access.ready === true ? { login, areIn, key } : undefined,
+    waitingKeys: waitingKeysOf(access),
+  };
+}

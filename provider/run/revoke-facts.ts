@@ -1,0 +1,308 @@
+// The only place that gathers the facts for `decideRevoke` from the state, the program and the cluster.
+import type { KubernetesClient } from "../kubernetes/client";
+import { decoded, secretFormat } from "../kubernetes/data-object-format";
+import { KubernetesError } from "../kubernetes/kubernetes-error";
+import { checksumAnnotation } from "../kubernetes/names";
+import { pathOf, secretKind } from "../kubernetes/object";
+import { isOwnedByUid } from "../kubernetes/ownership";
+import { listSecretUsers, listUsedSecrets, type SecretUser } from "../kubernetes/secret-users";
+import { rollingKinds } from "../kubernetes/workloads";
+import { CosiError } from "../util/errors";
+import { decideRevoke, type Holders, type RevokeCause, type RevokeFacts } from "../util/revoke-decision";
+import { isTriggered, overlapOf, type RotationSchedule, type WaitingKey } from "../util/waiting-key";
+import type { Account, WorkloadSecret } from "./access-records";
+import type { RunContext } from "./context";
+
+export const waitVariable = "PULUMI_COSI_POD_WAIT_SECONDS";
+const defaultWaitSeconds = 300;
+/** The kubelet updates a mounted Secret within about 90 seconds. */
+const catchUpMs = 120_000;
+/** A Pod that is still listed this long after its grace period is held by a finalizer or a lost node. */
+const overdueMs = 30_000;
+/** The most that S3 signatures tolerate. */
+const clockSkewMs = 900_000;
+
+/** A key that is due to be revoked. */
+export interface OldKey {
+  /**
+   * The engine's call. The `create` of the next account and an `update` precede the writes to the Secret and the
+   * workloads, and a `delete` follows them.
+   */
+  readonly step: "create" | "update" | "delete";
+  /** The state entry that has the key, as its own or as a waiting key. */
+  readonly account: Account;
+  readonly key: WaitingKey;
+  /** The account that takes its place. */
+  readonly successor: Account | undefined;
+  /** When the step began to wait. Its keys share one limit. */
+  readonly startedAt: number;
+}
+
+/** What only the caller can find out, because it depends on the mode. */
+export type Observations = Pick<RevokeFacts, "adopted" | "shared" | "replacement">;
+
+export interface GatheredFacts extends RevokeFacts {
+  readonly holders?: Holders<SecretUser> | "forbidden" | "unknown" | undefined;
+  /** Why the holders are not known. */
+  readonly error?: CosiError;
+  /** The Secret that gets the new key. */
+  readonly secret?: WorkloadSecret | undefined;
+  /** All Secrets whose Pods were listed. */
+  readonly secrets?: readonly WorkloadSecret[];
+  /** When the Secret was last written, if it has a newer key. */
+  readonly overwrittenAt?: number | undefined;
+}
+
+/** A Secret as the API server has it. */
+export interface LiveSecret {
+  readonly values: readonly string[];
+  readonly writtenAt: number;
+  readonly isOwned: boolean;
+}
+
+/** Gathers the facts about one key. A `create` gets a prediction: the holders that will remain after the update. */
+export async function gatherRevokeFacts(
+  ctx: RunContext,
+  old: OldKey,
+  observed: Observations = {},
+): Promise<GatheredFacts> {
+  const { step, account, key, successor } = old;
+  const { rotation } = successor ?? account;
+  const listed = step === "delete" ? successor?.waitingKeys.find(({ name }) => name === key.name) : key;
+  const isPending = step === "delete" && successor !== undefined && successor.credentials === undefined;
+  const waited = Date.now() - old.startedAt;
+  const [secret, ...formerSecrets] = secretsOf(ctx, old, listed ?? key);
+  const facts: GatheredFacts = {
+    ...observed,
+    ...(isPending && { replacement: "notGranted" }),
+    ...limits(rotation, waited),
+    cause: causeOf(old, listed),
+    listed: listed !== undefined,
+    overlap: successor && overlapOf(listed ?? key, rotation, account.waitingKeys.includes(key)),
+    secret,
+  };
+  const isDecided = facts.overlap === "cancelled" || decideRevoke(facts).action !== "revoke";
+  if (secret === undefined || (isDecided && step !== "create")) return facts;
+
+  return unlessUnreadable(facts, async () => {
+    const client = await ctx.clusters.connect(secret.kubernetes ?? {});
+    const [found, live] = await findSecret(client, secret, old);
+    const isOverwritten = live !== undefined && hasNewerKey(old, live);
+    const isUnwritten = secret.ownerUid !== undefined && live?.isOwned !== true;
+    if (
+      (isUnwritten || (live !== undefined && !isOverwritten)) &&
+      successor !== undefined &&
+      step !== "create"
+    )
+      return { ...facts, secret: found, replacement: "notInSecret" };
+    const overwrittenAt = isOverwritten ? live.writtenAt : undefined;
+    const groups = { leaving: [], upcoming: [], staying: [] } as Record<keyof Holders, SecretUser[]>;
+    const secrets = [...new Map([...formerSecrets, found].map((each) => [pathOf(each), each])).values()];
+    for (const one of secrets) {
+      // A former Secret never got a newer key.
+      const until = Math.min(
+        one === found ? (overwrittenAt ?? Infinity) : Infinity,
+        timeOf(key.overwrittenAt),
+      );
+      for (const pod of await listSecretUsers(client, one.namespace, [one.name])) {
+        const group = mayHold(pod, key, until) && groupOf(pod, old, one, until);
+        if (group) groups[group].push(pod);
+      }
+    }
+    const age = step === "update" ? Math.max(waited, Date.now() - (overwrittenAt ?? 0)) : waited;
+    return { ...facts, secret: found, secrets, overwrittenAt, holders: groups, mayCatchUp: age < catchUpMs };
+  });
+}
+
+/**
+ * Gathers the facts about a grant that may reissue the key in the Secret.
+ *
+ * @param heldSince Returns the time since which Pods can have that account's key, or `undefined` if they cannot.
+ */
+export async function gatherReissueFacts(
+  ctx: RunContext,
+  { record, rotation, secrets }: Account,
+  heldSince: (secret: LiveSecret) => Promise<number | undefined>,
+): Promise<GatheredFacts> {
+  const secret = record.secret ?? secrets[0];
+  const { whenInUse, forced } = limits(rotation, 0);
+  const hasLeaked = record.replaced !== undefined && isTriggered(record.replaced.account.rotation, rotation);
+  const facts = { cause: "reissue", whenInUse, forced: forced || (hasLeaked && !whenInUse), secret } as const;
+  if (secret === undefined) return facts;
+  return unlessUnreadable(facts, async () => {
+    const client = await ctx.clusters.connect(secret.kubernetes ?? {});
+    const live = await readSecret(client, secret);
+    if (live === undefined) return facts;
+    const users = await listSecretUsers(client, secret.namespace, [secret.name]);
+    const running = users.filter(({ readAt }) => Number.isFinite(readAt));
+    const since = running.length === 0 ? undefined : await heldSince(live);
+    const staying = running.filter(({ lastReadAt }) => since !== undefined && lastReadAt >= since);
+    return { ...facts, holders: { leaving: [], upcoming: [], staying } };
+  });
+}
+
+/** Gathers the facts about the key of a failed update, which was in a Secret from `since` until a revert restored it. */
+export function gatherRevertFacts(
+  ctx: RunContext,
+  secret: WorkloadSecret,
+  since: number,
+  startedAt: number,
+): Promise<GatheredFacts> {
+  const facts = { cause: "routine", ...limits(undefined, Date.now() - startedAt), secret } as const;
+  return unlessUnreadable(facts, async () => {
+    const client = await ctx.clusters.connect(secret.kubernetes ?? {});
+    const { writtenAt = 0 } = (await readSecret(client, secret)) ?? {};
+    const users = await listSecretUsers(client, secret.namespace, [secret.name]);
+    // A revert starts its Pods just before it restores the Secret, so the same second counts.
+    const pods = users.filter((pod) => pod.readAt >= since && pod.readAt <= writtenAt && !isOverdue(pod));
+    const staying = pods.filter(({ terminatesAt }) => terminatesAt === undefined);
+    return {
+      ...facts,
+      holders: { leaving: pods.filter((pod) => !staying.includes(pod)), upcoming: [], staying },
+    };
+  });
+}
+
+/** Compares the stored entries, so that a retry finds the same cause (DATA-016). */
+function causeOf({ step, account, key, successor }: OldKey, listed: WaitingKey | undefined): RevokeCause {
+  if (successor === undefined) return "removal";
+  if (step !== "create" && listed !== undefined) return listed.cause ?? "routine";
+  const lacksSome = (one: Account, other: Account) => other.buckets.some((id) => !one.buckets.includes(id));
+  // Only the update that replaces an additional bucket can tell that from an edit of the list.
+  const isSwapped =
+    account.record.replaced?.account.name === account.name
+      ? account.record.replaced.losesBucket === true
+      : lacksSome(successor, account) && lacksSome(account, successor);
+  if (account.buckets[0] !== successor.buckets[0] || isSwapped) return "move";
+  // A changed trigger also covers the entries that earlier, failed updates have left.
+  const earlier = [account, account.record.replaced?.account ?? account];
+  const hasLeaked = earlier.some(({ rotation }) => isTriggered(rotation, successor.rotation));
+  return hasLeaked ? "trigger" : (key.cause ?? "routine");
+}
+
+function limits(rotation: RotationSchedule | undefined, waited: number) {
+  const given = process.env[waitVariable] ?? "";
+  if (!/^\d*$/.test(given)) {
+    const text = `${waitVariable} is ${JSON.stringify(given)}. Use a whole number of seconds.`;
+    throw new CosiError("InvalidArgument", text);
+  }
+  const seconds = given === "" ? (rotation?.waitSeconds ?? defaultWaitSeconds) : Number(given);
+  return {
+    whenInUse: rotation?.whenInUse,
+    forced: given !== "" && seconds === 0,
+    mayWait: seconds > 0 && waited < seconds * 1000,
+  };
+}
+
+/** A failed read is not "no Pods". */
+async function unlessUnreadable(
+  facts: GatheredFacts,
+  read: () => Promise<GatheredFacts>,
+): Promise<GatheredFacts> {
+  try {
+    return await read();
+  } catch (error) {
+    if (!(error instanceof CosiError)) throw error;
+    if (error instanceof KubernetesError && error.forbidden) return { ...facts, holders: "forbidden", error };
+    // Waiting does not repair a kubeconfig.
+    const mayWait = facts.mayWait === true && error.errorCode === "KubernetesUnavailable";
+    return { ...facts, holders: "unknown", error, mayWait };
+  }
+}
+
+/** The Secret that gets the new key, then the others from which Pods may have read the old one. */
+function secretsOf(ctx: RunContext, { account, successor }: OldKey, key: WaitingKey): WorkloadSecret[] {
+  const { secret, formerSecret } = account.record;
+  const known = [secret, ...(successor?.secrets ?? []), formerSecret, ...account.secrets];
+  if (successor === undefined) known.unshift(ctx.accesses.deletedSecretOf(account));
+  // The key does not store the cluster.
+  return known.some(Boolean) ? [...known, ...(key.secrets ?? [])].filter((one) => one !== undefined) : [];
+}
+
+/**
+ * Until an app component's Secret is checked, its stored name is unknown. It differs from the declared one after an
+ * alias or a change of `secretName`, and the key then identifies it among the Secrets that Pods use.
+ */
+async function findSecret(
+  client: KubernetesClient,
+  secret: WorkloadSecret,
+  { step, account }: OldKey,
+): Promise<[WorkloadSecret, LiveSecret | undefined]> {
+  const live = await readSecret(client, secret);
+  if (live !== undefined || step === "delete" || secret !== account.record.secret) return [secret, live];
+  for (const name of await listUsedSecrets(client, secret.namespace)) {
+    const other = await readSecret(client, { ...secret, name }).catch((error: unknown) => {
+      if (error instanceof KubernetesError && error.forbidden) return undefined;
+      throw error;
+    });
+    if (other !== undefined && account.credentials?.areIn(other.values) === true)
+      return [{ ...secret, name }, other];
+  }
+  return [secret, undefined];
+}
+
+async function readSecret(client: KubernetesClient, secret: WorkloadSecret): Promise<LiveSecret | undefined> {
+  const found = await client.getWithWriteTime(secretKind, secret, "data");
+  return (
+    found && {
+      values: Object.values(decoded(secretFormat, found.object)),
+      writtenAt: found.writtenAt,
+      isOwned: isOwnedByUid(found.object, secret.ownerUid ?? ""),
+    }
+  );
+}
+
+/** The state has no credentials of a waiting key, so only those of a later account prove that it was overwritten. */
+function hasNewerKey({ step, account, key, successor }: OldKey, { values }: LiveSecret): boolean {
+  if (key === account.credentials?.key)
+    return step === "delete" && !account.credentials.areIn(values, successor?.credentials?.login);
+  return [account.credentials, successor?.credentials].some(
+    (later) => later !== undefined && (later.login.length === 0 || later.areIn(values)),
+  );
+}
+
+/** True if the Pod read the Secret while it may have had the key. */
+function mayHold({ readAt, lastReadAt, terminatesAt }: SecretUser, key: WaitingKey, until: number): boolean {
+  if (!Number.isFinite(readAt) || lastReadAt < timeOf(key.grantedAt, 0) - clockSkewMs) return false;
+  // Times have whole seconds. A Pod of the same second is new, unless it is already terminating.
+  return terminatesAt === undefined ? readAt < until : readAt <= until;
+}
+
+/** What moves a Pod to the new key. `undefined` if it has that key, or in a prediction will have it. */
+function groupOf(
+  pod: SecretUser,
+  { step, account, key, successor }: OldKey,
+  secret: WorkloadSecret,
+  until: number,
+): keyof Holders | undefined {
+  const { annotations, workload, readAt } = pod;
+  if (isOverdue(pod)) return "staying";
+  if (pod.terminatesAt !== undefined) return step === "create" ? undefined : "leaving";
+  if (workload.obstacle !== undefined) return "staying";
+  const { record } = account;
+  const checksums = [key, ...account.waitingKeys, account.credentials?.key].map((one) => one?.checksum);
+  const isAnnotated =
+    checksumAnnotation(secret.name) in annotations ||
+    Object.values(annotations).some((value) => checksums.includes(value));
+  const isRestarted =
+    record.secret?.restartWorkloads === true && rollingKinds.some(({ kind }) => kind === workload.kind);
+  // The new Pods of a rollout that is already running get the old key.
+  if (step === "create") return isAnnotated || isRestarted ? undefined : "staying";
+  if (workload.isReplacingPod)
+    return step === "update" && (isAnnotated || isRestarted) ? "upcoming" : "leaving";
+  if (!isAnnotated) return "staying";
+  // An access that is deleted first reaches its workloads afterwards.
+  if (successor === undefined) return (record.declaredAs ?? record.revokedFirst) ? "staying" : "leaving";
+  // A write that leaves the key as it is, such as a new label, makes the Pods of a finished rollout look old.
+  const replacedAt = key === account.credentials?.key ? successor.credentials?.key.grantedAt : key.since;
+  if (Number.isFinite(until) && readAt > timeOf(replacedAt)) return undefined;
+  return step === "update" ? "upcoming" : "leaving";
+}
+
+function isOverdue({ terminatesAt = Infinity }: SecretUser): boolean {
+  return Date.now() >= terminatesAt + overdueMs;
+}
+
+function timeOf(text: string | null | undefined, otherwise = Infinity): number {
+  return typeof text === "string" ? Date.parse(text) : otherwise;
+}
