@@ -183,7 +183,8 @@ function explain(
       return [
         "OldKeyHeld",
         `because these workloads still use it: ${workloadsOf(facts, reason)}. Restart them or let them finish, ` +
-          `then run \`pulumi up\` again. ${revokeNow} If they reload the Secret, set rotation.whenInUse to "revoke".`,
+          `then run \`pulumi up\` again. ${revokeNow}` +
+          (facts.listed === true ? ' If they reload the Secret, set rotation.whenInUse to "revoke".' : ""),
       ];
     case "reissue":
       return [

@@ -81,7 +81,7 @@ export async function gatherRevokeFacts(
     overlap: successor && overlapOf(listed ?? key, rotation, account.waitingKeys.includes(key)),
     secret,
   };
-  const isDecided = facts.overlap === "cancelled" || decideRevoke(facts).action !== "revoke";
+  const isDecided = decideRevoke(facts).action !== "revoke";
   if (secret === undefined || (isDecided && step !== "create")) return facts;
 
   return unlessUnreadable(facts, async () => {
@@ -122,14 +122,14 @@ export async function gatherRevokeFacts(
 export async function gatherReissueFacts(
   ctx: RunContext,
   { record, rotation, secrets }: Account,
-  heldSince: (secret: LiveSecret) => Promise<number | undefined>,
+  heldSince: (secret: LiveSecret | "unknown") => Promise<number | undefined>,
 ): Promise<GatheredFacts> {
   const secret = record.secret ?? secrets[0];
   const { whenInUse, forced } = limits(rotation, 0);
   const hasLeaked = record.replaced !== undefined && isTriggered(record.replaced.account.rotation, rotation);
   const facts = { cause: "reissue", whenInUse, forced: forced || (hasLeaked && !whenInUse), secret } as const;
   if (secret === undefined) return facts;
-  return unlessUnreadable(facts, async () => {
+  const found = await unlessUnreadable(facts, async () => {
     const client = await ctx.clusters.connect(secret.kubernetes ?? {});
     const live = await readSecret(client, secret);
     if (live === undefined) return facts;
@@ -139,6 +139,7 @@ export async function gatherReissueFacts(
     const staying = running.filter(({ lastReadAt }) => since !== undefined && lastReadAt >= since);
     return { ...facts, holders: { leaving: [], upcoming: [], staying } };
   });
+  return found.holders === "unknown" && (await heldSince("unknown")) === undefined ? facts : found;
 }
 
 /** Gathers the facts about the key of a failed update, which was in a Secret from `since` until a revert restored it. */

@@ -90,7 +90,7 @@ async function revokeEntry(permit: RevokePermit, ctx: RunContext, outputs: Acces
     if (outcomeIsUnknown(error)) {
       const text =
         "The key may already be revoked. If you keep this access, run " +
-        "`pulumi up --replace <URN of the access>` to get a working key.";
+        "`pulumi up --replace <URN of the access>` with PULUMI_COSI_POD_WAIT_SECONDS=0 to get a working key.";
       ctx.log.warn("access", outputs.name, text);
     }
     throw error;

@@ -79,9 +79,13 @@ export async function activateAccount(
 export async function guardReissue(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
   const account = accountOf(ctx, inputs);
   const { replaced, revoked } = account.record;
-  if (adopted(inputs) !== undefined || revoked.has(inputs.name)) return;
-  await permitReissue(ctx, account, async ({ values, writtenAt }) => {
+  // Granting a role again keeps its sessions.
+  if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || revoked.has(inputs.name))
+    return;
+  await permitReissue(ctx, account, async (secret) => {
     if (replaced === undefined) return (await mayBeInState(ctx, inputs)) ? 0 : undefined;
+    if (secret === "unknown") return 0;
+    const { values, writtenAt } = secret;
     const { credentials } = replaced.account;
     if (credentials === undefined || credentials.login.length === 0 || credentials.areIn(values))
       return undefined;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { fieldAt } from "../../../provider/kubernetes/fields";
-import { namespaceKind, secretKind } from "../../../provider/kubernetes/object";
+import { namespaceKind, podKind, secretKind } from "../../../provider/kubernetes/object";
 import { withoutNodes } from "../../../tools/demo/without-nodes";
 import { startLocalStore } from "../../../tools/local/store";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
@@ -115,6 +115,23 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
         await assertWorks(running.key);
       });
     }
+
+    it("rejects a --replace that would reissue the key of a running Pod", async () => {
+      const app = { name: "job", image: "job" };
+      const { metadata } = await cluster.client.create(podKind, {
+        metadata: { namespace: "shop", name: "job" },
+        spec: { containers: [{ ...app, envFrom: [{ secretRef: { name: "photos" } }] }] },
+      });
+      const state = { running: { startedAt: fieldAt(metadata, "creationTimestamp") } };
+      const containerStatuses = [{ ...app, imageID: "", ready: true, restartCount: 0, state }];
+      await cluster.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses });
+      stack.write(program(appBucket(original)));
+      const output = await stack
+        .fail(["up", "--yes", "--skip-preview", "--replace", "**:BucketAccess::photos"])
+        .finally(() => cluster.client.delete(podKind, metadata));
+      assert.match(output, /OldKeyHeld.*Pod shop\/job.*rotation\.trigger/);
+      await assertWorks(running.key);
+    });
 
     it("keeps the running key through a failed rollout of new rights and a failed revert", async () => {
       const { users } = await contents();

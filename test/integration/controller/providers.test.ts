@@ -649,6 +649,20 @@ describe("controller mode with a stand-in controller", function () {
     for (const key of keys) await assertDenied(key);
   });
 
+  async function startJob() {
+    const containers = [{ name: "job", image: "job", envFrom: [{ secretRef: { name: "app" } }] }];
+    const { metadata } = await env.client.create(podKind, {
+      metadata: { namespace, name: "job" },
+      spec: { containers },
+    });
+    const state = { running: { startedAt: stringAt(metadata, "creationTimestamp") } };
+    const status = { name: "job", image: "job", imageID: "", ready: true, restartCount: 0, state };
+    await env.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses: [status] });
+    // Kubernetes records whole seconds.
+    await pause(1000);
+    return metadata;
+  }
+
   it("checks the Pods before it revokes a rotated key, and announces the gap of a class change", async () => {
     await create(claims, claim());
     const version = (trigger: number, className?: string) =>
@@ -660,16 +674,7 @@ describe("controller mode with a stand-in controller", function () {
         className,
       );
     const first = await create(accesses, version(1));
-    const containers = [{ name: "job", image: "job", envFrom: [{ secretRef: { name: "app" } }] }];
-    const { metadata } = await env.client.create(podKind, {
-      metadata: { namespace, name: "job" },
-      spec: { containers },
-    });
-    const state = { running: { startedAt: stringAt(metadata, "creationTimestamp") } };
-    const status = { name: "job", image: "job", imageID: "", ready: true, restartCount: 0, state };
-    await env.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses: [status] });
-    // Kubernetes records whole seconds.
-    await pause(1000);
+    await startJob();
     await accesses.diff(first, (await accesses.check(first, version(2))).inputs);
     const { outputs: second } = await accesses.create(version(2));
     await env.client.create(secretKind, { metadata: { namespace, name: "app" }, stringData: { key: "new" } });
@@ -678,6 +683,31 @@ describe("controller mode with a stand-in controller", function () {
     assert.doesNotMatch(lines.join(), /AccessInterrupted/);
     await accesses.diff(second, version(2, "other"));
     assert.match(lines.join(), /AccessInterrupted/);
+  });
+
+  it("keeps a scheduled rotation's old key until its Pod has finished [DATA-015]", async () => {
+    await create(claims, claim());
+    const workloadSecret = { kubernetes: { kubeconfig }, namespace, name: "app" };
+    const scheduled = access({ rotation: { everyDays: 30 }, workloadSecret });
+    const first = { ...(await create(accesses, scheduled)), grantedAt: "2020-01-01T00:00:00Z" };
+    const oldKey = await env.key(namespace, "creds");
+    const job = await startJob();
+    await accesses.diff(first, (await accesses.check(first, scheduled)).inputs);
+    const { outputs: second } = await accesses.create(scheduled);
+    const { secretAccessKey } = await env.key(namespace, String(second["secretName"]));
+    await env.client.create(secretKind, {
+      metadata: { namespace, name: "app" },
+      stringData: { secretAccessKey },
+    });
+    await accesses.delete(first);
+    assert.match(lines.join(), new RegExp(`OldKeyValid.*${namespace}/job`));
+    nextRun();
+    const waiting = await accesses.update(second, scheduled);
+    await assertWorks(oldKey);
+    await env.client.patchStatus(podKind, job, { phase: "Succeeded" });
+    nextRun();
+    assert.equal((await accesses.update(waiting, scheduled))["retiredAccounts"], undefined);
+    await assertDenied(oldKey);
   });
 
   it("protects a claim that was restored after the last refresh", async () => {

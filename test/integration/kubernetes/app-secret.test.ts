@@ -159,7 +159,7 @@ describe("the Secret of an AppBucket", function () {
 
     it("stops before the other key is revoked, until no Pod has it", async () => {
       const pod = await startPod("late");
-      const namesOnlyLate = errorWith("RevertedKeyInUse", `update: ${inputs.namespace}/late.`);
+      const namesOnlyLate = errorWith("RevertedKeyInUse", `use it: Pod ${inputs.namespace}/late.`);
       await assert.rejects(revert(), namesOnlyLate);
       assert.deepEqual(await liveData(), inputs["data"]);
       await assert.rejects(revert(), namesOnlyLate);

@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { podKind } from "../../../provider/kubernetes/object";
+import { deploymentKind, podKind } from "../../../provider/kubernetes/object";
+import { replicaSetKind } from "../../../provider/kubernetes/workloads";
+import { CosiError } from "../../../provider/util/errors";
 import { createProvider } from "../../../provider/resources/kubernetes/app-secret";
 import { errorWith } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
@@ -23,6 +25,8 @@ describe("the Pods that use an old key [DATA-015]", function () {
   let namespace: string;
   let written: Properties | undefined;
   let first: string;
+  /** Other inputs of the access. */
+  let edits: Properties;
 
   const program = (rotation: object, kubernetes: object = api.target) => ({
     driver: driverReference(driver.fake.endpoint),
@@ -32,6 +36,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
     bucketId: "a",
     rotation,
     workloadSecret: { kubernetes, namespace, name: "photos" },
+    ...edits,
   });
   const currentKey = () => String(access.outputs["accessKeyId"]);
 
@@ -71,11 +76,58 @@ describe("the Pods that use an old key [DATA-015]", function () {
     return pod.metadata;
   }
 
+  /** A Deployment with one running Pod. */
+  async function startDeployment({ annotations = {}, paused = false } = {}) {
+    const labels = { app: "web" };
+    const template = { metadata: { labels }, spec: { containers: [{ name: "app", image: "app" }] } };
+    const spec = { selector: { matchLabels: labels }, template };
+    const revision = (value: string) => ({ annotations: { "deployment.kubernetes.io/revision": value } });
+    const metadata = { namespace, name: "web", ...revision("1") };
+    await api.client.create(deploymentKind, { metadata, spec: { ...spec, paused } });
+    await api.client.patchStatus(deploymentKind, metadata, { observedGeneration: 1 });
+    await api.client.create(replicaSetKind, {
+      metadata: { ...controlledBy("Deployment"), ...metadata },
+      spec,
+    });
+    const pod = await startPod("web-1", { metadata: { ...controlledBy("ReplicaSet"), annotations } });
+    await nextSecond();
+    return {
+      async beginRollout() {
+        await api.client.patch(deploymentKind, metadata, { metadata: revision("2") });
+        await api.client.patchStatus(deploymentKind, metadata, { observedGeneration: 2 });
+      },
+      exit: () => api.client.patchStatus(podKind, pod, { phase: "Succeeded" }),
+    };
+  }
+
+  /** A whole update. @returns The warnings. */
+  async function update(rotation: object, name?: string): Promise<string> {
+    return [...(await writeKey(rotation, name)), ...(await printed(() => access.deleteReplaced()))].join(
+      "\n",
+    );
+  }
+
+  async function previewsChange(rotation: object): Promise<boolean | undefined> {
+    beginRun();
+    return (await access.plan(program(rotation))).changes;
+  }
+
+  const assertKept = () => {
+    assert.deepEqual(driver.liveKeys(), [first, currentKey()]);
+  };
+  const assertRevoked = () => {
+    assert.deepEqual(driver.liveKeys(), [currentKey()]);
+  };
+  const changeRights = () => (edits = { ...edits, parameters: { policy: "read" } });
+  const afterHours = (hours: number) => {
+    mock.timers.enable({ apis: ["Date"], now: Date.now() + hours * 3_600_000 });
+  };
+
   /** Kubernetes records whole seconds. */
   const nextSecond = () => pause(1050 - (Date.now() % 1000));
 
   /** Starts the revoke, and resolves once it reports that it waits. */
-  async function waitingRevoke() {
+  async function waitingRevoke(revoke = () => access.deleteReplaced()) {
     const lines: string[] = [];
     const waits = new Promise<void>((resolve) => {
       ctx.log.redirect((line) => {
@@ -83,7 +135,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
         if (line.startsWith("Waiting")) resolve();
       });
     });
-    const done = access.deleteReplaced();
+    const done = revoke();
     await Promise.race([waits, done]);
     return { lines, done };
   }
@@ -94,6 +146,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
     driver = await new StoringDriver().start();
     access = new ReplacedResource(bucketAccessProvider);
     written = undefined;
+    edits = {};
     await writeKey({ trigger: 1 });
     first = currentKey();
   });
@@ -125,7 +178,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
     });
   }
 
-  it("revokes the key, and names exactly the Pods that still run with it", async () => {
+  it("revokes the key after a change of trigger, and names exactly the workloads that still run with it", async () => {
     const env = [{ name: "KEY", valueFrom: { secretKeyRef: { name: "photos", key: "AWS_ACCESS_KEY_ID" } } }];
     await startPod("bare", { container: { env } });
     await startPod("job", { metadata: controlledBy("Job") });
@@ -136,26 +189,196 @@ describe("the Pods that use an old key [DATA-015]", function () {
     await startPod("finished", { phase: "Succeeded" });
     await startPod("unrelated", { container: {} });
     await nextSecond();
-    await writeKey({ trigger: 2 });
+    await writeKey({ trigger: 2, waitSeconds: 0 });
     await startPod("new", { metadata: controlledBy("ReplicaSet") });
     const [line = ""] = await printed(() => access.deleteReplaced());
     assert.match(line, /OldKeyInUse.*overlapHours/);
     assert.deepEqual(
-      [...line.matchAll(/test-[\d-]+\/(\w+)/g)].map(([, pod]) => pod),
-      ["bare", "job", "mounted"],
+      [...line.matchAll(/(\w+) test-[\d-]+\/(\w+)/g)].map(([, kind, name]) => `${kind} ${name}`),
+      ["Pod bare", "Job web", "Pod mounted"],
     );
     assert.deepEqual(driver.liveKeys(), [currentKey()]);
   });
 
-  it("waits only up to the limit", async () => {
-    process.env["PULUMI_COSI_POD_WAIT_SECONDS"] = "1";
-    await startPod("stuck", { metadata: controlledBy("StatefulSet") });
-    await nextSecond();
-    await writeKey({ trigger: 2 });
-    const { lines, done } = await waitingRevoke();
-    await done;
-    assert.match(lines.join(), /OldKeyInUse.*stuck/);
-    assert.deepEqual(driver.liveKeys(), [currentKey()]);
+  describe("in a rollout that someone else started", () => {
+    const rotation = { trigger: 2, waitSeconds: 0 };
+
+    for (const advice of ["finish the rollout", "revoke now"]) {
+      it(`keep the key and fail at the limit, until the user chooses to ${advice}`, async () => {
+        const web = await startDeployment();
+        await web.beginRollout();
+        const error = errorWith(
+          "OldKeyHeld",
+          `Deployment ${namespace}/web`,
+          "PULUMI_COSI_POD_WAIT_SECONDS=0",
+        );
+        await assert.rejects(update(rotation), error);
+        await access.refresh();
+        await assert.rejects(update(rotation), error);
+        assertKept();
+        if (advice === "revoke now") process.env["PULUMI_COSI_POD_WAIT_SECONDS"] = "0";
+        else await web.exit();
+        await update(rotation);
+        assertRevoked();
+      });
+    }
+
+    it("fail the update after the overlap, and a longer overlap lets a fix through", async () => {
+      const web = await startDeployment();
+      await update({ ...rotation, overlapHours: 1 });
+      await web.beginRollout();
+      afterHours(2);
+      await assert.rejects(update({ ...rotation, overlapHours: 1 }), errorWith("OldKeyHeld", "raise"));
+      await update({ ...rotation, overlapHours: 3 });
+      assertKept();
+    });
+
+    it("are awaited before a removal, which then revokes the key anyway", async () => {
+      await (await startDeployment()).beginRollout();
+      process.env["PULUMI_COSI_POD_WAIT_SECONDS"] = "1";
+      beginRun();
+      await secret.delete(written ?? {});
+      const { lines, done } = await waitingRevoke(() =>
+        new Lifecycle(bucketAccessProvider).delete(access.outputs),
+      );
+      assert.deepEqual(driver.liveKeys(), [first]);
+      await done;
+      assert.match(lines.join(), /OldKeyInUse.*Deployment/);
+      assert.deepEqual(driver.liveKeys(), []);
+    });
+  });
+
+  describe("when nothing moves them", () => {
+    const unchanged = { trigger: 1, waitSeconds: 0 };
+
+    for (const [cause, rotation, edit] of [
+      ["a schedule", { trigger: 1, everyDays: 1 }, afterHours.bind(null, 25)],
+      ["a change of rights", unchanged, changeRights],
+      ['a trigger with whenInUse "keep"', { trigger: 2, whenInUse: "keep" }, () => undefined],
+    ] as const) {
+      it(`keep the key after ${cause}, visibly, until an update finds no holder`, async () => {
+        const web = await startDeployment();
+        edit();
+        for (let run = 0; run < 2; run++) {
+          assert.match(await update(rotation), new RegExp(`OldKeyValid.*Deployment ${namespace}/web`));
+          assertKept();
+          assert.equal(await previewsChange(rotation), true);
+        }
+        await web.exit();
+        await startPod("restarted");
+        await update(rotation);
+        assertRevoked();
+        assert.equal(await previewsChange(rotation), false);
+      });
+    }
+
+    for (const [title, rotation, edit] of [
+      ["a changed trigger", { trigger: 2 }, {}],
+      ["a changed trigger with new rights", { trigger: 2 }, { parameters: {} }],
+      ['whenInUse "revoke"', { whenInUse: "revoke" }, {}],
+      ["overlapHours 0", { overlapHours: 0 }, {}],
+      ["a move to another bucket", { whenInUse: "keep" }, { bucketName: "b", bucketId: "b" }],
+    ] as const) {
+      it(`lose a waiting key to ${title}`, async () => {
+        await startDeployment();
+        changeRights();
+        await update(unchanged);
+        assertKept();
+        edits = { ...edits, ...edit };
+        await update({ ...unchanged, ...rotation });
+        assertRevoked();
+      });
+    }
+
+    it("get two minutes after a changed trigger", async () => {
+      await startDeployment();
+      await writeKey({ trigger: 2 });
+      const { lines, done } = await waitingRevoke();
+      assertKept();
+      afterHours(2 / 60);
+      await done;
+      assert.match(lines.join(), /restart or reload.*OldKeyInUse/);
+      assertRevoked();
+    });
+
+    it("are named when an overlap starts, and a later trigger ends their key with that overlap", async () => {
+      await startDeployment();
+      changeRights();
+      assert.match(await update({ trigger: 1, overlapHours: 1 }), /before its overlap ends: Deployment/);
+      await update({ trigger: 2, overlapHours: 1 });
+      assert.equal(driver.liveKeys().length, 3);
+      afterHours(2);
+      assert.match(await update({ trigger: 2, overlapHours: 1 }), /OldKeyInUse.*Deployment/);
+      assertRevoked();
+    });
+
+    it("include a paused Deployment with podAnnotations", async () => {
+      await startDeployment({ ...controlledBy("ReplicaSet"), paused: true });
+      changeRights();
+      await update(unchanged);
+      assertKept();
+    });
+
+    for (const [title, stored] of [
+      ["an alias has changed the default name", "photos"],
+      ["secretName changes", "pictures"],
+    ]) {
+      it(`are found when ${title}`, async () => {
+        await startDeployment();
+        edits = { workloadSecret: { kubernetes: api.target, namespace, name: "pictures" } };
+        changeRights();
+        await update(unchanged, stored);
+        await update(unchanged, stored);
+        assertKept();
+      });
+    }
+
+    it("fail the update if they started after the grant predicted none", async () => {
+      changeRights();
+      await access.upUntilRollout(program(unchanged));
+      const web = await startDeployment();
+      await assert.rejects(update(unchanged), errorWith("OldKeyHeld", "Restart them"));
+      assertKept();
+      await web.exit();
+      await update(unchanged);
+      assertRevoked();
+    });
+
+    it("stop an older state from reissuing their key", async () => {
+      const older = access.outputs;
+      await nextSecond();
+      changeRights();
+      await update(unchanged);
+      const newer = access.outputs;
+      await startPod("web");
+      driver.forget();
+      access.outputs = older;
+      await assert.rejects(update(unchanged), errorWith("OldKeyHeld", "import the newer one"));
+      access.outputs = newer;
+      await update(unchanged);
+      assert.deepEqual(driver.rpcs(), []);
+    });
+  });
+
+  it("keeps the key and fails if the API server does not respond", async () => {
+    await writeKey({ trigger: 2, waitSeconds: 0.5 });
+    const client = await ctx.clusters.connect(api.target);
+    const list = mock.method(client, "list", () =>
+      Promise.reject(new CosiError("KubernetesUnavailable", "down")),
+    );
+    await assert.rejects(access.deleteReplaced(), errorWith("OldKeyHeld", "could not be listed"));
+    assertKept();
+    list.mock.restore();
+    await update({ trigger: 2 });
+    assertRevoked();
+  });
+
+  it("keeps the key when the commit that added an overlap fails and is reverted", async () => {
+    await startDeployment(controlledBy("ReplicaSet"));
+    await writeKey({ trigger: 2, overlapHours: 24 });
+    edits = { rotation: undefined };
+    await update({});
+    assertKept();
   });
 
   it("says that it could not check without the permission, and revokes the key", async () => {
@@ -175,7 +398,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
     const rotation = { trigger: 2, overlapHours: 1 };
     await writeKey(rotation);
     mock.timers.enable({ apis: ["Date"], now: Date.now() + 2 * 3_600_000 });
-    assert.match((await writeKey(rotation)).join(), /not revoked yet.*\/web/);
+    assert.match((await writeKey(rotation)).join(), /stays valid, because.*\/web/);
     assert.deepEqual(driver.liveKeys(), [first, currentKey()]);
     await api.client.patchStatus(podKind, pod, { phase: "Succeeded" });
     await printed(() => access.deleteReplaced());

@@ -3,7 +3,7 @@ import { mock } from "node:test";
 import { status } from "@grpc/grpc-js";
 import { holdsSecret } from "../../../provider/util/values";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { bucketAccessProvider } from "../../support/providers";
+import { bucketAccessProvider, deploymentAccessProvider } from "../../support/providers";
 import { ReplacedResource } from "../../support/replaced-resource";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -108,6 +108,19 @@ describe("rotation.overlapHours [DATA-015]", () => {
     await assert.rejects(access.up(program(2, 6)));
     await assert.rejects(new Lifecycle(bucketAccessProvider).delete(access.outputs), /RotationIncomplete/);
     assert.deepEqual(driver.liveKeys(), [first]);
+  });
+
+  it("is unaffected by an access to a database with the same name", async () => {
+    const database = {
+      driver: driverReference(driver.fake.endpoint, { contract: "deployment.v1alpha1", seed: "database" }),
+      logicalName: "photos",
+      deploymentName: "a",
+      deploymentId: "a",
+    };
+    await preview(program(2, 6));
+    const { inputs } = await new Lifecycle(deploymentAccessProvider).check({}, database);
+    assert.equal(inputs["rotation"], undefined);
+    assert.ok(!String(inputs["name"]).startsWith(String(access.outputs["name"])));
   });
 
   it("gives each of several old keys its own time", async () => {
