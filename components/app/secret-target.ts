@@ -1,6 +1,6 @@
 // Where the Secret of a component with a `driver` is written.
-import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import { stackIdOfSeed } from "../../provider/kubernetes/ownership";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { valueWithoutDependencies } from "../../provider/pulumi/sdk-workarounds";
@@ -24,8 +24,6 @@ export function clusterTarget({ cluster }: AppScope, { seed }: Driver): DeepInpu
   return {
     kubeconfig: protectKubeconfig(cluster.kubeconfig),
     context: cluster.context,
-    stackId: seed.apply((known) =>
-      createHash("sha256").update(`stack-id ${known}`).digest("hex").slice(0, 32),
-    ),
+    stackId: seed.apply(stackIdOfSeed),
   };
 }

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { RejectedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "./object";
 import type { KubernetesTarget } from "./target";
@@ -120,4 +121,9 @@ export function componentAnnotations(
   component: StackOwner & { readonly resource: string },
 ): Record<string, string> {
   return { ...ownershipAnnotations(component), [resourceAnnotation]: component.resource };
+}
+
+/** The stack id of an app component's Secret, which has no installation to record one. */
+export function stackIdOfSeed(driverSeed: string): string {
+  return createHash("sha256").update(`stack-id ${driverSeed}`).digest("hex").slice(0, 32);
 }

@@ -41,6 +41,7 @@ export async function revokeKey(
 ): Promise<Settled> {
   const { account, key, successor } = old;
   const [decision, facts] = await settle(ctx, account.label, () => gatherRevokeFacts(ctx, old, observed));
+  ctx.log.secrets.forget(key.accountId);
   if (decision.action === "reject") {
     const [code, reason] = explain(decision.reason, facts, successor?.name);
     throw new RejectedError(
@@ -189,7 +190,7 @@ function explain(
     case "reissue":
       return [
         "OldKeyHeld",
-        `because its account already exists, and a new grant would end the key that these workloads use: ` +
+        `because it already has an account, and a new grant can end the key that these workloads use: ` +
           `${workloadsOf(facts)}. Instead of --replace, change rotation.trigger. If the state is older than ` +
           `${secretOf(facts)}, import the newer one. To reissue the key anyway, repeat the command with ` +
           `${waitVariable}=0, then restart the workloads.`,

@@ -18,6 +18,8 @@ export interface Revoker<Key extends WaitingKey> {
 /** Says what happens to each waiting key. @returns True if an update has to decide about one. */
 export function announceWaitingKeys(ctx: RunContext, { label, rotation, waitingKeys }: Account): boolean {
   const ends = waitingKeys.map((key) => {
+    // The Secret has masked the access key ID, which many stores also use as the account's id.
+    ctx.log.secrets.forget(key.accountId);
     const end = overlapEnd(key, rotation);
     const until = Number.isFinite(end) ? new Date(end).toISOString() : "its overlap ends";
     const condition = rotation?.overlapHours === 0 ? "" : ", unless it is kept for Pods that still use it";
@@ -106,7 +108,8 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
 export type Step<Key extends WaitingKey> = Omit<OldKey, "key"> & { readonly account: Account<Key> };
 
 /** The step in which a state entry is deleted. */
-export function deleteStep<Key extends WaitingKey>(account: Account<Key>): Step<Key> {
+export function deleteStep<Key extends WaitingKey>(ctx: RunContext, entry: Account<Key>): Step<Key> {
+  const account = { ...entry, record: ctx.accesses.ofDeleted(entry) };
   const { current } = account.record;
   const isOwnFailedGrant = current?.name === account.name && current.credentials === undefined;
   return {

@@ -155,6 +155,14 @@ export class AccessRecords {
     return record;
   }
 
+  /** `--replace` can give a component an unrelated account. Its Secret stays, so that account is the successor. */
+  ofDeleted(account: Account): AccessRecord {
+    const { record, component = "" } = account;
+    const declared = this.#get(["component", belowStack(component)]);
+    if (record.declaredAs !== undefined || declared?.current === undefined) return record;
+    return this.deletedSecretOf(account) === undefined ? declared : record;
+  }
+
   /** The record of a replaced access, by the UID of its Kubernetes object. */
   ofObject(uid: string): AccessRecord | undefined {
     return this.#get(["object", uid]);

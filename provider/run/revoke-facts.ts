@@ -3,12 +3,13 @@ import type { KubernetesClient } from "../kubernetes/client";
 import { decoded, secretFormat } from "../kubernetes/data-object-format";
 import { KubernetesError } from "../kubernetes/kubernetes-error";
 import { checksumAnnotation } from "../kubernetes/names";
-import { pathOf, secretKind } from "../kubernetes/object";
-import { isOwnedByUid } from "../kubernetes/ownership";
+import { pathOf, secretKind, type KubernetesObject } from "../kubernetes/object";
+import { isOwnedByUid, resourceAnnotation } from "../kubernetes/ownership";
 import { listSecretUsers, listUsedSecrets, type SecretUser } from "../kubernetes/secret-users";
 import { rollingKinds } from "../kubernetes/workloads";
 import { CosiError } from "../util/errors";
 import { decideRevoke, type Holders, type RevokeCause, type RevokeFacts } from "../util/revoke-decision";
+import { belowStack } from "../util/type-token";
 import { isTriggered, overlapOf, type RotationSchedule, type WaitingKey } from "../util/waiting-key";
 import type { Account, WorkloadSecret } from "./access-records";
 import type { RunContext } from "./context";
@@ -57,7 +58,7 @@ export interface GatheredFacts extends RevokeFacts {
 export interface LiveSecret {
   readonly values: readonly string[];
   readonly writtenAt: number;
-  readonly isOwned: boolean;
+  readonly object: KubernetesObject;
 }
 
 /** Gathers the facts about one key. A `create` gets a prediction: the holders that will remain after the update. */
@@ -86,9 +87,10 @@ export async function gatherRevokeFacts(
 
   return unlessUnreadable(facts, async () => {
     const client = await ctx.clusters.connect(secret.kubernetes ?? {});
-    const [found, live] = await findSecret(client, secret, old);
+    const [found, live] = await findSecret(client, secret, step === "delete" ? undefined : account);
     const isOverwritten = live !== undefined && hasNewerKey(old, live);
-    const isUnwritten = secret.ownerUid !== undefined && live?.isOwned !== true;
+    const isUnwritten =
+      secret.ownerUid !== undefined && !(live && isOwnedByUid(live.object, secret.ownerUid));
     if (
       (isUnwritten || (live !== undefined && !isOverwritten)) &&
       successor !== undefined &&
@@ -126,14 +128,13 @@ export async function gatherReissueFacts(
 ): Promise<GatheredFacts> {
   const secret = record.secret ?? secrets[0];
   const { whenInUse, forced } = limits(rotation, 0);
-  const hasLeaked = record.replaced !== undefined && isTriggered(record.replaced.account.rotation, rotation);
-  const facts = { cause: "reissue", whenInUse, forced: forced || (hasLeaked && !whenInUse), secret } as const;
+  const facts = { cause: "reissue", whenInUse, forced, secret } as const;
   if (secret === undefined) return facts;
   const found = await unlessUnreadable(facts, async () => {
     const client = await ctx.clusters.connect(secret.kubernetes ?? {});
-    const live = await readSecret(client, secret);
+    const [{ namespace, name }, live] = await findSecret(client, secret, record.replaced?.account);
     if (live === undefined) return facts;
-    const users = await listSecretUsers(client, secret.namespace, [secret.name]);
+    const users = await listSecretUsers(client, namespace, [name]);
     const running = users.filter(({ readAt }) => Number.isFinite(readAt));
     const since = running.length === 0 ? undefined : await heldSince(live);
     const staying = running.filter(({ lastReadAt }) => since !== undefined && lastReadAt >= since);
@@ -222,21 +223,22 @@ function secretsOf(ctx: RunContext, { account, successor }: OldKey, key: Waiting
 
 /**
  * Until an app component's Secret is checked, its stored name is unknown. It differs from the declared one after an
- * alias or a change of `secretName`, and the key then identifies it among the Secrets that Pods use.
+ * alias or a change of `secretName`, and its annotation or key then identifies it among the Secrets that Pods use.
  */
 async function findSecret(
   client: KubernetesClient,
   secret: WorkloadSecret,
-  { step, account }: OldKey,
+  account: Account | undefined,
 ): Promise<[WorkloadSecret, LiveSecret | undefined]> {
   const live = await readSecret(client, secret);
-  if (live !== undefined || step === "delete" || secret !== account.record.secret) return [secret, live];
+  if (live !== undefined || secret !== account?.record.secret) return [secret, live];
   for (const name of await listUsedSecrets(client, secret.namespace)) {
     const other = await readSecret(client, { ...secret, name }).catch((error: unknown) => {
       if (error instanceof KubernetesError && error.forbidden) return undefined;
       throw error;
     });
-    if (other !== undefined && account.credentials?.areIn(other.values) === true)
+    if (other === undefined) continue;
+    if (isWrittenFor(account, other) || account.credentials?.areIn(other.values) === true)
       return [{ ...secret, name }, other];
   }
   return [secret, undefined];
@@ -244,12 +246,13 @@ async function findSecret(
 
 async function readSecret(client: KubernetesClient, secret: WorkloadSecret): Promise<LiveSecret | undefined> {
   const found = await client.getWithWriteTime(secretKind, secret, "data");
+  return found && { ...found, values: Object.values(decoded(secretFormat, found.object)) };
+}
+
+/** True if the Secret names the account's component as its writer. */
+export function isWrittenFor({ component }: Account, { object }: LiveSecret): boolean {
   return (
-    found && {
-      values: Object.values(decoded(secretFormat, found.object)),
-      writtenAt: found.writtenAt,
-      isOwned: isOwnedByUid(found.object, secret.ownerUid ?? ""),
-    }
+    component !== undefined && object.metadata.annotations?.[resourceAnnotation] === belowStack(component)
   );
 }
 

@@ -35,10 +35,9 @@ import { narrowWaitingKeys, revokerOf } from "./waiting-keys";
 export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
-  const account = accountOf(ctx, outputs);
-  const { record, credentials } = account;
+  const step = deleteStep(ctx, accountOf(ctx, outputs));
+  const { record, credentials } = step.account;
   await record.precondition?.();
-  const step = deleteStep(account);
   const buckets = step.successor?.buckets ?? [];
   await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, step, revokerOf(ctx, outputs)), buckets);
   if (record.revoked.get(outputs.name) === "waiting") return revokeSuperseded(ctx, outputs, outputs);

@@ -8,6 +8,8 @@ import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
 import { listAt, fieldAt, stringAt } from "../../kubernetes/fields";
+import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
+import { isWrittenFor } from "../../run/revoke-facts";
 import { permitReissue } from "../../lifecycle/revoke";
 import { waitingKeysOf } from "../../util/waiting-key";
 import { ownersOf } from "../driver/store-record";
@@ -78,12 +80,18 @@ export async function activateAccount(
 /** A create can request an account that exists: `--replace` hides the state, and an older state repeats a rotation. */
 export async function guardReissue(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
   const account = accountOf(ctx, inputs);
-  const { replaced, revoked } = account.record;
+  const { replaced, revoked, stored } = account.record;
   // Granting a role again keeps its sessions.
-  if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || revoked.has(inputs.name))
-    return;
+  if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || revoked.size > 0) return;
   await permitReissue(ctx, account, async (secret) => {
-    if (replaced === undefined) return (await mayBeInState(ctx, inputs)) ? 0 : undefined;
+    if (replaced === undefined) {
+      // A state from before the access was added does not have the account, but its Secret is there.
+      const isOwn =
+        secret !== "unknown" &&
+        isWrittenFor(account, secret) &&
+        stackIdOf(secret.object) === stackIdOfSeed(inputs.driver.seed);
+      return (isOwn && stored === undefined) || (await mayBeInState(ctx, inputs)) ? 0 : undefined;
+    }
     if (secret === "unknown") return 0;
     const { values, writtenAt } = secret;
     const { credentials } = replaced.account;

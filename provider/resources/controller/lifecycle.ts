@@ -181,7 +181,7 @@ class Lifecycle {
     const { inUse, preconditions } = this.ctx.controllerObjects;
     const observer = await this.#observer(state);
     const { client } = observer;
-    const step = deleteStep(accountOf(this.ctx, state));
+    const step = deleteStep(this.ctx, accountOf(this.ctx, state));
     // A waiting key must not end either if the replacement cannot be created.
     const requireReplaceable = async () => {
       for (const uid of [state.uid, state.claimUid ?? ""]) await preconditions.get(uid)?.();
