@@ -59,6 +59,13 @@ export interface AppDatabaseArgs extends ClusterArgs, SecretKeysArgs {
    */
   rotation?: BucketAccessRotation;
   /**
+   * When the Secret's data changes, restarts the Deployments, StatefulSets and DaemonSets whose Pods use it, whoever
+   * deployed them. Workloads that have `podAnnotations` are skipped. Setting this input restarts nothing.
+   *
+   * @default false
+   */
+  restartWorkloads?: pulumi.Input<boolean>;
+  /**
    * Name of the Secret. A change keeps the database and the password.
    *
    * @default the component's name; renaming the component with an alias does not change it

@@ -17,12 +17,16 @@ interface WrittenSecret {
   readonly outputs: Omit<AppComponent, keyof ComponentResource>;
   /** For the component's other outputs. */
   readonly publish: Publish;
+  readonly secret: AppSecret;
 }
 
 /** Validates the name of a component's Secret, and returns the function that declares the Secret. */
 export function appSecret(
   scope: AppScope,
-  args: Pick<AppAccessArgs, "secretName" | "secretLabels" | "secretAnnotations" | "clusterUid">,
+  args: Pick<
+    AppAccessArgs,
+    "secretName" | "secretLabels" | "secretAnnotations" | "clusterUid" | "restartWorkloads"
+  >,
 ): (
   target: DeepInput<KubernetesTarget>,
   data: SecretContent["data"],
@@ -43,6 +47,8 @@ export function appSecret(
         labels: args.secretLabels,
         annotations: args.secretAnnotations,
         clusterUid: args.clusterUid,
+        restartWorkloads: args.restartWorkloads,
+        __checksum: checksumOf(data),
       },
       {
         parent: scope.component,
@@ -50,7 +56,7 @@ export function appSecret(
       },
     );
     // With the name, workloads also wait for the Secret.
-    const written = pulumi.all([secret.name, checksumOf(data)]);
+    const written = pulumi.all([secret.name, secret.__checksum]);
     const publish = publishThrough(secret);
     const outputs = {
       envFrom: secret.name.apply((known) => [{ secretRef: { name: known } }]),
@@ -61,6 +67,6 @@ export function appSecret(
       secretName: secret.name,
       checksum: publish(written.apply(([, checksum]) => checksum)),
     };
-    return { outputs, publish };
+    return { outputs, publish, secret };
   };
 }

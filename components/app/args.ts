@@ -97,6 +97,13 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    */
   rotation?: BucketAccessRotation;
   /**
+   * When the Secret's data changes, restarts the Deployments, StatefulSets and DaemonSets whose Pods use it, whoever
+   * deployed them. Workloads that have `podAnnotations` are skipped. Setting this input restarts nothing.
+   *
+   * @default false
+   */
+  restartWorkloads?: pulumi.Input<boolean>;
+  /**
    * Region of the store, used if the source does not report one.
    *
    * @default "us-east-1"

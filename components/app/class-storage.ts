@@ -90,6 +90,7 @@ export function storageClassStorage(scope: AppScope, args: AppBucketArgs): Stora
         ...(bucketName === undefined ? { generateBucketName: objectName(scope) } : { bucketName }),
       },
       protectData: args.protectData,
+      ...(args.restartWorkloads === undefined ? {} : { workloadSecret: secretLocation(scope, args) }),
     },
     { ...childOptions(scope, "protectData"), aliases: otherSources("storageClassName") },
   );

@@ -72,6 +72,7 @@ const limits: Readonly<Record<keyof AppBucketArgs | keyof AppBucketAccessArgs, L
   pathStyle: anySource,
   protectData: anySource,
   region: anySource,
+  restartWorkloads: anySource,
   secretAnnotations: anySource,
   secretKeys: anySource,
   secretLabels: anySource,

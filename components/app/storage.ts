@@ -9,6 +9,7 @@ import {
   ControlledObjectBucketClaim,
 } from "../../provider/resources/controller/resources";
 import type { WorkloadSecret } from "../../provider/run/access-records";
+import { select } from "../../provider/util/select";
 import { protectKubeconfig } from "../kubernetes/providers";
 import type { AppBucketAccessArgs } from "./args";
 import type { AppScope } from "./scope";
@@ -46,10 +47,15 @@ export interface Grant {
 /** Lets the provider of a key find the Pods that use it. */
 export function secretLocation(
   { cluster, namespace, logicalName }: AppScope,
-  { secretName }: Pick<GrantArgs, "secretName">,
+  args: Pick<GrantArgs, "secretName" | "restartWorkloads">,
 ): DeepInput<WorkloadSecret> {
   const kubernetes = { kubeconfig: protectKubeconfig(cluster.kubeconfig), context: cluster.context };
-  return { kubernetes, namespace, name: secretName ?? logicalName };
+  return {
+    kubernetes,
+    namespace,
+    name: args.secretName ?? logicalName,
+    ...select(args, ["restartWorkloads"]),
+  };
 }
 
 /** The aliases of the first child of `source`. See `rejectSourceChange`. */

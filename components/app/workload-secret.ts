@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
-import { valueWithoutDependencies, withValueOf } from "../../provider/pulumi/sdk-workarounds";
+import { unknownIfNull, valueWithoutDependencies, withValueOf } from "../../provider/pulumi/sdk-workarounds";
 import { parseStoreUrl } from "../../provider/resources/bucket-access/secret-data";
 import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
 import { unknownNameAdvice } from "../../provider/resources/bucket-access/store-bucket-name";
+import type { AppSecret } from "../../provider/resources/kubernetes/app-secret-resource";
 import { nonEmpty } from "../../provider/util/values";
 import { validateInput } from "../kubernetes/validation";
 import { extraKeys } from "../secrets/extra-keys";
@@ -83,7 +84,6 @@ export function workloadSecret(
         throw new LayoutError(`${variables[index] ?? "BUCKET_NAME"} has no value. ${unknownNameAdvice}`);
       },
     );
-    const isUnknown = valueWithoutDependencies(grant.bucketName).then((name) => name === undefined);
     const base = pulumi.all([allNames, credentials, args.pathStyle]).apply(([names, known, pathStyle]) => {
       const [bucketId = ""] = names;
       return {
@@ -99,13 +99,14 @@ export function workloadSecret(
     const customized = customize({ data: base, checksum: pulumi.output(null), connection });
     const data = withDriverKeys(customized.data, credentials);
     const { additions } = withClientVariables({ ...customized, data }, grant.prefix);
-    const { outputs, publish } = declareSecret(grant.target, data, additions);
+    const { outputs, publish, secret } = declareSecret(grant.target, data, additions);
+    const expected = expectedAddress(scope, args, secret);
     const token = tokenOutputs(outputs.secretName, keyless ? credentials : undefined);
     return {
       ...outputs,
-      bucketName: publish(withValueOf(grant.bucketName, bucketName, isUnknown) as pulumi.Output<string>),
-      endpoint: publish(endpoint),
-      region: publish(region),
+      bucketName: publish(knownOr(grant.bucketName, bucketName)),
+      endpoint: publish(knownOr(endpoint, expected?.endpoint)),
+      region: publish(knownOr(region, expected?.region)),
       accessKeyId: publish(accessKeyId),
       secretAccessKey: publish(secretAccessKey),
       credentials: publish(credentials),
@@ -113,6 +114,22 @@ export function workloadSecret(
       volumeMounts: publish(token.volumeMounts),
     };
   };
+}
+
+function knownOr(output: pulumi.Output<string>, expected?: pulumi.Output<string>): pulumi.Output<string> {
+  if (expected === undefined) return output;
+  const isUnknown = valueWithoutDependencies(output).then((value) => value === undefined);
+  return withValueOf(output, expected, isUnknown) as pulumi.Output<string>;
+}
+
+/** A preview expects a rotated or updated key to have the address of the stored one. */
+function expectedAddress(scope: AppScope, args: AppAccessArgs, { __address: address }: AppSecret) {
+  if (address === undefined) return undefined;
+  return addressOf(
+    scope,
+    args,
+    unknownIfNull(address.apply((old) => (typeof old === "object" ? old : null))),
+  );
 }
 
 /** Fills in what sources report differently, and rejects a key that the workload could not use. */
@@ -124,6 +141,14 @@ function connectionOf(scope: AppScope, args: AppAccessArgs, grant: Grant) {
         `The source returned no S3 key. Use a driver or class that issues S3 keys. ${targetAdvice}`,
       );
     });
+  return {
+    ...addressOf(scope, args, grant),
+    accessKeyId: key(grant.accessKeyId),
+    secretAccessKey: key(grant.accessSecretKey),
+  };
+}
+
+function addressOf(scope: AppScope, args: AppAccessArgs, grant: Pick<Grant, "endpoint" | "region">) {
   return {
     endpoint: validateInput<(string | null | undefined)[], string>(
       scope,
@@ -138,7 +163,5 @@ function connectionOf(scope: AppScope, args: AppAccessArgs, grant: Grant) {
     region: pulumi
       .all([grant.region, args.region])
       .apply(([reported, fallback]) => nonEmpty(reported) ?? nonEmpty(fallback) ?? defaultRegion),
-    accessKeyId: key(grant.accessKeyId),
-    secretAccessKey: key(grant.accessSecretKey),
   };
 }

@@ -47,6 +47,19 @@ export interface Account<Key extends WaitingKey = WaitingKey> {
   readonly waitingKeys: readonly Key[];
 }
 
+/** The store's address, as a source reported it with a key. */
+export interface KeyAddress {
+  readonly endpoint: string | null;
+  readonly region: string | null;
+}
+
+/** What an update does to a key that stays with its bucket or database. */
+export interface KeyPlan {
+  readonly isReplaced: boolean;
+  /** The address of the stored key, unless it is secret. */
+  readonly address: KeyAddress | undefined;
+}
+
 /** What this run has learned about one access, across its accounts. */
 export interface AccessRecord {
   /** The resource of the program that has this record. */
@@ -55,6 +68,8 @@ export interface AccessRecord {
   secret?: WorkloadSecret;
   /** The Secret in the state, which running Pods still use if this update moves it. */
   formerSecret?: WorkloadSecret;
+  /** For the `check` of the Secret, to which a preview passes an unknown key. */
+  plan?: KeyPlan;
   /** Where a grant finds the class, because the checked inputs may hold an older copy. */
   currentClass?: CurrentClass | undefined;
 
@@ -172,10 +187,15 @@ export class AccessRecords {
     return this.#at(["controller", kubernetes?.stackId, namespace, stringAt(spec, "credentialsSecretName")]);
   }
 
+  /** The record of an app component's access, by the component's URN below the stack. */
+  ofComponent(component: string): AccessRecord {
+    return this.#at(["component", component]);
+  }
+
   /** Records the Secret that an app component declares for its access. */
   declareSecret(record: AccessRecord, component: string, secret: WorkloadSecret | undefined): void {
-    if (secret === undefined || containsUnknown(secret)) return;
-    record.secret = secret;
+    if (secret === undefined) return;
+    if (!containsUnknown(secret)) record.secret = secret;
     this.#set(["component", belowStack(component)], record);
   }
 
@@ -186,7 +206,7 @@ export class AccessRecords {
     stored: Partial<WorkloadSecret>,
   ): void {
     this.#declaredSecrets.set(component, secret);
-    const record = this.#at(["component", component]);
+    const record = this.ofComponent(component);
     const { kubernetes, namespace, name } = secret;
     record.secret = { ...record.secret, kubernetes, namespace, name };
     if (stored.name !== undefined)

@@ -7,6 +7,7 @@ import { check } from "./plan";
 import type { AccessInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
 import { withAccessRecord } from "./store-record";
+import { withAppKey } from "../app-key";
 import { withS3Validation } from "../driver/s3-requests";
 import { withSecretTarget } from "../secret-target";
 import { hosted } from "../../pulumi/hosted";
@@ -16,7 +17,7 @@ import { processContext } from "../../run/process-context";
 
 /** The operations that `BucketAccess` and `DeploymentAccess` share. */
 export function accessOperations(ctx: RunContext, resourceKind: string) {
-  return withAccessRecord(
+  const operations = withAccessRecord(
     ctx,
     withWaitingKeys(ctx, {
       check: (olds, news) => Promise.resolve(check(ctx, olds, news, resourceKind)),
@@ -27,6 +28,7 @@ export function accessOperations(ctx: RunContext, resourceKind: string) {
       delete: (_id, outputs) => remove(ctx, outputs),
     }),
   );
+  return withAppKey(ctx, (access) => ctx.accesses.of(access), operations);
 }
 
 export function createProvider(ctx: RunContext) {

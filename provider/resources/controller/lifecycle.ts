@@ -31,6 +31,7 @@ import { CosiError } from "../../util/errors";
 import { split } from "../../util/select";
 import { canonical, secretOutput, digest } from "../../util/values";
 import { rotatedName } from "../bucket-access/rotation";
+import { withAppKey } from "../app-key";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
 import { requireSource, type ControlledKind, type Observation } from "./kind";
@@ -54,7 +55,11 @@ export function controlledProvider(
   model: ControlledKind,
 ): CompleteProvider<ControlledInputs, ControlledOutputs> {
   const lifecycle = new Lifecycle(ctx, model);
-  return hosted<ControlledInputs, ControlledOutputs>(ctx, {
+  const recordOf = (inputs: ControlledInputs) =>
+    model.bucket === undefined
+      ? ctx.accesses.ofControlled(inputs)
+      : ctx.accesses.ofComponent(inputs.resource);
+  const operations = withAppKey<ControlledInputs, ControlledOutputs>(ctx, recordOf, {
     check: (olds, news) => Promise.resolve(check(ctx, model, olds, news)),
     diff: (_id, olds, news) => Promise.resolve(diff(ctx, model, olds, news)),
     create: (inputs) => lifecycle.create(inputs),
@@ -62,6 +67,7 @@ export function controlledProvider(
     read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
     delete: (_id, state) => lifecycle.delete(state),
   });
+  return hosted(ctx, operations);
 }
 
 class Lifecycle {

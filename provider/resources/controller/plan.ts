@@ -52,7 +52,8 @@ export function check(
     const record = ctx.accesses.ofControlled(inputs);
     record.declaredAs = given.resource;
     ctx.accesses.declareSecret(record, given.resource, workloadSecret);
-  }
+  } else
+    ctx.accesses.declareSecret(ctx.accesses.ofComponent(inputs.resource), given.resource, workloadSecret);
   const failures = new CheckFailures();
   failures.validate("namespace", namespace, namespaceProblem);
   failures.validate("name", name, objectNameProblem);

@@ -9,6 +9,10 @@ export type AppSecretArgs = { [Key in keyof AppSecretInputs]: DeepInput<AppSecre
 export class AppSecret extends DynamicResource {
   declare readonly namespace: pulumi.Output<string>;
   declare readonly name: pulumi.Output<string>;
+  /** The value for `podAnnotations`. */
+  declare readonly __checksum: pulumi.Output<string>;
+  /** Registered only in a preview. */
+  declare readonly __address?: pulumi.Output<AppSecretInputs["__address"]>;
 
   constructor(name: string, args: AppSecretArgs, opts: pulumi.CustomResourceOptions) {
     // The SDK creates an output and four stack traces for every key, even if its value is undefined.
@@ -18,7 +22,11 @@ export class AppSecret extends DynamicResource {
       "Secret",
       "resources/kubernetes/app-secret",
       name,
-      { ...given, data: pulumi.secret(args.data) },
+      {
+        ...given,
+        data: pulumi.secret(args.data),
+        ...(pulumi.runtime.isDryRun() ? { __address: undefined } : {}),
+      },
       { ...opts, additionalSecretOutputs: ["data"] },
     );
   }

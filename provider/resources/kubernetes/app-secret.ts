@@ -28,14 +28,18 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { select } from "../../util/select";
 import { sameValue, secretOutput } from "../../util/values";
+import { checksumKeys, planChecksum, writtenChecksum, type ChecksumInputs } from "./app-secret-checksum";
+import { finishRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 
-export interface AppSecretInputs extends Omit<DataObjectContent, "owner" | "finalizer">, PriorData {
+export interface AppSecretInputs
+  extends Omit<DataObjectContent, "owner" | "finalizer">, PriorData, ChecksumInputs {
   kubernetes: KubernetesTarget | null;
   /** `<organization>/<project>/<stack>`. */
   stack: string;
   /** URN of the component, relative to the stack. */
   resource: string;
   isDefaultName?: boolean;
+  restartWorkloads?: boolean;
   /** The cluster that the program confirms. */
   clusterUid?: string | null;
 }
@@ -46,8 +50,8 @@ type Outputs = AppSecretInputs & DataObjectRecord;
 /** When a removed resource overwrote the Secret. It stays until no Pod has that content, so that a retry checks too. */
 const overwrittenAnnotation = "pulumi-cosi/overwritten-at";
 
-const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName"] as const;
-const inputKeys = ["kubernetes", "namespace", "name", "resource", ...updatedKeys] as const;
+const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName", "restartWorkloads"] as const;
+const inputKeys = ["kubernetes", "namespace", "name", "resource", ...updatedKeys, ...checksumKeys] as const;
 
 export function createProvider(ctx: RunContext) {
   /** Connects, and describes the problem if this is not the expected cluster. */
@@ -68,15 +72,20 @@ export function createProvider(ctx: RunContext) {
     const { client, otherCluster } = await connect(inputs, expected);
     if (otherCluster !== undefined) throw otherCluster;
     const written = { ...inputs, clusterUid: client.clusterUid ?? expected };
+    const content = await withPendingRestart(client, contentOf(inputs));
+    let live: KubernetesObject | undefined;
     try {
-      const { metadata } = await writeDataObject(client, secretFormat, contentOf(inputs), olds, (found) => {
+      live = await writeDataObject(client, secretFormat, content, olds, (found) => {
         if (!isOwned(found, inputs) && !(olds && isOwned(found, olds))) throw foreignSecretError(found);
+        Object.assign(written, writtenChecksum(olds, inputs, decoded(secretFormat, found)));
       });
-      return outputsOf({ ...written, uid: metadata.uid ?? null, drift: [] });
+      await finishRestart(ctx.log, client, content, live);
+      return outputsOf({ ...written, uid: live.metadata.uid ?? null, drift: [] });
     } catch (error) {
-      // A failed update keeps the old state. A failed create may have left the Secret.
-      if (olds !== undefined || isRejection(error)) throw error;
-      const outs = outputsOf({ ...written, uid: null, drift: ["not written completely"] });
+      // An update that wrote nothing keeps the old state. A failed create may have left the Secret.
+      if (live === undefined && (olds !== undefined || isRejection(error))) throw error;
+      const drift = live === undefined ? ["not written completely"] : restartDrift(live);
+      const outs = outputsOf({ ...written, uid: live?.metadata.uid ?? null, drift });
       throw partialFailure(pathOf(inputs), inputs, outs, error);
     }
   }
@@ -93,6 +102,9 @@ export function createProvider(ctx: RunContext) {
       );
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("secretName", inputs.name, objectNameProblem);
+      failures.validate<unknown>("restartWorkloads", inputs.restartWorkloads, (value) =>
+        typeof value === "boolean" ? undefined : "must be true or false.",
+      );
       const problem = ctx.objectWriters.problemOf({
         ...inputs,
         kind: secretKind,
@@ -105,7 +117,7 @@ export function createProvider(ctx: RunContext) {
         { ...contentOf(inputs), kubernetes: inputs.kubernetes },
         olds,
       );
-      return inputs;
+      return { ...inputs, ...planChecksum(olds, inputs, ctx.accesses.ofComponent(news.resource).plan) };
     },
 
     diff(_id, olds, news) {
@@ -139,7 +151,7 @@ export function createProvider(ctx: RunContext) {
         ...props,
         data: decoded(secretFormat, found),
         uid: found.metadata.uid ?? null,
-        drift: driftOf(secretFormat, found, contentOf(props)),
+        drift: [...driftOf(secretFormat, found, contentOf(props)), ...restartDrift(found)],
       });
     },
 
@@ -181,11 +193,13 @@ async function handBack(
 ): Promise<void> {
   const { annotations = {} } = found.metadata;
   let since = annotations[overwrittenAnnotation];
-  const write = (former: WrittenMetadata, extra = {}) => {
+  const write = async (former: WrittenMetadata, extra = {}) => {
     const content = { ...declared, annotations: { ...declared.annotations, ...extra } };
-    return writeDataObject(client, secretFormat, content, former, (object) => {
+    const marked = await withPendingRestart(client, content);
+    const written = await writeDataObject(client, secretFormat, marked, former, (object) => {
       if (!isOwned(object, removed)) throw foreignSecretError(object);
     });
+    await finishRestart(ctx.log, client, marked, written);
   };
   if (annotations[resourceAnnotation] !== declared.annotations?.[resourceAnnotation]) {
     rememberCredentials(ctx.log, declared.data);
@@ -195,7 +209,7 @@ async function handBack(
     }
     await write(removed, since === undefined ? {} : { [overwrittenAnnotation]: since });
     ctx.log.info(`Restored ${describe(secretKind, removed)}, which a failed update had overwritten.`);
-  }
+  } else await finishRestart(ctx.log, client, declared, found);
   if (since === undefined) return;
   // The removed key is revoked next. Only this check can tell its Pods from those with the restored key.
   ctx.accesses.deleteSecret(removed.resource, undefined);
@@ -215,7 +229,7 @@ function contentOf({ stack, kubernetes, resource, ...content }: AppSecretInputs)
 function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
   const { kubernetes, namespace, name, stack, resource, data, clusterUid = null, uid, drift } = outputs;
   return {
-    ...select(outputs, ["labels", "annotations", "isDefaultName"]),
+    ...select(outputs, ["labels", "annotations", "isDefaultName", "restartWorkloads", ...checksumKeys]),
     kubernetes: targetOutput(kubernetes),
     data: secretOutput(data),
     namespace,

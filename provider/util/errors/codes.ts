@@ -187,6 +187,10 @@ interface ClaimCodes {
   SecretNotRotated: never;
   /** A failed update overwrote a Secret, and Pods started with that key before the revert restored it. The key stays valid. Restart those Pods, then run `pulumi up`. */
   RevertedKeyInUse: never;
+  /** `restartWorkloads` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. */
+  RestartFailed: never;
+  /** Warning: `restartWorkloads` cannot roll out the named workloads. Replace their Pods yourself, or set `rotation.overlapHours` to let Jobs finish. */
+  NotRestarted: never;
   /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. */
   AdoptionFailed: never;
   /** The change cannot be applied to an existing or adopted claim. Revert it, or declare a new claim. */

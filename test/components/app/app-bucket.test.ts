@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
-import { plain } from "../../../provider/util/values";
+import { plain, readRecord } from "../../../provider/util/values";
 import { assertCode } from "../../support/errors";
 import { only, run, type Answer, type Registered } from "../objectstorage/mocks";
 
@@ -63,6 +63,17 @@ const releasedData = {
 const standardData = { ...releasedData, S3_ENDPOINT_URL: "http://rgw.rook", AWS_ALLOW_HTTP: "true" };
 
 describe("AppBucket", () => {
+  for (const [source, args] of Object.entries(sources)) {
+    it(`passes restartWorkloads to the key and the Secret with ${source}`, async () => {
+      const all = await declare(
+        () => new cosi.AppBucket("photos", { namespace, ...args(), restartWorkloads: true }),
+      );
+      const key = only(all, source === "storageClassName" ? "ObjectBucketClaim" : "BucketAccess");
+      for (const inputs of [key.inputs["workloadSecret"], only(all, "Secret").inputs])
+        assert.equal(readRecord(plain(inputs))["restartWorkloads"], true);
+    });
+  }
+
   it("passes its origin to the bucket and the access, without a secret namespace", async () => {
     const originsWith = async (given: pulumi.Input<string>) => {
       const all = await declare(

@@ -33,7 +33,7 @@ new k8s.apps.v1.Deployment("web", {
 `;
 
 const appBucket = (args: string) =>
-  `const { envFrom, podAnnotations: annotations } = new cosi.AppBucket("photos", { namespace, driver, ${args} });`;
+  `const { endpoint, region, envFrom, podAnnotations: annotations } = new cosi.AppBucket("photos", { namespace, driver, ${args} });`;
 
 describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function () {
   this.timeout(600_000);
@@ -54,7 +54,10 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
 
   async function createStack(): Promise<Stack> {
     const variables = { ...cluster.variables, ...driverEnvironment(store), ...quickProgram };
-    const stack = await Stack.create({ source: "" }, { ...variables, PULUMI_SKIP_CHECKPOINTS: "true" });
+    const stack = await Stack.create(
+      { source: "" },
+      { ...variables, PULUMI_SKIP_CHECKPOINTS: "true", PULUMI_EXPERIMENTAL: "true" },
+    );
     cleanup.unshift(() => stack.remove());
     return stack;
   }
@@ -164,12 +167,23 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
       await assertWorks(running.key);
     });
 
-    it("keeps an old key for overlapHours, with an empty preview, until destroy revokes both", async () => {
+    it("applies the saved plan of a rotation, and keeps the old key for overlapHours, with an empty preview, until destroy revokes both", async () => {
       stack.write(
-        program(appBucket('existingBucketId: "second", rotation: { trigger: 1, overlapHours: 24 }')),
+        program(appBucket('existingBucketId: "second", rotation: { trigger: 1, overlapHours: 24 }')) +
+          'export const address = require("@pulumi/pulumi").concat(region, " at ", endpoint);',
       );
-      assert.match(await stack.up(), /OldKeyValid/);
-      const keys = [running.key, (await observe()).key];
+      const preview = await stack.succeed(["preview", "--diff", "--save-plan", "plan.json"]);
+      assert.match(
+        await stack.succeed(["up", "--yes", "--skip-preview", "--plan", "plan.json"]),
+        /OldKeyValid/,
+      );
+      const rotated = await observe();
+      assert.notDeepEqual(rotated.template, running.template);
+      // A chart renders nothing in a preview unless these are known.
+      const checksum = fieldAt(rotated.template, "metadata", "annotations", "checksum.pulumi-cosi/photos");
+      for (const value of [String(checksum), `${rotated.key.region} at ${rotated.key.endpoint}`])
+        assert.ok(preview.includes(value), preview);
+      const keys = [running.key, rotated.key];
       for (const key of keys) await assertWorks(key);
       assert.match(await stack.succeed(["preview", "--refresh", "--expect-no-changes"]), /stays valid until/);
       await stack.destroy();
