@@ -16,6 +16,8 @@ const consumers = {
   drivers: ["drivers", ...basics],
   policy: ["policy", ...basics, ...descriptors],
   cli: ["cli", "policy/resources", ...basics, ...descriptors, ...provider("plugin/stored-state")],
+  // Recognizes `podAnnotations` in a workload.
+  "cli/review": provider("kubernetes/names"),
   // Derives mock outputs with the providers' own functions.
   testing: ["testing", "provider"],
   // Calls a driver directly, also inside a pod.

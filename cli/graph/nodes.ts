@@ -4,7 +4,7 @@ import type { Role } from "../../provider/models/descriptor";
 import { resourceTypes, typeName } from "../../provider/models/descriptors";
 import { isRecord } from "../../provider/util/values";
 import { isControlled } from "../review/controller";
-import { waitingAccounts } from "../review/overlap";
+import { waitingKeys } from "../review/old-keys";
 import type { PlannedState } from "../review/preview";
 import { driverOf, isAccessType, isDataType } from "../review/resources";
 import { readable, readableText } from "../review/values";
@@ -56,7 +56,7 @@ export function nodeOf(
     details: [
       ...(isControlled(object) ? controllerDetails(object) : []),
       ...detailsOf(role, object.state),
-      ...waitingAccounts(actor.state).map(({ accountId }) => `old account ${accountId} still valid`),
+      ...waitingKeys(actor.state).map(({ accountId }) => `old account ${accountId} still valid`),
       ...(head.isPending ? ["pending deletion by the next up"] : []),
     ],
     change,

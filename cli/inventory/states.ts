@@ -4,7 +4,7 @@ import { ownerOf } from "../../provider/contracts/metadata";
 import { resourceTypes, typeName } from "../../provider/models/descriptors";
 import { isRecord, isSecretOutput, tryParseJson } from "../../provider/util/values";
 import { InputError, parsePulumiJson, snapshotOf } from "../input";
-import { waitingAccounts } from "../review/overlap";
+import { waitingKeys } from "../review/old-keys";
 import { readState } from "../review/preview";
 import { grantsAtCreate, typeOfUrn } from "../review/resources";
 import { hiddenOrValue, isHidden, knownProperties, readable } from "../review/values";
@@ -15,7 +15,7 @@ export interface StateResource {
   readonly urn: string;
   /** The store must have recorded one of these. Undefined for an adopted resource, or if the state hides them. */
   readonly owners: readonly string[] | undefined;
-  /** When the account was replaced, if it is waiting for the end of its overlap. */
+  /** When the account was replaced, if it has a waiting key. */
   readonly replacedAt?: string | undefined;
 }
 
@@ -98,7 +98,7 @@ export class States {
       if (name !== undefined && bucketId !== undefined) this.grants.add(accountNameOf(bucketId, name), owned);
     };
     addAccount(accountId, sent, entry);
-    for (const old of waitingAccounts(state))
+    for (const old of waitingKeys(state))
       addAccount(old.accountId, sent && old.name, { ...entry, replacedAt: old.since });
     return !isHidden(at("driver")) && (sent !== undefined || !isHidden(at("accountId")));
   }

@@ -15,7 +15,7 @@ export interface InventoryEntry {
   readonly status: Status;
   /** The URN of the resource that manages it. */
   readonly resource?: string | undefined;
-  /** When the account was replaced, if `rotation.overlapHours` keeps it valid. */
+  /** When the account was replaced, if it has a waiting key. */
   readonly replacedAt?: string | undefined;
   /** The `project/stack` of the given state that created it. */
   readonly stack?: string | undefined;

@@ -1,5 +1,6 @@
 import { type Origin, originOf } from "../../provider/contracts/origin";
 import { oneLine, printable } from "../printable";
+import { revokeNowAdvice } from "../review/old-keys";
 import { type InventoryEntry, statuses } from "./status";
 
 /** One table with a summary line. Entries that need attention come first. */
@@ -33,14 +34,17 @@ export function renderTable(noun: "bucket" | "account", entries: readonly Invent
       .trimEnd(),
   );
   const total = `${entries.length} ${noun}${entries.length === 1 ? "" : "s"}`;
-  return `${lines.join("\n")}\n${total}: ${counts.join(", ")}\n`;
+  const advice = entries.some(({ replacedAt }) => replacedAt !== undefined)
+    ? `An update revokes a waiting key once its overlap has ended and its Pods have restarted; ${revokeNowAdvice}.\n`
+    : "";
+  return `${lines.join("\n")}\n${total}: ${counts.join(", ")}\n${advice}`;
 }
 
 function detailsOf({ resource, replacedAt, origin, stack, problem }: InventoryEntry): string | undefined {
   if (problem !== undefined) return `record not readable: ${problem}`;
   if (resource !== undefined) {
     const owner = describe(originOf(resource));
-    return replacedAt === undefined ? owner : `old key of ${owner}, replaced at ${replacedAt}`;
+    return replacedAt === undefined ? owner : `waiting key of ${owner}, replaced at ${replacedAt}`;
   }
   return origin === undefined ? stack && `created by ${stack}` : `created as ${describe(origin)}`;
 }

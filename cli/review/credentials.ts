@@ -4,7 +4,16 @@ import { isRecord, sameValue } from "../../provider/util/values";
 import { isControlled } from "./controller";
 import { deletedOrReplacedUrns, retainingOption, type RetainingOption } from "./deletion";
 import type { Category, Finding } from "./finding";
-import { changesTarget, endingAccounts, overlapHours, waitingAccounts } from "./overlap";
+import { holdersIn, type HoldersOf } from "./key-holders";
+import {
+  causeOf,
+  changesTarget,
+  predictRevoke,
+  revokeNowAdvice,
+  rotationOf,
+  waitingKeys,
+  type VisibleKey,
+} from "./old-keys";
 import type { PlannedState, PlannedStep } from "./preview";
 import {
   describeStep,
@@ -24,6 +33,7 @@ import { isHidden, isUnknown, readable, readableText } from "./values";
 
 interface PreviewContext {
   readonly secretOf: SecretOf;
+  readonly holdersOf: HoldersOf;
   /** Deleted and replaced URNs. Including replacements reports the worse case, an orphaned account. */
   readonly deleted: ReadonlySet<string>;
   readonly stepsByUrn: ReadonlyMap<string, readonly PlannedStep[]>;
@@ -36,15 +46,18 @@ type RetentionCause = "existing" | RetainingOption | "nameReused";
 export function credentialFindings(steps: readonly PlannedStep[]): Finding[] {
   const context: PreviewContext = {
     secretOf: secretsIn(steps),
+    holdersOf: holdersIn(steps),
     deleted: deletedOrReplacedUrns(steps),
     stepsByUrn: Map.groupBy(steps, ({ urn }) => urn),
   };
   const ofAccounts = steps.flatMap((step) => {
     if (isAccess(step)) {
       const handedOver = accountsOfSuccessor(step, context);
-      return [...accessFindings(step, context), ...waitingFindings(step, context)].filter(
-        ({ object }) => !handedOver.includes(object),
-      );
+      return [
+        ...accessFindings(step, context),
+        ...waitingFindings(step, context),
+        ...disruptedHolders(step, context),
+      ].filter(({ object }) => !handedOver.includes(object));
     }
     if (
       isData(step) &&
@@ -65,8 +78,9 @@ function accessFindings(step: PlannedStep, context: PreviewContext): Finding[] {
       return isAdopted(after) ? [] : [minted()];
     case "delete":
       return [removal(step, context)];
-    case "replace":
-      if (keepsOldKey(step)) return [rotationWithOverlap(step, context)];
+    case "replace": {
+      const kept = keptKeyFinding(step, context);
+      if (kept !== undefined) return [kept];
       if (reusesName(step) && !isAdopted(before) && driverOf(before) === bundledDriverName)
         return reissue(step, context);
       if (isRotation(step)) {
@@ -76,6 +90,7 @@ function accessFindings(step: PlannedStep, context: PreviewContext): Finding[] {
           : [removal(step, context), minted()];
       }
       return [removal(step, context), ...(isAdopted(after) ? [] : [minted()]), ...accessGap(step, context)];
+    }
     case "update":
       if (hasNoAccount(before)) return [minted()];
       return hasNoKeys(before) || isKeyRejected(before) || renewalReason(step) !== undefined
@@ -86,16 +101,21 @@ function accessFindings(step: PlannedStep, context: PreviewContext): Finding[] {
   }
 }
 
-function keepsOldKey(step: PlannedStep): boolean {
-  const { before } = step;
-  return overlapHours(step) > 0 && !isAdopted(before) && !hasNoAccount(before) && !hasNoKeys(before);
-}
-
-function rotationWithOverlap(step: PlannedStep, context: PreviewContext): Finding {
-  const rotated = finding(step, "credential-rotated", step.before, context);
-  const hours = overlapHours(step);
-  const overlap = `the old key stays valid for ${hours} ${hours === 1 ? "hour" : "hours"}, and the first update after that revokes it`;
-  return { ...rotated, what: `${rotated.what}; ${overlap}` };
+/** Reports a replacement that leaves the old key as a waiting key. */
+function keptKeyFinding(step: PlannedStep, context: PreviewContext): Finding | undefined {
+  const { before, after } = step;
+  if (isAdopted(before) || hasNoAccount(before) || hasNoKeys(before)) return undefined;
+  const holders = context.holdersOf(context.secretOf(before), false).map(({ object }) => object);
+  const decision = predictRevoke(step, holders);
+  if (decision.action !== "keep") return undefined;
+  const rotated = finding(step, "credential-rotated", before, context);
+  const { overlapHours: hours = 0 } = rotationOf(after);
+  const duration =
+    decision.reason === "overlap"
+      ? `for ${hours} ${hours === 1 ? "hour" : "hours"}`
+      : `until you restart ${holders.join(", ")}`;
+  const what = `${rotated.what}; the old key stays valid ${duration}, and the first update after that revokes it`;
+  return { ...rotated, what };
 }
 
 /** A repeated grant to the bundled driver replaces the account's key. */
@@ -105,25 +125,72 @@ function reissue(step: PlannedStep, context: PreviewContext): Finding[] {
   return [rotated, { ...rotated, category: "workload-disrupted", what }];
 }
 
-/** Reports the old keys whose overlap ends with this step. */
+/** The waiting keys that this step revokes if no Pod uses them. */
+function dueKeys(step: PlannedStep): VisibleKey[] {
+  if (!["update", "replace", "delete"].includes(step.op)) return [];
+  return waitingKeys(step.before).filter((key) => predictRevoke(step, [], key).action === "revoke");
+}
+
 function waitingFindings(step: PlannedStep, context: PreviewContext): Finding[] {
   const option = step.op === "update" ? undefined : retainingOption(step.before, context.deleted);
-  const ended = step.op === "update" || overlapHours(step) > 0 ? "its overlap has ended" : reasonOf(step);
-  return endingAccounts(step).map(({ accountId }) => ({
-    ...finding(step, option === undefined ? "credential-revoked" : "credential-left", step.before, context),
-    object: accountId,
-    what:
-      option === undefined
-        ? `the old account ${accountId} is revoked; consumers that still use its key lose access`
-        : `the old account ${accountId} remains valid but is no longer managed`,
-    why: option === undefined ? ended : retentionReasons[option],
-  }));
+  return dueKeys(step).map((key) => {
+    const { accountId: object } = key;
+    if (option !== undefined) {
+      const what = `the waiting key of account ${object} remains valid but is no longer managed`;
+      return {
+        ...finding(step, "credential-left", step.before, context),
+        object,
+        what,
+        why: retentionReasons[option],
+      };
+    }
+    // Only the update can see whether Pods still hold the key.
+    const mayStay =
+      context.secretOf(step.before) !== undefined && predictRevoke(step, ["a Pod"], key).action === "keep";
+    const outcome = mayStay
+      ? `stays valid while Pods use it, and is revoked if they have restarted; ${revokeNowAdvice}`
+      : "is revoked; consumers that still use it lose access";
+    const due = key.overlapHours === 0 ? "an earlier update replaced it" : "its overlap has ended";
+    return {
+      ...finding(step, "credential-revoked", step.before, context),
+      object,
+      what: `the waiting key of account ${object} ${outcome}`,
+      why: causeOf(step) === "routine" ? due : reasonOf(step),
+    };
+  });
+}
+
+/** Reports the workloads of the stack under which this step revokes a key. */
+function disruptedHolders(step: PlannedStep, context: PreviewContext): Finding[] {
+  const { op, before, after, isLeftOver } = step;
+  const secret = context.secretOf(before);
+  // The review of the failed update has covered its old entry, and `accessGap` covers every consumer.
+  if (secret === undefined || isLeftOver || step.order === "deleteFirst") return [];
+  const endsOwnKey = op === "replace" || op === "delete";
+  if (endsOwnKey && retentionCause(step, context) !== undefined) return [];
+  const disrupted = [...(endsOwnKey ? [undefined] : []), ...dueKeys(step)].flatMap((key) => {
+    const holders = context.holdersOf(secret, key !== undefined);
+    return predictRevoke(step, holders, key).action === "revoke" ? holders : [];
+  });
+  const rereadsFiles = rotationOf(after).whenInUse === "revoke";
+  return [...new Map(disrupted.map((holder) => [holder.step, holder])).values()]
+    .filter(({ readsFiles }) => !(readsFiles && rereadsFiles))
+    .map(({ step: workload, object }) => ({
+      category: "workload-disrupted",
+      resource: describeStep(workload),
+      urn: workload.urn,
+      driver: driverOf(before),
+      object,
+      secret,
+      what: `${object} reads Secret ${secret} and loses access, unless it restarts before the old key is revoked`,
+      why: "neither the Secret's podAnnotations nor restartWorkloads restarts it",
+    }));
 }
 
 /** After a failed update, the old state entry's accounts are also listed by the new entry, which decides about them. */
 function accountsOfSuccessor({ urn, isLeftOver }: PlannedStep, { stepsByUrn }: PreviewContext): string[] {
   const successors = isLeftOver ? (stepsByUrn.get(urn) ?? []).filter((step) => !step.isLeftOver) : [];
-  return successors.flatMap(({ before }) => waitingAccounts(before)).map(({ accountId }) => accountId);
+  return successors.flatMap(({ before }) => waitingKeys(before)).map(({ accountId }) => accountId);
 }
 
 function bundledAccountFindings(step: PlannedStep, context: PreviewContext): Finding[] {

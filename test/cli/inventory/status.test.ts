@@ -92,12 +92,14 @@ describe("inventory statuses", () => {
       const entries = ["user-1", "user-2"].map((name) =>
         classifyAccount({ name, record: ownedBy("ours") }, states),
       );
-      return renderTable("account", entries).replace(/ +/g, " ").split("\n").slice(1, 3);
+      return renderTable("account", entries).replace(/ +/g, " ").split("\n").slice(1);
     };
-    assert.deepEqual(rowsWith({ retiredAccounts }), [
-      `user-1 managed - old key of rw in shop/prod, replaced at ${since}`,
+    assert.deepEqual(rowsWith({ retiredAccounts }).slice(0, 2), [
+      `user-1 managed - waiting key of rw in shop/prod, replaced at ${since}`,
       "user-2 managed - rw in shop/prod",
     ]);
+    assert.match(rowsWith({ retiredAccounts }).join(), /set rotation.overlapHours to 0/);
+    assert.doesNotMatch(rowsWith({}).join(), /waiting key/);
     assert.match(rowsWith({})[0] ?? "", /^user-1 orphaned/);
   });
 

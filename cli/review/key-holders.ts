@@ -1,0 +1,104 @@
+// Finds the workloads of a stack that read a Secret, and that nothing restarts when it changes.
+import { checksumAnnotation } from "../../provider/kubernetes/names";
+import { resourceTypes, typeName } from "../../provider/models/descriptors";
+import { isRecord, sameValue } from "../../provider/util/values";
+import type { PlannedState, PlannedStep } from "./preview";
+import { hiddenOrValue, readable } from "./values";
+
+/** By type, the input whose change replaces the Pods. Jobs are left out, because a preview cannot see if they run. */
+const podInputs: ReadonlyMap<string, string> = new Map([
+  ["kubernetes:apps/v1:Deployment", "spec.template"],
+  ["kubernetes:apps/v1:StatefulSet", "spec.template"],
+  ["kubernetes:apps/v1:DaemonSet", "spec.template"],
+  ["kubernetes:core/v1:Pod", "spec"],
+  ["kubernetes:helm.sh/v3:Release", "values"],
+]);
+
+export interface KeyHolder {
+  readonly step: PlannedStep;
+  /** `<kind>/<name>`. */
+  readonly object: string;
+  /** It reads the Secret only as files, which the kubelet updates. */
+  readonly readsFiles: boolean;
+}
+
+/**
+ * @param secret `<namespace>/<name>`.
+ * @param isEarlier The Secret changed in an earlier update.
+ */
+export type HoldersOf = (secret: string | undefined, isEarlier: boolean) => KeyHolder[];
+
+export function holdersIn(steps: readonly PlannedStep[]): HoldersOf {
+  const secrets = steps.filter(({ type }) => resourceTypes.get(type)?.writesSecret !== undefined);
+  const restartedEarlier = restartingSecrets(secrets.map(({ before }) => before));
+  const restartedNow = restartingSecrets(secrets.map(({ after }) => after));
+  const references = Map.groupBy(steps.flatMap(secretReferences), ({ secret }) => secret);
+  return (secret = "", isEarlier) => {
+    const isRestarted = (isEarlier ? restartedEarlier : restartedNow).has(secret);
+    const restarts = (step: PlannedStep) =>
+      isRestarted || usesReloader(step) || changesPods(step) || (isEarlier && hasChecksum(step, secret));
+    return [...Map.groupBy(references.get(secret) ?? [], ({ step }) => step)]
+      .filter(([step]) => !(rollsOut(step) && restarts(step)))
+      .map(([step, uses]) => ({
+        step,
+        object: `${typeName(step.type)}/${step.name}`,
+        readsFiles: uses.every(({ path }) => /volumes/i.test(path)),
+      }));
+  };
+}
+
+function restartingSecrets(states: readonly (PlannedState | undefined)[]): Set<string> {
+  const paths = states.flatMap((state) => {
+    const { restartWorkloads, namespace, name } = state?.inputs ?? {};
+    return restartWorkloads === true ? `${String(namespace)}/${String(name)}` : [];
+  });
+  return new Set(paths);
+}
+
+/** Pods and charts name a Secret in fields such as `secretRef.name` and `existingSecret`. */
+function secretReferences(step: PlannedStep) {
+  const { op, type, before } = step;
+  if (!podInputs.has(type) || (op !== "same" && op !== "update")) return [];
+  const [namespace = "default"] = [before?.outputs, before?.inputs].flatMap(
+    (from) => readable(hiddenOrValue(from, "metadata.namespace") ?? from?.["namespace"]) ?? [],
+  );
+  return stringsIn(podInput(step, before))
+    .filter(({ path }) => /secret/i.test(path))
+    .map(({ path, value }) => ({ step, path, secret: `${namespace}/${value}` }));
+}
+
+function rollsOut({ type, after }: PlannedStep): boolean {
+  return (
+    typeName(type) !== "Pod" &&
+    hiddenOrValue(after?.inputs, "spec.paused") !== true &&
+    hiddenOrValue(after?.inputs, "spec.updateStrategy.type") !== "OnDelete"
+  );
+}
+
+function changesPods(step: PlannedStep): boolean {
+  return step.op === "update" && !sameValue(podInput(step, step.before), podInput(step, step.after));
+}
+
+function usesReloader({ before }: PlannedStep): boolean {
+  return stringsIn(before?.inputs).some(
+    ({ path, value }) => /(?<!configmap\.)reloader\.stakater\.com\//.test(path) && value !== "false",
+  );
+}
+
+/** Recognizes the Secret's `podAnnotations`, and a `checksum` output under a key of the user. */
+function hasChecksum(step: PlannedStep, secret: string): boolean {
+  const own = checksumAnnotation(secret.slice(secret.indexOf("/") + 1));
+  return stringsIn(podInput(step, step.before)).some(({ path, value }) =>
+    path.includes(checksumAnnotation("")) ? path.endsWith(own) : /^[\da-f]{32}$/.test(value),
+  );
+}
+
+function podInput({ type }: PlannedStep, state: PlannedState | undefined): unknown {
+  return hiddenOrValue(state?.inputs, podInputs.get(type) ?? "");
+}
+
+function stringsIn(value: unknown, path = ""): { path: string; value: string }[] {
+  if (typeof value === "string") return [{ path, value }];
+  if (!isRecord(value) && !Array.isArray(value)) return [];
+  return Object.entries(value).flatMap(([key, part]) => stringsIn(part, `${path}.${key}`));
+}

@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { findingsOf, languages, step, unknownText } from "./steps";
+
+const parent = "urn:pulumi:prod::shop::cosi:index:AppBucket::photos";
+const envFrom: object = { containers: [{ envFrom: [{ secretRef: { name: "photos" } }] }] };
+const mounted = { volumes: [{ secret: { secretName: "photos" } }] };
+
+const inputs = ({ annotations = {}, pod = envFrom, spec = {}, metadata = {} } = {}) => ({
+  metadata: { namespace: "shop", ...metadata },
+  spec: { template: { metadata: { annotations }, spec: pod }, ...spec },
+});
+const web = (before = inputs(), after?: object) =>
+  step(
+    after === undefined ? "same" : "update",
+    "kubernetes:apps/v1:Deployment",
+    "web",
+    before,
+    after ?? before,
+  );
+const annotated = (secret: string, value = "a".repeat(32)) =>
+  inputs({ annotations: { [`checksum.pulumi-cosi/${secret}`]: value } });
+
+function secret(more: object = {}) {
+  const own = { namespace: "shop", name: "photos", ...more };
+  return step("update", "pulumi-nodejs:dynamic/cosi/kubernetes:Secret", "photos", own, own, { parent });
+}
+
+for (const type of [
+  languages.TypeScript("BucketAccess"),
+  "pulumi-nodejs:dynamic/cosi/controller:BucketAccess",
+]) {
+  describe(`the workloads that hold a key, in a review of ${type}`, () => {
+    const access = (op: string, rotation: object, outputs: object = {}) =>
+      step(
+        op,
+        type,
+        "photos",
+        { name: "k1", spec: { bucketAccessClassName: "keys" }, rotation: { trigger: 1 } },
+        { name: "k2", spec: { bucketAccessClassName: "keys" }, rotation: { trigger: 1, ...rotation } },
+        { parent, outputs: { accountId: "k1", ...outputs } },
+      );
+    const replaced = (rotation: object, reason = "rotation") => ({
+      ...access("replace", rotation),
+      replaceReasons: [reason],
+    });
+    const waiting = (cause: string, rotation = {}, overlapHours = 0) =>
+      access("update", rotation, {
+        retiredAccounts: [{ accountId: "k0", since: new Date().toISOString(), cause, overlapHours }],
+      });
+    const leak = replaced({ trigger: 2 });
+    const release = { namespace: "shop", values: { s3: { existingSecret: "photos" } } };
+    const restarting = secret({ restartWorkloads: true });
+    const disrupted = (steps: object[]) =>
+      findingsOf(...steps, ...(steps.includes(restarting) ? [] : [secret()])).filter(
+        ({ category }) => category === "workload-disrupted",
+      );
+
+    for (const [title, steps] of Object.entries({
+      "a new trigger": [leak, web()],
+      "a secret trigger": [replaced({ trigger: "[secret]" }), web()],
+      "the annotations of another Secret": [leak, web(annotated("logs"))],
+      "an update that keeps the Pod template": [leak, web(inputs(), inputs({ spec: { replicas: 3 } }))],
+      "a Helm release": [leak, step("same", "kubernetes:helm.sh/v3:Release", "web", release, release)],
+      "a paused Deployment, despite restartWorkloads": [
+        leak,
+        restarting,
+        web(inputs({ spec: { paused: true } })),
+      ],
+      "a mounted Secret": [leak, web(inputs({ pod: mounted }))],
+      "a schedule that revokes": [replaced({ whenInUse: "revoke" }), web()],
+      "a move": [replaced({ whenInUse: "keep" }, "bucketName"), web()],
+      "a removal": [access("delete", {}), web()],
+      "a leaked waiting key": [waiting("trigger"), web(annotated("logs"))],
+      "a cancelled overlap": [waiting("routine", { overlapHours: 0 }, 24), web()],
+    })) {
+      it(`reports ${title}`, () => {
+        assert.match(
+          disrupted(steps)
+            .map(({ object }) => object)
+            .join(),
+          /^(Deployment|Release)\/web$/,
+        );
+      });
+    }
+
+    for (const [title, steps] of Object.entries({
+      podAnnotations: [leak, web(annotated("photos"), annotated("photos", unknownText))],
+      restartWorkloads: [leak, restarting, web()],
+      Reloader: [leak, web(inputs({ metadata: { annotations: { "reloader.stakater.com/auto": "true" } } }))],
+      "another namespace": [leak, web(inputs({ metadata: { namespace: "ops" } }))],
+      "a reread file": [replaced({ whenInUse: "revoke" }), web(inputs({ pod: mounted }))],
+      "a new trigger that keeps the key": [replaced({ trigger: 2, whenInUse: "keep" }), web()],
+      "the start of an overlap": [replaced({ trigger: 2, overlapHours: 1 }), web()],
+      "an overlap whose input is removed": [waiting("trigger", {}, 24), web()],
+      "a waiting key whose workload has rolled out": [waiting("trigger"), web(annotated("photos"))],
+    })) {
+      it(`accepts ${title}`, () => {
+        assert.deepEqual(disrupted(steps), []);
+      });
+    }
+
+    it("names the workload for which a schedule or a change of rights keeps the key", () => {
+      for (const reason of ["rotation", "parameters"]) {
+        const [kept, ...others] = findingsOf(replaced({}, reason), secret(), web());
+        assert.deepEqual([kept?.category, others], ["credential-rotated", []]);
+        assert.match(kept?.what ?? "", /stays valid until you restart Deployment\/web/);
+      }
+    });
+
+    it("shows a waiting key, and how to revoke it", () => {
+      const [shown, ...others] = findingsOf(waiting("routine"), secret(), web());
+      assert.deepEqual(others, []);
+      assert.match(
+        shown?.what ?? "",
+        /waiting key of account k0 stays valid while Pods use it.*overlapHours to 0/,
+      );
+    });
+  });
+}
