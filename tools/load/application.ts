@@ -3,6 +3,7 @@
  * configures, and reports each request. It is ready after its first success.
  */
 import { randomUUID } from "node:crypto";
+import { readFileSync, realpathSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isMainThread, Worker } from "node:worker_threads";
@@ -15,7 +16,20 @@ const bucket = env["BUCKET_NAME"] ?? "";
 const pod = env["POD_NAME"] ?? "";
 const object = { Bucket: bucket, Key: `a/${pod}` };
 
+let key = env["AWS_ACCESS_KEY_ID"];
+
+/** Reads a mounted Secret. The key has already expired, so the SDK asks again for each request. */
+function rereadKey(folder: string) {
+  // The kubelet switches all files at once, through this link.
+  const current = realpathSync(`${folder}/..data`);
+  key = readFileSync(`${current}/AWS_ACCESS_KEY_ID`, "utf8");
+  const secretAccessKey = readFileSync(`${current}/AWS_SECRET_ACCESS_KEY`, "utf8");
+  return Promise.resolve({ accessKeyId: key, secretAccessKey, expiration: new Date() });
+}
+
+const keyFolder = env["KEY_FOLDER"];
 const s3 = new S3({
+  ...(keyFolder === undefined ? {} : { credentials: () => rereadKey(keyFolder) }),
   forcePathStyle: true,
   // A retry would hide a failure.
   maxAttempts: 1,
@@ -36,7 +50,7 @@ async function request(send: () => Promise<unknown>): Promise<boolean> {
     workload: env["WORKLOAD"] ?? "",
     pod,
     bucket,
-    key: env["AWS_ACCESS_KEY_ID"],
+    key,
     error,
   };
   traffic.write(`${JSON.stringify(report)}\n`);

@@ -7,7 +7,7 @@ import { bundle, startNode, type LocalNode } from "../local/node/node";
 import { driverEnvironment, type LocalStore } from "../local/store-access";
 import { Traffic } from "./traffic";
 
-const IMAGE = "localhost/application:1";
+export const IMAGE = "localhost/application:1";
 
 /** A node whose Pods can run the application against one store. */
 export interface LoadNode extends LocalNode {

@@ -66,6 +66,7 @@ const WORKLOAD_CONTROLLERS = [
   "deployment",
   "replicaset",
   "statefulset",
+  "daemonset",
   "job",
   "cronjob",
   "root-ca-certificate-publisher",

@@ -169,12 +169,12 @@ const job = { spec: { template: template("backup", photos, { pod: { restartPolic
 new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: "@daily", suspend: true, jobTemplate: job } });`;
 
     it("are named in a warning if a CronJob's Job still has the revoked key", async () => {
-      const program = withCronJob("");
+      const program = withCronJob("waitSeconds: 30");
       const job = await deployWithJob(program);
       const old = await app.secret();
       const output = await app.up(program(2));
-      assert.match(output, new RegExp(`OldKeyInUse.*${job}`));
-      assert.doesNotMatch(output, /OldKeyInUse.*\/web-/);
+      assert.match(output, new RegExp(`OldKeyInUse.*Job ${app.namespace}/backup`));
+      assert.doesNotMatch(output, /OldKeyInUse.*\/web/);
       assert.equal(await app.isValid(old), false);
       await app.traffic.settle(app.namespace);
       const failed = app.traffic.requests(app.namespace).filter(({ error }) => error !== undefined);
@@ -322,11 +322,9 @@ deployment("web", photos, { pod: { serviceAccountName } });`;
     it("use two AppBuckets in one container", async () => {
       await app.deploy(`${keyless("")}
 const logs = new cosi.AppBucket("logs", { namespace, driver, serviceAccountName });
-const both = (name: string) => require("@pulumi/pulumi").all([photos[name], logs[name]]).apply((lists: any) => lists.flat());
 const source = {
+  ...cosi.podInputs([photos, logs]),
   envFrom: [{ secretRef: { name: photos.secretName } }, { prefix: "LOGS_", secretRef: { name: logs.secretName } }],
-  volumes: both("volumes"),
-  volumeMounts: both("volumeMounts"),
 };
 deployment("web", source, { env: { SECOND_PREFIX: "LOGS_" }, pod: { serviceAccountName } });`);
       await app.untilRunning("two clients in each Pod", (clients) => clients.length === 4);

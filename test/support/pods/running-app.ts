@@ -30,7 +30,12 @@ export class RunningApp {
 
   static async create(cluster: PodCluster, namespace: string): Promise<RunningApp> {
     const temporary = await OwnTemporaryFolder.create();
-    const variables = { ...quickProgram, ...cluster.node.variables, ...temporary.variables };
+    const variables = {
+      ...quickProgram,
+      ...cluster.node.variables,
+      ...temporary.variables,
+      PULUMI_EXPERIMENTAL: "true",
+    };
     const stack = await Stack.create({ source: "" }, variables);
     return new RunningApp(cluster, namespace, stack, temporary, await administratorOf(cluster.store).users());
   }
@@ -43,6 +48,12 @@ export class RunningApp {
   /** Runs the first update. From then on, each of `services` must always have a running Pod. */
   async deploy(program: string, services = ["web"]): Promise<void> {
     await this.up(program);
+    await this.watch(services);
+  }
+
+  /** Waits for `services`, which must then always have a running Pod. */
+  async watch(services: readonly string[]): Promise<void> {
+    await until(services.join(", "), () => services.every((name) => this.running(name).length > 0));
     this.traffic.expectRunning(this.namespace, services);
     this.#workloads = await this.#uids();
     await this.assertUndisturbed();
