@@ -4,12 +4,13 @@ import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { recoverySequences } from "../../support/sequences/fixed-sequences";
 import { generateShortSequence, seedsPerVariant } from "../../support/sequences/generate";
+import { holderSequences } from "../../support/sequences/holders/fixed-sequences";
 import { operations } from "../../support/sequences/operations";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText } from "../../support/sequences/shrink";
 
-/** Keys, roles and claims. */
-const seeds = [seedsPerVariant, 12, 12].flatMap((length, variant) =>
+/** Keys, roles, claims and Pods. */
+const seeds = [seedsPerVariant, 12, 12, 24].flatMap((length, variant) =>
   Array.from({ length }, (_, index) => variant * seedsPerVariant + index),
 );
 
@@ -48,13 +49,28 @@ describe("sequences with failures and older states, on fake stores", function ()
     });
   }
 
+  for (const [name, { sequence, updates }] of Object.entries(holderSequences)) {
+    it(`${name} [DATA-015]`, async () => {
+      const outcome = await bench.run(sequence, executor);
+      outcomes.push(outcome);
+      assert.equal(outcome.failure, undefined, failureText(outcome, "memory"));
+      assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);
+      const [, ...later] = outcome.runs.filter(({ command }) => command.command === "up");
+      assert.equal(
+        later.map(({ result, keys }) => `${result.status} ${String(keys?.kept.length)}`).join(", "),
+        updates,
+      );
+    });
+  }
+
   it("perform every recovery operation, and each kind of fault stops a run", function () {
     // With --grep, only some of them have run.
-    if (outcomes.length < seeds.length + Object.keys(recoverySequences).length) this.skip();
+    if (outcomes.length < seeds.length + Object.keys({ ...recoverySequences, ...holderSequences }).length)
+      this.skip();
     const performed = outcomes.flatMap(({ sequence }) => sequence.steps.map(({ operation }) => operation));
     const missing = Object.entries(operations).filter(
       ([name, { weights }]) =>
-        (weights.recovery ?? weights.roles ?? weights.claims) !== undefined &&
+        (weights.recovery ?? weights.roles ?? weights.claims ?? weights.holders) !== undefined &&
         !performed.some((each) => each === name),
     );
     assert.deepEqual(missing, []);

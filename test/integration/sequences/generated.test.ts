@@ -4,7 +4,7 @@ import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { generateSequence } from "../../support/sequences/generate";
 import { fixedSequences, recoverySequences } from "../../support/sequences/fixed-sequences";
-import { operations } from "../../support/sequences/operations";
+import { holderOperations, operations } from "../../support/sequences/operations";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText } from "../../support/sequences/shrink";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
@@ -64,7 +64,12 @@ describe("generated sequences over two stacks and two stores", function () {
     if (outcomes.length < seeds.length + Object.keys({ ...fixedSequences, ...recoverySequences }).length)
       this.skip();
     const performed = outcomes.flatMap(({ sequence }) => sequence.steps.map(({ operation }) => operation));
-    assert.deepEqual([...new Set(performed)].sort(), Object.keys(operations).sort());
+    assert.deepEqual(
+      [...new Set(performed)].sort(),
+      Object.keys(operations)
+        .filter((name) => !(name in holderOperations))
+        .sort(),
+    );
     const statuses = outcomes.flatMap(({ runs }) => runs.map(({ result }) => result.status));
     assert.deepEqual([...new Set(statuses)].sort(), ["failed", "killed", "succeeded"]);
     assert.ok(statuses.filter((status) => status === "succeeded").length > statuses.length * 0.7);

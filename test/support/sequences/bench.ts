@@ -1,10 +1,11 @@
 import { errorText } from "../../../provider/util/error-text";
 import type { Executor } from "./executors/executor";
+import { KeyHistory } from "./holders/key-history";
+import { Timeline } from "./holders/timeline";
 import { FakeApiServer } from "./memory/fake-api-server";
 import { MemoryStore } from "./memory/memory-store";
 import { wireInMemory } from "./memory/wiring";
-import type { Run } from "./model/world";
-import { operations } from "./operations";
+import { holderOperations, operations } from "./operations";
 import type { Sequence, Step } from "./sequence";
 import { Session } from "./session";
 import { TestCluster } from "./stores/test-cluster";
@@ -14,7 +15,7 @@ import { Violation, Witness } from "./witness";
 export interface Outcome {
   /** The steps that were performed, up to the one that failed. */
   readonly sequence: Sequence;
-  readonly runs: readonly Pick<Run, "command" | "result">[];
+  readonly runs: Witness["runs"];
   /** The violated invariant, or "error" if the test itself could not continue. */
   readonly failure?: { readonly invariant: string; readonly message: string };
 }
@@ -62,11 +63,14 @@ export class SequenceBench {
     const realCluster = isReal && hasSecrets ? await this.#realCluster() : undefined;
     const cluster = isReal ? realCluster : this.#fakeCluster;
     await Promise.all([first.clear(), second.clear(), cluster?.clear()]);
-    const witness = new Witness({ first, second }, cluster);
     const [staging, production] = await Promise.all([
       executor.createStack("staging"),
       executor.createStack("production"),
     ]);
+    const hasPods = !isReal && steps.some(({ operation }) => operation in holderOperations);
+    const fakes = [first, second].filter((store) => store instanceof MemoryStore);
+    const timeline = hasPods ? new Timeline(this.#fakeCluster, fakes) : undefined;
+    const witness = new Witness({ first, second }, cluster, timeline && new KeyHistory(timeline));
     const sessions = {
       staging: new Session("staging", staging, witness),
       production: new Session("production", production, witness),
@@ -78,7 +82,7 @@ export class SequenceBench {
       operation: "destroy",
       args: {},
     }));
-    const disconnect = isReal ? undefined : wireInMemory([first, second], this.#fakeCluster);
+    const disconnect = isReal ? undefined : wireInMemory([first, second], this.#fakeCluster, timeline);
     try {
       for (const step of [...steps, ...ending]) {
         if (Date.now() > deadline && !ending.includes(step)) continue;
@@ -94,6 +98,7 @@ export class SequenceBench {
       return { ...outcome, failure };
     } finally {
       disconnect?.();
+      timeline?.stop();
       await Promise.all([staging.remove(), production.remove()]);
     }
   }

@@ -16,7 +16,12 @@ const roundsPerSequence = 10;
 const roundsPerShortSequence = 3;
 
 /** What short sequences add to their theme. The seeds take turns in blocks. */
-const variants: readonly (readonly Theme[])[] = [["recovery"], ["recovery", "roles"], ["recovery", "claims"]];
+const variants: readonly (readonly Theme[])[] = [
+  ["recovery"],
+  ["recovery", "roles"],
+  ["recovery", "claims"],
+  ["holders"],
+];
 export const seedsPerVariant = 36;
 
 /** Garage hashes its admin token in every request, which makes a sequence several times slower. */
@@ -121,6 +126,36 @@ function shortStepsOf(mixture: Mixture): fc.Arbitrary<Step[]> {
     .map((parts) => parts.flat(2));
 }
 
+/** One stack whose Secrets have Pods. */
+function holderSteps(): fc.Arbitrary<Step[]> {
+  const mixture: Mixture = { themes: ["holders"], avoids: ["c"] };
+  const one = (operation: OperationName, fixed: Step["args"] = {}) =>
+    step(mixture, "staging", operation, fixed);
+  const any = (kind: Operation["kind"]) => anyStep(mixture, "staging", kind);
+  const bucket = { setting: undefined, access: "rw", unprotected: "yes", delete: "emptying" };
+  const app = { ...bucket, app: "yes", parameter: undefined, class: undefined };
+  const anyRound = [maybe(70, any("admin")), maybe(85, any("edit")), maybe(35, any("edit")), any("command")];
+  return fc
+    .tuple(
+      fc.oneof(
+        { weight: 4, arbitrary: one("add", { ...app, slot: "a" }) },
+        { weight: 1, arbitrary: one("add-claim", { ...bucket, slot: "a" }) },
+      ),
+      maybe(35, one("add", { ...app, slot: "b", bucket: undefined })),
+      one("toggle-access", { slot: "b", role: "second", mode: "rw", class: undefined }),
+      maybe(50, one("also-read", { slot: "b", of: "a" })),
+      maybe(50, one("toggle-database")),
+      maybe(60, one("set-rotation", { of: "a" })),
+      maybe(50, one("set-rotation")),
+      one("up-once"),
+      one("start-pods", { of: "a" }),
+      one("start-pods", { of: "database" }),
+      maybe(50, one("start-pods", { of: "second" })),
+      ...Array.from({ length: roundsPerShortSequence + 1 }, () => anyRound).flat(),
+    )
+    .map((parts) => parts.flat());
+}
+
 /** Building an arbitrary takes longer than running a short sequence. */
 const arbitraries = new Map<string, fc.Arbitrary<Step[]>>();
 
@@ -161,5 +196,6 @@ export function generateSequence(seed: number): Sequence {
 /** Like {@link generateSequence}, with failures and older states, and only for stores that have a fake. */
 export function generateShortSequence(seed: number): Sequence {
   const variant = variants[Math.floor(seed / seedsPerVariant) % variants.length] ?? [];
+  if (variant.includes("holders")) return sample(seed, fc.constant(["minio", "minio"]), variant, holderSteps);
   return sample(seed, fakePairs, variant, shortStepsOf);
 }

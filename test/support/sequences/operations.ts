@@ -1,5 +1,7 @@
+import { applicationKinds } from "./holders/fake-application";
 import { originalValues } from "./model/invariants";
 import {
+  accessAt,
   accessesOf,
   bucketIn,
   limits,
@@ -8,6 +10,7 @@ import {
   type BucketSpec,
   type Limit,
   type Named,
+  type Place,
   type Program,
   type Role,
 } from "./model/program";
@@ -24,8 +27,8 @@ import type { Session } from "./session";
 
 /** A sequence mixes the operations of one theme, or all of them. Fewer operations reach deeper states. */
 export const themes = ["ownership", "replacement", "settings", "keys", "stores"] as const;
-/** Short sequences add `recovery` to their theme, and some also `roles` or `claims`. */
-export type Theme = (typeof themes)[number] | "recovery" | "roles" | "claims";
+/** Short sequences add `recovery` to their theme, and some also `roles` or `claims`. Others have only `holders`. */
+export type Theme = (typeof themes)[number] | "recovery" | "roles" | "claims" | "holders";
 
 /** The values of each argument. Repeat a value to make it more likely; `undefined` omits the argument. */
 type Choices = Readonly<Record<string, readonly (string | undefined)[]>>;
@@ -166,6 +169,101 @@ function administratorDocuments(bucket: string, rule: string, tag: string): Docu
   };
 }
 
+const places = {
+  a: { slot: "a", role: "main" },
+  b: { slot: "b", role: "main" },
+  second: { slot: "b", role: "second" },
+  database: "database",
+} as const satisfies Record<string, Place>;
+const place = ["a", "a", "a", "a", "a", "b", "second", "database", "database"] as const;
+const numberOf = (text: string | undefined) => (text === undefined ? undefined : Number(text));
+
+function holderEdit<const C extends Choices>(
+  weight: number,
+  choices: C,
+  change: (access: AccessSpec, args: Args<C>) => void,
+): Operation {
+  return operation(
+    "edit",
+    { holders: weight },
+    { of: place, ...choices },
+    (session, args) =>
+      session.hasFakePods &&
+      session.edit((program) => {
+        const access = accessAt(program, places[args.of]);
+        if (access !== undefined) change(access, args);
+      }),
+  );
+}
+
+/** They need the fake Pods and the fake clock, so real stores skip them. */
+export const holderOperations = {
+  /** The database has the logical name of the first AppBucket, which must not confuse the two. */
+  "toggle-database": operation(
+    "edit",
+    { holders: 1 },
+    {},
+    (session) =>
+      session.hasFakePods &&
+      session.edit((program) => {
+        program.database = program.database ? undefined : newAccess("app-a", "rw", false);
+      }),
+  ),
+  "change-trigger": holderEdit(12, {}, (access) => {
+    access.rotations += 1;
+  }),
+  "set-rotation": holderEdit(
+    6,
+    {
+      days: oneIn(2, "1"),
+      overlap: oneIn(2, "24", "24", "0"),
+      wait: oneIn(3, "0", "60"),
+      "in-use": oneIn(3, "keep", "revoke"),
+    },
+    (access, args) => {
+      access.rotation = {
+        everyDays: numberOf(args.days),
+        overlapHours: numberOf(args.overlap),
+        waitSeconds: numberOf(args.wait),
+        whenInUse: args["in-use"],
+      };
+    },
+  ),
+  "up-without-pod-lists": operation(
+    "command",
+    { holders: 2 },
+    { then },
+    (session, args) =>
+      session.hasFakePods &&
+      session.run({ command: "up", skipPreview: true, failsPodLists: true }, args.then),
+  ),
+  /** Leaves the program as it is if the update fails. */
+  "up-once": operation("command", { holders: 8 }, {}, (session) =>
+    session.run({ command: "up", skipPreview: true }, "edit"),
+  ),
+  "start-pods": operation(
+    "admin",
+    { holders: 3 },
+    { of: place, kind: [...applicationKinds, "annotated", "plain"], stalls: oneIn(4, "yes") },
+    (session, args) => session.startPods(places[args.of], args.kind, args.stalls !== undefined),
+  ),
+  "restart-pods": operation("admin", { holders: 2 }, {}, (session) =>
+    session.changeTimeline(({ applications }) => {
+      for (const application of applications) application.restart();
+    }),
+  ),
+  "repair-pods": operation("admin", { holders: 1 }, {}, (session) =>
+    session.changeTimeline(({ applications }) => {
+      for (const application of applications) application.stalls = false;
+    }),
+  ),
+  wait: operation("admin", { holders: 5 }, { hours: ["13", "25", "25"] }, (session, args) =>
+    session.changeTimeline((timeline) => {
+      timeline.pass(Number(args.hours) * 3_600_000);
+    }),
+  ),
+} satisfies Record<string, Operation>;
+
 /**
  * Everything that a sequence can do. To generate a new input, add a field to `model/program.ts`, pass it on in
  * `model/declarations.ts`, and add the edit that sets it here. A new setting needs only an entry in `model/settings.ts`.
@@ -247,16 +345,20 @@ export const operations = {
       addBucket(program, args, { shares: args.of, adopts: true });
     },
   ),
-  remove: bucketEdit({ ...everyTheme(1), ownership: 4, recovery: 2 }, {}, (bucket, _args, program) => {
-    program.buckets = program.buckets.filter((other) => other !== bucket && other.shares !== bucket.slot);
-    for (const other of program.buckets) {
-      if (other.replaceWith === bucket.slot) other.replaceWith = undefined;
-      for (const access of accessesOf(other))
-        if (access.alsoReads === bucket.slot) access.alsoReads = undefined;
-    }
-  }),
+  remove: bucketEdit(
+    { ...everyTheme(1), ownership: 4, recovery: 2, holders: 1 },
+    {},
+    (bucket, _args, program) => {
+      program.buckets = program.buckets.filter((other) => other !== bucket && other.shares !== bucket.slot);
+      for (const other of program.buckets) {
+        if (other.replaceWith === bucket.slot) other.replaceWith = undefined;
+        for (const access of accessesOf(other))
+          if (access.alsoReads === bucket.slot) access.alsoReads = undefined;
+      }
+    },
+  ),
   rename: bucketEdit(
-    { ownership: 2, replacement: 2 },
+    { ownership: 2, replacement: 2, holders: 2 },
     { alias: oneIn(2, "yes") },
     (bucket, args, program) => {
       rename(program, bucket, args.alias !== undefined);
@@ -287,7 +389,7 @@ export const operations = {
       }),
   ),
   "change-bucket": bucketEdit(
-    { ownership: 1, replacement: 2, settings: 2 },
+    { ownership: 1, replacement: 2, settings: 2, holders: 2 },
     { bucket: bucketName },
     (bucket, args) => {
       Object.assign(bucket, { bucket: args.bucket, shares: undefined });
@@ -338,7 +440,7 @@ export const operations = {
     from.settings = from.settings.filter((each) => each === "empty");
   }),
   "toggle-access": bucketEdit(
-    { ownership: 1, keys: 2, stores: 1 },
+    { ownership: 1, keys: 2, stores: 1, holders: 1 },
     { role: ["second", undefined], mode, class: oneIn(3, "yes") },
     ({ name, accesses }, args) => {
       const given = args.role ?? "main";
@@ -351,9 +453,13 @@ export const operations = {
         );
     },
   ),
-  "rename-access": accessEdit({ keys: 2 }, { alias: oneIn(2, "yes") }, (access, args, program) => {
-    rename(program, access, args.alias !== undefined);
-  }),
+  "rename-access": accessEdit(
+    { keys: 2, holders: 1 },
+    { alias: oneIn(2, "yes") },
+    (access, args, program) => {
+      rename(program, access, args.alias !== undefined);
+    },
+  ),
   /** Without a name, the access returns to a key. */
   "use-role": bucketEdit(
     { roles: 8, claims: 2 },
@@ -364,18 +470,18 @@ export const operations = {
       Object.assign(bucket.accesses[given] ?? {}, { serviceAccount, rotations: 0 });
     },
   ),
-  "change-mode": accessEdit({ keys: 4, roles: 3, claims: 2 }, { mode }, (access, args) => {
+  "change-mode": accessEdit({ keys: 4, roles: 3, claims: 2, holders: 7 }, { mode }, (access, args) => {
     access.mode = args.mode;
   }),
   "change-limit": accessEdit(
-    { keys: 5, roles: 2 },
+    { keys: 5, roles: 2, holders: 4 },
     { limit: [...(Object.keys(limits) as Limit[]), undefined] },
     (access, args) => {
       access.limit = args.limit;
     },
   ),
   "also-read": edit(
-    { keys: 4, replacement: 2 },
+    { keys: 4, replacement: 2, holders: 2 },
     { slot: ["b", "b", "c"], of: ["a", "a", "a", undefined] },
     (program, args) => {
       const bucket = bucketIn(program, args.slot);
@@ -409,14 +515,14 @@ export const operations = {
 
   up: operation(
     "command",
-    everyTheme(8),
+    { ...everyTheme(8), holders: 10 },
     { "skip-preview": oneIn(2, "yes"), refresh: oneIn(4, "yes") },
     (session, args) =>
       session.run({ command: "up", skipPreview: !!args["skip-preview"], refresh: !!args.refresh }),
   ),
   "up-replace": operation(
     "command",
-    { replacement: 5, keys: 1 },
+    { replacement: 5, keys: 1, holders: 1 },
     { slot, role: oneIn(4, "main"), "skip-preview": oneIn(2, "yes") },
     (session, args) =>
       session.run({
@@ -435,19 +541,22 @@ export const operations = {
   "up-with-stale-reads": operation("command", { settings: 5 }, { seed: ["1", "2", "3"] }, (session, args) =>
     session.runWithStaleReads({ command: "up", skipPreview: true }, Number(args.seed)),
   ),
-  "up-killed": operation("command", everyTheme(2), { after: ["1", "1", "2", "3"] }, (session, args) =>
-    session.run({ command: "up", killAfter: Number(args.after), skipPreview: true }),
+  "up-killed": operation(
+    "command",
+    { ...everyTheme(2), holders: 2 },
+    { after: ["1", "1", "2", "3"] },
+    (session, args) => session.run({ command: "up", killAfter: Number(args.after), skipPreview: true }),
   ),
   "up-failing-rollout": operation(
     "command",
-    { replacement: 3, keys: 4, recovery: 6 },
+    { replacement: 3, keys: 4, recovery: 6, holders: 3 },
     { retry: oneIn(2, "yes") },
     (session, args) =>
       session.run({ command: "up", failsRollout: true, skipPreview: true }, args.retry ? "retry" : "revert"),
   ),
   "up-failing-step": operation(
     "command",
-    { recovery: 16 },
+    { recovery: 16, holders: 5 },
     {
       at: ["1", "1", "1", "2", "2", "3"],
       of: oneIn(2, "bucket", "access", "binding", "secret", "workload"),
@@ -462,7 +571,7 @@ export const operations = {
   ),
   "up-in-outage": operation(
     "command",
-    { recovery: 10 },
+    { recovery: 10, holders: 3 },
     { at: ["1", "1", "2", "2", "3"], "lost-reply": oneIn(2, "yes"), then },
     (session, args) =>
       session.run(
@@ -478,8 +587,11 @@ export const operations = {
   "up-twice": operation("command", { recovery: 5 }, {}, (session) =>
     session.run({ command: "up", skipPreview: true }, "retry"),
   ),
-  "import-state": operation("command", { recovery: 8 }, { age: ["1", "1", "2"] }, (session, args) =>
-    session.importState(Number(args.age), "retry"),
+  "import-state": operation(
+    "command",
+    { recovery: 8, holders: 4 },
+    { age: ["1", "1", "2"] },
+    (session, args) => session.importState(Number(args.age), "retry"),
   ),
   "up-in-wrong-shell": operation("command", { stores: 10 }, { refresh: oneIn(4, "yes") }, (session, args) =>
     session.run({ command: "up", wrongShell: true, skipPreview: true, refresh: !!args.refresh }),
@@ -487,7 +599,7 @@ export const operations = {
   "up-accepting-store": operation("command", { stores: 8 }, {}, (session) =>
     session.run({ command: "up", acceptStore: true, skipPreview: true }),
   ),
-  refresh: operation("command", everyTheme(1), {}, (session) =>
+  refresh: operation("command", { ...everyTheme(1), holders: 1 }, {}, (session) =>
     session.run({ command: "refresh", skipPreview: true }),
   ),
   destroy: operation(
@@ -525,6 +637,8 @@ export const operations = {
   "admin-revoke": operation("admin", { keys: 1, replacement: 1 }, { slot }, (session, args) =>
     session.deleteAccount(args.slot),
   ),
+
+  ...holderOperations,
 } satisfies Record<string, Operation>;
 
 export type OperationName = keyof typeof operations;

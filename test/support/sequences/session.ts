@@ -1,7 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Invocation, StackExecutor, StateResource } from "./executors/executor";
-import { declarationsOf } from "./model/declarations";
+import type { ApplicationKind } from "./holders/fake-application";
+import { secretOf } from "./holders/key-history";
+import type { Timeline } from "./holders/timeline";
+import { declarationsOf, workloadName } from "./model/declarations";
 import {
+  accessAt,
   accessesOf,
   bucketIn,
   continues,
@@ -9,7 +13,9 @@ import {
   hasRoles,
   isValid,
   logicalName,
+  withoutResources,
   withReverseAliases,
+  type Place,
   type Program,
   type Slot,
   type StoreName,
@@ -66,6 +72,10 @@ export class Session {
 
   get isDeployed(): boolean {
     return this.model.inForce.length > 0;
+  }
+
+  get hasFakePods(): boolean {
+    return this.witness.keyHistory !== undefined;
   }
 
   /** @returns False if the change has no effect or makes the program invalid. It is then discarded. */
@@ -132,7 +142,7 @@ export class Session {
     this.#hasNews = then === "edit";
     if (then === "edit") return true;
     const [applied, ...partial] = model.inForce;
-    model.program = { ...(applied ?? { ...this.program, buckets: [] }), renames: this.program.renames };
+    model.program = { ...(applied ?? withoutResources(this.program)), renames: this.program.renames };
     const reverts = wasComplete && command.command === "up" ? { ...start, failed } : undefined;
     if (partial.length === 0) return true;
     const revert = () => this.#runOnce({ command: "up", skipPreview: true }, { reverts });
@@ -229,6 +239,25 @@ export class Session {
     return this.#administered();
   }
 
+  /** Starts an application with the Secret of a deployed access. */
+  startPods(place: Place, kind: ApplicationKind, stalls: boolean): boolean {
+    const { state, inForce } = this.model;
+    const access = accessAt(this.program, place);
+    const secret = access && secretOf(state, place, access);
+    if (secret === undefined || (kind === "annotated" && inForce.length > 1)) return false;
+    const workload = state.find(({ urn }) => urn.endsWith(`::${workloadName(place)}`));
+    const application = this.witness.keyHistory?.timeline.start(kind, secret, workload);
+    if (application !== undefined) application.stalls = stalls;
+    return application !== undefined;
+  }
+
+  changeTimeline(change: (timeline: Timeline) => void): boolean {
+    if (this.witness.keyHistory === undefined) return false;
+    change(this.witness.keyHistory.timeline);
+    this.#hasNews = true;
+    return true;
+  }
+
   #existingBucket(slot: Slot): Address | undefined {
     const bucket = bucketIn(this.program, slot);
     const address = bucket && addressOf(this.program, bucket, this.model.state);
@@ -258,6 +287,7 @@ export class Session {
         each.store,
         hasRoles(each),
         hasClaims(each),
+        each.database?.name,
         each.buckets.some(({ usesOtherDriver }) => usesOtherDriver),
         each.buckets.some(({ name }) => name !== logicalName(name)),
         each.buckets
@@ -315,6 +345,7 @@ export class Session {
     variables: Record<string, string> = {},
   ): Promise<Run> {
     const { model, witness } = this;
+    witness.keyHistory?.beginRun(command);
     const result = await this.executor.run(this.#invocation(command, variables));
     const stateAfter = (await this.executor.state()).map(withParentInName);
     const run = await witness.check(model, command, result, stateAfter, history);
@@ -322,7 +353,7 @@ export class Session {
       !isDeepStrictEqual(comparable(model.state), comparable(stateAfter)) ||
       !isDeepStrictEqual(run.before, run.after);
     model.state = stateAfter;
-    const empty = { ...model.program, buckets: [] };
+    const empty = withoutResources(model.program);
     if (isFullUpdate(run)) {
       model.inForce = [model.program];
       this.#isStateOld = false;

@@ -1,6 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { stringAt } from "../../../provider/kubernetes/fields";
 import type { Result, StateResource } from "./executors/executor";
+import type { KeyHistory } from "./holders/key-history";
+import { workloadName } from "./model/declarations";
+import { keyInvariants } from "./model/held-keys";
 import { invariants } from "./model/invariants";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
 import { recordHazards, recoveryInvariants } from "./model/recovery";
@@ -50,7 +53,7 @@ export class Witness {
   readonly stacks: StackModel[] = [];
   readonly creators = new Map<Address, StackName>();
   /** Every run so far. */
-  readonly runs: Pick<Run, "command" | "result">[] = [];
+  readonly runs: Pick<Run, "command" | "result" | "keys">[] = [];
   observation: Observation = {
     buckets: new Map(),
     accounts: new Set(),
@@ -64,6 +67,7 @@ export class Witness {
   constructor(
     readonly stores: Stores,
     readonly cluster: Cluster | undefined,
+    readonly keyHistory: KeyHistory | undefined,
   ) {}
 
   /** @throws Violation */
@@ -74,7 +78,8 @@ export class Witness {
     stateAfter: readonly StateResource[],
     history: Pick<Run, "retries" | "reverts">,
   ): Promise<Run> {
-    this.runs.push({ command, result });
+    const keys = this.keyHistory?.endRun({ stack, command, result, stateAfter });
+    this.runs.push({ command, result, keys });
     const secrets = await this.#secrets();
     const handouts = this.handouts(stack, stateAfter, secrets);
     const { before, after } = await this.#observe(stack.name, secrets);
@@ -84,6 +89,10 @@ export class Witness {
     )) {
       for (const key of this.#keys.values())
         if (command.outage?.losesReply && isAccountOf(key.accessKeyId, name)) key.isDeleted = true;
+    }
+    for (const key of this.#keys.values()) {
+      const own = `${key.accessKeyId} ${key.secretAccessKey}`;
+      if (keys?.ended.some(({ login, isReissued }) => isReissued && login === own)) key.isReissued = true;
     }
     const backends = { first: this.stores.first.backend, second: this.stores.second.backend };
     const run: Run = {
@@ -97,9 +106,14 @@ export class Witness {
       after,
       stateAfter,
       handouts,
+      keys,
       ...history,
     };
-    for (const [invariant, violations] of Object.entries({ ...recoveryInvariants, ...invariants })) {
+    for (const [invariant, violations] of Object.entries({
+      ...keyInvariants,
+      ...recoveryInvariants,
+      ...invariants,
+    })) {
       const details = [...violations(run)];
       if (details.length > 0) throw new Violation(invariant, details, run);
     }
@@ -127,8 +141,9 @@ export class Witness {
     this.#recordChanges(undefined, await this.#observe(undefined, this.observation.secrets));
   }
 
-  /** Returns a function that restores the stores and the cluster to their present content; `undefined` if they are real. */
+  /** Returns a function that restores the stores and the cluster to their present content; `undefined` if they are real or have Pods. */
   snapshot(): (() => void) | undefined {
+    if (this.keyHistory !== undefined) return undefined;
     const parts = [...Object.values(this.stores), ...(this.cluster ? [this.cluster] : [])];
     const restores = parts.flatMap((part) => part.snapshot?.() ?? []);
     if (restores.length < parts.length) return undefined;
@@ -158,6 +173,7 @@ export class Witness {
     }
     for (const address of buckets.keys()) stack.drifted.add(address);
     stack.hazards.clear();
+    this.keyHistory?.recordImport(stack);
   }
 
   /** The user confirms that the program's store replaces the former one. That covers no other stack's bucket. */
@@ -177,6 +193,7 @@ export class Witness {
     const handouts: Handout[] = [];
     for (const { urn, outputs } of state.filter(({ isComplete }) => isComplete)) {
       const access = urn.split("::").at(-1) ?? "";
+      if (urn.includes(":AppDatabase$") || access === workloadName("database")) continue;
       if (urn.includes("cosi:BucketAccess::")) {
         const { endpoint, accessKeyId, accessSecretKey: secretAccessKey } = outputs;
         const key = this.#key(stack, access, { ...roleIn(outputs), endpoint, accessKeyId, secretAccessKey });

@@ -3,6 +3,10 @@
 const { randomUUID } = require("node:crypto");
 const pulumi = require("@pulumi/pulumi");
 
+/** The workloads that have fake Pods, by UID. */
+const deployed = new Map();
+exports.deployed = deployed;
+
 exports.provider = {
   check: async (_olds, inputs) => ({ inputs }),
   // As in Kubernetes, a wholly unknown spec may change the selector, which cannot be updated.
@@ -13,10 +17,14 @@ exports.provider = {
   create: async (inputs) => ({ id: "workload", outs: { ...inputs, uid: randomUUID() } }),
   async update(_id, { uid }, inputs) {
     if (process.env.SEQUENCES_ROLLOUT === "fails") throw new Error("the rollout failed");
+    deployed.get(uid)?.write(inputs.spec);
     return { outs: { ...inputs, uid } };
   },
-  read: async (id, props) => ({ id, props }),
-  delete: async () => undefined,
+  read: async (id, props) => ({
+    id,
+    props: { ...props, spec: { ...props.spec, ...deployed.get(props.uid)?.read() } },
+  }),
+  delete: async (_id, { uid }) => deployed.get(uid)?.write(undefined),
 };
 
 exports.createProvider = () => exports.provider;

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import { fieldAt, stringsAt } from "../../../../provider/kubernetes/fields";
 import type { KubernetesObject } from "../../../../provider/kubernetes/object";
 import type { ApiRequest } from "../../../../provider/kubernetes/transport";
@@ -18,12 +19,18 @@ const failure = (status: number, reason: string): Reply => ({
 const route =
   /^\/(?:api|apis\/([^/]+))\/[^/]+(?:\/namespaces\/([^/]+))?(?:\/([^/]+))?(?:\/([^/]+))?(\/status)?$/;
 
+/** A time as the API server reports it, in whole seconds. */
+export function timestamp(time = Date.now()): string {
+  return new Date(time).toISOString().replace(/\.\d+/, "");
+}
+
 /**
  * A fake API server that has every namespace. It implements finalizers, the status subresource and field selectors,
  * but no schemas, admission, watches or garbage collector.
  */
 export class FakeApiServer implements Cluster {
   readonly variables = {};
+  failsPodLists = false;
   /** By `<plural>/<namespace>/<name>`. */
   #objects = new Map<string, KubernetesObject>();
   #version = 0;
@@ -32,13 +39,12 @@ export class FakeApiServer implements Cluster {
     const decoded = (secret: KubernetesObject) =>
       Object.fromEntries(Object.entries(stringsAt(secret, "data")).map(([key, value]) => [key, atob(value)]));
     const pathOf = ({ metadata: { namespace = "", name } }: KubernetesObject) => `${namespace}/${name}`;
-    return Promise.resolve(
-      new Map(this.#list("secrets/").map((secret) => [pathOf(secret), decoded(secret)])),
-    );
+    return Promise.resolve(new Map(this.list("secrets/").map((secret) => [pathOf(secret), decoded(secret)])));
   }
 
   clear(): Promise<void> {
     this.#objects.clear();
+    this.failsPodLists = false;
     return Promise.resolve();
   }
 
@@ -49,15 +55,33 @@ export class FakeApiServer implements Cluster {
     };
   }
 
+  get(plural: string, namespace: string, name: string): KubernetesObject | undefined {
+    return this.#objects.get(`${plural}/${namespace}/${name}`);
+  }
+
+  /** Writes a whole object with its status, as a fake controller needs to. */
+  put(plural: string, object: object): void {
+    const { namespace = "", name } = (object as KubernetesObject).metadata;
+    this.#objects.set(
+      `${plural}/${namespace}/${name}`,
+      withChangesNoted(this.get(plural, namespace, name), object as KubernetesObject),
+    );
+  }
+
+  remove(plural: string, namespace: string, name: string): void {
+    this.#objects.delete(`${plural}/${namespace}/${name}`);
+  }
+
   answer({ method, path, query, body }: ApiRequest): Reply {
     const [matched, group = "", namespace = "", plural, name, subresource] = route.exec(path) ?? [];
     if (matched === undefined) throw new Error(`The fake API server cannot ${method} ${path}.`);
     if (plural === undefined) return { status: 200, body: { metadata: { name: namespace, uid: namespace } } };
+    if (plural === "pods" && this.failsPodLists) return failure(503, "ServiceUnavailable");
     const isCustom = group === "objectstorage.k8s.io";
     if (isCustom && !this.#objects.has(`customresourcedefinitions//${plural}.${group}`))
       return failure(404, "NotFound");
     if (method === "GET" && name === undefined) {
-      const all = this.#list(namespace === "" ? `${plural}/` : `${plural}/${namespace}/`);
+      const all = this.list(namespace === "" ? `${plural}/` : `${plural}/${namespace}/`);
       return {
         status: 200,
         body: { items: all.filter((each) => isSelected(each, query?.["fieldSelector"])) },
@@ -70,7 +94,10 @@ export class FakeApiServer implements Cluster {
     const isDryRun = query?.["dryRun"] !== undefined;
     const save = (object: unknown, metadata: object = {}): Reply => {
       const resourceVersion = String(++this.#version);
-      const saved = merged(object, { metadata: { ...metadata, resourceVersion } }) as KubernetesObject;
+      const saved = withChangesNoted(
+        found,
+        merged(object, { metadata: { ...metadata, resourceVersion } }) as KubernetesObject,
+      );
       const { deletionTimestamp, finalizers = [] } = saved.metadata;
       const isGone = deletionTimestamp !== undefined && finalizers.length === 0;
       if (!isDryRun && isGone) this.#objects.delete(key);
@@ -100,9 +127,22 @@ export class FakeApiServer implements Cluster {
     return save(merged(found, subresource === undefined ? given : { status }));
   }
 
-  #list(prefix: string): KubernetesObject[] {
+  list(prefix: string): KubernetesObject[] {
     return [...this.#objects].flatMap(([key, object]) => (key.startsWith(prefix) ? [object] : []));
   }
+}
+
+/** Counts the generations of `spec`, and dates the last write to `data`. */
+function withChangesNoted(old: KubernetesObject | undefined, object: KubernetesObject): KubernetesObject {
+  const hasChanged = (field: string) => !isDeepStrictEqual(old?.[field], object[field]);
+  const generation = Number(fieldAt(old, "metadata", "generation") ?? 0) + Number(hasChanged("spec"));
+  const managedFields = [{ time: timestamp(), fieldsV1: { "f:data": {} } }];
+  const metadata = {
+    ...object.metadata,
+    ...(generation > 0 && { generation }),
+    ...(hasChanged("data") && { managedFields }),
+  };
+  return { ...object, metadata };
 }
 
 function isSelected(object: KubernetesObject, selector = ""): boolean {

@@ -67,6 +67,10 @@ export class FakeMinio {
     return [...this.#content.users.keys()];
   }
 
+  get passwords(): ReadonlyMap<string, string> {
+    return new Map([...this.#content.users].map(([name, { secretKey }]) => [name, secretKey]));
+  }
+
   deleteUser(name: string): void {
     this.#content.users.delete(name);
   }

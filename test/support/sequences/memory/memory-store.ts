@@ -36,6 +36,11 @@ export class MemoryStore extends TestStore {
     return new MemoryStore(backend, front, minio);
   }
 
+  /** The secret key of each account. */
+  get passwords(): ReadonlyMap<string, string> {
+    return this.#minio.passwords;
+  }
+
   override accounts(): Promise<string[]> {
     return Promise.resolve(this.#minio.users);
   }

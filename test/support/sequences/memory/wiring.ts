@@ -12,11 +12,13 @@ import type * as kubernetesError from "../../../../provider/kubernetes/kubernete
 import type * as response from "../../../../provider/kubernetes/response";
 import type { ApiRequest } from "../../../../provider/kubernetes/transport";
 import type { Logger } from "../../../../provider/util/logger";
+import type { Timeline } from "../holders/timeline";
 import type { StoreFront } from "../stores/store-front";
 import type { TestStore } from "../stores/test-store";
 import { built, load } from "./built";
 import type { FakeApiServer } from "./fake-api-server";
 import { FakeChannel } from "./fake-channel";
+import { FakeDatabaseDriver } from "./fake-database-driver";
 
 const { readConfig } = built("drivers/s3/config") as typeof config;
 const { servicesOf } = built("drivers/s3/services") as typeof services;
@@ -36,7 +38,11 @@ interface SdkRequest {
 const clientsOf = new WeakMap<StoreFront, store.Store>();
 
 /** @returns A function that undoes the wiring. */
-export function wireInMemory(stores: readonly TestStore[], apiServer: FakeApiServer): () => void {
+export function wireInMemory(
+  stores: readonly TestStore[],
+  apiServer: FakeApiServer,
+  timeline: Timeline | undefined,
+): () => void {
   const undo: (() => void)[] = [];
   const replace = (target: unknown, name: string, value: unknown): void => {
     const original: unknown = Reflect.get(target as object, name);
@@ -47,15 +53,22 @@ export function wireInMemory(stores: readonly TestStore[], apiServer: FakeApiSer
   const { DriverProcesses } = built("provider/driver/process/supervised-driver") as typeof supervised;
   const running = new WeakMap<object, Map<string, object>>();
   // Each run has its own drivers, as it has with the CLI.
-  replace(DriverProcesses.prototype, "start", function (this: object, _command: string[], variables: object) {
+  replace(DriverProcesses.prototype, "start", function (this: object, command: string[], variables: object) {
+    const id = JSON.stringify([command, variables]);
+    const isForDatabases = command.includes(FakeDatabaseDriver.command);
     const own = running.get(this) ?? new Map<string, object>();
-    const started = own.get(JSON.stringify(variables)) ?? {
+    const started = own.get(id) ?? {
       // The provider waits for the socket's file.
-      endpoint: { kind: "socket", path: __filename, address: "unix:///fake.sock", ...serve(variables) },
+      endpoint: {
+        kind: "socket",
+        path: __filename,
+        address: "unix:///fake.sock",
+        services: isForDatabases ? timeline?.databases.services : serve(variables).services,
+      },
       exited: () => undefined,
       lastLines: () => Promise.resolve([]),
     };
-    running.set(this, own.set(JSON.stringify(variables), started));
+    running.set(this, own.set(id, started));
     return Promise.resolve(started);
   });
   replace(built("provider/driver/connect/channel"), "Channel", function (settings: ChannelSettings) {
@@ -83,16 +96,22 @@ export function wireInMemory(stores: readonly TestStore[], apiServer: FakeApiSer
   replace(built("provider/kubernetes/transport"), "openTransport", (log: Logger) =>
     Promise.resolve({
       server: "the fake API server",
-      send: (request: ApiRequest) => send(apiServer, log, request),
+      send: (request: ApiRequest) => {
+        const reply = send(apiServer, log, request);
+        if (request.method !== "GET") timeline?.observe();
+        return reply;
+      },
     }),
   );
 
-  // The fakes count their delays in reads, so a pause changes nothing.
+  // The fake stores count their delays in reads, so a pause matters only to Pods.
   const timers = load("node:timers/promises") as typeof timersModule;
   const { setTimeout: sleep, setImmediate: nextTurn } = timers;
-  replace(timers, "setTimeout", (...args: Parameters<typeof sleep>) =>
-    args[2]?.ref === false ? sleep(...args) : nextTurn(args[1]),
-  );
+  replace(timers, "setTimeout", (...args: Parameters<typeof sleep>) => {
+    if (args[2]?.ref === false) return sleep(...args);
+    timeline?.pass(args[0] ?? 0);
+    return nextTurn(args[1]);
+  });
   // The Pulumi SDK captures a stack trace for every promise, which takes most of a program's time.
   replace(load("@pulumi/pulumi/runtime/debuggable"), "debuggablePromise", (promise: unknown) => promise);
   replace(load("@pulumi/pulumi/runtime/stackTrace"), "getStackTrace", () => []);

@@ -1,4 +1,5 @@
 import type { Declaration, Reference } from "../executors/executor";
+import { FakeDatabaseDriver } from "../memory/fake-database-driver";
 import type { TestStore } from "../stores/test-store";
 import {
   accessesOf,
@@ -12,7 +13,9 @@ import {
   type AccessSpec,
   type BucketSpec,
   type Named,
+  type Place,
   type Program,
+  type Role,
   type Slot,
 } from "./program";
 
@@ -38,7 +41,7 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
 
   function accessArgs(bucket: BucketSpec, access: AccessSpec) {
     const { isApp } = bucket;
-    const { hasClass, rotations, alsoReads, serviceAccount } = access;
+    const { hasClass, alsoReads, serviceAccount } = access;
     const namespace = namespaceOf(stack, bucket, access);
     const [rights, parameters] = [rightsOf(access), parametersOf(access)];
     const role = serviceAccount && {
@@ -48,7 +51,7 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
     return {
       ...(isApp ? { ...rights, namespace, serviceAccountName: serviceAccount } : { parameters, ...role }),
       bucketAccessClassName: hasClass ? "keys" : undefined,
-      rotation: rotations === 0 ? undefined : { trigger: rotations },
+      rotation: rotationOf(access),
       additionalBuckets: alsoReads && [{ bucket: reference(alsoReads), accessMode: "ro" }],
     };
   }
@@ -111,12 +114,13 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
       ),
       ...Object.entries(isApp ? bucket.accesses : {}).map(([role, { name }]) => ({
         type: "FakeWorkload",
-        name: `workload-${slot}-${role}`,
+        name: workloadName({ slot, role: role as Role }),
         args: { app: { $resource: name }, access: name },
       })),
     ];
   });
   const s3 = { ...s3Input(store), oidc: hasRoles(program) ? store.oidc : undefined };
+  const { database } = program;
   const command = ["cosi-driver-s3"];
   const driver = (name: string, args: object): Declaration => ({
     type: "Driver",
@@ -139,7 +143,34 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
         ]
       : []),
     ...resources,
+    ...(database === undefined
+      ? []
+      : [
+          driver("databases", { command: [FakeDatabaseDriver.command], contract: "deployment.v1alpha1" }),
+          ...databaseDeclarations(database, stack),
+        ]),
   ];
+}
+
+function databaseDeclarations(access: AccessSpec, namespace: string): Declaration[] {
+  const args = {
+    namespace,
+    driver: { $resource: "databases" },
+    secretName: "database",
+    rotation: rotationOf(access),
+  };
+  return [
+    { ...declaration("AppDatabase", access, args), id: "database" },
+    { type: "FakeWorkload", name: workloadName("database"), args: { app: { $resource: "database" } } },
+  ];
+}
+
+export function workloadName(place: Place): string {
+  return place === "database" ? "workload-database" : `workload-${place.slot}-${place.role}`;
+}
+
+function rotationOf({ rotations, rotation }: AccessSpec): object | undefined {
+  return rotations === 0 ? rotation : { ...rotation, trigger: rotations };
 }
 
 function rightsOf({ mode, limit }: AccessSpec): object {

@@ -28,6 +28,7 @@ import {
   partsOf,
   programsOf,
   viewsOf,
+  waitingAccounts,
   wasLost,
   type Address,
   type Handout,
@@ -110,7 +111,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     for (const handout of run.handouts) {
       const { key, access, place } = handout;
       // Until an update completes, a workload can have the rights of an earlier program. The next invariant covers that.
-      if (key.isDeleted || (place !== "outputs" && !isFullUpdate(run))) continue;
+      if (key.isDeleted || ((place !== "outputs" || key.isReissued) && !isFullUpdate(run))) continue;
       const relevant = (rights: object) =>
         Object.entries(rights).filter(([address]) => isCheckable(run, handout, address as Address)) as [
           string,
@@ -160,6 +161,9 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     // A forced replacement reissues the key of the same account.
     if (result.output.includes("[AccessInterrupted]") || command.role !== undefined) return;
     for (const { key, access, place } of handouts.filter((each) => each.place !== "outputs")) {
+      if (key.isReissued) continue;
+      // Only a workload that has Pods can keep a waiting key valid.
+      if (place === "workload" && waitingAccounts(stack.state).includes(key.accessKeyId)) continue;
       const earlier = before.rights.get(key);
       const isExcused =
         earlier && Object.keys(earlier).every((address) => key.lostBuckets.has(address as Address));
@@ -174,13 +178,17 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     if (!isConclusive(run)) return;
     const { stack, before, after, creators, handouts } = run;
     const inUse = new Set(handouts.map(({ key }) => key.account));
+    // `keyInvariants` checks why a key waits.
+    const waiting = run.keys === undefined ? [] : waitingAccounts(run.stateAfter);
     for (const account of after.accounts) {
+      if (waiting.includes(partsOf(account)[1])) continue;
       const isOwn = !before.accounts.has(account) || creators.get(account) === stack.name;
       if (isOwn && !inUse.has(account) && !isReported(run, account)) yield `the account ${account} remains`;
     }
     for (const [key, rights] of after.rights) {
       if (key.stack !== stack.name || key.isForgotten || handouts.some((handout) => handout.key === key))
         continue;
+      if (waiting.includes(key.accessKeyId)) continue;
       const isOwn = creators.get(key.account) === stack.name && !isReported(run, key.account);
       if (isOwn && Object.keys(rights).length > 0) yield `a former key of ${key.account} still works`;
     }

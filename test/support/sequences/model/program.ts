@@ -39,10 +39,19 @@ export interface Terms {
   limit?: Limit | undefined;
 }
 
+/** The inputs of `rotation` other than its trigger. */
+export interface RotationSpec {
+  everyDays?: number | undefined;
+  overlapHours?: number | undefined;
+  waitSeconds?: number | undefined;
+  whenInUse?: "keep" | "revoke" | undefined;
+}
+
 export interface AccessSpec extends Named, Terms {
   /** The terms are copied from a class, so a change applies only to the next key. */
   hasClass: boolean;
   rotations: number;
+  rotation?: RotationSpec;
   /** The access is a role for this ServiceAccount, which no other access has. */
   serviceAccount?: string | undefined;
   /** Moves the Secret of an `AppBucket` or `AppBucketAccess`. */
@@ -84,6 +93,8 @@ export interface Program {
   usesShell: boolean;
   /** In declaration order. */
   buckets: BucketSpec[];
+  /** An `AppDatabase`. Only its name and its rotation apply. */
+  database?: AccessSpec | undefined;
   /** Makes new logical names unique. */
   renames: number;
 }
@@ -103,6 +114,27 @@ export function owns({ adopts, takesFrom }: BucketSpec): boolean {
 
 export function accessesOf(bucket: BucketSpec): AccessSpec[] {
   return Object.values(bucket.accesses);
+}
+
+/** Identifies an access in a sequence, even after it is renamed. */
+export type Place = { readonly slot: Slot; readonly role: Role } | "database";
+
+export function accessAt(program: Program, place: Place): AccessSpec | undefined {
+  return place === "database" ? program.database : bucketIn(program, place.slot)?.accesses[place.role];
+}
+
+export function placesOf({ buckets, database }: Program): [Place, AccessSpec][] {
+  const places = buckets.flatMap(({ slot, accesses }) =>
+    Object.entries(accesses).map(([role, access]): [Place, AccessSpec] => [
+      { slot, role: role as Role },
+      access,
+    ]),
+  );
+  return database === undefined ? places : [...places, ["database", database]];
+}
+
+export function withoutResources(program: Program): Program {
+  return { ...program, buckets: [], database: undefined };
 }
 
 export function hasRoles({ buckets }: Program): boolean {

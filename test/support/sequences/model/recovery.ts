@@ -48,7 +48,8 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     for (const address of first.before.buckets.keys()) {
       if (wasLost(address, run) && !wasLost(address, first)) yield `${address} lost its objects`;
     }
-    for (const account of first.before.accounts) {
+    // Pods can leave between the attempts, so `keyInvariants` checks their keys.
+    for (const account of run.keys === undefined ? first.before.accounts : []) {
       const isDeleted = before.accounts.has(account) && !after.accounts.has(account);
       if (isDeleted && first.after.accounts.has(account)) yield `the account ${account} was deleted`;
     }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { ownerOf } from "../../../../provider/contracts/metadata";
 import { recordedOwner } from "../stores/test-store";
+import { mayFailForHolders } from "./held-keys";
 import {
   accessesOf,
   continues,
@@ -34,6 +35,16 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "a rollout fails": { error: /the rollout failed/, applies: ({ command }) => command.failsRollout === true },
+
+  "Pods cannot be listed": {
+    error: /\[(OldKeyHeld|RevertedKeyInUse|KubernetesUnavailable)\]/,
+    applies: ({ command }) => command.failsPodLists === true,
+  },
+
+  "Pods hold an old key": {
+    error: /\[(OldKeyHeld|RevertedKeyInUse)\]/,
+    applies: mayFailForHolders,
+  },
 
   "a step or a call fails": {
     error: /the injected fault/,

@@ -1,5 +1,7 @@
+import { listAt, stringAt } from "../../../../provider/kubernetes/fields";
 import type { AccessKey } from "../../../../tools/local/stores/administrator";
 import type { Invocation, Result, StateResource } from "../executors/executor";
+import type { KeyEvents } from "../holders/key-history";
 import type { Secrets } from "../stores/test-cluster";
 import { recordedOwner, type Backend, type BucketView, type Right } from "../stores/test-store";
 import {
@@ -33,6 +35,8 @@ export interface Key extends AccessKey {
   readonly lostBuckets: Set<Address>;
   /** The administrator deleted its account, or the user knows that it may have been revoked. */
   isDeleted?: boolean;
+  /** Its account got another secret, which the invariants of held keys allowed. An update must still replace it. */
+  isReissued?: boolean;
   /** It was issued after the state that the stack has imported. */
   isForgotten?: boolean;
 }
@@ -95,6 +99,8 @@ export interface Command extends Pick<Invocation, "stepFault" | "outage"> {
   readonly killAfter?: number | undefined;
   /** Every workload that changes fails to roll out. */
   readonly failsRollout?: boolean | undefined;
+  /** The API server answers 503 to every request for Pods. */
+  readonly failsPodLists?: boolean | undefined;
   /** Follows the advice of a `WrongStore` error. */
   readonly acceptStore?: boolean | undefined;
 }
@@ -117,12 +123,25 @@ export interface Run {
   readonly after: Observation;
   readonly stateAfter: readonly StateResource[];
   readonly handouts: readonly Handout[];
+  /** Only in a sequence with fake Pods. */
+  readonly keys: KeyEvents | undefined;
   /** For a retry: the first attempt, as it would have ended without an injected fault. */
   readonly retries?: (Change & Pick<Result, "status">) | undefined;
   /** For the revert to a program that was applied completely: the situation then, and the runs that failed since. */
   readonly reverts?:
     | (Pick<Run, "before" | "handouts"> & Pick<StackModel, "state"> & { readonly failed: readonly Run[] })
     | undefined;
+}
+
+/** The IDs of the replaced accounts that a state lists as still valid. */
+export function waitingAccounts(state: readonly StateResource[]): string[] {
+  return state
+    .flatMap(({ outputs }) => listAt(outputs, "retiredAccounts"))
+    .flatMap((account) => stringAt(account, "accountId") ?? []);
+}
+
+export function listedAccounts(state: readonly StateResource[]): string[] {
+  return [...state.flatMap(({ outputs }) => stringAt(outputs, "accountId") ?? []), ...waitingAccounts(state)];
 }
 
 /** An account's name includes the start of the name of its access. */

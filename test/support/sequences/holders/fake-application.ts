@@ -1,0 +1,225 @@
+import { isDeepStrictEqual } from "node:util";
+import { fieldAt, stringsAt } from "../../../../provider/kubernetes/fields";
+import type { KubernetesObject } from "../../../../provider/kubernetes/object";
+import { timestamp, type FakeApiServer } from "../memory/fake-api-server";
+
+/** What changes the Pod template when the key changes. A Job has no rollout, whatever happens to its template. */
+export const applicationKinds = ["annotated", "reloader", "slow-reloader", "plain", "job"] as const;
+export type ApplicationKind = (typeof applicationKinds)[number];
+
+/** `<account> <secret>`. */
+export type Login = `${string} ${string}`;
+
+export function loginIn(secret: KubernetesObject | undefined): Login | undefined {
+  const data = stringsAt(secret, "data");
+  const account = data["AWS_ACCESS_KEY_ID"] ?? data["PGUSER"];
+  const password = data["AWS_SECRET_ACCESS_KEY"] ?? data["PGPASSWORD"];
+  return account === undefined || password === undefined ? undefined : `${atob(account)} ${atob(password)}`;
+}
+
+/** A running Pod. */
+export interface Holder {
+  readonly application: string;
+  readonly kind: ApplicationKind;
+  readonly login: Login;
+  /** It is terminating, or its Deployment has a newer template. */
+  readonly isLeaving: boolean;
+}
+
+interface Pod {
+  readonly revision: number;
+  readonly template: Template;
+  readonly createdAt: number;
+  /** A container does not start while its Secret is missing. */
+  started?: { readonly at: number; readonly login: Login };
+  isReady?: boolean;
+  exitsAt?: number;
+}
+
+interface Template {
+  readonly metadata: { readonly annotations: object; readonly labels: object };
+  readonly spec: { readonly containers: readonly [{ readonly name: string; readonly envFrom: EnvFrom }] };
+}
+
+export type EnvFrom = readonly [{ readonly secretRef: { readonly name: string } }];
+
+const startMs = 3000;
+const drainMs = 10_000;
+const reloadMs: Partial<Record<ApplicationKind, number>> = { reloader: 0, "slow-reloader": 90_000 };
+
+/** A fake Deployment or Job with one replica, with its controllers and its kubelet. A Pod reads its Secret once. */
+export class FakeApplication {
+  /** New Pods start but never become ready, so the last ready one stays. */
+  stalls = false;
+  #pods: Pod[] = [];
+  #revision = 0;
+  #lastSeen: Login | undefined;
+  #reloadsAt = Infinity;
+
+  constructor(
+    private readonly server: FakeApiServer,
+    private readonly namespace: string,
+    readonly name: string,
+    readonly kind: ApplicationKind,
+  ) {}
+
+  get holders(): Holder[] {
+    return this.#pods.flatMap(({ started, revision, exitsAt }) => {
+      const isLeaving = exitsAt !== undefined || revision < this.#revision;
+      return started ? { application: this.name, kind: this.kind, login: started.login, isLeaving } : [];
+    });
+  }
+
+  get template(): Template | undefined {
+    return fieldAt(this.#object, "spec", "template") as Template | undefined;
+  }
+
+  /** Creates the workload, or changes its template. The annotations of `kubectl rollout restart` stay. */
+  apply(envFrom: EnvFrom, annotations: object): void {
+    const others = Object.entries(this.template?.metadata.annotations ?? {}).filter(([key]) =>
+      key.startsWith("kubectl."),
+    );
+    const labels = { app: this.name };
+    const template: Template = {
+      metadata: { labels, annotations: { ...Object.fromEntries(others), ...annotations } },
+      spec: { containers: [{ name: "main", envFrom }] },
+    };
+    const strategy = { type: "RollingUpdate" };
+    const spec = { replicas: 1, selector: { matchLabels: labels }, strategy, template };
+    this.server.put(this.#plural, { ...this.#type, metadata: this.#metadata(this.name), spec });
+  }
+
+  /** Rolls out a Deployment. A Job finishes. */
+  restart(): void {
+    const { template } = this;
+    if (template === undefined || this.kind === "job") this.delete();
+    else
+      this.apply(template.spec.containers[0].envFrom, {
+        ...template.metadata.annotations,
+        reloaded: timestamp(),
+      });
+  }
+
+  delete(): void {
+    this.server.remove(this.#plural, this.namespace, this.name);
+  }
+
+  /** Does what is due by now. */
+  reconcile(): void {
+    const now = Date.now();
+    this.#reload(now);
+    const { template } = this;
+    if (template !== undefined && !isDeepStrictEqual(template, this.#pods.at(-1)?.template))
+      this.#pods.push({ revision: ++this.#revision, template, createdAt: now });
+    for (const pod of this.#pods.filter(({ exitsAt }) => exitsAt === undefined)) {
+      const login = this.#loginFor(pod.template);
+      if (login !== undefined && now >= pod.createdAt + startMs) pod.started ??= { at: now, login };
+      pod.isReady ||= pod.started !== undefined && !this.stalls;
+    }
+    const newest = this.#pods.at(-1);
+    for (const pod of this.#pods) {
+      const isReplaced = pod !== newest && (newest?.isReady === true || !pod.isReady);
+      if (template === undefined || isReplaced) pod.exitsAt ??= now + drainMs;
+      this.#publishPod(pod, now);
+    }
+    this.#pods = this.#pods.filter(({ exitsAt = Infinity }) => now < exitsAt);
+    this.#publishStatus();
+  }
+
+  #reload(now: number): void {
+    const login = this.template && this.#loginFor(this.template);
+    if (login === undefined) return;
+    if (login !== (this.#lastSeen ?? login)) this.#reloadsAt = now + (reloadMs[this.kind] ?? Infinity);
+    this.#lastSeen = login;
+    if (now < this.#reloadsAt) return;
+    this.#reloadsAt = Infinity;
+    this.restart();
+  }
+
+  #publishPod({ revision, template, createdAt, started, isReady, exitsAt }: Pod, now: number): void {
+    const [setName, name] = [`${this.name}-${revision}`, `${this.name}-${revision}-pod`];
+    const ownedBy = (type: object, owner: string) => [{ ...type, name: owner, uid: owner, controller: true }];
+    const labels = { ...template.metadata.labels, "pod-template-hash": String(revision) };
+    const setType = { apiVersion: "apps/v1", kind: "ReplicaSet" };
+    const workload = ownedBy(this.#type, this.name);
+    if (this.kind !== "job") {
+      this.server.put("replicasets", {
+        ...setType,
+        metadata: { ...this.#metadata(setName, revision), labels, ownerReferences: workload },
+        spec: {
+          replicas: exitsAt === undefined ? 1 : 0,
+          template: { ...template, metadata: { ...template.metadata, labels } },
+        },
+      });
+    }
+    if (now >= (exitsAt ?? Infinity)) {
+      this.server.remove("pods", this.namespace, name);
+      return;
+    }
+    this.server.put("pods", {
+      metadata: {
+        ...this.#metadata(name),
+        ...template.metadata,
+        labels,
+        creationTimestamp: timestamp(createdAt),
+        ...(exitsAt === undefined ? {} : { deletionTimestamp: timestamp(exitsAt) }),
+        ownerReferences: this.kind === "job" ? workload : ownedBy(setType, setName),
+      },
+      spec: template.spec,
+      status: {
+        phase: started ? "Running" : "Pending",
+        conditions: [{ type: "Ready", status: isReady ? "True" : "False" }],
+        containerStatuses: [
+          {
+            name: "main",
+            state: started ? { running: { startedAt: timestamp(started.at) } } : { waiting: {} },
+          },
+        ],
+      },
+    });
+  }
+
+  #publishStatus(): void {
+    const object = this.#object;
+    if (object === undefined || this.kind === "job") return;
+    const active = this.#pods.filter(({ exitsAt }) => exitsAt === undefined);
+    const ready = active.filter(({ isReady }) => isReady).length;
+    this.server.put(this.#plural, {
+      ...object,
+      metadata: {
+        ...object.metadata,
+        annotations: { ...object.metadata.annotations, ...this.#metadata(this.name).annotations },
+      },
+      status: {
+        observedGeneration: fieldAt(object.metadata, "generation"),
+        replicas: active.length,
+        updatedReplicas: 1,
+        readyReplicas: ready,
+        availableReplicas: ready,
+      },
+    });
+  }
+
+  #loginFor({ spec }: Template): Login | undefined {
+    return loginIn(this.server.get("secrets", this.namespace, spec.containers[0].envFrom[0].secretRef.name));
+  }
+
+  #metadata(name: string, revision = this.#revision) {
+    const annotations = { "deployment.kubernetes.io/revision": String(revision) };
+    return { namespace: this.namespace, name, uid: name, annotations };
+  }
+
+  get #type() {
+    return this.kind === "job"
+      ? { apiVersion: "batch/v1", kind: "Job" }
+      : { apiVersion: "apps/v1", kind: "Deployment" };
+  }
+
+  get #plural(): string {
+    return `${this.#type.kind.toLowerCase()}s`;
+  }
+
+  get #object(): KubernetesObject | undefined {
+    return this.server.get(this.#plural, this.namespace, this.name);
+  }
+}

@@ -1,0 +1,74 @@
+import { parseSequence, type Sequence } from "../sequence";
+
+interface Case {
+  readonly sequence: Sequence;
+  /** For each update after the first: how it ends, and how many old keys are valid afterwards. */
+  readonly updates: string;
+}
+
+function staging(steps: string, updates: string): Case {
+  return { sequence: parseSequence(["minio minio", ...steps.split(/[;\n]/)].join("; staging ")), updates };
+}
+
+const app = "add slot=a app; up";
+
+/** The rows of the rotation table. The invariants allow several results in places, so these name the expected one. */
+export const holderSequences: Readonly<Record<string, Case>> = {
+  "wait for a rollout, and for the Pods of a removed access": staging(
+    `${app}; start-pods of=a kind=annotated; change-mode slot=a mode=ro; up; remove slot=a; up`,
+    "succeeded 0, succeeded 0",
+  ),
+  "fail while a rollout stalls, and finish once it moves": staging(
+    `${app}; start-pods of=a kind=reloader stalls; change-trigger of=a; up-once; up-once; repair-pods; up`,
+    "failed 1, failed 1, succeeded 0",
+  ),
+  "fail at once with waitSeconds: 0": staging(
+    `${app}; start-pods of=a kind=annotated; set-rotation of=a wait=0; change-trigger of=a; up-twice`,
+    "failed 1, succeeded 0",
+  ),
+  "keep the key while the API server does not list Pods": staging(
+    `${app}; start-pods of=a kind=plain; change-trigger of=a; up-without-pod-lists then=retry`,
+    "failed 1, succeeded 0",
+  ),
+  "keep a scheduled key until its holder restarts": staging(
+    `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain
+    wait hours=25; up; wait hours=13; up; restart-pods; up`,
+    "succeeded 1, succeeded 1, succeeded 0",
+  ),
+  "revoke every waiting key after a new trigger": staging(
+    `${app}; start-pods of=a kind=job; change-mode slot=a mode=ro; up
+    start-pods of=a kind=slow-reloader; change-trigger of=a; up`,
+    "succeeded 1, succeeded 0",
+  ),
+  "revoke a leaked key when its overlap ends": staging(
+    `${app}; start-pods of=a kind=plain; set-rotation of=a overlap=24; change-trigger of=a; up
+    wait hours=13; up; wait hours=13; up`,
+    "succeeded 1, succeeded 1, succeeded 0",
+  ),
+  "follow whenInUse, and end a waiting key with overlapHours: 0": staging(
+    `${app}; start-pods of=a kind=plain; set-rotation of=a in-use=keep; change-trigger of=a; up
+    set-rotation of=a in-use=keep overlap=0; up
+    restart-pods; set-rotation of=a in-use=revoke; change-mode slot=a mode=ro; up`,
+    "succeeded 1, succeeded 0, succeeded 0",
+  ),
+  "revoke after a move to another bucket, even with whenInUse: keep": staging(
+    `${app}; start-pods of=a kind=plain; set-rotation of=a in-use=keep; change-bucket slot=a bucket=logs; up`,
+    "succeeded 0",
+  ),
+  "keep the key when the commit that adds an overlap is reverted": staging(
+    `${app}; start-pods of=a kind=annotated; set-rotation of=a overlap=24; change-trigger of=a; up-failing-rollout
+    wait hours=25; up`,
+    "failed 1, succeeded 1, succeeded 0",
+  ),
+  "tell a bucket's keys from those of a database of the same name": staging(
+    `toggle-database; set-rotation of=database days=1; ${app}; start-pods of=a kind=plain
+    start-pods of=database kind=plain; wait hours=25; change-trigger of=a; up; toggle-database; up`,
+    "succeeded 1, succeeded 0",
+  ),
+  "take a deleted bucket from a waiting key": staging(
+    `add slot=a app bucket=photos delete=emptying; add slot=b app; toggle-access slot=b role=second mode=rw
+    also-read slot=b of=a; set-rotation of=second overlap=24; up; change-trigger of=second; up
+    remove slot=a; up; admin-create bucket=photos; up`,
+    "succeeded 1, succeeded 1, succeeded 1",
+  ),
+};

@@ -1,0 +1,152 @@
+import { isDeepStrictEqual } from "node:util";
+import type { StateResource } from "../executors/executor";
+import {
+  accessAt,
+  bucketIn,
+  continues,
+  placesOf,
+  type AccessSpec,
+  type Place,
+  type Program,
+} from "../model/program";
+import {
+  addressOf,
+  isFullUpdate,
+  listedAccounts,
+  type Command,
+  type Run,
+  type StackModel,
+} from "../model/world";
+import { loginIn, type Holder, type Login } from "./fake-application";
+import { accountOf, type Ending, type Timeline } from "./timeline";
+
+/** What the programs have asked for since a key reached its Secret. A failed update may or may not have applied it. */
+export interface KeyRecord {
+  readonly stack: StackModel;
+  readonly login: Login;
+  readonly place: Place;
+  readonly grantedTo: AccessSpec;
+  /** The start of the first update that can have replaced it. */
+  replacedAfter?: number | undefined;
+  triggerChanged?: boolean;
+  bucketChanged?: boolean;
+  accessRemoved?: boolean;
+  longestOverlapHours: number;
+}
+
+/** The keys and their holders during one run. */
+export interface KeyEvents {
+  readonly startedAt: number;
+  readonly holdersBefore: readonly Holder[];
+  readonly holdersAfter: readonly Holder[];
+  readonly ended: readonly (OldKey & Ending)[];
+  /** Still valid, but no longer in a Secret. */
+  readonly kept: readonly OldKey[];
+  /** Without those that an imported state cannot know. */
+  readonly validAccounts: readonly string[];
+}
+
+export interface OldKey extends Readonly<KeyRecord> {
+  readonly lastPublished: number;
+}
+
+/** The Secret of an access in the state. */
+export function secretOf(
+  state: readonly StateResource[],
+  place: Place,
+  { name }: AccessSpec,
+): StateResource | undefined {
+  return state.find(
+    ({ urn }) => urn.endsWith(`:Secret::${name}`) && urn.includes(":AppDatabase$") === (place === "database"),
+  );
+}
+
+/** Relates the keys of a timeline to the programs. It reads none of the causes or times that the package records. */
+export class KeyHistory {
+  readonly #records = new Map<Login, KeyRecord>();
+  /** `undefined` after the import of a state that lacks the account. */
+  readonly #stackOf = new Map<Login, StackModel | undefined>();
+  #start = { startedAt: 0, holdersBefore: [] as Holder[] };
+
+  constructor(readonly timeline: Timeline) {}
+
+  beginRun({ failsPodLists = false }: Command): void {
+    const { timeline } = this;
+    // The package may count a Pod that started shortly before a grant as a holder, because clocks differ.
+    timeline.pass(20 * 60_000);
+    timeline.endings.length = 0;
+    timeline.server.failsPodLists = failsPodLists;
+    this.#start = { startedAt: Date.now(), holdersBefore: timeline.holders };
+  }
+
+  endRun(run: Pick<Run, "stack" | "command" | "result" | "stateAfter">): KeyEvents {
+    const { timeline } = this;
+    const { stack, stateAfter } = run;
+    timeline.observe();
+    for (const login of timeline.valid) if (!this.#stackOf.has(login)) this.#stackOf.set(login, stack);
+    const records = [...this.#records.values()].filter((record) => record.stack === stack);
+    for (const record of records) this.#noteRequest(record, run);
+    const keys = records.map((record) => ({
+      ...record,
+      lastPublished: timeline.lastPublished.get(record.login) ?? 0,
+    }));
+    for (const [place, grantedTo] of placesOf(stack.program)) {
+      const { namespace, name } = secretOf(stateAfter, place, grantedTo)?.outputs ?? {};
+      const login = loginIn(timeline.server.get("secrets", String(namespace), String(name)));
+      if (login === undefined || (this.#records.has(login) && !isFullUpdate(run))) continue;
+      this.#records.set(login, {
+        stack,
+        login,
+        place,
+        grantedTo,
+        longestOverlapHours: grantedTo.rotation?.overlapHours ?? 0,
+      });
+    }
+    const valid = timeline.valid.filter((login) => this.#stackOf.get(login) === stack);
+    return {
+      ...this.#start,
+      holdersAfter: timeline.holders,
+      ended: keys.flatMap((key) =>
+        timeline.endings.filter(({ login }) => login === key.login).map((ending) => ({ ...key, ...ending })),
+      ),
+      kept: keys.filter(({ login }) => valid.includes(login) && !timeline.isPublished(login)),
+      validAccounts: valid.map(accountOf),
+    };
+  }
+
+  recordImport(stack: StackModel): void {
+    const listed = listedAccounts(stack.state);
+    for (const [login, owner] of this.#stackOf)
+      if (owner === stack && !listed.includes(accountOf(login))) this.#stackOf.set(login, undefined);
+  }
+
+  #noteRequest(
+    record: KeyRecord,
+    { stack, command, stateAfter }: Pick<Run, "stack" | "command" | "stateAfter">,
+  ): void {
+    if (command.command === "refresh") return;
+    const { place, grantedTo } = record;
+    const access = accessAt(stack.program, place);
+    record.replacedAfter ??= this.#start.startedAt;
+    if (command.command === "destroy" || access === undefined || !continues(access, grantedTo)) {
+      record.accessRemoved = true;
+      return;
+    }
+    const earlier = [
+      grantedTo,
+      ...(stack.hasImported ? stack.inForce : []).flatMap((each) => accessAt(each, place) ?? []),
+    ];
+    record.triggerChanged ||=
+      access.rotations > 0 && earlier.some(({ rotations }) => rotations !== access.rotations);
+    record.longestOverlapHours = Math.max(record.longestOverlapHours, access.rotation?.overlapHours ?? 0);
+    if (place === "database") return;
+    const addresses = (program: Program, state: readonly StateResource[]) =>
+      [place.slot, access.alsoReads].map((slot) => {
+        const bucket = bucketIn(program, slot);
+        return bucket && addressOf(program, bucket, state);
+      });
+    record.bucketChanged ||= stack.inForce.some(
+      (each) => !isDeepStrictEqual(addresses(each, stack.state), addresses(stack.program, stateAfter)),
+    );
+  }
+}

@@ -1,0 +1,135 @@
+import { mock } from "node:test";
+import type { StateResource } from "../executors/executor";
+import { load } from "../memory/built";
+import type { FakeApiServer } from "../memory/fake-api-server";
+import { FakeDatabaseDriver } from "../memory/fake-database-driver";
+import type { MemoryStore } from "../memory/memory-store";
+import {
+  FakeApplication,
+  loginIn,
+  type ApplicationKind,
+  type EnvFrom,
+  type Holder,
+  type Login,
+} from "./fake-application";
+
+interface WorkloadSpec {
+  readonly envFrom: EnvFrom;
+  readonly podAnnotations: object;
+}
+
+const { deployed } = load("../executors/fake-workload.cjs") as {
+  deployed: Map<unknown, { write(spec: WorkloadSpec | undefined): void; read(): object }>;
+};
+
+/** The moment at which a key stopped working. */
+export interface Ending {
+  readonly login: Login;
+  readonly at: number;
+  readonly holders: readonly Holder[];
+  readonly isInSecret: boolean;
+  /** Its account has another secret now. */
+  readonly isReissued: boolean;
+}
+
+export function accountOf(login: Login): string {
+  return login.slice(0, login.indexOf(" "));
+}
+
+/**
+ * Runs fake applications on a fake clock, which advances only when a provider or the user waits. It records who held
+ * each key at the moment it ended, which the stores no longer show after the run.
+ */
+export class Timeline {
+  readonly databases = new FakeDatabaseDriver();
+  readonly applications: FakeApplication[] = [];
+  readonly endings: Ending[] = [];
+  /** When each key was last in a Secret. */
+  readonly lastPublished = new Map<Login, number>();
+  valid: readonly Login[] = [];
+  #published: readonly Login[] = [];
+
+  /** Replaces `Date` until {@link stop}. */
+  constructor(
+    readonly server: FakeApiServer,
+    private readonly stores: readonly MemoryStore[],
+  ) {
+    // The API server's times have whole seconds, and the providers' do not.
+    mock.timers.enable({ apis: ["Date"], now: Date.parse("2030-01-01T00:00:00.500Z") });
+  }
+
+  get holders(): Holder[] {
+    return this.applications.flatMap(({ holders }) => holders);
+  }
+
+  /** @param workload The `FakeWorkload` whose steps change an annotated application. */
+  start(
+    kind: ApplicationKind,
+    secret: StateResource,
+    workload: StateResource | undefined,
+  ): FakeApplication | undefined {
+    const [namespace, name] = [String(secret.outputs["namespace"]), String(secret.outputs["name"])];
+    const application = new FakeApplication(
+      this.server,
+      namespace,
+      `${kind}${this.applications.length}`,
+      kind,
+    );
+    if (kind === "annotated") {
+      if (workload === undefined || deployed.has(workload.outputs["uid"])) return undefined;
+      let live: WorkloadSpec | undefined;
+      const write = (spec: WorkloadSpec | undefined) => {
+        live = spec && { envFrom: spec.envFrom, podAnnotations: spec.podAnnotations };
+        if (spec === undefined) application.delete();
+        else application.apply(spec.envFrom, spec.podAnnotations);
+        this.observe();
+      };
+      deployed.set(workload.outputs["uid"], { write, read: () => live ?? {} });
+      write(workload.outputs["spec"] as WorkloadSpec);
+    } else application.apply([{ secretRef: { name } }], {});
+    this.applications.push(application);
+    this.pass(10_000);
+    return application;
+  }
+
+  /** Every rollout ends within minutes, so the rest of a longer time passes at once. */
+  pass(milliseconds: number): void {
+    this.observe();
+    for (let passed = 0; passed < milliseconds;) {
+      const step = Math.min(milliseconds - passed, passed < 120_000 ? 5000 : Infinity);
+      mock.timers.tick(step);
+      passed += step;
+      this.observe();
+    }
+  }
+
+  /** Records the keys that have ended since the last call, and only then lets the Pods react to any change. */
+  observe(): void {
+    const at = Date.now();
+    const valid = [...this.stores, this.databases].flatMap(({ passwords }) =>
+      [...passwords].map(([account, secret]): Login => `${account} ${secret}`),
+    );
+    for (const login of this.valid.filter((each) => !valid.includes(each))) {
+      this.endings.push({
+        login,
+        at,
+        holders: this.holders.filter((holder) => holder.login === login),
+        isInSecret: this.#published.includes(login),
+        isReissued: valid.map(accountOf).includes(accountOf(login)),
+      });
+    }
+    this.valid = valid;
+    this.#published = this.server.list("secrets/").flatMap((secret) => loginIn(secret) ?? []);
+    for (const login of this.#published) this.lastPublished.set(login, at);
+    for (const application of this.applications) application.reconcile();
+  }
+
+  isPublished(login: Login): boolean {
+    return this.#published.includes(login);
+  }
+
+  stop(): void {
+    deployed.clear();
+    mock.timers.reset();
+  }
+}

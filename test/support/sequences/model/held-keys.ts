@@ -1,0 +1,146 @@
+// The table of docs/changes.md, restated from what a user can observe. It shares no code with the package's decision.
+import type { Holder } from "../holders/fake-application";
+import type { KeyEvents, OldKey } from "../holders/key-history";
+import { accountOf, type Ending } from "../holders/timeline";
+import { accessAt, type RotationSpec } from "./program";
+import {
+  isConclusive,
+  isFullUpdate,
+  listedAccounts,
+  mayUse,
+  programsOf,
+  waitingAccounts,
+  type Address,
+  type Run,
+} from "./world";
+
+const hourMs = 3_600_000;
+const defaultWaitSeconds = 300;
+const catchUpSeconds = 120;
+
+/** What must hold in the sequences that have Pods. Each yields its violations. */
+export const keyInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
+  *"no held key ends unless the table says so"(run) {
+    if (run.keys === undefined) return;
+    for (const key of run.keys.ended) {
+      const objection = objectionToEnding(run, run.keys, key);
+      if (objection !== undefined)
+        yield `the key of ${accountOf(key.login)} was ${key.isReissued ? "reissued" : "revoked"} ${objection}`;
+    }
+  },
+
+  *"no valid key is missing from the state"(run) {
+    const [before, after] = [listedAccounts(run.stack.state), listedAccounts(run.stateAfter)];
+    for (const account of run.keys?.validAccounts ?? []) {
+      // A grant whose reply was lost has no account ID until it is repeated.
+      if (!after.includes(account) && (before.includes(account) || isConclusive(run)))
+        yield `${account} is valid`;
+    }
+  },
+
+  *"an update keeps an old key only if the table says so, and names its holders"(run) {
+    if (run.keys === undefined || !isFullUpdate(run)) return;
+    for (const key of run.keys.kept) {
+      const objection = objectionToKeeping(run, run.keys, key);
+      if (objection !== undefined) yield `the key of ${accountOf(key.login)} was kept ${objection}`;
+    }
+  },
+
+  *"a waiting key has no access to the bucket of a stranger"(run) {
+    const waiting = waitingAccounts(run.stack.state);
+    for (const [{ accessKeyId, lostBuckets }, rights] of run.before.rights) {
+      if (!waiting.includes(accessKeyId)) continue;
+      for (const address of Object.keys(rights) as Address[])
+        if (!mayUse(run, address) && !lostBuckets.has(address)) yield `${accessKeyId} can use ${address}`;
+    }
+  },
+};
+
+function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & Ending): string | undefined {
+  const { at, holders } = key;
+  const { overlapHours, whenInUse, waitSeconds = defaultWaitSeconds } = rotationOf(run, key);
+  if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
+  const leaving = holders.filter(({ isLeaving }) => isLeaving);
+  const isDeletedFirst = run.result.output.includes(
+    `access ${accessAt(run.stack.program, key.place)?.name ?? ""}: [AccessInterrupted]`,
+  );
+  if (key.accessRemoved || isDeletedFirst) {
+    // A known limit: Pulumi deletes the entries of a failed update first, and they do not name their Secret.
+    if (run.command.command === "destroy" && run.stack.inForce.length > 1) return undefined;
+    if (run.command.failsPodLists) return undefined;
+    const stored = [
+      key.grantedTo,
+      ...programsOf(run).flatMap((program) => accessAt(program, key.place) ?? []),
+    ];
+    const limit = Math.min(...stored.map(({ rotation }) => rotation?.waitSeconds ?? defaultWaitSeconds));
+    return leaving.length > 0 && at < startedAt + limit * 1000
+      ? `without waiting for ${names(leaving)}`
+      : undefined;
+  }
+  if (holders.length === 0 && key.isReissued) return undefined;
+  if (!key.bucketChanged && at < (key.replacedAfter ?? at) + (overlapHours ?? 0) * hourMs)
+    return "during its overlap";
+  if (holders.length === 0) return undefined;
+  if (run.command.failsPodLists) return "although its Pods could not be listed";
+  if (leaving.length > 0) return `while ${names(leaving)} could still move`;
+  const mayRevoke =
+    key.bucketChanged === true || (whenInUse === undefined ? key.triggerChanged : whenInUse === "revoke");
+  if (!mayRevoke) return `under ${names(holders)}, although nothing asked for that`;
+  // The Secret cannot get a reissued key any earlier.
+  if (!key.isReissued) {
+    if (key.isInSecret) return "before its Secret had the new key";
+    const rolled = holders.filter((holder) => isRolledByUpdate(run, key, holder));
+    if (rolled.length > 0) return `before the update had rolled out ${names(rolled)}`;
+    // The API server rounds the time of the Secret's write down.
+    if (at + 1000 < key.lastPublished + Math.min(catchUpSeconds, waitSeconds) * 1000)
+      return `before ${names(holders)} had time to catch up`;
+  }
+  return run.result.status === "killed" ? undefined : objectionToSilence(run, holders);
+}
+
+function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | undefined {
+  const { overlapHours, whenInUse } = rotationOf(run, key);
+  const holding = (holders: readonly Holder[]) => holders.filter(({ login }) => login === key.login);
+  const staying = holding(events.holdersAfter).filter(({ isLeaving }) => !isLeaving);
+  const isJustReplaced = key.lastPublished >= events.startedAt && run.stack.inForce.length === 1;
+  // An older state has an earlier or no start of the overlap, and lacks the later changes of the trigger.
+  if (run.stack.hasImported) return undefined;
+  if (events.startedAt < key.lastPublished + (overlapHours ?? key.longestOverlapHours) * hourMs)
+    return isJustReplaced ? objectionToSilence(run, staying) : undefined;
+  if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
+    return "despite overlapHours: 0";
+  const isLeaked = (accessAt(run.stack.program, key.place)?.rotations ?? 0) > key.grantedTo.rotations;
+  if (whenInUse === undefined ? isLeaked : whenInUse === "revoke") return "although it had to be revoked";
+  if (run.command.failsPodLists) return undefined;
+  const holders = holding([...events.holdersBefore, ...events.holdersAfter]);
+  if (holders.length === 0) return "although no Pod held it";
+  if (isJustReplaced && holders.every((holder) => isRolledByUpdate(run, key, holder)))
+    return `although the update rolls out ${names(holders)}`;
+  return objectionToSilence(run, staying);
+}
+
+/** True if the table lets the run fail: it has reached the limit, or has met holders that it could not predict. */
+export function mayFailForHolders({ keys, command, stack }: Run): boolean {
+  if (keys === undefined || command.command !== "up") return false;
+  const isOrdinary = stack.inForce.length === 1 && !stack.hasImported && command.replace === undefined;
+  return keys.holdersAfter.some(({ isLeaving }) => isLeaving || !isOrdinary);
+}
+
+function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {
+  return accessAt(stack.program, place)?.rotation ?? {};
+}
+
+function isRolledByUpdate(_run: Run, _key: OldKey, { kind }: Holder): boolean {
+  return kind === "annotated";
+}
+
+function objectionToSilence({ result }: Run, holders: readonly Holder[]): string | undefined {
+  const unnamed = holders.filter(
+    ({ application }) => !new RegExp(`warning: .*${application}`).test(result.output),
+  );
+  return unnamed.length === 0 ? undefined : `without naming ${names(unnamed)}`;
+}
+
+function names(holders: readonly Holder[]): string {
+  return holders.map(({ application }) => application).join(" and ");
+}
