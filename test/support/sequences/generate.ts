@@ -147,6 +147,7 @@ function holderSteps(): fc.Arbitrary<Step[]> {
       maybe(50, one("toggle-database")),
       maybe(60, one("set-rotation", { of: "a" })),
       maybe(50, one("set-rotation")),
+      maybe(40, one("toggle-restart")),
       one("up-once"),
       one("start-pods", { of: "a" }),
       one("start-pods", { of: "database" }),

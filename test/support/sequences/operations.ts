@@ -212,6 +212,9 @@ export const holderOperations = {
   "change-trigger": holderEdit(12, {}, (access) => {
     access.rotations += 1;
   }),
+  "toggle-restart": holderEdit(2, {}, (access) => {
+    access.restartWorkloads = !access.restartWorkloads;
+  }),
   "set-rotation": holderEdit(
     6,
     {

@@ -65,6 +65,11 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     start-pods of=database kind=plain; wait hours=25; change-trigger of=a; up; toggle-database; up`,
     "succeeded 1, succeeded 0",
   ),
+  "restart a Deployment with restartWorkloads, also after a kill, and keep the key of a Job": staging(
+    `add slot=a app; toggle-restart of=a; up; start-pods of=a kind=plain; change-mode slot=a mode=ro; up-killed after=1
+    start-pods of=a kind=job; change-mode slot=a mode=rw; up`,
+    "killed 0, succeeded 0, succeeded 1",
+  ),
   "take a deleted bucket from a waiting key": staging(
     `add slot=a app bucket=photos delete=emptying; add slot=b app; toggle-access slot=b role=second mode=rw
     also-read slot=b of=a; set-rotation of=second overlap=24; up; change-trigger of=second; up

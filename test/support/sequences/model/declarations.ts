@@ -49,7 +49,14 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
       serviceAccount: { namespace, name: serviceAccount },
     };
     return {
-      ...(isApp ? { ...rights, namespace, serviceAccountName: serviceAccount } : { parameters, ...role }),
+      ...(isApp
+        ? {
+            ...rights,
+            namespace,
+            serviceAccountName: serviceAccount,
+            restartWorkloads: access.restartWorkloads,
+          }
+        : { parameters, ...role }),
       bucketAccessClassName: hasClass ? "keys" : undefined,
       rotation: rotationOf(access),
       additionalBuckets: alsoReads && [{ bucket: reference(alsoReads), accessMode: "ro" }],
@@ -157,6 +164,7 @@ function databaseDeclarations(access: AccessSpec, namespace: string): Declaratio
     namespace,
     driver: { $resource: "databases" },
     secretName: "database",
+    restartWorkloads: access.restartWorkloads,
     rotation: rotationOf(access),
   };
   return [

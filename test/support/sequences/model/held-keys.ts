@@ -2,7 +2,7 @@
 import type { Holder } from "../holders/fake-application";
 import type { KeyEvents, OldKey } from "../holders/key-history";
 import { accountOf, type Ending } from "../holders/timeline";
-import { accessAt, type RotationSpec } from "./program";
+import { accessAt, bucketIn, type RotationSpec } from "./program";
 import {
   isConclusive,
   isFullUpdate,
@@ -130,8 +130,17 @@ function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {
   return accessAt(stack.program, place)?.rotation ?? {};
 }
 
-function isRolledByUpdate(_run: Run, _key: OldKey, { kind }: Holder): boolean {
-  return kind === "annotated";
+function isRolledByUpdate(
+  { stack: { program, inForce } }: Run,
+  { place, grantedTo }: OldKey,
+  { kind }: Holder,
+): boolean {
+  const isApp = place === "database" || bucketIn(program, place.slot)?.isApp === true;
+  // Setting the input restarts nothing, so it must have been set when the Secret changed.
+  const restarts = [grantedTo, ...[program, ...inForce].map((each) => accessAt(each, place))].every(
+    (access) => access?.restartWorkloads,
+  );
+  return kind === "annotated" || (isApp && restarts && kind !== "job");
 }
 
 function objectionToSilence({ result }: Run, holders: readonly Holder[]): string | undefined {

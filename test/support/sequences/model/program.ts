@@ -52,6 +52,8 @@ export interface AccessSpec extends Named, Terms {
   hasClass: boolean;
   rotations: number;
   rotation?: RotationSpec;
+  /** Applies only to the app components. */
+  restartWorkloads?: boolean;
   /** The access is a role for this ServiceAccount, which no other access has. */
   serviceAccount?: string | undefined;
   /** Moves the Secret of an `AppBucket` or `AppBucketAccess`. */
@@ -93,7 +95,7 @@ export interface Program {
   usesShell: boolean;
   /** In declaration order. */
   buckets: BucketSpec[];
-  /** An `AppDatabase`. Only its name and its rotation apply. */
+  /** An `AppDatabase`. Its terms do not apply. */
   database?: AccessSpec | undefined;
   /** Makes new logical names unique. */
   renames: number;
