@@ -1,0 +1,82 @@
+// Reads the cluster of an explicit @pulumi/kubernetes provider, whose settings are undeclared outputs.
+import * as pulumi from "@pulumi/pulumi";
+import { withCode } from "../util/errors";
+import { nonEmpty } from "../util/values";
+import { isAbsent, withValueOf } from "./sdk-workarounds";
+
+type Setting = pulumi.Output<string | undefined>;
+
+/** The connection of a provider. */
+export interface ProviderCluster {
+  /** Secret. */
+  readonly kubeconfig: Setting;
+  readonly context: Setting;
+}
+
+/** Providers are looked up by package, so any Kubernetes type works. */
+const kubernetesType = "kubernetes:apiextensions.k8s.io:CustomResource";
+
+/** Only @pulumi/kubernetes honours these. */
+export const unsupportedSettings = ["cluster", "renderYamlToDirectory"] as const;
+
+const clusters = new WeakMap<pulumi.ProviderResource, ProviderCluster>();
+
+/** The Kubernetes provider in a resource's options, else that of its parent. */
+export function kubernetesProviderOf({ provider, parent }: pulumi.ResourceOptions = {}):
+  | pulumi.ProviderResource
+  | undefined {
+  const isKubernetes = provider && pulumi.resourceType(provider) === "pulumi:providers:kubernetes";
+  return isKubernetes === true ? provider : parent?.getProvider(kubernetesType);
+}
+
+/** False for a mere reference, such as the provider that a component package may receive. */
+export function hasSettings(provider: pulumi.ProviderResource): boolean {
+  return pulumi.Output.isInstance(Reflect.get(provider, "kubeconfig"));
+}
+
+/** One setting of a provider. Unlike the provider's own output, an unset one is known in a preview. */
+export function providerSetting(provider: pulumi.ProviderResource, key: string): Setting {
+  const output = pulumi.output<unknown>(Reflect.get(provider, key));
+  return withValueOf(output, undefined, isAbsent(output)).apply((value) =>
+    typeof value === "string" || typeof value === "boolean" ? nonEmpty(String(value)) : undefined,
+  );
+}
+
+/** A provider without a kubeconfig reads the default file, and never the stack's `kubernetes:` settings. */
+function defaultKubeconfig(): string | undefined {
+  const config = new pulumi.Config("kubernetes");
+  return (config.get("kubeconfig") ?? config.get("context")) === undefined ? undefined : "~/.kube/config";
+}
+
+/**
+ * Returns the same outputs for every call with one provider. They fail if the provider has an unsupported setting.
+ *
+ * @param subject Names the resource in that error.
+ * @returns `undefined` if the settings cannot be read.
+ */
+export function providerCluster(
+  provider: pulumi.ProviderResource,
+  subject: string,
+): ProviderCluster | undefined {
+  if (clusters.has(provider) || !hasSettings(provider)) return clusters.get(provider);
+  const fallback = defaultKubeconfig();
+  const kubeconfig = pulumi
+    .all(["kubeconfig", ...unsupportedSettings].map((key) => providerSetting(provider, key)))
+    .apply(([given, ...others]) => {
+      const key = unsupportedSettings.find((_key, index) => others[index] !== undefined);
+      if (key === undefined) return given ?? fallback;
+      const text =
+        `${subject}: the kubernetes provider ${pulumi.resourceName(provider)} sets ${key}, which is not supported. ` +
+        "Use a provider that selects its cluster with kubeconfig and context, or set kubeconfig on this resource.";
+      throw new pulumi.RunError(withCode("InvalidArgument", text));
+    });
+  const cluster = { kubeconfig: pulumi.secret(kubeconfig), context: providerSetting(provider, "context") };
+  clusters.set(provider, cluster);
+  return cluster;
+}
+
+/** True if the stack forbids Kubernetes resources without an explicit provider. */
+export function isDefaultProviderDisabled(): boolean {
+  const disabled = new pulumi.Config("pulumi").getObject<unknown>("disable-default-providers");
+  return Array.isArray(disabled) && disabled.some((name) => name === "kubernetes" || name === "*");
+}
