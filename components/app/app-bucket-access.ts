@@ -1,5 +1,4 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
 import { ProblemError, validateNow } from "../kubernetes/validation";
 import { AppWorkload } from "./app-workload";
@@ -44,9 +43,9 @@ export class AppBucketAccess extends AppWorkload {
       requireSupported(storage.source, given);
       return bucketVariables(given);
     });
-    const own = select(given, ["kubeconfig", "context"]);
-    const cluster = Object.keys(own).length === 0 ? (ofBucket?.cluster ?? {}) : own;
-    const scope = createScope(named, { namespace: given.namespace ?? ofBucket?.namespace, cluster }, opts);
+    const inherited = ofBucket && { cluster: ofBucket.cluster, isRequired: storage.source !== "driver" };
+    const place = { namespace: given.namespace ?? ofBucket?.namespace, cluster: given, inherited };
+    const scope = createScope(named, place, opts);
     const declareSecret = workloadSecret(scope, given, variables);
     Object.assign(this, declareSecret(storage.grant(scope, given), storage.bucketName));
     this.registerOutputs({ bucketName: this.bucketName, secretName: this.secretName });

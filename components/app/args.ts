@@ -223,7 +223,7 @@ export interface AdditionalAppBucket {
   variable?: string;
 }
 
-/** Arguments of {@link AppBucketAccess}. `kubeconfig` and `context` default to those of the bucket. */
+/** Arguments of {@link AppBucketAccess}. Without a provider, `kubeconfig` and `context`, it uses the cluster of the bucket. */
 export interface AppBucketAccessArgs extends AppAccessArgs, StoreBucketNameArgs {
   /**
    * The bucket that `BUCKET_NAME` names: an `AppBucket` with `driver` or `bucketClassName`, or a `cosi.Bucket`, which

@@ -116,7 +116,7 @@ function objectScope(scope: AppScope, installations: Installations, suffix = "")
     objectName: objectName(scope) + suffix,
     hasDefaultName: true,
     metadata: {},
-    installation: installations.of(scope.cluster, "controller"),
+    installation: installations.of(scope, scope.cluster, "controller"),
     provider: undefined,
   };
 }

@@ -3,10 +3,11 @@ import { forEveryRight } from "../../provider/contracts/extension/key-rights";
 import type { AppSource } from "../../provider/pulumi/app-source";
 import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
+import { isDefaultCluster, selectCluster, type Cluster, type InheritedCluster } from "../kubernetes/cluster";
 import type { NamedComponent, ObjectScope } from "../kubernetes/custom-resource";
 import { ignoredArguments } from "../kubernetes/ignored-changes";
 import { rejectUnsupportedConfig, type ClusterArgs } from "../kubernetes/installation";
-import { kubernetesProvider, relativeUrn } from "../kubernetes/scope";
+import { relativeUrn } from "../kubernetes/scope";
 import { namespaceInput, ProblemError, validateNow } from "../kubernetes/validation";
 import type { AppBucketAccessArgs, AppBucketArgs } from "./args";
 import types from "./argument-types.json";
@@ -14,7 +15,14 @@ import types from "./argument-types.json";
 /** Settings shared by the children of one component. */
 export interface AppScope extends NamedComponent, Pick<ObjectScope, "resource" | "ignored"> {
   readonly namespace: pulumi.Output<string>;
+  readonly cluster: Cluster;
+}
+
+/** Where the arguments put the Secret. */
+interface Place {
+  readonly namespace: unknown;
   readonly cluster: ClusterArgs;
+  readonly inherited?: InheritedCluster | undefined;
 }
 
 const described: DescribedArguments = types;
@@ -30,15 +38,15 @@ export function requireArguments(named: NamedComponent, type: keyof typeof types
 /** @param ignorable The arguments that `ignoreChanges` may name, in addition to those of the key and the Secret. */
 export function createScope(
   named: NamedComponent,
-  { namespace, cluster }: { readonly namespace: unknown; readonly cluster: ClusterArgs },
+  { namespace, cluster: given, inherited }: Place,
   opts: pulumi.ComponentResourceOptions | undefined,
   ignorable: readonly string[] = [],
 ): AppScope {
   const ignored = validateNow(named, () =>
     ignoredArguments(opts, [...ignorable, "rotation", "secretAnnotations", "secretLabels"]),
   );
-  kubernetesProvider(named, cluster);
-  if (cluster.kubeconfig === undefined && cluster.context === undefined)
+  const cluster = selectCluster(named, given, inherited);
+  if (isDefaultCluster(cluster))
     rejectUnsupportedConfig(`${named.component.constructor.name} ${named.logicalName}`);
   return {
     ...named,

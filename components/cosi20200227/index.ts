@@ -3,7 +3,7 @@ export { BucketClass, type BucketClassArgs } from "./bucket-class";
 export { install, type InstallArgs } from "./installation";
 export type { ProvisionerArgs, SecretReferenceArgs } from "./values";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
-export type { ClusterArgs } from "../kubernetes/installation";
+export type { ClusterArgs, InstallOptions } from "../kubernetes/installation";
 export { InvalidArgumentError } from "../kubernetes/validation";
 export type { AccessMode } from "../../provider/contracts/contract";
 export type { BucketCase } from "../../provider/models/cosi-2020-02/specs";

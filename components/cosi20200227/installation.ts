@@ -8,7 +8,12 @@ import {
 } from "../../provider/models/cosi-2020-02/kinds";
 import { withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { Installations, type DefinitionsArgs, type Installation } from "../kubernetes/installation";
+import {
+  Installations,
+  type DefinitionsArgs,
+  type InstallOptions,
+  type Installation,
+} from "../kubernetes/installation";
 import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import { namespaceInput } from "../kubernetes/validation";
 import types from "./argument-types.json";
@@ -47,11 +52,11 @@ const sourceNamespaces = new WeakMap<Installation, pulumi.Input<string>>();
  * cosi.cosi20200227.install({ group: "february.cosi.io" });
  * ```
  */
-export function install(args: InstallArgs = {}): void {
+export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.requireOptions(args);
   const { group = defaultGroup, sourceSecretNamespace, ...rest } = args;
   installations.requireGroup(group, "february.cosi.io");
-  const installation = installations.install(rest, { model: modelNameOf(group) });
+  const installation = installations.install(rest, { model: modelNameOf(group) }, opts);
   if (sourceSecretNamespace !== undefined) sourceNamespaces.set(installation, sourceSecretNamespace);
 }
 

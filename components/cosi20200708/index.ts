@@ -10,7 +10,7 @@ export type { ParametersArgs, ProvisionerSecret } from "./parameters";
 export type { ProvisionerArgs } from "./provisioner";
 export type { PermittedNamespaceArgs } from "./values";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
-export type { ClusterArgs } from "../kubernetes/installation";
+export type { ClusterArgs, InstallOptions } from "../kubernetes/installation";
 export { InvalidArgumentError } from "../kubernetes/validation";
 export type { PermittedNamespace } from "../../provider/models/cosi-2020-07/specs";
 export type { ApiProtocol, ReleasePolicy } from "../../provider/models/cosi-proposals/protocols";

@@ -6,7 +6,7 @@ import {
 } from "../../provider/models/cosi-2020-07/kinds";
 import { withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { Installations, type DefinitionsArgs } from "../kubernetes/installation";
+import { Installations, type DefinitionsArgs, type InstallOptions } from "../kubernetes/installation";
 import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import types from "./argument-types.json";
 
@@ -37,11 +37,11 @@ const installations = new Installations("cosi20200708", described, { model: mode
  * cosi.cosi20200708.install({ group: "july.cosi.io" });
  * ```
  */
-export function install(args: InstallArgs = {}): void {
+export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.requireOptions(args);
   const { group = defaultGroup, ...rest } = args;
   installations.requireGroup(group, "july.cosi.io");
-  installations.install(rest, { model: modelNameOf(group) });
+  installations.install(rest, { model: modelNameOf(group) }, opts);
 }
 
 export interface Scope extends ObjectScope {

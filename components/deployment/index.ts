@@ -9,6 +9,6 @@ export { DeploymentRequest, type DeploymentRequestArgs } from "./deployment-requ
 export { DeploymentClass, type DeploymentClassArgs } from "./deployment-class";
 export type { ClassDriverArgs } from "../claimed/class-driver";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
-export type { ClusterArgs } from "../kubernetes/installation";
+export type { ClusterArgs, InstallOptions } from "../kubernetes/installation";
 export { install, type InstallArgs } from "./installation";
 export { InvalidArgumentError } from "../kubernetes/validation";

@@ -7,7 +7,7 @@ import {
   type Kinds,
 } from "../../provider/models/deployment/kinds";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { Installations, type DefinitionsArgs } from "../kubernetes/installation";
+import { Installations, type DefinitionsArgs, type InstallOptions } from "../kubernetes/installation";
 import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import described from "./argument-types.json";
 
@@ -33,11 +33,11 @@ const installations = new Installations("deployment", described, { model: modelN
  * cosi.deployment.install({ group: "deployment.example.com" });
  * ```
  */
-export function install(args: InstallArgs = {}): void {
+export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.requireOptions(args);
   const { group = defaultGroup, ...rest } = args;
   installations.requireGroup(group, "deployment.example.com");
-  installations.install(rest, { model: modelNameOf(group) });
+  installations.install(rest, { model: modelNameOf(group) }, opts);
 }
 
 /** A component's scope, with the kinds of the installed API group. */

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { readKubeconfig } from "../../provider/kubernetes/kubeconfig";
+import { selectCluster, type Cluster } from "./cluster";
 import type { NamedComponent } from "./custom-resource";
 import type { ClusterArgs } from "./installation";
 import { namespaceInput } from "./validation";
@@ -11,7 +12,7 @@ export function namespaceArgument(
   scope: NamedComponent,
   args: ClusterArgs & { readonly namespace?: pulumi.Input<string> },
 ): pulumi.Output<string> {
-  if (args.namespace === undefined) return connectionNamespace(args);
+  if (args.namespace === undefined) return connectionNamespace(selectCluster(scope, args));
   return namespaceInput(scope, "namespace", args.namespace);
 }
 
@@ -19,7 +20,7 @@ export function namespaceArgument(
  * K02-013, K07-011: the namespace of the kubeconfig context. Without `kubeconfig` and `context`, the stack's
  * `kubernetes:namespace` takes precedence. An unreadable kubeconfig is reported later, by the first connection.
  */
-function connectionNamespace({ kubeconfig, context }: ClusterArgs): pulumi.Output<string> {
+function connectionNamespace({ kubeconfig, context }: Cluster): pulumi.Output<string> {
   const config = new pulumi.Config("kubernetes");
   const configured = config.get("namespace");
   if (kubeconfig === undefined && context === undefined && configured !== undefined) {

@@ -2,23 +2,25 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { objectNameProblem } from "../../provider/kubernetes/names";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
+import { sharedConflictInput } from "../../provider/pulumi/cluster-conflict";
 import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { organization } from "../../provider/pulumi/test-mocks";
 import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import { withCode } from "../../provider/util/errors";
+import { clusterOfProvider, isDefaultCluster, unusableProvider, type Cluster } from "./cluster";
+import type { NamedComponent } from "./custom-resource";
 import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";
-import { invalidValue } from "./validation";
+import { InvalidArgumentError, invalidValue } from "./validation";
 
 /**
  * Selects the cluster that a component writes to.
  *
- * Dynamic resources cannot read the settings of a kubernetes provider. If the component or a parent has one,
- * `kubeconfig` or `context` is therefore required. The component's own provider then writes the custom resources.
- * It must point to the same cluster, which is not verified. A parent's provider is not used.
+ * Both are optional: a component takes the cluster of its kubernetes provider, or that of its parent. If it has its own
+ * provider and `kubeconfig`, both must point to the same cluster, which is not verified.
  *
- * Without `kubeconfig` and `context`, the stack settings `kubernetes:cluster` and
+ * Without a provider, `kubeconfig` and `context`, the stack settings `kubernetes:cluster` and
  * `kubernetes:renderYamlToDirectory` are rejected, because only `@pulumi/kubernetes` honours them.
  */
 export interface ClusterArgs {
@@ -26,13 +28,13 @@ export interface ClusterArgs {
    * The path or contents of a kubeconfig. Contents are stored as a secret. Used for status, finalizers, Secrets and
    * CRDs, and for the custom resources unless the component has its own kubernetes provider.
    *
-   * @default the stack's `kubernetes:kubeconfig`, else the environment's kubeconfig when the command runs
+   * @default that of the kubernetes provider, else the stack's `kubernetes:kubeconfig`, else the environment's kubeconfig when the command runs
    */
   kubeconfig?: pulumi.Input<string>;
   /**
    * Context of the kubeconfig.
    *
-   * @default the stack's `kubernetes:context`, else the current context
+   * @default that of the kubernetes provider or the stack's `kubernetes:context` if `kubeconfig` is unset, else the current context
    */
   context?: pulumi.Input<string>;
 }
@@ -72,6 +74,14 @@ export interface DefinitionsArgs extends ClusterArgs {
   clusterUid?: pulumi.Input<string>;
 }
 
+/** The second argument of `install`. */
+export interface InstallOptions {
+  /** The kubernetes provider of the cluster's components, in place of `kubeconfig` and `context`. */
+  provider?: pulumi.ProviderResource;
+}
+
+type SetUpArgs = Omit<DefinitionsArgs, keyof Cluster> & Cluster;
+
 /** Resources and settings shared by the components of one API model on one cluster. */
 export interface Installation {
   readonly mode: Mode;
@@ -102,6 +112,7 @@ interface Entry {
   readonly name: string;
   readonly kubeconfig: unknown;
   readonly context: unknown;
+  readonly providerName: string | undefined;
   readonly installation: Installation;
 }
 
@@ -141,26 +152,50 @@ export class Installations {
   }
 
   /** Creates the installation for a cluster. Fails if it already exists. */
-  install(args: DefinitionsArgs, options: ModelOptions): Installation {
-    if (this.#find(args).length > 0) {
+  install(args: DefinitionsArgs, options: ModelOptions, { provider }: InstallOptions = {}): Installation {
+    const subject = `${this.#module}.install`;
+    if (provider !== undefined && !isDefaultCluster(args))
       throw installError(
-        `${this.#module}.install was called after the same cluster had been set up. Call it once, before the first component.`,
+        `${subject}: provider cannot be combined with kubeconfig or context. Remove one of them.`,
+      );
+    const cluster = provider === undefined ? args : clusterOfProvider(provider, subject);
+    if (cluster === undefined)
+      throw installError(
+        `${subject}: provider has no Kubernetes settings that can be read. Set kubeconfig instead.`,
+      );
+    if (this.#find(cluster).length > 0) {
+      throw installError(
+        `${subject} was called after the same cluster had been set up. Call it once, before the first component.`,
       );
     }
-    return this.#setUp(args, options, true);
+    return this.#setUp({ ...args, ...cluster }, options);
   }
 
   /** Returns the cluster's installation, and creates it with default options on first use. */
-  of(args: ClusterArgs, requestedMode: Mode | undefined): Installation {
-    const entries = this.#find(args);
+  of(named: NamedComponent, cluster: Cluster, requestedMode: Mode | undefined): Installation {
+    const entries = this.#find(cluster);
+    if (entries.length === 0 && cluster.providerName !== undefined)
+      this.#requireImplicit(named, cluster.providerName);
     const mode = requestedMode ?? entries.find(({ isExplicit }) => isExplicit)?.installation.mode ?? "direct";
     return (
       entries.find(({ installation }) => installation.mode === mode)?.installation ??
-      this.#setUp(args, { ...this.#defaults, mode }, false)
+      this.#setUp(cluster, { ...this.#defaults, mode }, named.component)
     );
   }
 
-  #find({ kubeconfig, context }: ClusterArgs): Entry[] {
+  /** An `install` without a provider may be meant for the provider's cluster, where its options would be ignored. */
+  #requireImplicit({ component, logicalName }: NamedComponent, providerName: string): void {
+    if (!Installations.isOrdered) throw new InvalidArgumentError(component, logicalName, unusableProvider);
+    if (!this.#entries().some((entry) => entry.isExplicit && entry.providerName === undefined)) return;
+    throw new InvalidArgumentError(
+      component,
+      logicalName,
+      `it uses the kubernetes provider ${providerName}, but ${this.#module}.install was called without a provider. ` +
+        "Call install(args, { provider }) for this cluster.",
+    );
+  }
+
+  #find({ kubeconfig, context }: Cluster): Entry[] {
     return this.#entries().filter((entry) => entry.kubeconfig === kubeconfig && entry.context === context);
   }
 
@@ -172,7 +207,8 @@ export class Installations {
     return known;
   }
 
-  #setUp(args: DefinitionsArgs, options: ModelOptions, isExplicit: boolean): Installation {
+  /** @param component The first to use the cluster, unless `install` was called. */
+  #setUp(args: SetUpArgs, options: ModelOptions, component?: pulumi.Resource): Installation {
     const { model, mode = "direct" } = options;
     if (mode !== "direct" && mode !== "controller") {
       throw installError(`${this.#module}: mode is ${JSON.stringify(mode)}. Use "direct" or "controller".`);
@@ -184,7 +220,7 @@ export class Installations {
       );
     }
     const conflictingDeployment = external ? undefined : options.conflictingDeployment;
-    const { kubeconfig, context } = args;
+    const { kubeconfig, context, providerName } = args;
     const name = this.#resourceName(args, mode);
     const owner = stackName();
     const connection = {
@@ -200,18 +236,20 @@ export class Installations {
       clusterUid: args.clusterUid,
       conflictingDeployment,
       ...(external ? { external } : {}),
+      ...sharedConflictInput(component),
     });
-    const usesStackConfig = kubeconfig === undefined && context === undefined;
+    const usesStackConfig = isDefaultCluster(args);
     if (usesStackConfig) rejectUnsupportedConfig(this.#module);
     const provider = usesStackConfig ? stackProvider(name, crds) : clusterProvider(name, connection, crds);
     const target = { ...connection, clusterUid: crds.clusterUid, stackId: crds.stackId };
     const installation: Installation = { mode, model, crds, target, provider, owner, conflictingDeployment };
-    this.#entries().push({ isExplicit, name, kubeconfig, context, installation });
+    const isExplicit = component === undefined;
+    this.#entries().push({ isExplicit, name, kubeconfig, context, providerName, installation });
     return installation;
   }
 
   /** The default names are in released states and must not change. */
-  #defaultName(args: ClusterArgs, mode: Mode, taken: readonly string[]): string {
+  #defaultName(args: Cluster, mode: Mode, taken: readonly string[]): string {
     const { kubeconfig, context } = args;
     const base = mode === "direct" ? this.#module : `${this.#module}-controller`;
     if (!Installations.isOrdered) {
@@ -223,7 +261,7 @@ export class Installations {
     return taken.includes(name) ? `${name}-${position}` : name;
   }
 
-  #resourceName(args: DefinitionsArgs, mode: Mode): string {
+  #resourceName(args: SetUpArgs, mode: Mode): string {
     const taken = this.#entries().map(({ name }) => name);
     const name: unknown = args.resourceName ?? this.#defaultName(args, mode, taken);
     if (typeof name !== "string" || name === "") {

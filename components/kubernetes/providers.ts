@@ -11,6 +11,7 @@ import * as k8s from "@pulumi/kubernetes";
 import { getVersion } from "@pulumi/kubernetes/utilities";
 import * as pulumi from "@pulumi/pulumi";
 import { isKubeconfigText } from "../../provider/kubernetes/kubeconfig";
+import type { Cluster } from "./cluster";
 
 const upsert = { upsertExistingObjects: "true" };
 
@@ -21,23 +22,21 @@ function needsUpsertOption(): boolean {
 }
 
 /** Marks a kubeconfig as secret unless it is known to be a path. */
-export function protectKubeconfig(
-  kubeconfig: pulumi.Input<string> | undefined,
-): pulumi.Input<string> | undefined {
+export function protectKubeconfig(kubeconfig: Cluster["kubeconfig"]): Cluster["kubeconfig"] {
   if (kubeconfig === undefined) return undefined;
   const isPath = typeof kubeconfig === "string" && !isKubeconfigText(kubeconfig);
   return isPath ? kubeconfig : pulumi.secret(kubeconfig);
 }
 
 /**
- * The provider for components with `kubeconfig` or `context`. `clusterIdentifier` makes a new address or certificate
+ * The provider for components that select a cluster. `clusterIdentifier` makes a new address or certificate
  * authority an update instead of a replacement.
  *
  * @param crds Rejects a connection to another cluster before the provider can use it.
  */
 export function clusterProvider(
   name: string,
-  { kubeconfig, context }: Record<"kubeconfig" | "context", pulumi.Input<string> | undefined>,
+  { kubeconfig, context }: Cluster,
   crds: pulumi.Resource,
 ): pulumi.ProviderResource {
   const ofStack = new pulumi.Config("kubernetes").get("kubeconfig") ?? "";

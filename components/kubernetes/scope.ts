@@ -2,10 +2,12 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { namesProblem } from "../../provider/pulumi/inputs/arguments";
 import { typeOfResource } from "../../provider/pulumi/inputs/value-kinds";
+import { kubernetesProviderOf } from "../../provider/pulumi/provider-cluster";
 import { parentUrn } from "../../provider/pulumi/resource";
 import { select } from "../../provider/util/select";
+import { selectCluster } from "./cluster";
 import type { ModeArgs } from "./controller-mode";
-import type { MetadataArgs, NamedComponent, ObjectScope } from "./custom-resource";
+import type { MetadataArgs, ObjectScope } from "./custom-resource";
 import { ignoredArguments } from "./ignored-changes";
 import type { ClusterArgs, Installations } from "./installation";
 import { userProvider } from "./providers";
@@ -34,10 +36,11 @@ export function componentScope(
   const ignored = validateNow({ component, logicalName }, () =>
     ignoredArguments(opts, [...ignorable, "annotations", "labels"]),
   );
-  const provider = kubernetesProvider({ component, logicalName }, args);
+  const named = { component, logicalName };
+  const provider = kubernetesProviderOf({ parent: component });
   // This can register resources, so it follows the validation.
-  const shared = installations.of(args, args.mode ?? inheritedMode?.());
-  const isOwn = provider !== undefined && provider !== opts?.parent?.getProvider(customResourceType);
+  const shared = installations.of(named, selectCluster(named, args), args.mode ?? inheritedMode?.());
+  const isOwn = provider !== undefined && provider !== kubernetesProviderOf(select(opts ?? {}, ["parent"]));
   return {
     component,
     logicalName,
@@ -50,24 +53,6 @@ export function componentScope(
     provider: isOwn ? userProvider(provider) : shared.provider,
   };
 }
-
-/** The provider of the component or a parent. @throws InvalidArgumentError if the arguments do not name its cluster. */
-export function kubernetesProvider(
-  { component, logicalName }: NamedComponent,
-  { kubeconfig, context }: ClusterArgs,
-): pulumi.ProviderResource | undefined {
-  const provider = component.getProvider(customResourceType);
-  if (provider === undefined || kubeconfig !== undefined || context !== undefined) return provider;
-  throw new InvalidArgumentError(
-    component,
-    logicalName,
-    "a kubernetes provider is set on this component or a parent, but kubeconfig and context are missing. " +
-      "Status, finalizers and Secrets could be written to another cluster. Set kubeconfig or context to the provider's cluster.",
-  );
-}
-
-/** Providers are looked up by package, so any Kubernetes type works. */
-const customResourceType = "kubernetes:apiextensions.k8s.io:CustomResource";
 
 /** Known in previews too: a component has its URN as soon as it is registered. */
 export async function relativeUrn(component: pulumi.ComponentResource): Promise<string> {

@@ -6,7 +6,7 @@ export type { SubjectArgs } from "./role";
 export { install, type InstallArgs } from "./installation";
 export type { ExtraKeys, KeySet, OutputName } from "../secrets/object-bucket-keys";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
-export type { ClusterArgs } from "../kubernetes/installation";
+export type { ClusterArgs, InstallOptions } from "../kubernetes/installation";
 export { InvalidArgumentError } from "../kubernetes/validation";
 export type { BucketNaming, ObjectBucketNaming } from "../../provider/models/objectbucket/names";
 export type { Dialect } from "../../provider/models/objectbucket/status";

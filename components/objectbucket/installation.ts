@@ -3,7 +3,7 @@ import type { Mode } from "../../provider/kubernetes/mode";
 import { modelName } from "../../provider/models/objectbucket/kinds";
 import { withIgnored, withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { Installations, type DefinitionsArgs } from "../kubernetes/installation";
+import { Installations, type DefinitionsArgs, type InstallOptions } from "../kubernetes/installation";
 import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import types from "./argument-types.json";
 
@@ -42,9 +42,9 @@ export const installations = new Installations("objectbucket", described, { mode
  * cosi.objectbucket.install({ removeCrds: true });
  * ```
  */
-export function install(args: InstallArgs = {}): void {
+export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.requireOptions(args);
-  installations.install(args, { mode: args.mode, model: modelName });
+  installations.install(args, { mode: args.mode, model: modelName }, opts);
 }
 
 export function createScope(...args: ScopeArgs): ObjectScope {

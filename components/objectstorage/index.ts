@@ -10,7 +10,7 @@ export { BucketClaim, type BucketClaimArgs } from "./bucket-claim";
 export { BucketClass, type BucketClassArgs, type BucketClassOptions } from "./bucket-class";
 export type { ClassDriverArgs } from "../claimed/class-driver";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
-export type { ClusterArgs } from "../kubernetes/installation";
+export type { ClusterArgs, InstallOptions } from "../kubernetes/installation";
 export { install, type InstallArgs } from "./installation";
 export { InvalidArgumentError } from "../kubernetes/validation";
 export type { BucketNameFormat } from "../../provider/models/objectstorage-v1alpha1/bucket-name";

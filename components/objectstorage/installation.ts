@@ -1,6 +1,6 @@
 import { controllerDeployment, modelName } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { Installations, type DefinitionsArgs } from "../kubernetes/installation";
+import { Installations, type DefinitionsArgs, type InstallOptions } from "../kubernetes/installation";
 import { componentScope, type ScopeArgs } from "../kubernetes/scope";
 import described from "./argument-types.json";
 
@@ -37,11 +37,11 @@ export const installations = new Installations("objectstorage", described, {
  * cosi.objectstorage.install({ removeCrds: true });
  * ```
  */
-export function install(args: InstallArgs = {}): void {
+export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.requireOptions(args);
   const { mode = "direct", allowController = false, ...rest } = args;
   const conflictingDeployment = allowController ? undefined : controllerDeployment;
-  installations.install(rest, { mode, model: modelName, conflictingDeployment });
+  installations.install(rest, { mode, model: modelName, conflictingDeployment }, opts);
 }
 
 export function createScope(...args: ScopeArgs): ObjectScope {

@@ -81,7 +81,9 @@ export class Catalog {
       throw new ProblemError(`installation is a ${given.type}, but must be a ${installationType(module)}.`);
     const installation = given ?? (ownCluster === undefined ? related?.installation : undefined);
     if (installation === undefined) this.#useStackCluster(module, name, false);
-    const cluster = installation?.component instanceof Installation ? installation.component.cluster : {};
+    // An AppBucketAccess inherits the cluster itself, and compares it with its provider.
+    const source = type === app.AppBucketAccess.__pulumiType ? given : installation;
+    const cluster = source?.component instanceof Installation ? source.component.cluster : {};
     const component = new Component(name, { ...args, installation: undefined, ...cluster }, opts);
     return { type, component, module, installation };
   }

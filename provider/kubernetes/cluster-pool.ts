@@ -3,6 +3,7 @@ import type { Logger } from "../util/logger";
 import { canonical, nonEmpty } from "../util/values";
 import { KubernetesClient } from "./client";
 import { ClusterMoves, OtherClusterError } from "./cluster-move";
+import { resolveTarget, type ResolvedTarget } from "./kubeconfig";
 import type { KubernetesTarget } from "./target";
 import { openTransport } from "./transport";
 
@@ -43,13 +44,8 @@ export class ClusterPool {
     this.#config = config;
   }
 
-  /** Applies the stack's defaults to a target. Fields that remain `undefined` come from the environment. */
-  resolve(target: KubernetesTarget): { kubeconfig: string | undefined; context: string | undefined } {
-    const own = nonEmpty(target.kubeconfig);
-    return {
-      kubeconfig: own ?? this.#config.kubeconfig,
-      context: nonEmpty(target.context) ?? (own === undefined ? this.#config.context : undefined),
-    };
+  resolve(target: KubernetesTarget): ResolvedTarget {
+    return resolveTarget(target, this.#config);
   }
 
   /** @throws OtherClusterError if the server is not the cluster that the target records. */

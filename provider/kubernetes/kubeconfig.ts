@@ -11,6 +11,8 @@ import {
 } from "./kubeconfig-content";
 import * as net from "node:net";
 import { CosiError } from "../util/errors";
+import { nonEmpty } from "../util/values";
+import type { KubernetesTarget } from "./target";
 
 /** A kubeconfig with one context selected. */
 export interface Kubeconfig {
@@ -64,6 +66,26 @@ export async function readKubeconfig(
     `No cluster is configured. Tried ${sources.map(({ name }) => name).join(" and ")}. Set the kubeconfig ` +
       `argument, kubernetes:kubeconfig in the stack's config, or KUBECONFIG.`,
   );
+}
+
+/** Fields that are `undefined` come from the environment. */
+export type ResolvedTarget = Record<"kubeconfig" | "context", string | undefined>;
+
+/** Applies the stack's `kubernetes:` settings to a target. */
+export function resolveTarget(target: KubernetesTarget, stack: Partial<ResolvedTarget>): ResolvedTarget {
+  const own = nonEmpty(target.kubeconfig);
+  return {
+    kubeconfig: own ?? stack.kubeconfig,
+    context: nonEmpty(target.context) ?? (own === undefined ? stack.context : undefined),
+  };
+}
+
+/** Identifies an API server. One address can lead to several servers, depending on the proxy and the TLS name. */
+export async function serverOf(kubeconfig: string | undefined, context: string | undefined): Promise<string> {
+  const { server, cluster } = await readKubeconfig(kubeconfig, context);
+  // The URL of a proxy may contain a password.
+  const route = [textOf(cluster, "proxy-url")?.replace(/.*@/, ""), textOf(cluster, "tls-server-name")];
+  return [server, ...route].filter((part) => part !== undefined).join(" through ");
 }
 
 function givenSource(kubeconfig: string, origin: KubeconfigOrigin): Source {

@@ -4,6 +4,7 @@ import { OtherClusterError } from "../kubernetes/cluster-move";
 import type { Aliased } from "./aliased";
 import { rejectMissingAlias } from "./reverted-rename";
 import { rejectSourceChange } from "./app-source";
+import { checkClusterConflict } from "./cluster-conflict";
 import { withProperties } from "./failed";
 import { hasHidden } from "./internal-properties";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
@@ -91,6 +92,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
           ctx.identity.recordAliases(aliased.urn, aliased.aliases);
           await rejectMissingAlias(ctx, aliased);
         }
+        checkClusterConflict(ctx, before, checked);
         rejectSourceChange(before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);

@@ -17,7 +17,7 @@ export interface ProviderCluster {
 const kubernetesType = "kubernetes:apiextensions.k8s.io:CustomResource";
 
 /** Only @pulumi/kubernetes honours these. */
-export const unsupportedSettings = ["cluster", "renderYamlToDirectory"] as const;
+const unsupportedSettings = ["cluster", "renderYamlToDirectory"] as const;
 
 const clusters = new WeakMap<pulumi.ProviderResource, ProviderCluster>();
 
@@ -36,16 +36,23 @@ export function hasSettings(provider: pulumi.ProviderResource): boolean {
 
 /** One setting of a provider. Unlike the provider's own output, an unset one is known in a preview. */
 export function providerSetting(provider: pulumi.ProviderResource, key: string): Setting {
-  const output = pulumi.output<unknown>(Reflect.get(provider, key));
+  const output: unknown = Reflect.get(provider, key);
+  if (!pulumi.Output.isInstance(output)) return pulumi.output(undefined);
   return withValueOf(output, undefined, isAbsent(output)).apply((value) =>
     typeof value === "string" || typeof value === "boolean" ? nonEmpty(String(value)) : undefined,
   );
 }
 
-/** A provider without a kubeconfig reads the default file, and never the stack's `kubernetes:` settings. */
-function defaultKubeconfig(): string | undefined {
+/** Like {@link providerCluster}, without validation. */
+export function providerConnection(provider: pulumi.ProviderResource): ProviderCluster {
+  // A provider without a kubeconfig reads the default file, and never the stack's `kubernetes:` settings.
   const config = new pulumi.Config("kubernetes");
-  return (config.get("kubeconfig") ?? config.get("context")) === undefined ? undefined : "~/.kube/config";
+  const fallback =
+    (config.get("kubeconfig") ?? config.get("context")) === undefined ? undefined : "~/.kube/config";
+  return {
+    kubeconfig: pulumi.secret(providerSetting(provider, "kubeconfig").apply((given) => given ?? fallback)),
+    context: providerSetting(provider, "context"),
+  };
 }
 
 /**
@@ -59,18 +66,18 @@ export function providerCluster(
   subject: string,
 ): ProviderCluster | undefined {
   if (clusters.has(provider) || !hasSettings(provider)) return clusters.get(provider);
-  const fallback = defaultKubeconfig();
+  const connection = providerConnection(provider);
   const kubeconfig = pulumi
-    .all(["kubeconfig", ...unsupportedSettings].map((key) => providerSetting(provider, key)))
+    .all([connection.kubeconfig, ...unsupportedSettings.map((key) => providerSetting(provider, key))])
     .apply(([given, ...others]) => {
       const key = unsupportedSettings.find((_key, index) => others[index] !== undefined);
-      if (key === undefined) return given ?? fallback;
+      if (key === undefined) return given;
       const text =
         `${subject}: the kubernetes provider ${pulumi.resourceName(provider)} sets ${key}, which is not supported. ` +
         "Use a provider that selects its cluster with kubeconfig and context, or set kubeconfig on this resource.";
       throw new pulumi.RunError(withCode("InvalidArgument", text));
     });
-  const cluster = { kubeconfig: pulumi.secret(kubeconfig), context: providerSetting(provider, "context") };
+  const cluster = { ...connection, kubeconfig };
   clusters.set(provider, cluster);
   return cluster;
 }

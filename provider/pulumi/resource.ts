@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { aliasedInput, generatesDataName, withInheritedAliases } from "./aliased";
+import { conflictInput } from "./cluster-conflict";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
@@ -66,6 +67,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         name,
         {
           ...inputs,
+          ...conflictInput(opts?.parent, props),
           ...previewOutputs(),
           __provider: `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`,
         },

@@ -56,6 +56,8 @@ export class RunContext {
   readonly secretWriters = new SecretWriters();
   readonly settingWriters = new SettingWriters(this.drivers);
   readonly defaultClasses = new DefaultClasses(this.clusters);
+  /** URNs of the existing components whose cluster is not that of their provider. */
+  readonly conflictingComponents = new Set<string>();
 
   // Program settings that `delete` and `diff` do not receive.
   readonly records = new ResourceRecords();

@@ -161,6 +161,8 @@ interface KubernetesCodes {
   KubernetesRejected: never;
   /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or confirm a rebuilt one with `install({ clusterUid })`. */
   ClusterChanged: never;
+  /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. Use only a provider, or set `kubeconfig`. For an existing component this is a warning. */
+  AmbiguousCluster: never;
   /** `install({ resourceName })`, or its default, changed in an existing stack, or `--replace` replaced the CustomResourceDefinitions resource. Restore the name, or set the `stackId` that the message gives. */
   InstallationRenamed: never;
   /** A controller, sidecar or operator would act on the same objects. Set `mode: "controller"` or stop it. */

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
 import { plain, readRecord } from "../../../provider/util/values";
@@ -323,14 +322,6 @@ describe("AppBucket", () => {
       assertCode(error, "InvalidArgument", "AppBucket photos: ", message);
     });
   }
-
-  it("rejects a Kubernetes provider whose cluster it cannot see", async () => {
-    const error = await errorOf(() => {
-      const providers = [new k8s.Provider("other", { context: "other" })];
-      new cosi.AppBucket("photos", { namespace, driver: newDriver() }, { providers });
-    });
-    assertCode(error, "InvalidArgument", "Set kubeconfig or context");
-  });
 
   it("writes no Secret that lacks an endpoint or a key", async () => {
     const program = () => new cosi.AppBucket("photos", { namespace, ...sources.bucketClassName() });

@@ -5,6 +5,7 @@ import * as objectstorage from "../../../components/objectstorage";
 import { Bucket as DriverBucket } from "../../../provider/resources/bucket/bucket";
 import { Driver } from "../../../provider/resources/driver/driver";
 import type { ErrorCode } from "../../../provider/util/errors";
+import { plain } from "../../../provider/util/values";
 import { errorWith } from "../../support/errors";
 import { only, run, type Registered } from "./mocks";
 
@@ -186,15 +187,15 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
       });
     const inherited = (provider: k8s.Provider) => ({ parent: new App({ providers: [provider] }) });
 
-    it("reject an explicit or inherited provider unless kubeconfig or context identifies its cluster", async () => {
-      const rejected = errorWith("InvalidArgument", "BucketClass gold", "kubeconfig and context", "missing");
+    it("take the cluster from an explicit or inherited provider", async () => {
       for (const options of [
         (provider: k8s.Provider) => ({ provider }),
         (provider: k8s.Provider) => ({ providers: [provider] }),
         (provider: k8s.Provider) => ({ providers: { kubernetes: provider } }),
         inherited,
       ]) {
-        await assert.rejects(classWith(options), rejected);
+        const { kubernetes } = dynamic(await classWith(options), "NameGuard").inputs;
+        assert.partialDeepStrictEqual(plain(kubernetes), { kubeconfig: "path/of/b" });
       }
     });
 
