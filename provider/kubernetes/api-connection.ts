@@ -133,7 +133,8 @@ export class ApiConnections {
               server,
               ...optional("certificate-authority-data", authority),
               ...optional("tls-server-name", textOf(cluster, "tls-server-name")),
-              ...optional("proxy-url", proxy),
+              // As in client-go, the proxy resolves the server's name. The library needs socks5h for that.
+              ...optional("proxy-url", proxy?.replace(/^socks5:/i, "socks5h:")),
               // The library requires this flag for plain HTTP.
               "insecure-skip-tls-verify":
                 cluster["insecure-skip-tls-verify"] === true || server.startsWith("http:"),

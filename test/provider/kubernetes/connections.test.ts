@@ -102,6 +102,20 @@ describe("the connections to an API server", () => {
     }
   });
 
+  it("leave the server's name to a SOCKS proxy to resolve", async () => {
+    server = new EchoServer(["localhost"]);
+    const proxy = await new SocksProxy().start();
+    try {
+      await server.open();
+      const address = `localhost:${server.port}`;
+      const transport = await server.open({ server: `https://${address}`, "proxy-url": proxy.url });
+      assert.ok(await transport.send(get));
+      assert.deepEqual(proxy.asked, [address]);
+    } finally {
+      proxy.stop();
+    }
+  });
+
   for (const through of ["no proxy", "a SOCKS proxy"]) {
     it(`are rejected on a certificate name mismatch, through ${through}`, async () => {
       const proxy = await new SocksProxy().start();
