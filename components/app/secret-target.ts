@@ -5,6 +5,7 @@ import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { valueWithoutDependencies } from "../../provider/pulumi/sdk-workarounds";
 import type { Driver } from "../../provider/resources/driver/driver";
+import { select } from "../../provider/util/select";
 import { protectKubeconfig } from "../kubernetes/providers";
 import type { AppScope } from "./scope";
 
@@ -24,6 +25,7 @@ export function clusterTarget({ cluster }: AppScope, { seed }: Driver): DeepInpu
   return {
     kubeconfig: protectKubeconfig(cluster.kubeconfig),
     context: cluster.context,
+    ...select(cluster, ["deleteUnreachable"]),
     stackId: seed.apply(stackIdOfSeed),
   };
 }

@@ -8,6 +8,7 @@ import {
   kubernetesProviderOf,
   providerCluster,
   providerConnection,
+  providerSetting,
 } from "../../provider/pulumi/provider-cluster";
 import { parentUrn } from "../../provider/pulumi/resource";
 import { valueWithoutDependencies } from "../../provider/pulumi/sdk-workarounds";
@@ -23,6 +24,7 @@ export interface Cluster {
   readonly context?: pulumi.Input<string | undefined>;
   /** Set if the connection is that of a provider. */
   readonly providerName?: string;
+  readonly deleteUnreachable?: pulumi.Output<string | undefined>;
 }
 
 /** The cluster of an access's bucket. */
@@ -40,7 +42,13 @@ export function isDefaultCluster({ kubeconfig, context }: Cluster): boolean {
 /** @returns `undefined` if the provider's settings cannot be read. */
 export function clusterOfProvider(provider: pulumi.ProviderResource, subject: string): Cluster | undefined {
   const connection = providerCluster(provider, subject);
-  return connection && { ...connection, providerName: pulumi.resourceName(provider) };
+  return (
+    connection && {
+      ...connection,
+      providerName: pulumi.resourceName(provider),
+      deleteUnreachable: providerSetting(provider, "deleteUnreachable"),
+    }
+  );
 }
 
 /**

@@ -9,6 +9,7 @@ import type { DeepInput } from "../../provider/pulumi/resource";
 import { organization } from "../../provider/pulumi/test-mocks";
 import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import { withCode } from "../../provider/util/errors";
+import { select } from "../../provider/util/select";
 import { clusterOfProvider, isDefaultCluster, unusableProvider, type Cluster } from "./cluster";
 import type { NamedComponent } from "./custom-resource";
 import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";
@@ -226,6 +227,7 @@ export class Installations {
     const connection = {
       kubeconfig: protectKubeconfig(kubeconfig),
       context,
+      ...select(args, ["deleteUnreachable"]),
     };
     const crds = new CustomResourceDefinitions(name, {
       kubernetes: connection,

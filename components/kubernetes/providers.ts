@@ -36,7 +36,7 @@ export function protectKubeconfig(kubeconfig: Cluster["kubeconfig"]): Cluster["k
  */
 export function clusterProvider(
   name: string,
-  { kubeconfig, context }: Cluster,
+  { kubeconfig, context, deleteUnreachable }: Cluster,
   crds: pulumi.Resource,
 ): pulumi.ProviderResource {
   const ofStack = new pulumi.Config("kubernetes").get("kubeconfig") ?? "";
@@ -44,6 +44,7 @@ export function clusterProvider(
     ...defaults,
     clusterIdentifier: "pulumi-cosi",
     context,
+    ...(deleteUnreachable === undefined ? {} : { deleteUnreachable }),
     // Overrides the default even when undefined: the SDK would store this machine's KUBECONFIG in the state.
     kubeconfig: kubeconfig ?? (ofStack === "" ? undefined : protectKubeconfig(ofStack)),
     ...(needsUpsertOption() ? upsert : {}),

@@ -2,6 +2,7 @@ import { CosiError } from "../util/errors";
 import { isRecord, isUnknown } from "../util/values";
 import type { KubernetesObject } from "./object";
 import { isOwnedByStack, type StackOwner } from "./ownership";
+import type { KubernetesTarget } from "./target";
 
 /** The identity that a CRD resource stores. */
 export interface InstalledState {
@@ -107,6 +108,11 @@ export class StackIdentity {
   /** True if the object is annotated with the stack's current name and id. */
   owns(object: KubernetesObject): boolean {
     return [...this.#stacks.values()].some((stack) => isOwnedByStack(object, stack));
+  }
+
+  /** True if the program still declares an object of the target's installation. */
+  isDeclared({ stackId }: KubernetesTarget): boolean {
+    return [...this.#stacks.values()].some(({ kubernetes }) => kubernetes?.stackId === stackId);
   }
 
   hasUid(uid: string | undefined): boolean {

@@ -22,6 +22,8 @@ export interface KubernetesTarget {
   clusterUid?: string | null | undefined;
   /** The stack's random id, written to the `pulumi-cosi/stack-id` annotation. */
   stackId?: string | null | undefined;
+  /** The setting of the provider that the connection comes from: `"true"` or `"false"`. */
+  deleteUnreachable?: string | null | undefined;
 }
 
 /** Where a component will write the Secret for a bucket or an access. */

@@ -13,6 +13,7 @@ import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state
 import { readRecord, readString, withoutNulls } from "../util/values";
 import type { RunContext } from "../run/context";
 import { errorForHost } from "./sdk-workarounds";
+import { withUnreachableCluster } from "./unreachable-cluster";
 
 type ResourceProvider<Inputs, Outputs> = pulumi.dynamic.ResourceProvider<Inputs, Outputs>;
 
@@ -31,7 +32,7 @@ export function hosted<Inputs extends object, Outputs extends object>(
   ctx: RunContext,
   provider: CompleteProvider<Inputs, Outputs>,
 ): CompleteProvider<Inputs, Outputs> {
-  const own = inThisProcess(ctx, provider);
+  const own = inThisProcess(ctx, withUnreachableCluster(ctx, provider));
   const engine = hostEngineAddress();
   return engine === undefined ? own : inPluginIfAny(ctx, (link ??= new PluginLink(engine)), own);
 }

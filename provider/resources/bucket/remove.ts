@@ -52,7 +52,8 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
     await rejectDeletionByRevert(ctx, declaredUrn(outputs), `The ${contractTerms(driver).object} ${name}`);
   // OS1-072: the objects are deleted under Retain too, and another owner's access may need them.
   const plan = await lifecycle?.beforeDelete({ name, bucketId, driverName, mayExist, facts });
-  const decision = decideDeletion(gatherFacts(ctx, subject, { inUse, live: plan?.live }));
+  const live = outputs.objectsUnreachable === true ? (["unknown"] as const) : plan?.live;
+  const decision = decideDeletion(gatherFacts(ctx, subject, { inUse, live }));
   const earlierAttempt = plan?.earlierAttempt === true;
   try {
     if (mayExist && decision.action === "delete" && plan?.backend !== false)

@@ -91,6 +91,8 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   lostClaim?: string | null;
   /** The create failed without effect. The resource is kept only to remove a finalizer. */
   nothingMade?: boolean;
+  /** Only during a delete: the policies of the Kubernetes objects cannot be read. */
+  objectsUnreachable?: boolean;
   /** New parameters were sent, and the outcome is unknown. */
   parametersUnsettled?: boolean;
   /** Created, but not reported as ready. */
