@@ -25,7 +25,7 @@ export function clusterTarget({ cluster }: AppScope, { seed }: Driver): DeepInpu
   return {
     kubeconfig: protectKubeconfig(cluster.kubeconfig),
     context: cluster.context,
-    ...select(cluster, ["deleteUnreachable"]),
+    ...select(cluster, ["clusterIdentifier", "deleteUnreachable"]),
     stackId: seed.apply(stackIdOfSeed),
   };
 }

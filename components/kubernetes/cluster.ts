@@ -24,6 +24,7 @@ export interface Cluster {
   readonly context?: pulumi.Input<string | undefined>;
   /** Set if the connection is that of a provider. */
   readonly providerName?: string;
+  readonly clusterIdentifier?: pulumi.Output<string | undefined>;
   readonly deleteUnreachable?: pulumi.Output<string | undefined>;
 }
 
@@ -46,6 +47,7 @@ export function clusterOfProvider(provider: pulumi.ProviderResource, subject: st
     connection && {
       ...connection,
       providerName: pulumi.resourceName(provider),
+      clusterIdentifier: providerSetting(provider, "clusterIdentifier"),
       deleteUnreachable: providerSetting(provider, "deleteUnreachable"),
     }
   );

@@ -18,12 +18,26 @@ export class OtherClusterError extends RejectedError {
   }
 }
 
+/** After a failed update has replaced a provider, Pulumi takes the provider's remaining resources as unchanged. */
+export const replacedProviderAdvice =
+  "If this update replaced a kubernetes provider, run `pulumi up --refresh` afterwards to create its workloads there.";
+
+/** True if the provider's `clusterIdentifier` has changed, which moves all its resources on purpose. */
+export function hasNewIdentifier(
+  olds: KubernetesTarget | null | undefined,
+  news: KubernetesTarget | null,
+): boolean {
+  const [before, now] = [olds?.clusterIdentifier, news?.clusterIdentifier];
+  return typeof before === "string" && typeof now === "string" && before !== now;
+}
+
 /** Explains how to confirm a move to the cluster with this UID. */
 export function moveAdvice(clusterUid: string): string {
   return (
     "If you removed or reordered clusters in the program, keep their names with install({ resourceName }). " +
     `If the cluster was rebuilt, call install({ clusterUid: "${clusterUid}" }) of the API model before its first ` +
-    "component and run `pulumi up --refresh`. Buckets and keys are kept."
+    "component and run `pulumi up --refresh`. Buckets and keys are kept. " +
+    replacedProviderAdvice
   );
 }
 

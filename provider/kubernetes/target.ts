@@ -24,6 +24,8 @@ export interface KubernetesTarget {
   stackId?: string | null | undefined;
   /** The setting of the provider that the connection comes from: `"true"` or `"false"`. */
   deleteUnreachable?: string | null | undefined;
+  /** That provider's `clusterIdentifier`. Only the Secret of a component with a `driver` has it. */
+  clusterIdentifier?: string | null | undefined;
 }
 
 /** Where a component will write the Secret for a bucket or an access. */

@@ -1,6 +1,7 @@
 // The Secret of an AppBucket. It has no owning object, so annotations prove that it belongs to the stack.
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import type { KubernetesClient } from "../../kubernetes/client";
+import { hasNewIdentifier, replacedProviderAdvice } from "../../kubernetes/cluster-move";
 import { decoded, driftOf, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
@@ -68,7 +69,8 @@ export function createProvider(ctx: RunContext) {
 
   async function write(inputs: AppSecretInputs, olds?: Outputs): Promise<Outputs> {
     rememberCredentials(ctx.log, inputs.data);
-    const expected = inputs.clusterUid ?? olds?.clusterUid ?? null;
+    const recorded = hasNewIdentifier(olds?.kubernetes, inputs.kubernetes) ? null : olds?.clusterUid;
+    const expected = inputs.clusterUid ?? recorded ?? null;
     const { client, otherCluster } = await connect(inputs, expected);
     if (otherCluster !== undefined) throw otherCluster;
     const written = { ...inputs, clusterUid: client.clusterUid ?? expected };
@@ -258,6 +260,7 @@ function otherClusterError(secret: AppSecretInputs, client: KubernetesClient, ex
     "ClusterChanged",
     `${describe(secretKind, secret)} belongs in the cluster ${expected}, but the API server ${client.server} is the ` +
       `cluster ${client.clusterUid ?? ""}. Correct kubeconfig or context. To write the Secret to this cluster, set ` +
-      `clusterUid: "${client.clusterUid ?? ""}" on the component and run \`pulumi up\`. The data and the credentials are kept.`,
+      `clusterUid: "${client.clusterUid ?? ""}" on the component and run \`pulumi up\`. The data and the credentials are kept. ` +
+      replacedProviderAdvice,
   );
 }

@@ -161,6 +161,11 @@ describe("the cluster of a component", function () {
     });
   }
 
+  it("is compared in a preview, where the provider has no outputs for unset settings", async () => {
+    const registered = await run(contextAlone(west), { preview: true });
+    assert.match(JSON.stringify(only(registered, "Bucket").inputs["__clusterConflict"]), /west\.invalid/);
+  });
+
   it("is accepted if the provider leads to the same server, or a preview cannot compare them yet", async () => {
     const unknown = outputWith(pulumi.runtime.unknownValue, false, []) as pulumi.Output<string>;
     for (const form of [inherited, contextAlone]) {

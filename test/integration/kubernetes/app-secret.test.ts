@@ -187,6 +187,18 @@ describe("the Secret of an AppBucket", function () {
     assertCode(failures.join(), "DuplicateName", "secretName");
   });
 
+  it("moves with a changed clusterIdentifier, but not with an added or unchanged one", async () => {
+    const identified = (clusterIdentifier?: string) => ({
+      kubernetes: { ...kube.target, clusterIdentifier },
+    });
+    const elsewhere = { ...(await created()), clusterUid: otherCluster };
+    const moveFrom = (before?: string) =>
+      secret.update({ ...elsewhere, ...identified(before) }, { ...inputs, ...identified("new") });
+    for (const before of [undefined, "new"])
+      await assert.rejects(moveFrom(before), errorWith("ClusterChanged"));
+    assert.equal((await moveFrom("old"))["clusterUid"], kube.client.clusterUid);
+  });
+
   it("is written to another cluster only after confirmation", async () => {
     const elsewhere = { ...(await created()), clusterUid: otherCluster };
     const { clusterUid } = kube.client;
