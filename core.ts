@@ -36,6 +36,7 @@ export type {
   WebIdentity,
 } from "./provider/contracts/credentials/credentials";
 export { Driver, type DriverArgs } from "./provider/resources/driver/driver";
+export type { S3SecretArgs, S3ServiceArgs } from "./provider/resources/driver/s3-service";
 export type { DriverPodArgs } from "./provider/resources/driver/driver-pod";
 export type { DriverTls } from "./provider/resources/driver/driver-tls";
 export type { S3StoreArgs } from "./provider/resources/driver/s3-store";

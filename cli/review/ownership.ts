@@ -4,7 +4,7 @@ import { canonical, isRecord, withoutNulls } from "../../provider/util/values";
 import { isControlled } from "./controller";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isData, dataKindOf } from "./resources";
-import { containsHidden, isHidden, knownProperties } from "./values";
+import { containsHidden, hiddenOrValue, isHidden, knownProperties } from "./values";
 
 /** True if the bucket of a deleted or replaced resource is still managed afterwards. */
 export type HasNewOwner = (step: PlannedStep, isDeletedAtDriver: boolean) => boolean;
@@ -188,10 +188,13 @@ function backendKeys(driver: unknown, id: unknown, current: CurrentDrivers): str
 }
 
 function driverLocations(driver: Readonly<Record<string, unknown>>): string[] {
-  const { endpoint, command, environment, contract, s3 } = withoutNulls(driver);
+  const { endpoint, command, environment, contract, s3, clusterUid } = withoutNulls(driver);
   const store = isRecord(s3) && !isHidden(s3) ? [s3["endpoint"], s3["region"]] : s3;
-  if (containsHidden([endpoint, command, environment, store])) return [];
-  return [storedDriverLocation({ endpoint, command, environment, contract, s3 })];
+  // The cluster's UID replaces a Service's kubeconfig, which is always hidden.
+  const service = ["namespace", "name"].map((key) => hiddenOrValue(s3, `service.${key}`));
+  const cluster = s3 === undefined ? undefined : (clusterUid ?? hiddenOrValue(s3, "service"));
+  if (containsHidden([endpoint, command, environment, store, service, cluster])) return [];
+  return [storedDriverLocation({ endpoint, command, environment, contract, s3, clusterUid })];
 }
 
 function isReadable(text: unknown): text is string {

@@ -35,6 +35,12 @@ function declaredAddress(state: PlannedState): string | undefined {
     hiddenOrValue(state.inputs, `driver.s3.${key}`),
   );
   if (endpoint !== undefined) return hostOf(endpoint);
+  if (hiddenOrValue(state.inputs, "driver.s3.service") !== undefined) {
+    const parts = ["name", "namespace"].map((key) =>
+      readable(hiddenOrValue(state.inputs, `driver.s3.service.${key}`)),
+    );
+    return parts.includes(undefined) ? undefined : `${parts.join(".")}.svc`;
+  }
   const name = readable(region);
   return name === undefined ? undefined : `Amazon S3 in ${name}`;
 }

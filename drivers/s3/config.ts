@@ -1,3 +1,4 @@
+import { dirname, resolve } from "node:path";
 import { bundledDriverName } from "../../provider/contracts/driver-name";
 import {
   type OidcSettings,
@@ -35,8 +36,18 @@ export interface BackendConfig {
   readonly permissionsBoundary?: string | undefined;
 }
 
+/** Reaches a store whose URLs resolve only inside a cluster. */
+export interface ForwardingConfig {
+  /** The Unix socket that leads to the S3 endpoint. */
+  readonly s3Socket?: string;
+  /** The Unix socket that leads to the admin endpoint. */
+  readonly adminSocket?: string;
+  /** Part of the store's recorded address, because Services in several clusters have the same URL. */
+  readonly cluster?: string;
+}
+
 /** How the driver reaches its store. */
-export interface StoreConfig extends BackendConfig {
+export interface StoreConfig extends BackendConfig, ForwardingConfig {
   /** The only region that this driver serves. It is returned to clients. */
   readonly region: string;
   /** URL of the S3 API; undefined: Amazon S3 of the region. */
@@ -130,6 +141,20 @@ function readStoreConfig(env: Environment): StoreConfig {
     credentials: readCredentials(env),
     ...readBackendConfig(env),
     ...readOidc(env),
+    ...readForwarding(env),
+  };
+}
+
+function readForwarding(env: Environment): ForwardingConfig {
+  const folder = dirname(optional(env, ENDPOINT_VARIABLE)?.replace(/^unix:\/\//, "") ?? "");
+  const s3 = optional(env, "S3_DRIVER_S3_SOCKET");
+  const admin = optional(env, "S3_DRIVER_ADMIN_SOCKET");
+  const cluster = optional(env, "S3_DRIVER_CLUSTER");
+  if (s3 !== undefined) required(env, "S3_DRIVER_S3_ENDPOINT", "set it to the URL that the socket leads to");
+  return {
+    ...(s3 === undefined ? {} : { s3Socket: resolve(folder, s3) }),
+    ...(admin === undefined ? {} : { adminSocket: resolve(folder, admin) }),
+    ...(cluster === undefined ? {} : { cluster }),
   };
 }
 

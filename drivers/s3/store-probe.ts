@@ -10,8 +10,9 @@ import { accountUserName } from "./core/user-names";
 export function storeProbe(driver: Driver, config: StoreConfig, env: Environment): StoreProbe {
   const s3 = config.s3Endpoint ?? amazonS3Url(config.region);
   const admin = config.adminEndpoint ?? config.iamEndpoint ?? s3;
+  const address = admin === s3 ? s3 : `${s3} (admin API ${admin})`;
   return {
-    address: admin === s3 ? s3 : `${s3} (admin API ${admin})`,
+    address: config.cluster === undefined ? address : `${address} in cluster ${config.cluster}`,
     principal:
       config.adminToken === undefined ? (config.credentials?.accessKeyId ?? env["AWS_PROFILE"] ?? "") : "",
     id: () => driver.storeId(),

@@ -1,3 +1,4 @@
+import { status } from "@grpc/grpc-js";
 import type {
   CallResult,
   Caller,
@@ -18,9 +19,10 @@ import { verifyDriver, withRequiredIds } from "./call/guard";
 import { Progress } from "./progress";
 import { pauseBeforeRetry, sleep } from "./call/retry";
 import { storeScope } from "./call/store-scope";
+import { readAdministrator } from "./s3-cluster";
 import { openSession, type Session } from "./session";
 import { commandOf, describeDriver, type ConnectionSettings } from "./settings";
-import { canonical } from "../util/values";
+import { canonical, sameValue } from "../util/values";
 import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";
 
@@ -61,6 +63,11 @@ export class Connection implements Caller {
    */
   async identity(): Promise<DriverIdentity | null> {
     return (await this.#connected()).identity;
+  }
+
+  /** The URL of `s3.service`. Only the cluster knows the number of a named port. */
+  async serviceEndpoint(): Promise<string | undefined> {
+    return this.#settings.s3?.service ? (await this.#connected()).route?.endpoint : undefined;
   }
 
   async call<Request, Reply>(
@@ -173,10 +180,20 @@ export class Connection implements Caller {
       body,
     );
     if ("reply" in result) return result;
+    if (result.code === status.UNAUTHENTICATED && (await this.#hasOldCredentials(session))) {
+      this.#discard(session);
+      return this.#attempt(method, body, target, retries);
+    }
     // GRPC-078: on a silently dropped connection, every retry would time out too.
     if (result.timedOut === true) this.#discard(session);
     const driver = `driver ${session.identity?.name ?? target.driverName} at ${session.endpoint.address}`;
-    return { failure: result, driver, sent: true };
+    return { failure: withRouteFailure(result, session), driver, sent: true };
+  }
+
+  /** The same update can change the administrator's Secret after a refresh or another resource has read it. */
+  async #hasOldCredentials({ administrator }: Session): Promise<boolean> {
+    const current = await readAdministrator(this.pool, this.#settings).catch(() => administrator);
+    return !sameValue(current, administrator);
   }
 
   #connected(
@@ -221,6 +238,13 @@ export class Connection implements Caller {
     }
     session.channel.close();
   }
+}
+
+/** The driver sees only a closed socket when port forwarding fails. The code stays, so the outcome remains unknown. */
+function withRouteFailure(failure: Failure, { route }: Session): Failure {
+  const cause = route?.failure;
+  if (cause === undefined || failure.code !== status.UNAVAILABLE || failure.final === true) return failure;
+  return { ...failure, errorCode: cause.errorCode, reason: cause.detail, hint: cause.hint };
 }
 
 /** The start of a failure's reason, as the end of a progress line. The final error has all of it. */

@@ -4,7 +4,8 @@ import { KeyedLock, Semaphore } from "../util/locks";
 import type { Logger } from "../util/logger";
 import { canonical } from "../util/values";
 import type { Connection } from "./connection";
-import { DriverProcesses } from "./process/supervised-driver";
+import { DriverProcesses, type SupervisedDriver } from "./process/supervised-driver";
+import type { StoreRoute } from "./s3-cluster";
 import { locationKey, type ConnectionSettings } from "./settings";
 
 /** The driver connections of a run, and the processes and locks that they share. */
@@ -12,6 +13,8 @@ export class DriverPool {
   readonly processes = new DriverProcesses();
   /** Filled by `connectionTo`, so that programs do not load the gRPC client. */
   readonly open = new Map<string, Connection>();
+  /** The route that serves each driver whose store is behind a Service. */
+  readonly routes = new Map<SupervisedDriver, Promise<StoreRoute>>();
   readonly #cancellation = new AbortController();
   /** Aborted when the user cancels the run. */
   readonly cancelled: AbortSignal = this.#cancellation.signal;
@@ -51,5 +54,9 @@ export class DriverPool {
     this.open.clear();
     this.#semaphores.clear();
     await this.processes.stopAll();
+    for (const route of await Promise.allSettled(this.routes.values())) {
+      if (route.status === "fulfilled") route.value.close();
+    }
+    this.routes.clear();
   }
 }

@@ -1,5 +1,18 @@
 import { oidcVariables, type OidcSettings } from "../contracts/extension/roles";
 import { isRecord } from "../util/values";
+import { markKubeconfig } from "./pod/settings";
+import {
+  formatProblems,
+  objectLocation,
+  portFormat,
+  secretFormats,
+  secretKeyFormat,
+  serviceFormats,
+  serviceHost,
+  type Port,
+  type SecretSettings,
+  type ServiceSettings,
+} from "./service/settings";
 
 /** The admin API through which `cosi-driver-s3` manages accounts. `s3` is none: it manages only buckets. */
 export type S3Backend = "iam" | "minio" | "garage" | "ceph" | "s3";
@@ -30,13 +43,17 @@ export const s3Inputs: readonly (readonly [input: string, variable: string])[] =
 ];
 
 /** Replaces the driver's variables in a message with the `s3` inputs, because a Driver with `s3` ignores the variables. */
-export function withInputNames(message: string): string {
+export function withInputNames(message: string, { service, credentialsFromSecret }: S3Settings = {}): string {
+  const substitutes: Readonly<Record<string, string>> = {
+    ...(service && { endpoint: "service", adminEndpoint: "service.adminPort" }),
+    ...(credentialsFromSecret && { adminToken: "credentialsFromSecret.adminTokenKey" }),
+  };
   return message.replace(
     /\b((?:S3_DRIVER|AWS)_\w+)(?:=([\w-]+))?/g,
     (text, variable: string, value?: string) => {
       const input = s3Inputs.find(([, name]) => name === variable)?.[0];
       if (input === undefined) return text;
-      return value === undefined ? `s3.${input}` : `s3.${input} to "${value}"`;
+      return value === undefined ? `s3.${substitutes[input] ?? input}` : `s3.${input} to "${value}"`;
     },
   );
 }
@@ -46,8 +63,56 @@ export type S3Settings = Partial<
   Record<Exclude<keyof typeof s3Variables, "pathStyle"> | "credentialsFromEnv", string> & {
     pathStyle: boolean;
     oidc: OidcSettings;
+    service: S3Service;
+    credentialsFromSecret: S3Secret;
   }
 >;
+
+/** The resolved `S3ServiceArgs`. */
+export interface S3Service extends ServiceSettings {
+  adminPort?: Port | undefined;
+  scheme?: string | undefined;
+}
+
+/** The resolved `S3SecretArgs`. */
+export type S3Secret = SecretSettings &
+  Partial<Record<"accessKeyIdKey" | "secretAccessKeyKey" | "adminTokenKey", string | undefined>>;
+
+export type S3Credentials = Partial<Record<keyof typeof credentialSuffixes, string | undefined>>;
+
+/** Validates the known values of `service` and `credentialsFromSecret`. */
+export function clusterInputProblems({
+  service,
+  credentialsFromSecret,
+}: S3Settings): { input: string; reason: string }[] {
+  return [
+    ...formatProblems("service", service, {
+      ...serviceFormats,
+      adminPort: portFormat,
+      scheme: [/^https?$/, '"http" or "https"'],
+    }),
+    ...formatProblems("credentialsFromSecret", credentialsFromSecret, {
+      ...secretFormats,
+      accessKeyIdKey: secretKeyFormat,
+      secretAccessKeyKey: secretKeyFormat,
+      adminTokenKey: secretKeyFormat,
+    }),
+  ];
+}
+
+/** The URL of a port inside the cluster. */
+export function serviceUrl(service: S3Service, port: number): string {
+  return new URL(`${service.scheme ?? "http"}://${serviceHost(service)}:${port}`).origin;
+}
+
+/** True for Garage, whose admin API has its own address and a token. */
+export function hasAdminApi({ adminEndpoint, service }: S3Settings): boolean {
+  return (adminEndpoint ?? service?.adminPort ?? null) !== null;
+}
+
+export function defaultRegion(s3: S3Settings): string {
+  return hasAdminApi(s3) ? "garage" : "us-east-1";
+}
 
 /** The settings that are credentials, each with the suffix of its variable under `credentialsFromEnv`. */
 export const credentialSuffixes = {
@@ -57,16 +122,32 @@ export const credentialSuffixes = {
   adminToken: "_ADMIN_TOKEN",
 } as const;
 
-/** Applies `mark` to each credential that is set. Unknown settings are returned unchanged. */
-export function markCredentials<T>(settings: T, mark: (value: unknown) => unknown): T {
+/**
+ * Applies `mark` to each credential that is set. Unknown settings are returned unchanged.
+ *
+ * @param markCluster Marks an input that can contain a kubeconfig.
+ */
+export function markCredentials<T>(
+  settings: T,
+  mark: (value: unknown) => unknown,
+  markCluster = (input: unknown): unknown => markKubeconfig(input, mark),
+): T {
   if (!isRecord(settings)) return settings;
-  const present = Object.keys(credentialSuffixes).filter((key) => (settings[key] ?? null) !== null);
-  return { ...settings, ...Object.fromEntries(present.map((key) => [key, mark(settings[key])])) };
+  const marked = (keys: readonly string[], apply: typeof mark) =>
+    Object.fromEntries(
+      keys.filter((key) => (settings[key] ?? null) !== null).map((key) => [key, apply(settings[key])]),
+    );
+  return {
+    ...settings,
+    ...marked(Object.keys(credentialSuffixes), mark),
+    ...marked(["service", "credentialsFromSecret"], markCluster),
+  };
 }
 
-/** The settings that locate the store. */
+/** The settings that locate the store. A Service's port is not among them, because it has a number and a name. */
 export function s3Location(settings: S3Settings | undefined): unknown {
-  return isRecord(settings) ? (settings.endpoint?.replace(/\/$/, "") ?? settings.region) : settings;
+  if (!isRecord(settings)) return settings;
+  return objectLocation(settings.service) ?? settings.endpoint?.replace(/\/$/, "") ?? settings.region;
 }
 
 /** True for a URL of Amazon S3, including its FIPS and VPC endpoints. */

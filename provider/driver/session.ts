@@ -13,14 +13,16 @@ import {
   untilListening,
   untilReady,
   withOutput,
+  type ClusterStore,
   type LocatedDriver,
 } from "./connect/locate";
 import { identifyOtherService } from "./connect/other-service";
 import { AttemptCodes, pauseBeforeRetry } from "./call/retry";
 import { openRelay } from "./pod/relay";
 import type { PodSettings } from "./pod/settings";
-import { openTunnel, type Tunnel } from "./pod/tunnel";
+import { openTunnel } from "./pod/tunnel";
 import type { DriverOutput } from "./process/driver-output";
+import { findRoute, readAdministrator } from "./s3-cluster";
 import type { ConnectionSettings } from "./settings";
 import { warnOfOpenSocket } from "./connect/socket-access";
 import type { DriverPool } from "./driver-pool";
@@ -29,10 +31,9 @@ import { identifyMethod } from "../contracts/registry";
 
 /** Minimum deadline of the identity RPC, in milliseconds. */
 const minimumDeadline = 100;
-const podPollIntervalMs = 500;
 
 /** An established connection to a driver. */
-export interface Session {
+export interface Session extends ClusterStore {
   readonly channel: Channel;
   readonly endpoint: Endpoint;
   /** `null` if the driver has no identity RPC. */
@@ -41,18 +42,23 @@ export interface Session {
 }
 
 /**
- * Finds or starts the driver, connects and identifies it, all within the connect timeout.
+ * Finds or starts the driver, connects and identifies it, all within the connect timeout. A store's Service and
+ * Secret each have that time too.
  *
  * @throws ConnectFailure
  */
 export async function openSession(pool: DriverPool, settings: ConnectionSettings): Promise<Session> {
+  const store = {
+    route: await findRoute(pool, settings),
+    administrator: await readAdministrator(pool, settings),
+  };
   const wait = new ConnectWait(pool.log, settings.connectTimeoutSeconds, pool.cancelled);
   const { pod } = settings;
   if (pod !== undefined) {
     return connectToPod(pool, { ...pod, clusterUid: pod.clusterUid ?? settings.clusterUid }, settings, wait);
   }
   for (;;) {
-    const driver = await locateDriver(pool, settings);
+    const driver = await locateDriver(pool, settings, store);
     try {
       return await connect(pool.log, driver, settings, wait);
     } catch (error) {
@@ -65,27 +71,21 @@ export async function openSession(pool: DriverPool, settings: ConnectionSettings
 }
 
 /** Looks the Pod up for each attempt, because it can be starting or be replaced. */
-async function connectToPod(
+function connectToPod(
   { log, clusters }: DriverPool,
   pod: PodSettings,
   settings: ConnectionSettings,
   wait: ConnectWait,
 ): Promise<Session> {
-  let previous: ConnectFailure | undefined;
-  for (;;) {
-    let tunnel: Tunnel | undefined;
+  return wait.retry("the driver", async () => {
+    const tunnel = await openTunnel(await openRelay(clusters, pod));
     try {
-      tunnel = await openTunnel(await openRelay(clusters, pod));
       return await connect(log, { endpoint: tunnel.endpoint, tunnel }, settings, wait);
     } catch (error) {
-      tunnel?.close();
-      if (!(error instanceof ConnectFailure) || error.code !== status.UNAVAILABLE) throw error;
-      // The last attempt can run out of time before the relay reports the cause.
-      if (wait.left === 0) throw previous?.errorCode === error.errorCode ? previous : error;
-      previous = error;
-      await wait.pause(`the driver: ${error.detail}`, Math.min(podPollIntervalMs, wait.left));
+      tunnel.close();
+      throw error;
     }
-  }
+  });
 }
 
 async function connect(
@@ -104,7 +104,8 @@ async function connect(
     else if (endpoint.kind === "socket") {
       await warnOfOpenSocket(log, endpoint.path, identity?.name ?? endpoint.address);
     }
-    return { channel, endpoint, identity, output: driver.output };
+    const { output, route, administrator } = driver;
+    return { channel, endpoint, identity, output, route, administrator };
   } catch (error) {
     channel.close();
     throw error;

@@ -3,7 +3,7 @@ import { select } from "../util/select";
 import { canonical, containsUnknown, isUnknown, withoutNulls } from "../util/values";
 import type { TlsSettings } from "./connect/tls-settings";
 import { normalizeEndpoint } from "./connect/endpoint";
-import { describePod, podLocation, type PodSettings } from "./pod/settings";
+import { describePod, podLocation, type ClusterSettings, type PodSettings } from "./pod/settings";
 import { s3Location, type S3Settings } from "./s3-settings";
 import { traitsOf } from "../contracts/traits";
 
@@ -21,7 +21,7 @@ export interface ConnectionSettings {
   tls?: TlsSettings;
   s3?: S3Settings;
   pod?: PodSettings;
-  /** An output: the recorded cluster of `pod`, or `null` if the user may not read its UID. */
+  /** An output: the recorded cluster of `pod` or `s3.service`, or `null` if the user may not read its UID. */
   clusterUid?: string | null;
   command?: string[];
   /** The program marked an argument of `command` as secret. */
@@ -68,11 +68,18 @@ export function effectiveEndpoint(location: DriverLocation): string | undefined 
   return inherited === "" ? undefined : inherited;
 }
 
+/** The settings of the cluster whose UID the Driver records. */
+export function clusterOf({ pod, s3 }: Pick<DriverLocation, "pod" | "s3">): ClusterSettings | undefined {
+  return pod ?? s3?.service ?? undefined;
+}
+
 /** A key that is equal for all settings that lead to the same driver. */
 export function locationKey(settings: DriverLocation): string {
-  if (settings.s3 !== undefined) return canonical({ s3: s3Location(settings.s3) });
-  const { pod, clusterUid } = settings;
-  if (pod !== undefined) return canonical([podLocation(pod), clusterUid ?? [pod.kubeconfig, pod.context]]);
+  const { s3, pod, clusterUid } = settings;
+  const given = clusterOf(settings);
+  const cluster = given && (clusterUid ?? [given.kubeconfig, given.context]);
+  if (s3 !== undefined) return canonical({ s3: s3Location(s3), cluster });
+  if (pod !== undefined) return canonical([podLocation(pod), cluster]);
   const endpoint = effectiveEndpoint(settings);
   if (endpoint === undefined) return canonical([settings.command, settings.environment ?? {}]);
   return canonical(normalizeEndpoint(endpoint, settings.tls?.serverName));
@@ -95,7 +102,7 @@ export function isLocationKnown({
     environment,
     s3Location(s3),
     pod,
-    clusterUid,
+    clusterUid ?? s3?.service,
   ]);
 }
 

@@ -247,6 +247,12 @@ export class KubernetesClient {
     return this.#transport.upgrade(path, { verb: "exec into", kind: podKind, reference: pod });
   }
 
+  /** Opens one TCP connection to a port on a Pod's loopback address. */
+  portForward(pod: ObjectReference, port: number): Promise<ExecStream> {
+    const path = `${objectPath(podKind, pod)}/portforward?ports=${port}`;
+    return this.#transport.upgrade(path, { verb: "forward a port of", kind: podKind, reference: pod });
+  }
+
   /**
    * Yields the current state of one object and then each change, with `undefined` while it does not exist. Ends when
    * the server closes or expires the watch, and throws after `timeoutMs`.

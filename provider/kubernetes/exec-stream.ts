@@ -10,17 +10,28 @@ type Socket = Pick<
   "on" | "once" | "OPEN" | "pause" | "ping" | "readyState" | "resume" | "send" | "terminate"
 >;
 
-/** Version 5 only adds closing stdin separately, which is not needed. */
+/** Version 5 only adds closing stdin separately, and port forwarding rejects it. */
 const subprotocol = "v4.channel.k8s.io";
-/** The first byte of each message. */
-const channels = { stdin: 0, stdout: 1, stderr: 2, status: 3 } as const;
+
+/** The first byte of a message is its channel. */
+interface Channels {
+  readonly output: number;
+  readonly errors: number;
+  readonly status?: number;
+  /** The first message of each channel is the port number. */
+  readonly startWithPort?: boolean;
+}
+
+const inputChannel = 0;
+const execChannels: Channels = { output: 1, errors: 2, status: 3 };
+const portChannels: Channels = { output: 0, errors: 1, startWithPort: true };
 /** Keeps load balancers from closing an idle stream. */
 const pingIntervalMs = 15_000;
 const maximumDiagnosticsLength = 2_000;
 
-/** The stdin and stdout of a command in a container. It does not keep the process alive. */
+/** The stdin and stdout of a command in a container, or a forwarded connection. It does not keep the process alive. */
 export interface ExecStream extends Duplex {
-  /** Resolves when the connection closes, with the command's stderr and failure status, if any. */
+  /** Resolves when the connection closes, with the error output and failure status, if any. */
   readonly exited: Promise<string>;
 }
 
@@ -30,20 +41,25 @@ class WebSocketStream extends Duplex implements ExecStream {
   readonly #socket: Socket;
   #diagnostics = "";
 
-  constructor(socket: Socket) {
+  constructor(socket: Socket, channels: Channels) {
     super();
     this.#socket = socket;
     const pings = setInterval(() => {
       if (socket.readyState === socket.OPEN) socket.ping();
     }, pingIntervalMs).unref();
     socket.once("upgrade", (response) => response.socket.unref());
+    const started = new Set<number | undefined>();
     socket.on("message", (message: Buffer) => {
       const payload = message.subarray(1);
       // The server announces the stream with an empty message.
       if (payload.length === 0) return;
-      if (message[0] === channels.stderr) this.#record(payload.toString());
+      if (channels.startWithPort === true && !started.has(message[0])) {
+        started.add(message[0]);
+        return;
+      }
+      if (message[0] === channels.errors) this.#record(payload.toString());
       else if (message[0] === channels.status) this.#record(statusMessage(payload));
-      else if (message[0] === channels.stdout && !this.push(payload)) socket.pause();
+      else if (message[0] === channels.output && !this.push(payload)) socket.pause();
     });
     socket.on("error", (error) => {
       this.#record(error.message);
@@ -63,7 +79,7 @@ class WebSocketStream extends Duplex implements ExecStream {
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
     // A write fails only on a closing connection, which the reader sees as the end of the stream.
-    this.#socket.send(Buffer.concat([Buffer.of(channels.stdin), chunk]), () => {
+    this.#socket.send(Buffer.concat([Buffer.of(inputChannel), chunk]), () => {
       done();
     });
   }
@@ -83,7 +99,7 @@ function statusMessage(payload: Buffer): string {
   return isRecord(status) && typeof status["message"] === "string" ? `\n${status["message"]}` : "";
 }
 
-/** Opens an exec URL. Returns the HTTP response if the server rejects the upgrade. */
+/** Opens an exec or portforward URL. Returns the HTTP response if the server rejects the upgrade. */
 export async function openExecStream(
   url: URL,
   connection: ApiConnection,
@@ -96,7 +112,10 @@ export async function openExecStream(
     perMessageDeflate: false,
   };
   const socket = new WebSocket(url, subprotocol, options);
-  const stream = new WebSocketStream(socket);
+  const stream = new WebSocketStream(
+    socket,
+    url.pathname.endsWith("/portforward") ? portChannels : execChannels,
+  );
   let timer: NodeJS.Timeout | undefined;
   try {
     return await new Promise((resolve, reject) => {

@@ -33,7 +33,7 @@ function valueOf(environment: NodeJS.ProcessEnv, name: string): string {
   );
 }
 
-function isLoopback(host: string): boolean {
+export function isLoopback(host: string): boolean {
   return host === "localhost" || host === "::1" || (net.isIPv4(host) && host.startsWith("127."));
 }
 

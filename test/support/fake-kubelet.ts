@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import * as https from "node:https";
-import type { AddressInfo } from "node:net";
+import { connect, type AddressInfo } from "node:net";
 import { WebSocketServer, type WebSocket } from "ws";
 import type { KubernetesClient } from "../../provider/kubernetes/client";
 import { podKind } from "../../provider/kubernetes/object";
@@ -16,7 +16,9 @@ export interface FakePod {
   readonly namespace: string;
   readonly name: string;
   /** The local socket that appears in the Pod as /var/lib/cosi/cosi.sock. */
-  readonly socket: string;
+  readonly socket?: string;
+  /** The loopback port of a test server, by the port at which it appears in the Pod. */
+  readonly ports?: Readonly<Record<number, number>>;
   /** @default app=driver */
   readonly labels?: Record<string, string>;
   /** @default the containers "driver" and "relay" */
@@ -26,16 +28,18 @@ export interface FakePod {
 }
 
 /**
- * Serves the kubelet's exec endpoint on loopback for a real API server. There is no container runtime: an exec in a
+ * Serves the kubelet's exec and port forwarding endpoints on loopback for a real API server. There is no container runtime: an exec in a
  * container named "relay" starts the real socat as a local process, and other containers have no programs.
  */
 export class FakeKubelet {
   /** The Pod of each exec so far. */
   readonly execs: string[] = [];
+  /** The Pod of each forwarded connection so far. */
+  readonly forwards: string[] = [];
   readonly #node = `fake-${randomUUID()}`;
   readonly #server = https.createServer(new CertificateAuthority().issue(["127.0.0.1"]));
   readonly #streams = new WebSocketServer({ server: this.#server });
-  readonly #sockets = new Map<string, string>();
+  readonly #pods = new Map<string, FakePod>();
   readonly #exits: Promise<unknown>[] = [];
 
   private constructor(
@@ -43,7 +47,10 @@ export class FakeKubelet {
     private readonly socat: string,
   ) {
     this.#streams.on("connection", (stream, request) => {
-      this.#exec(stream, new URL(request.url ?? "", "https://localhost"));
+      stream.on("error", () => undefined);
+      const url = new URL(request.url ?? "", "https://localhost");
+      if (url.pathname.startsWith("/portForward/")) this.#forward(stream, url);
+      else this.#exec(stream, url);
     });
   }
 
@@ -60,15 +67,9 @@ export class FakeKubelet {
     return kubelet;
   }
 
-  async addPod({
-    namespace,
-    name,
-    socket,
-    labels = { app: "driver" },
-    spec,
-    waiting,
-  }: FakePod): Promise<void> {
-    this.#sockets.set(`${namespace}/${name}`, socket);
+  async addPod(pod: FakePod): Promise<void> {
+    const { namespace, name, labels = { app: "driver" }, spec, waiting } = pod;
+    this.#pods.set(`${namespace}/${name}`, pod);
     const containers = ["driver", "relay"].map((container) => ({ name: container, image: "fake" }));
     await this.client.create(podKind, {
       metadata: { namespace, name, labels },
@@ -102,19 +103,40 @@ export class FakeKubelet {
     await this.idle();
   }
 
+  #forward(stream: WebSocket, { pathname, searchParams }: URL): void {
+    const [, , namespace = "", pod = ""] = pathname.split("/");
+    const port = Number(searchParams.get("port"));
+    this.forwards.push(pod);
+    const send = senderOf(stream);
+    for (const channel of [0, 1]) send(channel, Buffer.of(port & 0xff, port >> 8));
+    const refuse = (): void => {
+      send(1, `error forwarding port ${port} to pod ${pod}: connection refused`);
+      stream.close();
+    };
+    const local = this.#pods.get(`${namespace}/${pod}`)?.ports?.[port];
+    if (local === undefined) {
+      refuse();
+      return;
+    }
+    const socket = connect({ host: "127.0.0.1", port: local, noDelay: true });
+    socket.on("data", send.bind(undefined, 0)).on("error", refuse);
+    socket.on("end", () => {
+      stream.close();
+    });
+    stream.on("message", (message: Buffer) => socket.write(message.subarray(1)));
+    stream.once("close", () => socket.destroy());
+  }
+
   #exec(stream: WebSocket, { pathname, searchParams }: URL): void {
     const [, , namespace = "", pod = "", container] = pathname.split("/");
     const [program = "", ...args] = searchParams.getAll("command");
-    const socket = this.#sockets.get(`${namespace}/${pod}`);
+    const socket = this.#pods.get(`${namespace}/${pod}`)?.socket;
     this.execs.push(pod);
-    const send = (channel: number, data: Buffer | string): void => {
-      stream.send(Buffer.concat([Buffer.of(channel), Buffer.from(data)]));
-    };
+    const send = senderOf(stream);
     const finish = (message?: string): void => {
       send(3, JSON.stringify({ status: message === undefined ? "Success" : "Failure", message }));
       stream.close();
     };
-    stream.on("error", () => undefined);
     send(1, "");
     if (container !== "relay" || program !== "socat") {
       finish(`exec: "${program}": executable file not found in $PATH`);
@@ -141,4 +163,10 @@ export class FakeKubelet {
     // Like a container runtime, close stdin and leave it to the process to exit.
     stream.once("close", () => child.stdin.end());
   }
+}
+
+function senderOf(stream: WebSocket): (channel: number, data: Buffer | string) => void {
+  return (channel, data) => {
+    stream.send(Buffer.concat([Buffer.of(channel), Buffer.from(data)]));
+  };
 }

@@ -24,8 +24,11 @@ export function withEndpoint(program: string, { endpoint }: StoreAccess): string
   return program.replaceAll("https://minio.example.com", endpoint);
 }
 
-/** Adds the `s3` inputs that a TypeScript example omits: the region, and Garage's admin API. */
-export function withStoreInputs(program: string, { region, admin }: ExampleStore): string {
+/** Adds the `s3` inputs that a TypeScript example omits: the region, Garage's admin API, and the address for a workload on this machine. */
+export function withStoreInputs(program: string, { endpoint, region, admin }: ExampleStore): string {
   const garage = admin === undefined ? "" : `adminEndpoint: "${admin.endpoint}", `;
-  return program.replace("credentialsFromEnv:", `region: "${region}", ${garage}$&`);
+  return program.replace(
+    "credentialsFromEnv:",
+    `region: "${region}", clientEndpoint: "${endpoint}", ${garage}$&`,
+  );
 }

@@ -12,7 +12,9 @@ import { connectionFault, type Endpoint, responseFault } from "./endpoint-faults
 export type RequestHandler = Pick<NodeHttpHandler, "handle" | "destroy">;
 
 type Response = Awaited<ReturnType<RequestHandler["handle"]>>["response"];
-type Endpoints = Partial<Pick<StoreConfig, "s3Endpoint" | "iamEndpoint" | "adminEndpoint">>;
+type Endpoints = Partial<
+  Pick<StoreConfig, "s3Endpoint" | "iamEndpoint" | "adminEndpoint" | "s3Socket" | "adminSocket">
+>;
 
 const CONNECTION_TIMEOUT_MS = 5_000;
 
@@ -28,15 +30,17 @@ export function createRequestHandler(
   { certificateAuthorities: ca, ...endpoints }: Pick<StoreConfig, "certificateAuthorities"> & Endpoints,
   env: Environment = process.env,
 ): RequestHandler {
-  const byProxy = new Map<string | undefined, NodeHttpHandler>();
+  const byRoute = new Map<string | undefined, NodeHttpHandler>();
 
-  function handlerFor(proxy: string | undefined): NodeHttpHandler {
+  function handlerFor(proxy: string | undefined, socketPath: string | undefined): NodeHttpHandler {
     // Node's own error would quote the URL, which can contain a password.
     if (proxy !== undefined && !/^https?:$/.test(URL.parse(proxy)?.protocol ?? "")) {
       throw new Error("HTTPS_PROXY and HTTP_PROXY must be http:// or https:// URLs");
     }
     const agent = {
       keepAlive: true,
+      // The Host header, the signature and the name in the certificate still follow the URL.
+      ...(socketPath === undefined ? {} : { socketPath }),
       ...(proxy === undefined ? {} : { proxyEnv: { HTTP_PROXY: proxy, HTTPS_PROXY: proxy } }),
     };
     return new NodeHttpHandler({
@@ -50,9 +54,11 @@ export function createRequestHandler(
 
   return {
     async handle(request, options) {
-      const proxy = environmentProxy(`${request.protocol}//${request.hostname}:${request.port ?? ""}`, env);
-      const handler = byProxy.get(proxy) ?? handlerFor(proxy);
-      byProxy.set(proxy, handler);
+      const url = `${request.protocol}//${request.hostname}:${request.port ?? ""}`;
+      const socket = socketFor(url, endpoints);
+      const proxy = socket === undefined ? environmentProxy(url, env) : undefined;
+      const handler = byRoute.get(socket ?? proxy) ?? handlerFor(proxy, socket);
+      byRoute.set(socket ?? proxy, handler);
       let isWrite = !["GET", "HEAD"].includes(request.method);
       const endpoint = endpointOf(request, endpoints);
       try {
@@ -68,7 +74,7 @@ export function createRequestHandler(
       }
     },
     destroy() {
-      for (const handler of byProxy.values()) handler.destroy();
+      for (const handler of byRoute.values()) handler.destroy();
     },
   };
 }
@@ -84,6 +90,17 @@ async function unlessWrongEndpoint(endpoint: Endpoint, response: Response): Prom
   }
   if (rejection !== undefined) response.body = Readable.from([rejection], { objectMode: false });
   return response;
+}
+
+function socketFor(
+  url: string,
+  { s3Endpoint, s3Socket, adminEndpoint, adminSocket }: Endpoints,
+): string | undefined {
+  // A bucket can be a subdomain of its endpoint.
+  const isAt = (endpoint: string | undefined) =>
+    endpoint !== undefined && `.${new URL(url).host}`.endsWith(`.${new URL(endpoint).host}`);
+  if (adminSocket !== undefined && isAt(adminEndpoint)) return adminSocket;
+  return s3Socket !== undefined && isAt(s3Endpoint) ? s3Socket : undefined;
 }
 
 function endpointOf(

@@ -1,9 +1,12 @@
+import { status } from "@grpc/grpc-js";
+import { ConnectFailure } from "./connect-failure";
 import { Progress, wholeSeconds } from "../progress";
 import { sleep } from "../call/retry";
 import type { Logger } from "../../util/logger";
 
 /** In milliseconds. */
 const pollInterval = 100;
+const retryInterval = 500;
 /** The limit in a cancelled run. It lets an operation that has begun reach a driver that is starting. */
 const cancelledSeconds = 5;
 
@@ -30,6 +33,22 @@ export class ConnectWait {
   /** Remaining milliseconds. */
   get left(): number {
     return Math.max(this.#started + this.seconds * 1000 - Date.now(), 0);
+  }
+
+  /** Repeats an attempt while it fails with a ConnectFailure that has the code UNAVAILABLE. */
+  async retry<T>(what: string, attempt: () => Promise<T>): Promise<T> {
+    let previous: ConnectFailure | undefined;
+    for (;;) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!(error instanceof ConnectFailure) || error.code !== status.UNAVAILABLE) throw error;
+        // The last attempt can run out of time before it learns the cause.
+        if (this.left === 0) throw previous?.errorCode === error.errorCode ? previous : error;
+        previous = error;
+        await this.pause(`${what}: ${error.detail}`, Math.min(retryInterval, this.left));
+      }
+    }
   }
 
   /** Sleeps until the next poll and periodically reports progress. */

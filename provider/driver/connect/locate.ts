@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { dirname } from "node:path";
 import { recoveryOf } from "../call/codes";
 import type { Channel } from "./channel";
 import { ConnectFailure } from "./connect-failure";
@@ -10,6 +11,8 @@ import { outputOf, withCauseFirst, withoutLogLines, type DriverOutput } from "..
 import { outputMask } from "../secrets/output-mask";
 import { s3Environment } from "../process/s3-environment";
 import type { SupervisedDriver } from "../process/supervised-driver";
+import type { StoreRoute } from "../s3-cluster";
+import type { S3Credentials } from "../s3-settings";
 import type { Tunnel } from "../pod/tunnel";
 import { untilSecure } from "./tls-handshake";
 import { readTls, type ClientTls } from "./tls-settings";
@@ -21,8 +24,14 @@ import { errorDetail } from "../../util/errors";
 /** In milliseconds. */
 const readyInterval = 1_000;
 
+/** The results of `s3.service` and `s3.credentialsFromSecret`. */
+export interface ClusterStore {
+  readonly route?: StoreRoute | undefined;
+  readonly administrator?: S3Credentials | undefined;
+}
+
 /** A driver's endpoint, and its process if it is a child. */
-export interface LocatedDriver {
+export interface LocatedDriver extends ClusterStore {
   readonly endpoint: Endpoint;
   readonly tls?: ClientTls;
   readonly process?: SupervisedDriver;
@@ -35,14 +44,22 @@ export interface LocatedDriver {
  *
  * @throws ConnectFailure
  */
-export async function locateDriver(pool: DriverPool, settings: ConnectionSettings): Promise<LocatedDriver> {
+export async function locateDriver(
+  pool: DriverPool,
+  settings: ConnectionSettings,
+  { route, administrator }: ClusterStore = {},
+): Promise<LocatedDriver> {
   const { endpoint, s3 } = settings;
   const command = commandOf(settings);
   const variable = endpointVariableOf(settings);
   if (endpoint !== undefined) return find(pool.log, endpoint, settings);
   if (command !== undefined) {
-    const environment = { ...(s3 === undefined ? {} : s3Environment(s3)), ...settings.environment };
-    const mask = outputMask(pool.log, settings);
+    const environment = {
+      ...(s3 === undefined ? {} : s3Environment(s3, administrator)),
+      ...settings.environment,
+      ...route?.variables(),
+    };
+    const mask = outputMask(pool.log, settings, administrator);
     const driver = await pool.processes.start(command, environment, variable).catch((error: unknown) => {
       throw new ConnectFailure(
         "DriverStartFailed",
@@ -52,7 +69,17 @@ export async function locateDriver(pool: DriverPool, settings: ConnectionSetting
         },
       );
     });
-    return { endpoint: driver.endpoint, process: driver, output: outputOf(pool.log, driver, settings) };
+    if (route !== undefined && !pool.routes.has(driver)) {
+      // The supervisor removes the driver's folder even if this process is killed.
+      pool.routes.set(driver, route.listen(dirname(driver.endpoint.path)));
+    }
+    return {
+      endpoint: driver.endpoint,
+      process: driver,
+      output: outputOf(mask, driver, settings),
+      route: await pool.routes.get(driver),
+      administrator,
+    };
   }
   const inherited = effectiveEndpoint(settings);
   if (inherited === undefined) {

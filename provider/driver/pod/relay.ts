@@ -1,11 +1,16 @@
-import { status } from "@grpc/grpc-js";
-import type { KubernetesClient } from "../../kubernetes/client";
 import type { ClusterPool } from "../../kubernetes/cluster-pool";
 import type { ExecStream } from "../../kubernetes/exec-stream";
-import { authenticationFailed, KubernetesError } from "../../kubernetes/kubernetes-error";
-import { podKind, type KubernetesObject } from "../../kubernetes/object";
-import { CosiError, errorDetail } from "../../util/errors";
+import { podKind } from "../../kubernetes/object";
 import { ConnectFailure } from "../connect/connect-failure";
+import {
+  connectCluster,
+  containersOf,
+  describePods,
+  permanent,
+  readyPods,
+  toConnectFailure,
+  type Pod,
+} from "./cluster";
 import { defaultContainer, defaultSocket, podProblems, type PodSettings } from "./settings";
 
 /** A `socat` process in the driver's Pod that connects an exec stream to the driver's socket. */
@@ -16,20 +21,6 @@ export interface Relay {
   /** Resolves with the cause when the stream closes. */
   readonly closed: Promise<ConnectFailure>;
 }
-
-/** The fields of a Pod that are read here. */
-type Pod = KubernetesObject & {
-  readonly metadata: { readonly creationTimestamp?: string };
-  readonly spec?: Partial<Record<"containers" | "initContainers", readonly { name: string }[]>>;
-  readonly status?: {
-    readonly phase?: string;
-    readonly conditions?: readonly { type: string; status: string }[];
-    readonly containerStatuses?: readonly { state?: { waiting?: { reason?: string } } }[];
-  };
-};
-
-/** A code that is not retried. */
-const permanent = status.FAILED_PRECONDITION;
 
 /**
  * Starts a relay in the newest ready Pod.
@@ -49,7 +40,7 @@ export async function openRelay(clusters: ClusterPool, settings: PodSettings): P
   const container = settings.container ?? defaultContainer;
   const socket = settings.socket ?? defaultSocket;
   try {
-    const client = await connectCluster(clusters, settings);
+    const client = await connectCluster(clusters, settings, "pod");
     const pods = (await client.list(podKind, { namespace, labelSelector: selector })) as readonly Pod[];
     const { name } = selectPod(pods, settings, container).metadata;
     const stream = await client.exec({ namespace, name }, container, [
@@ -63,35 +54,20 @@ export async function openRelay(clusters: ClusterPool, settings: PodSettings): P
     );
     return { stream, address, closed };
   } catch (error) {
-    throw toConnectFailure(error, namespace);
+    throw toConnectFailure(error, "exec", {
+      errorCode: "DriverPodForbidden",
+      hint: `Grant "list" on pods, and "get" and "create" on pods/exec, in namespace ${namespace}.`,
+    });
   }
 }
 
-/** Rejects any cluster but the expected one: another cluster can run a driver of the same name for another store. */
-async function connectCluster(clusters: ClusterPool, settings: PodSettings): Promise<KubernetesClient> {
-  const client = await clusters.connect({ kubeconfig: settings.kubeconfig, context: settings.context });
-  const expected = settings.clusterUid ?? client.clusterUid;
-  if (client.clusterUid === null || client.clusterUid === expected) return client;
-  throw new ConnectFailure(
-    "WrongDriverCluster",
-    `the driver belongs to the cluster with UID ${String(expected)}, but ${client.server} has UID ${client.clusterUid}`,
-    {
-      code: permanent,
-      hint: `Correct the kubeconfig or context. If the driver moved, set pod.clusterUid to "${client.clusterUid}" and run pulumi up.`,
-    },
-  );
-}
-
 function selectPod(pods: readonly Pod[], { namespace, selector }: PodSettings, container: string): Pod {
-  // During a rollout, the newest Pod is the one that will remain.
-  const created = ({ metadata }: Pod): string => metadata.creationTimestamp ?? "";
-  const ready = pods.filter(isReady).sort((left, right) => created(right).localeCompare(created(left)));
+  const ready = readyPods(pods);
   const [newest] = ready;
   if (newest === undefined) {
-    const found = pods.length === 0 ? "" : ` (${pods.slice(0, 3).map(describeStatus).join(", ")})`;
     throw new ConnectFailure(
       "DriverPodNotReady",
-      `no ready Pod matches ${JSON.stringify(selector)} in namespace ${namespace}${found}`,
+      `no ready Pod matches ${JSON.stringify(selector)} in namespace ${namespace}${describePods(pods)}`,
       {
         hint:
           pods.length === 0
@@ -112,22 +88,8 @@ function selectPod(pods: readonly Pod[], { namespace, selector }: PodSettings, c
   );
 }
 
-function isReady(pod: Pod): boolean {
-  const ready = pod.status?.conditions?.find(({ type }) => type === "Ready");
-  return ready?.status === "True" && pod.metadata.deletionTimestamp === undefined;
-}
-
-/** Includes init containers, because native sidecars are declared there. */
-function containerNames({ spec }: Pod): string[] {
-  return [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map(({ name }) => name);
-}
-
-function describeStatus(pod: Pod): string {
-  const [waiting] = (pod.status?.containerStatuses ?? []).flatMap(
-    ({ state }) => state?.waiting?.reason ?? [],
-  );
-  const state = pod.metadata.deletionTimestamp === undefined ? (waiting ?? pod.status?.phase) : "Terminating";
-  return `${pod.metadata.name}: ${state ?? "Unknown"}`;
+function containerNames(pod: Pod): string[] {
+  return containersOf(pod).map(({ name }) => name);
 }
 
 function exitFailure(container: string, socket: string, output: string): ConnectFailure {
@@ -145,27 +107,4 @@ function exitFailure(container: string, socket: string, output: string): Connect
       hint: `Check that the driver listens on ${socket}, and that the relay mounts that volume and runs as the driver's user.`,
     },
   );
-}
-
-/** Every error becomes a ConnectFailure, so that a call that reconnects keeps its unknown outcome. */
-function toConnectFailure(error: unknown, namespace: string): ConnectFailure {
-  if (error instanceof ConnectFailure) return error;
-  if (error instanceof KubernetesError && error.forbidden) {
-    return new ConnectFailure("DriverPodForbidden", error.failure.detail, {
-      code: status.PERMISSION_DENIED,
-      hint: `Grant "list" on pods, and "get" and "create" on pods/exec, in namespace ${namespace}.`,
-    });
-  }
-  const errorCode = error instanceof CosiError ? error.errorCode : "DriverUnreachable";
-  return new ConnectFailure(errorCode, errorDetail(error), {
-    code: isTransient(error) ? status.UNAVAILABLE : permanent,
-    hint: "Check that kubectl exec works with the same kubeconfig.",
-  });
-}
-
-function isTransient(error: unknown): boolean {
-  if (!(error instanceof KubernetesError)) return false;
-  const { code, reason, verb } = error.failure;
-  // Exec returns 400 or 404 for a Pod that has just stopped. A list returns 400 for an invalid selector.
-  return code !== 401 && reason !== authenticationFailed && !(code === 400 && verb === "list");
 }

@@ -1,20 +1,25 @@
 import { isRecord, isUnknown } from "../../util/values";
 
-/** The resolved `DriverPodArgs`. */
-export interface PodSettings {
-  namespace: string;
-  selector: string;
-  container?: string | null | undefined;
-  socket?: string | null | undefined;
+/** Selects a cluster, and optionally confirms which one it must be. */
+export interface ClusterSettings {
   kubeconfig?: string | null | undefined;
   context?: string | null | undefined;
   clusterUid?: string | null | undefined;
 }
 
+/** The resolved `DriverPodArgs`. */
+export interface PodSettings extends ClusterSettings {
+  namespace: string;
+  selector: string;
+  container?: string | null | undefined;
+  socket?: string | null | undefined;
+}
+
 export const defaultContainer = "relay";
 export const defaultSocket = "/var/lib/cosi/cosi.sock";
 
-const dnsLabel = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
+export const clusterUidFormat = [/^[0-9a-f-]{36}$/, "the UID of the namespace kube-system"] as const;
+export const dnsLabel = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 const labelKey = String.raw`[A-Za-z0-9][\w./-]*`;
 const requirement = String.raw` *(! *${labelKey}|${labelKey}( *(==?|!=)( *[\w.-]+)?| +(in|notin) *\([\w., -]*\))?) *`;
 
@@ -28,7 +33,7 @@ const formats = [
     /^\/[\w./@+-]{1,106}$/,
     `an absolute path such as ${defaultSocket}, of at most 107 letters, digits and the characters _./@+-`,
   ],
-  ["clusterUid", /^[0-9a-f-]{36}$/, "the UID of the namespace kube-system"],
+  ["clusterUid", ...clusterUidFormat],
 ] as const;
 
 /** Validates the known values without quoting them. */

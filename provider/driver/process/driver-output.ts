@@ -1,9 +1,7 @@
 import { withInputNames } from "../s3-settings";
-import { outputMask } from "../secrets/output-mask";
 import type { SupervisedDriver } from "./supervised-driver";
 import { credentialsAdvice } from "./s3-environment";
 import { commandOf, type ConnectionSettings } from "../settings";
-import type { Logger } from "../../util/logger";
 
 /** The output of a child driver, which is its only log. */
 export interface DriverOutput {
@@ -39,8 +37,11 @@ export function withoutLogLines(text: string, settings: ConnectionSettings): str
   return hidesLog(settings) ? text.replace(/(^|\n)\{"time":[^\n]*/g, "") : text;
 }
 
-export function outputOf(log: Logger, driver: SupervisedDriver, settings: ConnectionSettings): DriverOutput {
-  const mask = outputMask(log, settings);
+export function outputOf(
+  mask: DriverOutput["mask"],
+  driver: SupervisedDriver,
+  settings: ConnectionSettings,
+): DriverOutput {
   return {
     mask,
     describeExit: (report) => withCauseFirst(mask(withoutLogLines(report, settings))),
@@ -50,7 +51,7 @@ export function outputOf(log: Logger, driver: SupervisedDriver, settings: Connec
       : {
           configurationAdvice: "Correct the Driver's s3 settings or credentials.",
           credentialsAdvice: credentialsAdvice(settings.s3),
-          withInputNames,
+          withInputNames: (message: string) => withInputNames(message, settings.s3),
         }),
     // Mask the joined lines, because a secret can span several.
     lastLines: async () =>

@@ -1,5 +1,6 @@
 import { WordMask } from "../../util/secrets/secret-mask";
 import type { ConnectionSettings } from "../settings";
+import type { S3Credentials } from "../s3-settings";
 import { s3Secrets } from "../process/s3-environment";
 import { isOrdinary } from "../../util/secrets/secret-names";
 import type { Logger } from "../../util/logger";
@@ -14,22 +15,29 @@ const shortestAnywhere = 8;
 export function outputMask(
   log: Logger,
   settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3">,
+  administrator?: S3Credentials,
 ): (text: string) => string {
   const words = new WordMask();
-  for (const value of givenSecrets(settings)) {
+  for (const value of givenSecrets(settings, administrator)) {
     if (value.length >= shortestAnywhere) log.secrets.remember(value);
     else if (!isOrdinary(value)) words.remember(value);
   }
   return (text) => words.apply(log.secrets.apply(text));
 }
 
-function givenSecrets({
-  command = [],
-  environment = {},
-  secretCommand,
-  s3,
-}: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3">): string[] {
-  const variables = [...Object.values(environment), ...(s3 === undefined ? [] : s3Secrets(s3))];
+function givenSecrets(
+  {
+    command = [],
+    environment = {},
+    secretCommand,
+    s3,
+  }: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3">,
+  administrator?: S3Credentials,
+): string[] {
+  const variables = [
+    ...Object.values(environment),
+    ...(s3 === undefined ? [] : s3Secrets(s3, administrator)),
+  ];
   if (secretCommand !== true) return variables;
   // The program itself is named in messages.
   return [...variables, ...command.slice(1).flatMap((argument) => [argument, ...valueOfFlag(argument)])];

@@ -2,9 +2,9 @@ import { createProvider } from "../../resources/driver/provider";
 import { sameDriverName } from "../../contracts/driver-name";
 import { markKubeconfig } from "../../driver/pod/settings";
 import { markCredentials } from "../../driver/s3-settings";
-import { defaultTimeouts } from "../../driver/settings";
+import { clusterOf, defaultTimeouts } from "../../driver/settings";
 import { select } from "../../util/select";
-import { holdsSecret, isRecord, isUnknown } from "../../util/values";
+import { holdsSecret, isRecord, isUnknown, plainProperties } from "../../util/values";
 import { isEmptyMap } from "../lost-secrets";
 import { untyped, type ResourceKind } from "../kind";
 import type { Properties } from "../properties";
@@ -59,7 +59,8 @@ export const driverKind: ResourceKind = {
   reference: (outputs) =>
     select<Record<string, unknown>, string>(outputs, [
       ...referenceKeys,
-      ...(outputs["pod"] === undefined ? [] : ["pod", "clusterUid"]),
+      ...(outputs["pod"] === undefined ? [] : ["pod"]),
+      ...(clusterOf(plainProperties(outputs)) === undefined ? [] : ["clusterUid"]),
     ]),
   describeDeleted: () => undefined,
   unchangedOutputs: (olds, news) => (keepsName(olds, news) ? ["seed", "driverName"] : ["seed"]),

@@ -1,6 +1,9 @@
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readCredentials, type GrantedCredentials } from "../../contracts/credentials/reader";
+import { findRoute, socketNames } from "../../driver/s3-cluster";
 import { isAmazonEndpoint } from "../../driver/s3-settings";
+import { serviceHost } from "../../driver/service/settings";
 import type { RunContext } from "../../run/context";
 import { CosiError, withCode, type ErrorCode } from "../../util/errors";
 import type { CheckedInputs } from "./inputs";
@@ -37,7 +40,8 @@ export class KeyVerifier {
     const defaults = { endpoint: defaultEndpoint, region: defaultRegion, bucketInfo };
     const { accessKeyId, accessSecretKey, endpoint, region } = readCredentials(granted, "IAM", defaults);
     // Workloads often get an in-cluster address, but the bundled driver's own address works from this machine.
-    const own = storeSetting(driver, "endpoint");
+    const service = driver.s3?.service;
+    const own = service ? `http://${serviceHost(service)}` : storeSetting(driver, "endpoint");
     const addresses = own === undefined ? new Set([access.endpointOverride, endpoint]) : [own];
     const signsV2 = bucketInfo?.protocol === "S3" && bucketInfo.signatureVersion === "S3V2";
     const targets = [...addresses].flatMap((address): ProbeTarget[] => {
@@ -159,10 +163,25 @@ export class KeyVerifier {
       detail: "verification needs an S3 key, an endpoint and Signature Version 4",
     };
     for (const target of this.targets) {
-      result = await probeBucket(target);
+      result = await this.probeTarget(target);
       if (result.outcome !== "unreachable") break;
     }
     return result;
+  }
+
+  /** For a store behind a Service, the route provides the scheme, the port and the socket. */
+  private async probeTarget(target: ProbeTarget): Promise<ProbeResult> {
+    try {
+      const route = await findRoute(this.ctx.connections, this.ctx.drivers.current(this.access.driver));
+      if (route === undefined) return await probeBucket(target);
+      const result = await route.during((folder) =>
+        probeBucket({ ...target, endpoint: route.endpoint, socketPath: join(folder, socketNames.s3) }),
+      );
+      return { ...result, detail: route.failure?.detail ?? result.detail };
+    } catch (error) {
+      if (!(error instanceof CosiError)) throw error;
+      return { outcome: "unreachable", detail: error.detail };
+    }
   }
 }
 

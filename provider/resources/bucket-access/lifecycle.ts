@@ -36,7 +36,7 @@ import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
 import { isTrustChanged } from "./service-account";
 import { needsRenewal, renew, revokeExpired, revokeSuperseded } from "./renewal";
-import { followStoreAddress } from "./store-address";
+import { followStoreAddress, withServiceEndpoint } from "./store-address";
 import { lifecycleOf, releaseObjects, revokeBeforeRegrant, revokeLost, revokeOrphans } from "./remove";
 import { withStoreAddress } from "./adopted-address";
 
@@ -104,7 +104,7 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   if (isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, { revokesFirst: false });
   let current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
-    granted: followStoreAddress(granted, olds.driver, inputs.driver),
+    granted: followStoreAddress(granted, olds.driver, await withServiceEndpoint(ctx, inputs.driver)),
   };
   ctx.objectUsage.use(inputs.objects);
   if (needsRenewal(olds, inputs)) {

@@ -5,6 +5,8 @@ import { trusting } from "../../util/tls-trust";
 
 export interface ProbeTarget {
   readonly endpoint: string;
+  /** A Unix socket that leads to the endpoint. */
+  readonly socketPath?: string | undefined;
   readonly region: string;
   readonly bucket: string;
   /** A key that is limited to a prefix may not list the root of the bucket. */
@@ -83,8 +85,9 @@ function classify({ name, message }: Error): ProbeResult["outcome"] {
   return message.startsWith("Forbidden: No such key") ? "rejected" : "denied";
 }
 
-async function agentOptions({ endpoint, caBundle, caFile }: ProbeTarget): Promise<object> {
+async function agentOptions({ endpoint, socketPath, caBundle, caFile }: ProbeTarget): Promise<object> {
   const ca = caFile === undefined ? caBundle : await readFile(caFile, "utf8");
+  if (socketPath !== undefined) return { ...trusting(ca), socketPath };
   const proxy = environmentProxy(endpoint);
   // Node's own error would quote the URL, which can contain a password.
   if (proxy !== undefined && !/^https?:$/.test(URL.parse(proxy)?.protocol ?? "")) {

@@ -1,6 +1,8 @@
 import type { GrantedCredentials } from "../../contracts/credentials/reader";
 import type { DriverReference } from "../../driver/reference";
 import { s3Variables } from "../../driver/s3-settings";
+import type { RunContext } from "../../run/context";
+import { connect } from "../driver/driver-reference";
 
 type DriverSettings = Pick<DriverReference, "s3" | "environment">;
 
@@ -10,6 +12,12 @@ export function storeSetting(
   name: "backend" | "endpoint" | "clientEndpoint" | "caFile",
 ): string | undefined {
   return s3?.[name] ?? environment?.[s3Variables[name]];
+}
+
+/** Fills in the endpoint of a store behind a Service. */
+export async function withServiceEndpoint(ctx: RunContext, driver: DriverReference): Promise<DriverSettings> {
+  const endpoint = await connect(ctx, driver).serviceEndpoint();
+  return endpoint === undefined ? driver : { ...driver, s3: { ...driver.s3, endpoint } };
 }
 
 /**

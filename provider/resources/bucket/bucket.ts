@@ -230,9 +230,12 @@ export class Bucket extends DynamicResource {
   }
 }
 
-/** Records that a Driver's `s3.endpoint` is not secret. Providers receive plain values and cannot tell. */
+/** Records that the address in a Driver's `s3` is not secret. Providers receive plain values and cannot tell. */
 async function hasPlainEndpoint({ s3 }: pulumi.Inputs): Promise<true | undefined> {
   if (s3 === undefined) return undefined;
-  const isLiteral = isRecord(s3) && Object.getPrototypeOf(s3) === Object.prototype;
-  return (await isSecretInput(isLiteral ? s3["endpoint"] : s3)) === true ? undefined : true;
+  const part = (input: unknown, key: string): unknown =>
+    isRecord(input) && Object.getPrototypeOf(input) === Object.prototype ? input[key] : input;
+  const service = ["namespace", "name", "clusterDomain"].map((key) => part(part(s3, "service"), key));
+  const secrets = await Promise.all([part(s3, "endpoint"), ...service].map(isSecretInput));
+  return secrets.includes(true) ? undefined : true;
 }

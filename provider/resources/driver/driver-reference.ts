@@ -3,6 +3,7 @@ import { sameDriverName } from "../../contracts/driver-name";
 import { secretSettings } from "./secret-settings";
 import { podLocation } from "../../driver/pod/settings";
 import { s3Location } from "../../driver/s3-settings";
+import { objectLocation } from "../../driver/service/settings";
 import { connectionSettingsOf } from "../../driver/settings";
 import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../../util/values";
 import { type DriverReference, type ReferenceInput, sharesIds } from "../../driver/reference";
@@ -93,11 +94,14 @@ function connectionOf({
   clusterUid,
 }: DriverReference): unknown[] {
   // All AWS accounts share an address, so the credential source is part of the location there.
-  const account = s3?.endpoint === undefined ? [s3?.profile, s3?.credentialsFromEnv, s3?.accessKeyId] : [];
+  const account =
+    (s3?.service ?? s3?.endpoint) === undefined
+      ? [s3?.profile, s3?.credentialsFromEnv, s3?.accessKeyId, objectLocation(s3?.credentialsFromSecret)]
+      : [];
   return [
     [endpoint, isUnknown(tls) ? tls : tls?.serverName, podLocation(pod)],
     // A cluster is identified by its UID, so a renewed kubeconfig changes nothing.
-    [endpoint, podLocation(pod), clusterUid ?? pod?.context],
+    [endpoint, podLocation(pod), clusterUid ?? (pod ?? s3?.service)?.context],
     [command, s3Location(s3), account],
     environment,
   ];

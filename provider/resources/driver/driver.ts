@@ -9,6 +9,7 @@ import { isRecord, withoutNulls } from "../../util/values";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { DriverPodArgs } from "./driver-pod";
 import type { DriverTls } from "./driver-tls";
+import { withProviderCluster } from "./s3-provider";
 import type { S3StoreArgs } from "./s3-store";
 import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
 
@@ -102,7 +103,8 @@ export interface DriverArgs {
    */
   identityMethod?: pulumi.Input<string>;
   /**
-   * Timeout for connecting to the driver and identifying it, in seconds.
+   * Timeout for connecting to the driver and identifying it, in seconds. It also limits the waits for `s3.service` and
+   * `s3.credentialsFromSecret`.
    *
    * @default 30
    */
@@ -161,7 +163,7 @@ export class Driver extends DynamicResource {
   /** Random seed for the generated names of this driver's buckets and accounts. */
   declare readonly seed: pulumi.Output<string>;
   /**
-   * Registered as an output only if `pod` is set.
+   * Registered as an output only if `pod` or `s3.service` may be set.
    *
    * @internal
    */
@@ -175,7 +177,9 @@ export class Driver extends DynamicResource {
     requireArguments("Driver", name, args);
     const given = withoutNulls(args);
     const settings = {
-      ...(given.s3 === undefined ? {} : { s3: withSecretCredentials(given.s3) }),
+      ...(given.s3 === undefined
+        ? {}
+        : { s3: withSecretCredentials(withProviderCluster(name, given.s3, opts)) }),
       ...(given.pod === undefined ? {} : { pod: withSecretKubeconfig(given.pod) }),
       endpoint: given.endpoint,
       tls: given.tls === undefined ? undefined : withSecretKey(given.tls),
@@ -189,7 +193,8 @@ export class Driver extends DynamicResource {
       largeFields: given.largeFields,
       ...select(given, ["verifyCredentials"]),
     };
-    const outputs = { seed: undefined, ...(given.pod === undefined ? {} : { clusterUid: undefined }) };
+    const cluster = given.pod ?? mapInput(given.s3, (s3) => (isRecord(s3) ? s3["service"] : undefined));
+    const outputs = { seed: undefined, ...(cluster === undefined ? {} : { clusterUid: undefined }) };
     const props = {
       ...outputs,
       ...defaultTimeouts,
@@ -198,10 +203,9 @@ export class Driver extends DynamicResource {
       logicalName: name,
     };
     super("cosi", "Driver", "driver-resource/provider", name, props, opts);
-    // `pod` can resolve to undefined. The output is then absent, which every preview would treat as unknown.
-    const clusterOf = (pod: unknown) => (isRecord(pod) ? this.clusterUid : undefined);
-    this.#settings =
-      given.pod === undefined ? settings : { ...settings, clusterUid: mapInput(given.pod, clusterOf) };
+    // The input can resolve to undefined. The output is then absent, which every preview would treat as unknown.
+    const clusterUid = mapInput(cluster, (known) => (isRecord(known) ? this.clusterUid : undefined));
+    this.#settings = cluster === undefined ? settings : { ...settings, clusterUid };
   }
 
   /**

@@ -4,7 +4,12 @@ import { connectionTo } from "../../driver/connection";
 import { contractOf } from "../../contracts/registry";
 import { driverNameFormat, isDriverName, sameDriverName } from "../../contracts/driver-name";
 import { sharesIds } from "../../driver/reference";
-import { connectionSettingsOf, describeDriver, type ConnectionSettings } from "../../driver/settings";
+import {
+  clusterOf,
+  connectionSettingsOf,
+  describeDriver,
+  type ConnectionSettings,
+} from "../../driver/settings";
 import { isUnknown } from "../../util/values";
 import { secretSettings } from "./secret-settings";
 import { inputSettings, outputsOf, referenceTo, type DriverInputs, type DriverOutputs } from "./state";
@@ -45,17 +50,17 @@ export function read(id: string, props?: DriverOutputs): pulumi.dynamic.ReadResu
   return { id, props: secretSettings(props), inputs: inputs as DriverOutputs };
 }
 
-/** Adds the UID of the Pod's cluster. Once recorded, only `pod.clusterUid` changes it. */
+/** Adds the UID of the cluster of `pod` or `s3.service`. Once recorded, only their `clusterUid` changes it. */
 async function withCluster(
   ctx: RunContext,
   inputs: DriverInputs,
   recorded?: string | null,
 ): Promise<DriverInputs> {
-  const { pod } = inputs;
-  if (pod === undefined) return inputs;
-  const { kubeconfig, context } = pod;
+  const cluster = clusterOf(inputs);
+  if (cluster === undefined) return inputs;
+  const { kubeconfig, context } = cluster;
   const clusterUid =
-    pod.clusterUid ?? recorded ?? (await ctx.clusters.connect({ kubeconfig, context })).clusterUid;
+    cluster.clusterUid ?? recorded ?? (await ctx.clusters.connect({ kubeconfig, context })).clusterUid;
   return { ...inputs, clusterUid };
 }
 

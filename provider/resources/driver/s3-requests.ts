@@ -9,6 +9,8 @@ import { modelName as objectBucketModel } from "../../models/objectbucket/kinds"
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
+import { withCode } from "../../util/errors";
+import { isLoopback } from "../../util/proxy-environment";
 import { quote } from "../../util/quote";
 import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
 import { storeSetting } from "../bucket-access/store-address";
@@ -22,6 +24,9 @@ interface RequestInputs {
   readonly existingBucketId?: string;
   readonly existingAccount?: unknown;
   readonly rotation?: unknown;
+  readonly logicalName: string;
+  readonly endpointOverride?: string | undefined;
+  readonly workloadSecret?: unknown;
   readonly objects?: { readonly model: string };
 }
 
@@ -43,6 +48,8 @@ export function withS3Validation<Inputs extends RequestInputs, Outputs>(
       const inputs = plain(result.inputs) as RequestInputs;
       validate(ctx, failures, kind, olds, inputs);
       if (storeSetting(inputs.driver, "backend") === "s3") rejectNewKey(failures, kind, inputs);
+      const hasSecret = kind === "access" && (news.workloadSecret ?? inputs.objects) !== undefined;
+      if (hasSecret && handsOutLoopback(inputs) && !handsOutLoopback(olds)) warnOfLoopback(ctx, inputs);
       return failures.result(result.inputs);
     },
   };
@@ -83,6 +90,20 @@ function validate(
   if (conflict !== undefined) failures.add("", `parameters: key "deletePrefixes": ${conflict}`);
 }
 
+/** An address that is set for workloads is deliberate, for example for Pods on the host's network. */
+function handsOutLoopback({ driver, endpointOverride }: Partial<RequestInputs>): boolean {
+  if ((endpointOverride ?? driver?.s3?.clientEndpoint ?? null) !== null) return false;
+  return isLoopback(URL.parse(driver?.s3?.endpoint ?? "")?.hostname.replace(/[[\]]/g, "") ?? "");
+}
+
+/** Warns once per run. The address is not quoted, because it can be secret. */
+function warnOfLoopback({ log }: RunContext, { logicalName }: RequestInputs): void {
+  const text =
+    "Its Secret gets the Driver's s3.endpoint, a loopback address that Pods cannot reach. For a store in the " +
+    "cluster, use s3.service instead. Otherwise set s3.clientEndpoint to the address that Pods use.";
+  log.warn("access", logicalName, withCode("LoopbackEndpoint", text), "LoopbackEndpoint");
+}
+
 /** The `s3` backend has no API for keys. */
 function rejectNewKey(failures: CheckFailures, kind: "bucket" | "access", inputs: RequestInputs): void {
   const { driver, existingAccount, rotation } = inputs;
@@ -104,11 +125,12 @@ function rejectNewKey(failures: CheckFailures, kind: "bucket" | "access", inputs
  * cause only a warning unless the store is known.
  */
 function bucketNameProblem(ctx: RunContext, name: string, s3: S3Settings): string | undefined {
-  const { backend, endpoint, adminToken } = s3;
-  if (backend === "garage" || adminToken !== undefined)
+  const { backend, endpoint, service, adminToken } = s3;
+  if (backend === "garage" || adminToken !== undefined || service?.adminPort !== undefined)
     return s3NameProblem(name, { allowsAdjacentDots: true });
   const strict = s3NameProblem(name);
-  if (backend === "minio" || endpoint === undefined || isAmazonEndpoint(endpoint)) return strict;
+  const isAmazon = endpoint === undefined ? service === undefined : isAmazonEndpoint(endpoint);
+  if (backend === "minio" || isAmazon) return strict;
   const relaxed = s3NameProblem(name, { allowsAdjacentDots: true, allowsUpperCase: true });
   if (strict !== undefined && relaxed === undefined && backend !== "ceph")
     ctx.log.warn("bucket", name, `on most stores, the create fails: name ${strict}.`);

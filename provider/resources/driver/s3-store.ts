@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { S3Backend } from "../../driver/s3-settings";
+import type { S3SecretArgs, S3ServiceArgs } from "./s3-service";
 
 /**
  * An object store that the bundled `cosi-driver-s3` manages. Credentials are always secret in the state.
@@ -23,6 +24,12 @@ export interface S3StoreArgs {
    * @default Amazon S3
    */
   endpoint?: pulumi.Input<string>;
+  /**
+   * Reaches a store inside a cluster through the API server's port forwarding. Cannot be combined with `endpoint`.
+   *
+   * @default none
+   */
+  service?: pulumi.Input<S3ServiceArgs>;
   /**
    * Region of the store. Required for Amazon S3.
    *
@@ -56,13 +63,19 @@ export interface S3StoreArgs {
    */
   credentialsFromEnv?: pulumi.Input<string>;
   /**
+   * The Kubernetes Secret that holds the credentials. It is read in each run, and its values are never stored.
+   *
+   * @default none
+   */
+  credentialsFromSecret?: pulumi.Input<S3SecretArgs>;
+  /**
    * Profile in the AWS configuration files that provides the credentials.
    *
    * @default none
    */
   profile?: pulumi.Input<string>;
   /**
-   * URL of Garage's admin API. Required for Garage.
+   * URL of Garage's admin API. Required for Garage, unless `service` is set.
    *
    * @default none
    */
@@ -76,7 +89,7 @@ export interface S3StoreArgs {
   /**
    * URL that workloads receive with their credentials.
    *
-   * @default `endpoint`
+   * @default `endpoint`, or the address of `service`
    */
   clientEndpoint?: pulumi.Input<string>;
   /**
@@ -100,7 +113,7 @@ export interface S3StoreArgs {
   /**
    * Whether the driver addresses buckets as `endpoint/bucket` instead of `bucket.endpoint`.
    *
-   * @default true if `endpoint` is set
+   * @default true if `endpoint` or `service` is set
    */
   pathStyle?: pulumi.Input<boolean>;
   /**

@@ -24,12 +24,12 @@ export function secretSettings<T extends SecretSettings>(settings: T): T {
 
 // In the program, the same values are marked as secret even if they were passed as plain text.
 
-export function withSecretCredentials(s3: pulumi.Input<object>): unknown {
-  return mapInput(s3, (value) => markCredentials(value, pulumi.secret));
+export function withSecretCredentials(s3: unknown): unknown {
+  return mapInput(s3, (value) => markCredentials(value, pulumi.secret, withSecretKubeconfig));
 }
 
-export function withSecretKubeconfig(pod: pulumi.Input<object>): unknown {
-  return mapInput(pod, (value) => markKubeconfig(value, pulumi.secret));
+export function withSecretKubeconfig(input: unknown): unknown {
+  return mapInput(input, (value) => markKubeconfig(value, pulumi.secret));
 }
 
 export function withSecretKey(tls: pulumi.Input<object>): unknown {
@@ -39,7 +39,7 @@ export function withSecretKey(tls: pulumi.Input<object>): unknown {
 }
 
 /** Avoids `apply` for a plain object, so that one unknown or secret field does not affect the others. */
-export function mapInput(input: pulumi.Input<object>, map: (value: unknown) => unknown): unknown {
+export function mapInput(input: unknown, map: (value: unknown) => unknown): unknown {
   const value: unknown = input instanceof Promise ? pulumi.output(input) : input;
   return pulumi.Output.isInstance(value) ? value.apply(map) : map(value);
 }

@@ -1,4 +1,4 @@
-import { connectionSettingsOf, type ConnectionSettings } from "../../driver/settings";
+import { clusterOf, connectionSettingsOf, type ConnectionSettings } from "../../driver/settings";
 import type { DriverReference } from "../../driver/reference";
 import { secretSettings } from "./secret-settings";
 import { stateFormat } from "../../pulumi/state-format";
@@ -32,7 +32,7 @@ export function referenceTo(driver: DriverReference): DriverReference {
 export function outputsOf(inputs: DriverInputs, driverName: string, seed: string): DriverOutputs {
   return secretSettings({
     ...connectionSettingsOf(inputs),
-    ...(inputs.pod === undefined ? {} : { clusterUid: inputs.clusterUid ?? null }),
+    ...(clusterOf(inputs) === undefined ? {} : { clusterUid: inputs.clusterUid ?? null }),
     logicalName: inputs.logicalName,
     driverName,
     demandedDriverName: inputs.driverName ?? null,

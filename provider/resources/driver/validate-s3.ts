@@ -1,6 +1,14 @@
 import { oidcFormats, oidcKeys } from "../../contracts/extension/roles";
 import { knownContract } from "../../contracts/registry";
-import { isAmazonEndpoint, s3Inputs, type S3Backend, type S3Settings } from "../../driver/s3-settings";
+import {
+  clusterInputProblems,
+  isAmazonEndpoint,
+  s3Inputs,
+  type S3Backend,
+  type S3Secret,
+  type S3Service,
+  type S3Settings,
+} from "../../driver/s3-settings";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { isRecord, isUnknown, withoutNulls } from "../../util/values";
 import type { DriverInputs } from "./state";
@@ -42,6 +50,7 @@ export function validateS3(failures: CheckFailures, inputs: DriverInputs): void 
 }
 
 function validateValues(failures: CheckFailures, s3: S3Settings): void {
+  for (const { input, reason } of clusterInputProblems(s3)) failures.add(`s3.${input}`, reason);
   failures.validate("s3.backend", s3.backend, (value) =>
     backends.includes(value) ? undefined : `must be one of ${backends.join(", ")}`,
   );
@@ -79,43 +88,70 @@ function validateValues(failures: CheckFailures, s3: S3Settings): void {
 
 /** An unknown value may turn out to be absent: it satisfies a requirement but causes no conflict. */
 function validateCombination(failures: CheckFailures, s3: S3Settings): void {
-  type Key = keyof S3Settings;
-  const isSet = (key: Key): boolean => s3[key] !== undefined && !isUnknown(s3[key]);
+  type Key = keyof S3Settings | `service.${keyof S3Service}` | `credentialsFromSecret.${keyof S3Secret}`;
+  const valueOf = (key: Key): unknown =>
+    key.split(".").reduce<unknown>((value, part) => (isRecord(value) ? value[part] : value), s3) ?? undefined;
+  const isSet = (key: Key): boolean => valueOf(key) !== undefined && !isUnknown(valueOf(key));
   const need = (key: Key, when: string): void => {
-    if (s3[key] === undefined) failures.add(`s3.${key}`, `is required ${when}`);
+    if (valueOf(key) === undefined) failures.add(`s3.${key}`, `is required ${when}`);
   };
   const reject = (keys: readonly Key[], reason: string): void => {
     for (const key of keys.filter(isSet)) failures.add(`s3.${key}`, `${reason}: remove it`);
   };
 
-  const isGarage = isSet("backend") ? s3.backend === "garage" : isSet("adminEndpoint") || isSet("adminToken");
+  if (isSet("service")) {
+    reject(["endpoint", "adminEndpoint"], "cannot be combined with s3.service");
+    reject(
+      ["credentialsFromSecret.kubeconfig", "credentialsFromSecret.context"],
+      "cannot be combined with s3.service, whose cluster has the Secret",
+    );
+  }
+
+  const garageKeys = [
+    "adminEndpoint",
+    "adminToken",
+    "service.adminPort",
+    "credentialsFromSecret.adminTokenKey",
+  ] as const;
+  const isGarage = isSet("backend") ? s3.backend === "garage" : garageKeys.some(isSet);
   if (isGarage) {
-    need("adminEndpoint", "for Garage");
+    need(s3.service === undefined ? "adminEndpoint" : "service.adminPort", "for Garage");
+    if (isSet("credentialsFromSecret")) need("credentialsFromSecret.adminTokenKey", "for Garage");
+    reject(
+      ["credentialsFromSecret.accessKeyIdKey", "credentialsFromSecret.secretAccessKeyKey"],
+      "is not used by Garage",
+    );
     reject(["accessKeyId", "secretAccessKey", "sessionToken", "profile"], "is not used by Garage");
   } else {
-    reject(["adminEndpoint", "adminToken"], "applies only to Garage");
+    reject(garageKeys, "applies only to Garage");
     if (isSet("accessKeyId")) need("secretAccessKey", "with s3.accessKeyId");
     if (isSet("secretAccessKey") || isSet("sessionToken"))
       need("accessKeyId", "with a secret key or session token");
   }
 
-  const isAmazon = s3.endpoint === undefined || isAmazonEndpoint(s3.endpoint);
+  const isAmazon = s3.endpoint === undefined ? s3.service === undefined : isAmazonEndpoint(s3.endpoint);
   if (isGarage || (isSet("backend") && s3.backend !== "iam")) {
-    need("endpoint", "for every store except Amazon S3");
+    if (s3.service === undefined) need("endpoint", "for every store except Amazon S3");
     reject(["iamPath", "permissionsBoundary"], "applies only to the iam backend");
   } else if (isAmazon) {
-    need("region", "for Amazon S3; for another store, set s3.endpoint");
+    need("region", "for Amazon S3; for another store, set s3.endpoint or s3.service");
   }
 
   if (isGarage || s3.backend === "s3")
     reject(["oidc"], "applies only to SeaweedFS, MinIO, Ceph and Amazon S3");
 
-  const sources = ["accessKeyId", "adminToken", "credentialsFromEnv", "profile"] as const;
+  const sources = [
+    "accessKeyId",
+    "adminToken",
+    "credentialsFromEnv",
+    "credentialsFromSecret",
+    "profile",
+  ] as const;
   const chosen = sources.filter(isSet);
   if (chosen.length > 1)
     failures.add("s3", `has several credential sources (${chosen.join(", ")}): keep one`);
-  if (isSet("endpoint") && !isAmazon && sources.every((key) => s3[key] === undefined)) {
-    const inline = isGarage ? "adminToken" : "accessKeyId and secretAccessKey, profile,";
-    failures.add("s3", `has no credentials: set ${inline} or credentialsFromEnv`);
+  if ((isSet("endpoint") || isSet("service")) && !isAmazon && sources.every((key) => s3[key] === undefined)) {
+    const inline = isGarage ? "adminToken" : "accessKeyId and secretAccessKey, profile";
+    failures.add("s3", `has no credentials: set ${inline}, credentialsFromSecret or credentialsFromEnv`);
   }
 }

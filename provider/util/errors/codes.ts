@@ -41,8 +41,18 @@ interface DriverCodes {
   DriverPodForbidden: never;
   /** The driver's Pod has no relay container, or the container has no `socat`. Add it, or correct `pod.container`. */
   RelayMissing: never;
-  /** The kubeconfig points at a different cluster than the one recorded for the driver's Pod. Correct it. If the driver moved, set `pod.clusterUid` and run `pulumi up`. */
+  /** The kubeconfig points at a different cluster than the one recorded for the driver's Pod or the store's Service. Correct it. After a move, set `pod.clusterUid` or `s3.service.clusterUid` and run `pulumi up`. */
   WrongDriverCluster: never;
+  /** The Service of `s3.service` does not exist, has no ready Pod, or its Pod rejects connections. Check the name, the Pod's events and the Driver's `dependsOn`. For a slow start, raise `connectTimeoutSeconds`. */
+  ServiceNotReady: never;
+  /** The Service of `s3.service` lacks the port, or selects no Pods. Correct the input that the message names. */
+  ServiceMismatch: never;
+  /** The user may not reach the store's Service or read its Secret. Bind the Role in `rbac/store-access.yaml` in the store's namespace. */
+  StoreForbidden: never;
+  /** The Secret of `s3.credentialsFromSecret` does not exist or lacks a key. Correct the Secret or the input. */
+  StoreSecretInvalid: never;
+  /** A warning: a workload's Secret has a loopback address, which in a Pod is the Pod itself. Use `s3.service` for a store in the cluster, or set `s3.clientEndpoint`. */
+  LoopbackEndpoint: never;
   /** A certificate or key is unusable, or the TLS handshake failed. Correct the Driver's `tls` input or renew the certificate. */
   DriverTlsFailed: never;
   /** The server has a different name, contract or protocol than expected. Correct the endpoint or `contract`. If the driver was renamed, set `driverName`. */

@@ -133,8 +133,9 @@ describe("the quickstart, on a real store and a real API server", function () {
       await assertPicture("quickstart.svg", state);
     });
 
-    it("has printed no warning", () => {
-      assert.doesNotMatch(diagnostics(printed["up"] ?? ""), /warning/i);
+    it("has warned only of the local store's loopback address", () => {
+      const [warning, ...others] = diagnostics(printed["up"] ?? "").match(/warning.*/gi) ?? [];
+      assert.deepEqual([warning?.includes("[LoopbackEndpoint]") ?? false, others], [store.local, []]);
     });
 
     it("has a ready claim, which names its Bucket [CASE-U24]", () => {

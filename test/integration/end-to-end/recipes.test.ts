@@ -43,7 +43,7 @@ describe("docs/recipes.md", function () {
     const [source = "", ...others] = page.programs();
     assert.equal(others.length, 1);
     stack = await createStack(withEndpoint(source, store));
-    assert.doesNotMatch(await stack.up(), /warning/i);
+    assert.doesNotMatch(await stack.up(), /warning(?!.*LoopbackEndpoint)/i);
   });
 
   after(async () => {

@@ -214,7 +214,7 @@ for (const model of models) {
             tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo"),
             example.up,
           );
-          const warnings = diagnostics(up).match(/^ *(warning|error): .*$/gm) ?? [];
+          const warnings = diagnostics(up).match(/^ *(warning|error): (?!.*LoopbackEndpoint).*$/gm) ?? [];
           assert.deepEqual(
             warnings.map((text) => text.includes('Policy is "Delete"')),
             isNew && model.warnsOfDelete ? [true] : [],

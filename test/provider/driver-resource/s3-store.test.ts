@@ -6,16 +6,22 @@ import { withSecretCredentials } from "../../../provider/resources/driver/secret
 import { s3Environment } from "../../../provider/driver/process/s3-environment";
 import { driverEnvironment } from "../../../provider/driver/process/supervised-driver";
 import type { S3Settings } from "../../../provider/driver/s3-settings";
+import { locationKey } from "../../../provider/driver/settings";
 import { secretOutput } from "../../../provider/util/values";
 import { driverKind } from "../../../provider/plugin/kinds/driver";
 import { withEnvironment } from "../../support/environment";
-import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { driverProvider as provider } from "../../support/providers";
+import { assertCode } from "../../support/errors";
+import { beginRun } from "../../support/run";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
+import { bucketAccessProvider, driverProvider as provider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 const endpoint = "http://127.0.0.1:9000";
 const minio = { endpoint, accessKeyId: "admin", secretAccessKey: "hidden-key" };
 const garage = { endpoint, adminEndpoint: "http://127.0.0.1:3903", adminToken: "hidden-token" };
+const service = { namespace: "storage", name: "minio", port: 9000 };
+const secret = { namespace: "storage", name: "root" };
+const inCluster = { service, credentialsFromSecret: secret };
 
 function reference(s3: S3Settings, seed = "seed"): DriverReference {
   return { s3, seed, contract: "cosi.v1alpha1", driverName: "s3.pulumi-cosi.dev" };
@@ -36,6 +42,11 @@ describe("the s3 input of a Driver", () => {
       { ...minio, profile: null },
       unknown,
       unknowns,
+      inCluster,
+      { endpoint, credentialsFromSecret: { ...secret, context: "west" } },
+      { service: { ...service, port: "s3", adminPort: 3903 }, adminToken: "hidden-token" },
+      { service: unknown, credentialsFromSecret: { ...secret, adminTokenKey: "token" } },
+      { service: { ...service, name: unknown, adminPort: unknown }, credentialsFromSecret: unknown },
     ]) {
       assert.equal(await failures(s3), "");
     }
@@ -54,6 +65,16 @@ describe("the s3 input of a Driver", () => {
     [{ ...minio, credentialsFromEnv: "MINIO" }, "s3 has several credential sources"],
     [{ ...minio, backend: "garage" }, "s3.adminEndpoint is required for Garage"],
     [{ ...minio, backend: "minio", iamPath: "/cosi/" }, "s3.iamPath applies only to the iam backend"],
+    [{ service }, "credentialsFromSecret or credentialsFromEnv"],
+    [{ ...inCluster, endpoint }, "s3.endpoint cannot be combined with s3.service"],
+    [{ ...inCluster, service: { ...service, name: "minio.storage" } }, "s3.service.name must be"],
+    [{ ...inCluster, service: { ...service, port: 70_000 } }, "s3.service.port must be a number"],
+    [{ ...inCluster, service: { ...service, adminPort: true } }, "s3.service.adminPort must be a number"],
+    [{ ...inCluster, service: secret }, "s3.service.port is required"],
+    [{ ...inCluster, backend: "garage" }, "s3.service.adminPort is required for Garage"],
+    [{ ...inCluster, service: { ...service, adminPort: 3903 } }, "adminTokenKey is required for Garage"],
+    [{ ...minio, credentialsFromSecret: secret }, "sources (accessKeyId, credentialsFromSecret)"],
+    [{ service, credentialsFromSecret: { ...secret, context: "west" } }, "context cannot be combined"],
     [{ ...minio, regoin: "eu" }, "regoin"],
     [{ backend: "ceph", profile: "ceph" }, "s3.endpoint is required"],
     [minio, "command cannot be combined with s3", { command: ["driver"] }],
@@ -80,6 +101,62 @@ describe("the s3 input of a Driver", () => {
     const isOther = (s3: S3Settings) => isOtherDriver(reference(minio), reference(s3, "other"));
     assert.equal(isOther({ ...minio, endpoint: "http://127.0.0.1:9001" }), true);
     assert.equal(isOther({ ...minio, accessKeyId: "new" }), false);
+  });
+
+  it("marks a kubeconfig as secret", async () => {
+    for (const key of ["service", "credentialsFromSecret"]) {
+      const input = { ...service, kubeconfig: "hidden" };
+      const marked = { [key]: { ...service, kubeconfig: secretOutput("hidden") } };
+      assert.deepEqual(referenceOutput(reference({ [key]: input })).s3, marked);
+      assert.deepEqual(driverKind.complete({ s3: { [key]: input } })["s3"], marked);
+      assert.ok(await pulumi.isSecret(pulumi.output(withSecretCredentials({ [key]: pulumi.output(input) }))));
+    }
+  });
+
+  it("identifies a Service by its name and its cluster", () => {
+    const isOther = (changes: object, clusterUid = "east") => {
+      const olds = { ...reference(inCluster), clusterUid: "east" };
+      const news = { ...reference({ service: { ...service, ...changes } }, "other"), clusterUid };
+      assert.equal(locationKey(olds) !== locationKey(news), isOtherDriver(olds, news));
+      return isOtherDriver(olds, news);
+    };
+    assert.equal(isOther({ name: "other" }), true);
+    assert.equal(isOther({}, "west"), true);
+    assert.equal(isOther({ port: "s3", kubeconfig: "renewed" }), false);
+  });
+
+  it("warns once when Secrets start to get a loopback address", async () => {
+    const access = (s3: S3Settings) => ({
+      driver: reference(s3),
+      bucketId: "photos",
+      bucketName: "photos",
+      authenticationType: "Key",
+      protocol: "S3",
+      parameters: {},
+      workloadSecret: { namespace: "shop", name: "photos" },
+    });
+    const warnings = (news: Properties, olds: Properties = {}) =>
+      printed(async () => {
+        beginRun();
+        for (const logicalName of ["web", "worker"])
+          assert.deepEqual(
+            (await new Lifecycle(bucketAccessProvider).check(olds, { ...news, logicalName })).failures,
+            [],
+          );
+      });
+    for (const host of ["127.0.0.1", "localhost", "[::1]"]) {
+      const [warning, ...others] = await warnings(access({ ...minio, endpoint: `http://${host}:9000` }));
+      assertCode(warning, "LoopbackEndpoint", "s3.service", "s3.clientEndpoint");
+      assert.deepEqual(others, []);
+    }
+    assert.deepEqual(await warnings(access(minio), access(minio)), []);
+    for (const quiet of [
+      access(inCluster),
+      access({ ...minio, clientEndpoint: endpoint }),
+      { ...access(minio), endpointOverride: "https://s3.example.com" },
+      { ...access(minio), workloadSecret: undefined },
+    ])
+      assert.deepEqual(await warnings(quiet), []);
   });
 
   describe("with ambient variables", () => {

@@ -55,7 +55,10 @@ export function describeExample(language: Language): void {
 
     // The stack searches the output of every command, and the state, for the keys.
     it("creates the buckets, and keys with the declared rights", async () => {
-      assert.doesNotMatch(diagnostics(await stack.up()), /warning: (?!using pulumi-language-)/);
+      assert.doesNotMatch(
+        diagnostics(await stack.up()),
+        /warning: (?!using pulumi-language-|.*LoopbackEndpoint)/,
+      );
       outputs = await stack.outputs();
       const [application, thumbnailer] = [
         await workload("secretName"),

@@ -1,0 +1,45 @@
+import * as pulumi from "@pulumi/pulumi";
+import {
+  isDefaultProviderDisabled,
+  kubernetesProviderOf,
+  providerCluster,
+} from "../../pulumi/provider-cluster";
+import { withCode } from "../../util/errors";
+import { isRecord, withoutNulls } from "../../util/values";
+import { mapInput } from "./secret-settings";
+
+/** Gives `s3.service`, or else `s3.credentialsFromSecret`, the cluster of the Driver's Kubernetes provider. */
+export function withProviderCluster(
+  name: string,
+  s3: unknown,
+  opts: pulumi.ResourceOptions | undefined,
+): unknown {
+  const subject = `Driver ${name}`;
+  const complete = (key: string, input: unknown): unknown => {
+    if (!isRecord(input)) return input;
+    const { kubeconfig, context } = withoutNulls(input);
+    if (kubeconfig !== undefined) return input;
+    const provider = kubernetesProviderOf(opts);
+    if (provider === undefined && (context !== undefined || !isDefaultProviderDisabled())) return input;
+    const cluster = provider && providerCluster(provider, subject);
+    if (cluster !== undefined)
+      return { ...input, kubeconfig: cluster.kubeconfig, context: context ?? cluster.context };
+    const problem =
+      provider === undefined
+        ? "the stack disables the default kubernetes provider. Pass a k8s.Provider in the provider option, or set"
+        : "the settings of its kubernetes provider cannot be read. Set";
+    throw new pulumi.RunError(withCode("InvalidArgument", `${subject}: ${problem} s3.${key}.kubeconfig.`));
+  };
+  return mapInput(s3, (store) => {
+    if (!isRecord(store)) return store;
+    const { service, credentialsFromSecret: secret } = withoutNulls(store);
+    // An output can resolve to no Service.
+    const secretFor = (known: unknown) =>
+      isRecord(known) ? secret : mapInput(secret, (input) => complete("credentialsFromSecret", input));
+    return {
+      ...store,
+      ...(service === undefined ? {} : { service: mapInput(service, (input) => complete("service", input)) }),
+      ...(secret === undefined ? {} : { credentialsFromSecret: mapInput(service, secretFor) }),
+    };
+  });
+}
