@@ -33,7 +33,12 @@ const consumers = {
   "cli/inventory": [
     "drivers/common",
     "drivers/s3",
-    ...provider("driver/s3-settings", "pulumi/check-failures", "resources/bucket/validate-settings"),
+    ...provider(
+      "driver",
+      "kubernetes/cluster-pool",
+      "pulumi/check-failures",
+      "resources/bucket/validate-settings",
+    ),
   ],
   // Components declare resources. They use no Kubernetes or driver client, and no run state.
   components: [

@@ -5,6 +5,7 @@ import { InputError } from "../input";
 import { printable } from "../printable";
 import { installStep, writeProjectFolder } from "../project-folder";
 import { readAdoptedSettings } from "./adopted-settings";
+import type { ClusterInputs } from "./cluster";
 import { type AdoptedBucket, driverArguments, programSource } from "./program";
 import { Progress } from "./progress";
 import type { States } from "./states";
@@ -20,13 +21,17 @@ import { type OpenStore, attempt } from "./store";
 export async function adoptBuckets(
   store: OpenStore,
   states: States,
-  { names, folder }: { readonly names: readonly string[]; readonly folder: string },
+  {
+    names,
+    folder,
+    cluster,
+  }: { readonly names: readonly string[]; readonly folder: string; readonly cluster: ClusterInputs },
   terminal: Terminal,
   warn: (text: string) => void,
 ): Promise<string> {
   const records = await requireRecords(store, names);
   const buckets = await readBuckets(store, names, terminal);
-  const source = programSource(driverArguments(store, terminal.environment), buckets);
+  const source = programSource(driverArguments(store, terminal.environment, cluster), buckets);
   const { project, files } = writeProjectFolder(folder, {
     description: "Adopted buckets",
     fallbackName: "adopted-buckets",

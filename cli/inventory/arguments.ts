@@ -1,16 +1,19 @@
 import { parseArgs } from "node:util";
 import { errorText } from "../../provider/util/error-text";
 import { UsageError } from "../usage-error";
+import { clusterFlags, readClusterFlags, type ClusterInputs } from "./cluster";
 
 export interface InventoryArguments {
   readonly help: false;
   /** Paths, or `-` for standard input. */
   readonly states: readonly string[];
+  readonly cluster: ClusterInputs;
   readonly json: boolean;
   readonly adopt: { readonly names: readonly string[]; readonly folder: string } | undefined;
 }
 
 const flags = {
+  ...clusterFlags,
   state: { type: "string", multiple: true },
   json: { type: "boolean", default: false },
   adopt: { type: "string", multiple: true },
@@ -38,13 +41,14 @@ export function readInventoryArguments(
     if (token.value !== undefined) list?.add(token.value);
   }
   const { json, out: folder } = values;
+  const cluster = readClusterFlags(values);
   if (names.size === 0) {
     if (folder !== undefined) throw new UsageError("--out requires --adopt with the names of the buckets.");
-    return { help: false, states: [...states], json, adopt: undefined };
+    return { help: false, states: [...states], cluster, json, adopt: undefined };
   }
   if (!folder) throw new UsageError("--adopt requires --out, for example --out adopted.");
   if (json) throw new UsageError("--json cannot be used with --adopt.");
-  return { help: false, states: [...states], json, adopt: { names: [...names], folder } };
+  return { help: false, states: [...states], cluster, json, adopt: { names: [...names], folder } };
 }
 
 function parsed(args: readonly string[]) {

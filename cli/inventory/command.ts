@@ -5,6 +5,7 @@ import { oneLine, printable } from "../printable";
 import { UsageError } from "../usage-error";
 import { adoptBuckets } from "./adopt";
 import { readInventoryArguments } from "./arguments";
+import { withClusterStore } from "./cluster";
 import { States } from "./states";
 import { classifyAccount, classifyBucket } from "./status";
 import { type OpenStore, type Scan, scanAccounts, scanBuckets, withStore } from "./store";
@@ -39,6 +40,14 @@ The store is configured with the variables of cosi-driver-s3:
   S3_DRIVER_S3_ENDPOINT                            Omit it for Amazon S3
   S3_DRIVER_ADMIN_ENDPOINT, S3_DRIVER_ADMIN_TOKEN  For Garage, instead of the keys
 
+For a store inside a cluster, these replace the variables:
+  --service <namespace>/<name>:<port>   Reach it through the API server. Prefix https:// for TLS
+  --admin-port <port>                   The port of Garage's admin API
+  --cluster-domain <domain>             Appended to <name>.<namespace>.svc
+  --secret <namespace>/<name>:<keys>    The administrator's Secret, with keys such as rootUser,rootPassword
+                                        For Garage, the one key of the admin token
+  --kubeconfig <file>, --context <name>
+
 ${limitsText(maxStackMiB)}
 Exit codes: 0 success, 1 the list is incomplete, 2 invalid arguments or variables, 3 the command failed.
 `;
@@ -59,11 +68,15 @@ export const inventoryCommand: Command = {
       terminal.err(`warning: ${printable(oneLine(text))}\n`);
     };
     states.warnings.forEach(warn);
-    return withStore(terminal.environment, async (store) => {
-      if (options.adopt === undefined) return list(store, states, options.json, terminal, warn);
-      terminal.out(await adoptBuckets(store, states, options.adopt, terminal, warn));
-      return exitCodes.ok;
-    });
+    return withClusterStore(options.cluster, terminal, (environment) =>
+      withStore(environment, async (store) => {
+        if (options.adopt === undefined) return list(store, states, options.json, terminal, warn);
+        terminal.out(
+          await adoptBuckets(store, states, { ...options.adopt, cluster: options.cluster }, terminal, warn),
+        );
+        return exitCodes.ok;
+      }),
+    );
   },
 };
 

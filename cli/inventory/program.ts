@@ -4,6 +4,7 @@ import { bundledDriverName } from "../../provider/contracts/driver-name";
 import { s3Variables } from "../../provider/driver/s3-settings";
 import { isRecord } from "../../provider/util/values";
 import type { AdoptedSettings } from "./adopted-settings";
+import type { ClusterInputs } from "./cluster";
 import type { OpenStore } from "./store";
 
 /** A bucket of the generated program. */
@@ -30,8 +31,12 @@ export function programSource(driver: object, buckets: readonly AdoptedBucket[])
   return `${[...header, ...declarations].join("\n\n")}\n`;
 }
 
-/** The arguments of a Driver for the same store. It reads the credentials from the same variables, in each run. */
-export function driverArguments({ config, driverName }: OpenStore, env: Environment): object {
+/** The arguments of a Driver for the same store. It reads the credentials from the same source, in each run. */
+export function driverArguments(
+  { config, driverName }: OpenStore,
+  env: Environment,
+  { service, credentialsFromSecret }: ClusterInputs = {},
+): object {
   const given = (input: keyof typeof s3Variables) => optional(env, s3Variables[input]);
   const caFile = given("caFile");
   const prefix = config.adminToken === undefined ? config.credentials && "AWS" : "S3_DRIVER";
@@ -51,6 +56,8 @@ export function driverArguments({ config, driverName }: OpenStore, env: Environm
     ...(prefix === undefined
       ? { profile: given("profile") ?? (config.s3Endpoint && "default") }
       : { credentialsFromEnv: prefix }),
+    ...(service && { service, endpoint: undefined, adminEndpoint: undefined, iamEndpoint: undefined }),
+    ...(credentialsFromSecret && { credentialsFromSecret, credentialsFromEnv: undefined }),
   };
   return { s3, environment: driverName === bundledDriverName ? undefined : { S3_DRIVER_NAME: driverName } };
 }
