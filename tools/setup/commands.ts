@@ -40,7 +40,7 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "bench:controller":
       return runScript("bench/controller/main.ts", args, root);
     case "bench:pod":
-      await provideTools([...toolsOfBench(process.env), "socat"]);
+      await provideTools([...toolsOfBench(process.env), "socat", "minio"]);
       return runScript("bench/pod/main.ts", args, root);
     case "bench:refresh":
       await provideTools(toolsOfBench(process.env));
