@@ -117,7 +117,7 @@ describe("controller mode with a stand-in controller", function () {
       aliases: ["Component::photos"],
       namesNewData: true,
     };
-    await claims.check({}, claim({ name: "images", resource: aliased.urn, aliased }));
+    await claims.create(claim({ name: "images", resource: aliased.urn, aliased }));
     await assert.rejects(claims.delete(bucket), errorWith("DataProtected", "pulumi stack export"));
     assert.equal((await liveClaim()).metadata.deletionTimestamp, undefined);
   });
