@@ -117,9 +117,13 @@ export class Session {
       runProgram: command.runProgram,
       skipPreview: command.skipPreview,
     };
-    const hasFault = [command.killAfter, command.stepFault, command.outage, command.failsRollout].some(
-      Boolean,
-    );
+    const hasFault = [
+      command.killAfter,
+      command.stepFault,
+      command.outage,
+      command.failsRollout,
+      command.failsPodLists,
+    ].some(Boolean);
     const mayRepeat = (then === "retry" || command.killAfter !== undefined) && !command.wrongShell;
     const goBack = hasFault && mayRepeat ? this.#snapshot() : undefined;
     let run = await this.#runOnce(command);

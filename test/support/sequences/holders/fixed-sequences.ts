@@ -27,8 +27,9 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "failed 1, succeeded 0",
   ),
   "keep the key while the API server does not list Pods": staging(
-    `${app}; start-pods of=a kind=plain; change-trigger of=a; up-without-pod-lists then=retry`,
-    "failed 1, succeeded 0",
+    `${app}; start-pods of=a kind=plain; set-rotation of=a overlap=24; change-trigger of=a; up
+    wait hours=25; up-without-pod-lists then=retry`,
+    "succeeded 1, failed 1, succeeded 0",
   ),
   "keep a scheduled key until its holder restarts": staging(
     `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain
@@ -69,6 +70,18 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `add slot=a app; toggle-restart of=a; up; start-pods of=a kind=plain; change-mode slot=a mode=ro; up-killed after=1
     start-pods of=a kind=job; change-mode slot=a mode=rw; up`,
     "killed 0, succeeded 0, succeeded 1",
+  ),
+  "keep a held key when --replace comes with a change of rights": staging(
+    `${app}; start-pods of=a kind=plain; change-limit slot=a limit=prefix; up-replace slot=a role=main`,
+    "failed 0",
+  ),
+  "reissue no held key from a state that is older than a rotation and an alias": staging(
+    `${app}; start-pods of=a kind=annotated; change-trigger of=a; up; rename slot=a alias; import-state age=1`,
+    "succeeded 0, failed 0, failed 0, failed 0",
+  ),
+  "reissue no held key from a state that is older than its access": staging(
+    `${app}; add slot=b app; up; start-pods of=b kind=plain; import-state age=1`,
+    "succeeded 0, failed 0, failed 0, succeeded 0",
   ),
   "take a deleted bucket from a waiting key": staging(
     `add slot=a app bucket=photos delete=emptying; add slot=b app; toggle-access slot=b role=second mode=rw

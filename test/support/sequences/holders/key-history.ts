@@ -13,6 +13,7 @@ import {
   addressOf,
   isFullUpdate,
   listedAccounts,
+  waitingAccounts,
   type Command,
   type Run,
   type StackModel,
@@ -31,6 +32,7 @@ export interface KeyRecord {
   triggerChanged?: boolean;
   bucketChanged?: boolean;
   accessRemoved?: boolean;
+  shortestOverlapHours?: number;
   longestOverlapHours: number;
 }
 
@@ -138,6 +140,13 @@ export class KeyHistory {
     ];
     record.triggerChanged ||=
       access.rotations > 0 && earlier.some(({ rotations }) => rotations !== access.rotations);
+    // An absent input does not end the overlap of a key that already waits.
+    const { shortestOverlapHours: shortest = Infinity } = record;
+    const isWaiting = waitingAccounts(stack.state).includes(accountOf(record.login)) && !stack.hasImported;
+    record.shortestOverlapHours = Math.min(
+      shortest,
+      access.rotation?.overlapHours ?? (isWaiting ? shortest : 0),
+    );
     record.longestOverlapHours = Math.max(record.longestOverlapHours, access.rotation?.overlapHours ?? 0);
     if (place === "database") return;
     const addresses = (program: Program, state: readonly StateResource[]) =>

@@ -60,13 +60,20 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   const { at, holders } = key;
   const { overlapHours, whenInUse, waitSeconds = defaultWaitSeconds } = rotationOf(run, key);
   if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
+  if (key.isReissued && !run.result.output.includes("[AccessInterrupted]")) {
+    if (holders.length > 0 && whenInUse !== "revoke") return `under ${names(holders)}`;
+    return objectionToSilence(run, holders);
+  }
   const leaving = holders.filter(({ isLeaving }) => isLeaving);
   const isDeletedFirst = run.result.output.includes(
     `access ${accessAt(run.stack.program, key.place)?.name ?? ""}: [AccessInterrupted]`,
   );
   if (key.accessRemoved || isDeletedFirst) {
     // A known limit: Pulumi deletes the entries of a failed update first, and they do not name their Secret.
-    if (run.command.command === "destroy" && run.stack.inForce.length > 1) return undefined;
+    if (
+      listedAccounts(run.stack.state.filter(({ isComplete }) => !isComplete)).includes(accountOf(key.login))
+    )
+      return undefined;
     if (run.command.failsPodLists) return undefined;
     const stored = [
       key.grantedTo,
@@ -77,8 +84,7 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
       ? `without waiting for ${names(leaving)}`
       : undefined;
   }
-  if (holders.length === 0 && key.isReissued) return undefined;
-  if (!key.bucketChanged && at < (key.replacedAfter ?? at) + (overlapHours ?? 0) * hourMs)
+  if (!key.bucketChanged && at < (key.replacedAfter ?? at) + (key.shortestOverlapHours ?? 0) * hourMs)
     return "during its overlap";
   if (holders.length === 0) return undefined;
   if (run.command.failsPodLists) return "although its Pods could not be listed";
@@ -86,15 +92,12 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   const mayRevoke =
     key.bucketChanged === true || (whenInUse === undefined ? key.triggerChanged : whenInUse === "revoke");
   if (!mayRevoke) return `under ${names(holders)}, although nothing asked for that`;
-  // The Secret cannot get a reissued key any earlier.
-  if (!key.isReissued) {
-    if (key.isInSecret) return "before its Secret had the new key";
-    const rolled = holders.filter((holder) => isRolledByUpdate(run, key, holder));
-    if (rolled.length > 0) return `before the update had rolled out ${names(rolled)}`;
-    // The API server rounds the time of the Secret's write down.
-    if (at + 1000 < key.lastPublished + Math.min(catchUpSeconds, waitSeconds) * 1000)
-      return `before ${names(holders)} had time to catch up`;
-  }
+  if (key.isInSecret) return "before its Secret had the new key";
+  const rolled = holders.filter((holder) => isRolledByUpdate(run, key, holder));
+  if (rolled.length > 0) return `before the update had rolled out ${names(rolled)}`;
+  // The API server rounds the time of the Secret's write down.
+  if (at + 1000 < key.lastPublished + Math.min(catchUpSeconds, waitSeconds) * 1000)
+    return `before ${names(holders)} had time to catch up`;
   return run.result.status === "killed" ? undefined : objectionToSilence(run, holders);
 }
 
@@ -109,6 +112,14 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | 
     return isJustReplaced ? objectionToSilence(run, staying) : undefined;
   if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
     return "despite overlapHours: 0";
+  // A known limit: a waiting key is checked before the rollout, which a failure would keep from being repaired.
+  const stuck = holding(events.holdersBefore).filter(
+    (holder) =>
+      holder.kind === "annotated" ||
+      (holder.isLeaving && accessAt(run.stack.program, key.place)?.restartWorkloads),
+  );
+  if (stuck.length > 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
+    return objectionToSilence(run, staying.length === 0 ? stuck : []);
   const isLeaked = (accessAt(run.stack.program, key.place)?.rotations ?? 0) > key.grantedTo.rotations;
   if (whenInUse === undefined ? isLeaked : whenInUse === "revoke") return "although it had to be revoked";
   if (run.command.failsPodLists) return undefined;
