@@ -94,8 +94,9 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     adopted(inputs) === undefined &&
     (await lifecycleOf(ctx, inputs)?.mayBeRevoked({ name: inputs.name, accountId })) === true
   ) {
-    // An interrupted `destroy` already sent the revoke.
+    // An interrupted `destroy` already sent the revoke, or the state is older than a rotation.
     await lifecycleOf(ctx, inputs)?.requireGrantable();
+    await guardReissue(ctx, inputs, olds);
     await revokeBeforeRegrant(ctx, inputs, account);
     return regrant(ctx, inputs, accountId);
   }

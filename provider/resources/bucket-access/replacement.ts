@@ -77,14 +77,23 @@ export async function activateAccount(
   return outputs;
 }
 
-/** A create can request an account that exists: `--replace` hides the state, and an older state repeats a rotation. */
-export async function guardReissue(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
+/**
+ * A grant can end a key that the state does not show: `--replace` hides the state, and an older state repeats a rotation.
+ *
+ * @param olds The state entry, if an update grants again.
+ */
+export async function guardReissue(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  olds?: AccessOutputs,
+): Promise<void> {
   const account = accountOf(ctx, inputs);
   const { replaced, revoked, stored } = account.record;
+  const previous = olds ? accountOf(ctx, olds) : replaced?.account;
   // Granting a role again keeps its sessions.
   if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || revoked.size > 0) return;
   await permitReissue(ctx, account, async (secret) => {
-    if (replaced === undefined) {
+    if (previous === undefined) {
       // A state from before the access was added does not have the account, but its Secret is there.
       const isOwn =
         secret !== "unknown" &&
@@ -94,7 +103,7 @@ export async function guardReissue(ctx: RunContext, inputs: CheckedInputs): Prom
     }
     if (secret === "unknown") return 0;
     const { values, writtenAt } = secret;
-    const { credentials } = replaced.account;
+    const { credentials } = previous;
     if (credentials === undefined || credentials.login.length === 0 || credentials.areIn(values))
       return undefined;
     return writtenAt > Date.parse(credentials.key.grantedAt ?? "") ? writtenAt : undefined;

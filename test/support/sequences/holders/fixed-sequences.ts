@@ -83,6 +83,10 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; add slot=b app; up; start-pods of=b kind=plain; import-state age=1`,
     "succeeded 0, failed 0, failed 0, succeeded 0",
   ),
+  "keep the held key of a claim's access when both its state and its program are older": staging(
+    "add-claim slot=a access=rw; up; start-pods of=a kind=reloader; change-trigger of=a; up; import-state age=1",
+    "succeeded 0, failed 0, failed 0, failed 0",
+  ),
   "take a deleted bucket from a waiting key": staging(
     `add slot=a app bucket=photos delete=emptying; add slot=b app; toggle-access slot=b role=second mode=rw
     also-read slot=b of=a; set-rotation of=second overlap=24; up; change-trigger of=second; up
