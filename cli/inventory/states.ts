@@ -47,7 +47,7 @@ export class States {
       );
     } else if (hidden.length > 0) {
       this.warnings.push(
-        `${source} has ${hidden.length} resource(s) with a secret driver or id, so some statuses may be wrong. ` +
+        `${source} has ${hidden.length} resource(s) with a secret driver, id or waiting key, so some statuses may be wrong. ` +
           "Pipe in pulumi stack export --show-secrets with --state -.",
       );
     }
@@ -100,7 +100,8 @@ export class States {
     addAccount(accountId, sent, entry);
     for (const old of waitingKeys(state))
       addAccount(old.accountId, sent && old.name, { ...entry, replacedAt: old.since });
-    return !isHidden(at("driver")) && (sent !== undefined || !isHidden(at("accountId")));
+    if (isHidden(at("driver")) || isHidden(at("retiredAccounts"))) return false;
+    return sent !== undefined || !isHidden(at("accountId"));
   }
 }
 

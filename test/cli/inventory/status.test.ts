@@ -120,6 +120,12 @@ describe("inventory statuses", () => {
     assert.deepEqual([shown.warnings, statusOf(shown, ownedBy("ours"))], [[], "orphaned"]);
   });
 
+  it("warns of waiting keys that a refresh has encrypted", () => {
+    const outputs = { driver, accountId: "user-2", retiredAccounts: secret({ ciphertext: "v1:x" }) };
+    const { warnings } = statesOf(exported(resource("BucketAccess", "rw", outputs)));
+    assert.match(warnings.join(), /waiting key.*--show-secrets/);
+  });
+
   it("warns that the state of a destroyed stack identifies nothing", () => {
     assert.match(statesOf({ version: 3, deployment: {} }).warnings.join(), /destroyed stack/);
   });

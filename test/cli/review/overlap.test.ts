@@ -56,6 +56,10 @@ for (const [variant, type] of Object.entries(types)) {
       assert.deepEqual(revoked(access("update", 24, { retiredAccounts, granted: null })), []);
     });
 
+    it("reports a list that a refresh has made secret as a key that is revoked", () => {
+      assert.deepEqual(revoked(access("update", 24, { retiredAccounts: "[secret]" })), ["[secret]"]);
+    });
+
     it("reports every key of a removal, a delete-first replacement and a move to another bucket", () => {
       const all = ["k2", "k0", "k1"];
       assert.deepEqual(revoked(access("delete", 48, { retiredAccounts })), all);
