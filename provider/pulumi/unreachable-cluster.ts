@@ -11,6 +11,7 @@ interface State {
   readonly kubernetes?: KubernetesTarget | null;
   /** Set if a bucket or an account at the store has objects in the cluster. */
   readonly objects?: { readonly kubernetes: KubernetesTarget } | null;
+  readonly driver?: object;
   readonly mode?: string;
 }
 
@@ -51,7 +52,7 @@ export function withUnreachableCluster<Inputs, Outputs extends object>(
             error,
             "If the cluster was deleted, remove all its classes, claims and accesses from the program.",
           );
-        if (objects) return provider.delete(id, { ...props, objects: undefined, objectsUnreachable: true });
+        if (objects) return provider.delete(id, withoutObjects(props, objects.kubernetes));
         const left =
           mode === "controller"
             ? " Its controller has not revoked keys or deleted data. Do that at the store."
@@ -60,6 +61,13 @@ export function withUnreachableCluster<Inputs, Outputs extends object>(
       }
     },
   };
+}
+
+/** The store records an owner that derives from the objects' stack id, and skips the account of any other owner. */
+function withoutObjects<Outputs extends object>(props: Outputs, { stackId }: KubernetesTarget): Outputs {
+  const { driver }: State = props;
+  const owner = typeof stackId === "string" ? { ownerSeed: stackId } : {};
+  return { ...props, driver: { ...driver, ...owner }, objects: undefined, objectsUnreachable: true };
 }
 
 function withAdvice(error: unknown, advice: string): unknown {

@@ -40,6 +40,7 @@ export interface StoredResource extends OwnedResource, RecordOutputs {
   readonly name: string;
   readonly bucketId: string | null;
   readonly accountId?: string | null;
+  readonly objectsUnreachable?: boolean;
   readonly issued?: IssuedCredential | readonly IssuedCredential[] | null;
 }
 
@@ -187,7 +188,7 @@ export function ownershipOf<Outputs extends StoredResource>(
   const next = news === undefined ? [] : [currentOwner(news)];
   if (olds === undefined) return { owners: next, isComplete: true };
   // Without a stack id, the owner follows from `ownerSeed`, which every release has preserved.
-  const isComplete = olds.objects === undefined || olds.__ownersTracked === true;
+  const isComplete = (olds.objects ?? olds.objectsUnreachable) === undefined || olds.__ownersTracked === true;
   return isComplete || !isUnique(olds) ? { owners: [...ownersOf(olds), ...next], isComplete } : undefined;
 }
 

@@ -59,7 +59,7 @@ describe("a program with an explicit Kubernetes provider", function () {
     [east, west, store] = await Promise.all([
       Cluster.start(options),
       Cluster.start(options),
-      startLocalStore("minio"),
+      startLocalStore("seaweedfs"),
     ]);
     await Promise.all([east.createNamespace("shop"), west.createNamespace("shop")]);
     stack = await Stack.create(
@@ -109,11 +109,6 @@ describe("a program with an explicit Kubernetes provider", function () {
     assert.match(text, /run `pulumi up`.*`pulumi up --refresh`/);
     stack.write(start(east) + application(confirmation));
     await stack.succeed(up);
-    console.log(
-      "DEBUG",
-      !!(await east.client.get(deploymentKind, { name: "web", namespace: "shop" })),
-      !!(await west.client.get(deploymentKind, { name: "web", namespace: "shop" })),
-    );
     await stack.succeed([...up, "--refresh"]);
     assert.deepEqual(await secretIn(east), await secretIn(west));
     await east.get(deploymentKind, "web", "shop");

@@ -2,6 +2,10 @@ import assert from "node:assert/strict";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { createProvider } from "../../../provider/resources/kubernetes/app-secret";
 import { readRecord } from "../../../provider/util/values";
+import { startLocalStore } from "../../../tools/local/store";
+import { driverEnvironment } from "../../../tools/local/store-access";
+import { administratorOf } from "../../../tools/local/stores/administrator";
+import { Cluster } from "../../support/end-to-end/cluster";
 import { withEnvironment } from "../../support/environment";
 import { assertCode, errorWith } from "../../support/errors";
 import { assertEnded } from "../../support/faults/small-stack";
@@ -9,6 +13,8 @@ import { Lifecycle, printed } from "../../support/lifecycle";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import { bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections, ctx, inCurrentRun } from "../../support/run";
+import { simulatedExecutor } from "../../support/sequences/executors/simulated";
+import { inventory } from "../../support/stores/probes";
 import { asNobody, cluster, newNamespace } from "./cluster";
 
 const confirmed = <T>(action: () => Promise<T>) =>
@@ -105,5 +111,56 @@ describe("a claim whose cluster was deleted", function () {
     // The API server is shared with other tests.
     assertEnded(await stack.up());
     assertEnded(await stack.destroy());
+  });
+});
+
+describe("a stack on MinIO whose cluster was deleted", function () {
+  this.timeout(120_000);
+  const [namespace, deletionPolicy, driver] = ["shop", "Delete", { $resource: "store" }];
+  const claim = { namespace, bucketClass: { $resource: "gold" }, bucketName: "logs", protocols: ["S3"] };
+  const access = { namespace, bucketClaim: { $resource: "logs" }, bucketAccessClass: { $resource: "keys" } };
+  const program = [
+    { type: "Driver", name: "store", args: { command: ["cosi-driver-s3"] } },
+    { type: "AppBucket", name: "photos", args: { namespace, driver, deletionPolicy } },
+    { type: "objectstorage.BucketClass", name: "gold", args: { driver, deletionPolicy } },
+    { type: "objectstorage.BucketAccessClass", name: "keys", args: { driver, authenticationType: "Key" } },
+    { type: "objectstorage.BucketClaim", name: "logs", args: claim },
+    {
+      type: "objectstorage.BucketAccess",
+      name: "writer",
+      args: { ...access, credentialsSecretName: "logs" },
+    },
+  ];
+
+  it("revokes the keys of an AppBucket and a claim, whose owners the store checks", async () => {
+    const [kube, store, executor] = await Promise.all([
+      Cluster.start({ controllerManager: false }),
+      startLocalStore("minio"),
+      simulatedExecutor(),
+    ]);
+    try {
+      await kube.createNamespace(namespace);
+      const empty = await inventory(administratorOf(store));
+      const stack = await executor.createStack("test");
+      const run = async (command: "up" | "destroy", more: Record<string, string>, targets?: string[]) => {
+        const variables = { ...driverEnvironment(store), ...more };
+        const { status, output } = await stack.run({
+          command,
+          program,
+          variables,
+          targets,
+          skipPreview: true,
+        });
+        assert.equal(status, "succeeded", output);
+      };
+      await run("up", kube.variables);
+      const gone = { KUBECONFIG: "/missing/kubeconfig", KUBERNETES_SERVICE_HOST: "" };
+      // The fake of @pulumi/kubernetes has no such switch, so its objects are not targeted.
+      const targets = ["cosi:Bucket::photos", "cosi:BucketAccess::writer"];
+      await confirmed(() => run("destroy", gone, targets));
+      assert.deepEqual(await inventory(administratorOf(store)), { ...empty, buckets: ["logs"] });
+    } finally {
+      await Promise.all([executor.stop(), kube.stop(), store.stop()]);
+    }
   });
 });
