@@ -9,7 +9,7 @@ import { isRecord, withoutNulls } from "../../util/values";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { DriverPodArgs } from "./driver-pod";
 import type { DriverTls } from "./driver-tls";
-import { withProviderCluster } from "./s3-provider";
+import { withoutKubernetesProvider, withProviderCluster } from "./s3-provider";
 import type { S3StoreArgs } from "./s3-store";
 import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
 
@@ -202,7 +202,9 @@ export class Driver extends DynamicResource {
       driverName: given.driverName,
       logicalName: name,
     };
-    super("cosi", "Driver", "driver-resource/provider", name, props, opts);
+    // Only `s3` takes its cluster from a provider. With `pod`, the option must not be silently ignored.
+    const options = given.s3 === undefined ? opts : withoutKubernetesProvider(opts);
+    super("cosi", "Driver", "driver-resource/provider", name, props, options);
     // The input can resolve to undefined. The output is then absent, which every preview would treat as unknown.
     const clusterUid = mapInput(cluster, (known) => (isRecord(known) ? this.clusterUid : undefined));
     this.#settings = cluster === undefined ? settings : { ...settings, clusterUid };

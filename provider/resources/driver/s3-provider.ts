@@ -43,3 +43,11 @@ export function withProviderCluster(
     };
   });
 }
+
+/** The engine would send the Driver itself to a Kubernetes provider in its options. */
+export function withoutKubernetesProvider(
+  opts: pulumi.CustomResourceOptions = {},
+): pulumi.CustomResourceOptions {
+  const { provider, ...others } = opts;
+  return provider === kubernetesProviderOf(opts) ? others : opts;
+}

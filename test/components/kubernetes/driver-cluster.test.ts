@@ -40,6 +40,14 @@ describe("the cluster of a Driver's Service and Secret", function () {
     });
   });
 
+  it("does not make that provider manage the Driver", async () => {
+    const { provider } = only(
+      await run(() => new cosi.Driver("store", { s3: { service } }, withProvider())),
+      "Driver",
+    );
+    assert.equal(provider, "");
+  });
+
   it("looks a context up in the provider's kubeconfig", async () => {
     const given = { ...service, context: "other" };
     assert.deepEqual(await resolved({ service: given }), { service: { ...west, ...given } });
