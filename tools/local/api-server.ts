@@ -36,6 +36,10 @@ export class ApiServer {
     return (await this.table(path)).length - 1;
   }
 
+  async object(path: string): Promise<unknown> {
+    return JSON.parse(await this.#get(path, "application/json"));
+  }
+
   /** Data of a Secret, decoded. */
   async secretData(namespace: string, name: string): Promise<Record<string, string>> {
     const text = await this.#get(`/api/v1/namespaces/${namespace}/secrets/${name}`, "application/json");

@@ -69,6 +69,10 @@ const WORKLOAD_CONTROLLERS = [
   "daemonset",
   "job",
   "cronjob",
+  "endpoints",
+  "endpointslice",
+  "persistentvolume-binder",
+  "persistentvolumeclaim-protection",
   "root-ca-certificate-publisher",
 ].map((name) => `${name}-controller`);
 /** The API server creates these shortly after it is ready, and programs rely on them. */

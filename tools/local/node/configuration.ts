@@ -10,7 +10,7 @@ export const API_SERVICE = { host: "10.0.0.1", port: 443 };
 export const PAUSE_IMAGE = "localhost/pause:1";
 
 /** Where the node mounts its run folder. */
-const HOME = "/run/node";
+export const HOME = "/run/node";
 
 /** Everything that the node writes, except logs and sockets, is in memory and ends with its mount namespace. */
 export const INIT_SCRIPT = `
@@ -86,6 +86,8 @@ const KUBELET = {
   },
   authorization: { mode: "AlwaysAllow" },
   resolvConf: "",
+  clusterDNS: [NODE_ADDRESS],
+  clusterDomain: "cluster.local",
   // The node may not write sysctls, cgroups or OOM scores, and has no iptables.
   featureGates: { KubeletInUserNamespace: true },
   cgroupDriver: "cgroupfs",
