@@ -11,11 +11,15 @@ export function storeProbe(driver: Driver, config: StoreConfig, env: Environment
   const s3 = config.s3Endpoint ?? amazonS3Url(config.region);
   const admin = config.adminEndpoint ?? config.iamEndpoint ?? s3;
   const address = admin === s3 ? s3 : `${s3} (admin API ${admin})`;
+  const principal =
+    config.adminToken === undefined ? (config.credentials?.accessKeyId ?? env["AWS_PROFILE"] ?? "") : "";
   return {
     address: config.cluster === undefined ? address : `${address} in cluster ${config.cluster}`,
-    principal:
-      config.adminToken === undefined ? (config.credentials?.accessKeyId ?? env["AWS_PROFILE"] ?? "") : "",
+    principal,
     id: () => driver.storeId(),
+    // A driver that gets its keys with each request has none for this one.
+    instanceIds: async () =>
+      principal === "" && config.adminToken === undefined ? [] : driver.instanceIds(),
     bucket: (bucketId) => driver.holdsBucket(bucketId),
     account: async (bucketId, accountId) => {
       // Callers of cosi-2020-07 know only the name of the access, which can be too long for a user name.

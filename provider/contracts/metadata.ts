@@ -91,6 +91,12 @@ export const otherOwnerMetadata = "pulumi-cosi-other-owner";
 /** Trailer with the opaque identity of the store, and request header with an {@link ExpectedStore} as JSON. */
 export const storeMetadata = "pulumi-cosi-store-bin";
 
+/** True if two identities are known and differ at most in the store's instance, which older states lack. */
+export function isSameLocation(one: string | undefined, other: string | undefined): boolean {
+  const location = (identity: string) => identity.replace(/,"instance":"[^"]*"/, "");
+  return one !== undefined && other !== undefined && location(one) === location(other);
+}
+
 /** Trailer of a call that was rejected as meant for another store. Its value overrides the check. */
 export const wrongStoreMetadata = "pulumi-cosi-wrong-store";
 

@@ -1,3 +1,4 @@
+import { isSameLocation } from "../contracts/metadata";
 import { isSameDriver, fingerprint, maybeSameDriver, type DriverFingerprint } from "./driver-fingerprint";
 import type { DriverReference } from "../driver/reference";
 import type { DeletionPolicy } from "../util/deletion-decision";
@@ -230,7 +231,7 @@ export class OwnershipIndex {
         return "kept";
     }
     const isInStore = (owner: Owner): boolean =>
-      atSameDriver(owner) || (object.store !== undefined && owner.store === object.store);
+      atSameDriver(owner) || isSameLocation(owner.store, object.store);
     const has = (owner: Owner): boolean =>
       isInStore(owner) && !(object.isGiven === true && owner.adopters?.includes(entry) === true);
     if (ids.some((key) => this.#owned.get(key)?.some(has) === true)) return "kept";
@@ -260,7 +261,7 @@ export class OwnershipIndex {
     return this.#ownersOf(object).findLast(
       (owner) =>
         owner.policy !== undefined &&
-        (isSameDriver(owner.driver, driver) || (object.store !== undefined && owner.store === object.store)),
+        (isSameDriver(owner.driver, driver) || isSameLocation(owner.store, object.store)),
     )?.policy;
   }
 

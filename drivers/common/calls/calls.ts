@@ -109,7 +109,8 @@ export class Calls {
     trailers: Metadata,
   ): Promise<Response> {
     const { owner, requestId, store, owners } = readCaller(metadata);
-    const formerStore = store && (await this.guard?.verify(store, owners));
+    const verified = store && (await this.guard?.verify(store, owners));
+    const formerStore = verified?.formerStore;
     if (formerStore !== undefined) trailers.set(formerStoreMetadata, Buffer.from(formerStore));
     const ownerGuard = new OwnerGuard(owners);
     const warnings: string[] = [];
@@ -123,7 +124,7 @@ export class Calls {
     // Without a bucket, the response would not show that the caller's resource is in this store.
     const wantsStore = (owner ?? store) !== undefined || (owners !== undefined && ownerGuard.hasSeenBucket);
     if (this.guard !== undefined && wantsStore) {
-      trailers.set(storeMetadata, Buffer.from(await this.guard.identity()));
+      trailers.set(storeMetadata, Buffer.from(await this.guard.identity(verified)));
     }
     await call.addTrailers?.(trailers, metadata);
     return response;

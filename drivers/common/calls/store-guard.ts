@@ -10,6 +10,11 @@ export interface StoreProbe {
   readonly principal: string;
   /** An ID that does not depend on the address, if the store has one. */
   id(): Promise<string | undefined>;
+  /**
+   * The IDs that a self-hosted store generated with its volumes. A store that shares one of them is the same. Unlike
+   * `id`, they do not rule out a move. Empty if there are none, or if the driver may not read them.
+   */
+  instanceIds?(): Promise<readonly string[]>;
   /** Returns undefined if the store has no such bucket. */
   bucket(bucketId: string): Promise<Ownership | undefined>;
   /** Returns undefined if the store has no such account. */
@@ -28,7 +33,20 @@ interface StoreIdentity {
   readonly address: string;
   readonly principal: string;
   readonly id?: string | undefined;
+  /** Comma-separated. Absent in the state of release 0.4.0. */
+  readonly instance?: string | undefined;
 }
+
+/** The result of a passed check. */
+export interface VerifiedStore {
+  /** The instance that the resource is known to belong to. */
+  readonly instance: string | undefined;
+  /** The recorded address, if the user has accepted this store although it has no record of the resource. */
+  readonly formerStore?: string;
+}
+
+/** A driver can outlive the volume of its store. */
+const INSTANCE_CACHE_MS = 60_000;
 
 /** The call is for a resource in another store. */
 export class WrongStoreError extends DriverError {
@@ -46,40 +64,54 @@ export class StoreGuard {
   /** The resources that this store is known to hold, so that the retry of a finished delete passes too. */
   readonly #verified = new Set<string>();
   #id: Promise<string | undefined> | undefined;
+  #instance: { readonly value: Promise<string | undefined>; readonly expiry: number } | undefined;
 
   constructor(private readonly store: StoreProbe) {}
 
   /** The identity for the caller to record. Never fails, because the call has already succeeded. */
-  async identity(): Promise<string> {
-    return JSON.stringify(this.#identityWith(await this.#storeId().catch(() => undefined)));
+  async identity(verified?: VerifiedStore): Promise<string> {
+    const instance = verified ? verified.instance : await this.#storeInstance().catch(() => undefined);
+    return JSON.stringify({ ...this.#identityWith(await this.#storeId().catch(() => undefined)), instance });
   }
 
-  /**
-   * @returns the recorded address, if the user has accepted this store although it has no record of the resource.
-   * @throws WrongStoreError unless this is the expected store.
-   */
-  async verify(expected: ExpectedStore, owners?: ExpectedOwners): Promise<string | undefined> {
+  /** @throws WrongStoreError unless this is the expected store. */
+  async verify(expected: ExpectedStore, owners?: ExpectedOwners): Promise<VerifiedStore> {
     const { identity, owner, bucketId, accountId, accepted = "" } = expected;
-    const resource = JSON.stringify([identity, owner, bucketId, accountId]);
     const recorded = parseStrings<StoreIdentity>(identity, ["address", "principal"]);
     const current = this.#identityWith(recorded.id === undefined ? undefined : await this.#storeId());
+    const instance = await this.#storeInstance().catch((error: unknown) => {
+      if (recorded.instance !== undefined) throw error;
+      return undefined;
+    });
     const sameAddress = recorded.address === current.address;
+    const samePlace = sameAddress && isSameInstance(recorded.instance, instance) !== false;
     const hasIds = current.id !== undefined;
     const sameTenant = hasIds ? recorded.id === current.id : recorded.principal === current.principal;
-    if (sameAddress && sameTenant) return undefined;
+    const passed = async (): Promise<VerifiedStore> => {
+      if (!samePlace) return { instance };
+      if (instance === undefined || recorded.instance !== undefined)
+        return { instance: instance ?? recorded.instance };
+      // An older state must not be bound to whichever store has the address today.
+      const hasRecord = await this.#holds(expected, owners, false).catch(() => false);
+      return { instance: hasRecord ? instance : undefined };
+    };
+    if (samePlace && sameTenant) return passed();
 
-    const override = shortHash(JSON.stringify([recorded, current.address, current.id]));
+    // One value covers the resources with and without a recorded instance.
+    const pair = [{ ...recorded, instance: undefined }, current.address, current.id ?? instance];
+    const override = shortHash(JSON.stringify(pair));
     const isAccepted = accepted.split(",").includes(override);
 
     // An ID alone decides nothing: a clone keeps it, and an upgrade in place can change it.
     const isUnrelated = hasIds && !sameTenant && !sameAddress;
     if (isAccepted || !isUnrelated) {
-      if (this.#verified.has(resource) || (await this.#holds(expected, owners, sameAddress))) {
+      const resource = JSON.stringify([identity, instance, owner, bucketId, accountId]);
+      if (this.#verified.has(resource) || (await this.#holds(expected, owners, samePlace))) {
         this.#verified.add(resource);
-        return undefined;
+        return passed();
       }
     }
-    if (isAccepted) return recorded.address;
+    if (isAccepted) return { instance, formerStore: recorded.address };
     const difference = sameAddress
       ? "another account or server at that address"
       : `the store at ${current.address}`;
@@ -94,19 +126,19 @@ export class StoreGuard {
   async #holds(
     { bucketId, accountId, owner }: ExpectedStore,
     expected: ExpectedOwners | undefined,
-    sameAddress: boolean,
+    samePlace: boolean,
   ): Promise<boolean> {
     if (bucketId === undefined) return false;
     const isOwn = (found: Ownership | undefined) =>
       found?.owner !== undefined && [owner, ...(expected?.owners ?? [])].includes(found.owner);
     if (accountId !== undefined && isOwn(await this.store.account(bucketId, accountId))) return true;
-    // A bucket can be copied to another address without its accounts.
-    if (accountId !== undefined && !sameAddress) return false;
+    // A bucket can be copied to another store without its accounts.
+    if (accountId !== undefined && !samePlace) return false;
     const bucket = await this.store.bucket(bucketId);
     // An adopted bucket has no record of the caller. New credentials at the same address only have to find it.
     const isAdopted = accountId === undefined && expected?.buckets.includes(bucketId) === false;
     const needsNoRecord = isAdopted || (accountId === undefined && bucket?.cannotBeRecorded === true);
-    return isOwn(bucket) || (sameAddress && needsNoRecord && bucket !== undefined);
+    return isOwn(bucket) || (samePlace && needsNoRecord && bucket !== undefined);
   }
 
   #identityWith(id: string | undefined): StoreIdentity {
@@ -119,6 +151,24 @@ export class StoreGuard {
       throw error;
     }));
   }
+
+  #storeInstance(): Promise<string | undefined> {
+    if (this.#instance !== undefined && Date.now() < this.#instance.expiry) return this.#instance.value;
+    const value = Promise.resolve(this.store.instanceIds?.() ?? []).then(
+      (ids) => (ids.length === 0 ? undefined : ids.join()),
+      (error: unknown) => {
+        this.#instance = undefined;
+        throw error;
+      },
+    );
+    this.#instance = { value, expiry: Date.now() + INSTANCE_CACHE_MS };
+    return value;
+  }
+}
+
+/** Undefined if either is unknown. */
+function isSameInstance(one: string | undefined, other: string | undefined): boolean | undefined {
+  return other === undefined ? undefined : one?.split(",").some((id) => other.split(",").includes(id));
 }
 
 function shortHash(text: string): string {

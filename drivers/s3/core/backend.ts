@@ -33,6 +33,8 @@ export interface Backend {
   readonly lifecycleDialect?: LifecycleDialect;
   /** Replaces how single settings are read and written. */
   readonly accessors?: Partial<Accessors>;
+  /** See `StoreProbe.instanceIds`. */
+  instanceIds?(): Promise<string[]>;
   /** Asks the store about features that depend on its version or configuration. */
   probeUnsupported?(): Promise<Backend["unsupported"]>;
   /** True if the store fixes the expiry of an object when it is written. */

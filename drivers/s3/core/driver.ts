@@ -35,6 +35,8 @@ export interface Driver {
   readonly settings: Pick<Settings, "capabilities" | "get" | "update">;
   /** Identifies the AWS account, because all accounts share one address. Undefined for other stores. */
   storeId(): Promise<string | undefined>;
+  /** See `StoreProbe.instanceIds`. */
+  instanceIds(): Promise<string[]>;
   /** Returns undefined if the store has no such bucket. */
   holdsBucket(bucketId: string): Promise<Ownership | undefined>;
   /** Returns undefined if the store has no such account. */
@@ -104,6 +106,15 @@ export function createDriver(
         update: async (...args) => (await connect()).settings.update(...args),
       },
       storeId: untilSuccess(() => awsAccountId(store, config)),
+      async instanceIds() {
+        const { backend } = await connect();
+        try {
+          return (await backend.instanceIds?.()) ?? [];
+        } catch (error) {
+          if (kindOf(error) !== "permission-denied") throw error;
+          return [];
+        }
+      },
       async holdsBucket(id) {
         if (!canBeBucket(id)) return undefined;
         const { buckets, unsupported } = (await connect()).backend;

@@ -100,6 +100,7 @@ export function guardedBackend(backend: Backend): Backend {
     lifecycleDialect: backend.lifecycleDialect,
     // They need the client that `withClient` guards.
     accessors: backend.accessors,
+    instanceIds: backend.instanceIds?.bind(backend),
     probeUnsupported: backend.probeUnsupported?.bind(backend),
     expiresByTtl: backend.expiresByTtl?.bind(backend),
     getQuota: (bucket) => backend.getQuota(bucket),

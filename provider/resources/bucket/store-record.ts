@@ -1,5 +1,6 @@
 import { storeScope } from "../../driver/call/store-scope";
 import { emptiesOnDelete } from "../../contracts/extension/declared";
+import { isSameLocation } from "../../contracts/metadata";
 import { hasAccount } from "../../lifecycle/bucket-account";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
@@ -87,7 +88,8 @@ function followsDriver(olds: BucketOutputs, news: BucketInputs | undefined): boo
 function afterMove(olds: BucketOutputs, news: BucketInputs): BucketOutputs {
   if (followsDriver(olds, news)) return { ...olds, bucketMissing: true };
   const { expected, reported, formerStore } = storeScope.getStore() ?? {};
-  if (expected === undefined || reported === undefined || reported === expected.identity) return olds;
+  if (expected === undefined || reported === undefined) return olds;
+  if (formerStore === undefined && isSameLocation(reported, expected.identity)) return olds;
   if (formerStore !== undefined && expected.accountId !== undefined) {
     throw new CosiError(
       "WrongStore",

@@ -22,6 +22,9 @@ export interface GarageBucket {
 /** ListKeys and ListBuckets have no paging and return at most this many entries. */
 export const MAX_LISTED = 10_000;
 
+/** Every resource stores them in its state. */
+const MAX_NODE_IDS = 8;
+
 /** Garage's admin API v2. */
 export class GarageApi {
   constructor(private readonly api: AdminApi) {}
@@ -37,6 +40,15 @@ export class GarageApi {
       keys: list(member(info, "keys")).map((key) => toKey(key, "accessKeyId")),
       quotas: member(info, "quotas"),
     };
+  }
+
+  /** The IDs of some nodes, shortened as Garage prints them. A cluster has no ID of its own. */
+  async nodeIds(): Promise<string[]> {
+    const nodes = list(member(await this.#get("GetClusterStatus", {}), "nodes"));
+    return nodes
+      .map((node) => stringMember(node, "id").slice(0, 16))
+      .sort()
+      .slice(0, MAX_NODE_IDS);
   }
 
   /** All keys with a label. Key names are not unique. */

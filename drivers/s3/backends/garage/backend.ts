@@ -42,6 +42,7 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
       encryption: "Garage has no bucket encryption",
       ...MISSING_RIGHTS,
     },
+    instanceIds: () => api.nodeIds(),
     async getQuota(bucket) {
       const { quotas } = await api.bucket(bucket);
       return { maxSize: member(quotas, "maxSize"), maxObjects: member(quotas, "maxObjects") };

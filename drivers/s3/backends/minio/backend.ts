@@ -36,6 +36,10 @@ export function minioBackend(context: BackendContext, api: MinioApi): Backend {
       corsRules: "MinIO configures CORS only for the whole server",
       abortIncompleteMultipartUploadDays: "MinIO ignores this lifecycle action",
     },
+    async instanceIds() {
+      const id = member(await api.call("GET", "info"), "deploymentID");
+      return typeof id === "string" && id !== "" ? [id] : [];
+    },
     probeUnsupported: () =>
       api.call("GET", "kms/key/status").then(
         () => ({}),

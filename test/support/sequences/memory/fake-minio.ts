@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { audience } from "../../stores/token-issuer";
 import type { Login } from "../stores/test-store";
 import { elements } from "../stores/xml";
@@ -57,6 +58,7 @@ const adminError = (status: number, Code: string): StoreReply => ({
  * applies no bucket policy to a key, and reports a missing bucket as one without tags.
  */
 export class FakeMinio {
+  readonly #deploymentId = randomUUID();
   #content = {
     buckets: new Map<string, Bucket>(),
     users: new Map<string, { secretKey: string; policyName?: string }>(),
@@ -92,6 +94,7 @@ export class FakeMinio {
     const [path = "", search] = url.split("?");
     const query = new URLSearchParams(search);
     const [, route] = /^\/minio\/admin\/v3\/(.*)/.exec(path) ?? [];
+    if (route === "info" && headers.authorization === undefined) return adminError(403, "AccessDenied");
     if (route !== undefined) return this.#admin(route, query, String(body));
     const [, name = "", key = ""] = /^\/([^/]*)\/?(.*)/.exec(path) ?? [];
     const { buckets } = this.#content;
@@ -150,7 +153,7 @@ export class FakeMinio {
     const noPolicy = adminError(404, "XMinioAdminNoSuchPolicy");
     switch (route) {
       case "info":
-        return adminError(403, "AccessDenied");
+        return ok(JSON.stringify({ deploymentID: this.#deploymentId }));
       case "kms/key/status":
         return adminError(501, "NotImplemented");
       case "get-bucket-quota":

@@ -141,7 +141,13 @@ function redirected(clients: store.Store, front: StoreFront): store.Store {
     };
   };
   for (const { config: settings, middlewareStack } of [clients.s3, clients.once.s3]) {
-    const signer = () => Promise.resolve({ sign: (request: unknown) => request });
+    const signer = () =>
+      Promise.resolve({
+        sign: (request: SdkRequest) => ({
+          ...request,
+          headers: { ...request.headers, authorization: "fake" },
+        }),
+      });
     Object.assign(settings, { requestHandler: { handle }, signer, cacheMiddleware: true });
     for (const name of unusedMiddleware) middlewareStack.remove(name);
   }
