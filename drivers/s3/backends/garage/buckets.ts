@@ -15,8 +15,8 @@ const FULL_ACCESS = { read: true, write: true, owner: true };
  * creates the bucket attaches it. It also signs the driver's S3 requests, so the driver needs no S3 credentials of its own.
  */
 export class GarageBuckets implements BucketStore, CreateIntents {
-  /** Ids of ownership keys between {@link write} and {@link create}, by bucket. */
-  readonly #pending = new Map<string, string>();
+  /** The ownership keys between {@link write} and {@link create}, by bucket. */
+  readonly #pending = new Map<string, Pick<GarageKey, "id" | "record">>();
 
   constructor(
     private readonly api: GarageApi,
@@ -32,11 +32,22 @@ export class GarageBuckets implements BucketStore, CreateIntents {
   }
 
   async create(name: string): Promise<void> {
-    const accessKeyId = this.#pending.get(name);
+    const key = this.#pending.get(name);
     this.#pending.delete(name);
-    const localAlias = { accessKeyId, alias: name, allow: FULL_ACCESS };
+    const createWith = (accessKeyId: string | undefined) =>
+      this.api.post(
+        "CreateBucket",
+        {},
+        { globalAlias: name, localAlias: { accessKeyId, alias: name, allow: FULL_ACCESS } },
+      );
     try {
-      await this.api.post("CreateBucket", {}, { globalAlias: name, localAlias });
+      await createWith(key?.id).catch(async (error: unknown) => {
+        if (key === undefined || rejectionReason(error)?.includes("Local alias already exists") !== true)
+          throw error;
+        // The key of a bucket that was deleted in Garage keeps its alias for that bucket.
+        await this.drop(name);
+        await createWith((await this.api.createKey(label(name), key.record)).id);
+      });
     } catch (error) {
       // Garage has no specific error code for an invalid name.
       const reason = rejectionReason(error);
@@ -97,7 +108,8 @@ export class GarageBuckets implements BucketStore, CreateIntents {
   async write(name: string, record: Tags): Promise<boolean> {
     // A key with another record may belong to a concurrent create, so it is not reused.
     const earlier = (await this.#ownKeys(name)).find((key) => isDeepStrictEqual(key.record, record));
-    this.#pending.set(name, (earlier ?? (await this.api.createKey(label(name), record))).id);
+    const { id } = earlier ?? (await this.api.createKey(label(name), record));
+    this.#pending.set(name, { id, record });
     return earlier !== undefined;
   }
 
