@@ -13,6 +13,11 @@ export function storeProbe(driver: Driver, config: StoreConfig, env: Environment
   const address = admin === s3 ? s3 : `${s3} (admin API ${admin})`;
   const principal =
     config.adminToken === undefined ? (config.credentials?.accessKeyId ?? env["AWS_PROFILE"] ?? "") : "";
+  // Callers of cosi-2020-07 know only the name of the access, which can be too long for a user name.
+  const usersOf = (bucketId: string, accountId: string) =>
+    [accountId, accountUserName(driver.name, accountNameOf(bucketId, accountId))].filter((user) =>
+      /^[\w+=,.@-]{1,64}$/.test(user),
+    );
   return {
     address: config.cluster === undefined ? address : `${address} in cluster ${config.cluster}`,
     principal,
@@ -22,12 +27,19 @@ export function storeProbe(driver: Driver, config: StoreConfig, env: Environment
       principal === "" && config.adminToken === undefined ? [] : driver.instanceIds(),
     bucket: (bucketId) => driver.holdsBucket(bucketId),
     account: async (bucketId, accountId) => {
-      // Callers of cosi-2020-07 know only the name of the access, which can be too long for a user name.
-      const users = [accountId, accountUserName(driver.name, accountNameOf(bucketId, accountId))];
       const records = await Promise.all(
-        users.filter((user) => /^[\w+=,.@-]{1,64}$/.test(user)).map((user) => driver.holdsAccount(user)),
+        usersOf(bucketId, accountId).map((user) => driver.holdsAccount(user)),
       );
       return records.find((record) => record?.owner !== undefined);
+    },
+    hasBucket: async (bucketId) => (await driver.holdsBucket(bucketId)) !== undefined,
+    async hasAccount(bucketId, accountId) {
+      const users = usersOf(bucketId, accountId);
+      // Only a missing account is worth the wait for an eventually consistent store.
+      for (const isExpected of [false, true]) {
+        for (const user of users) if (await driver.hasAccount(user, isExpected)) return true;
+      }
+      return false;
     },
   };
 }

@@ -113,4 +113,13 @@ export interface ExpectedStore {
   readonly accountId?: string | undefined;
   /** Comma-separated values of {@link wrongStoreMetadata} that the user has accepted. */
   readonly accepted?: string | undefined;
+  /** Asks whether the bucket or the account exists. */
+  readonly find?: OwnedKind | undefined;
 }
+
+/** Trailer with the {@link Presence} that {@link ExpectedStore.find} has asked for. */
+export const presenceMetadata = "pulumi-cosi-presence";
+
+/** `unproven`: the account is missing, but nothing shows that this is its store. */
+export const presences = ["present", "missing", "unproven"] as const;
+export type Presence = (typeof presences)[number];

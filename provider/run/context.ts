@@ -3,6 +3,7 @@ import { ClusterPool } from "../kubernetes/cluster-pool";
 import { StackIdentity } from "../kubernetes/stack-identity";
 import type { KubernetesTarget, SecretTarget } from "../kubernetes/target";
 import { ObjectWriters } from "../kubernetes/writers";
+import type { CosiError } from "../util/errors";
 import { KeyedLock } from "../util/locks";
 import { Logger } from "../util/logger";
 import { ControllerObjects } from "./controller-objects";
@@ -46,6 +47,8 @@ export class RunContext {
   readonly extensionDrivers = new Set<string>();
   /** From the drivers themselves, by connection. */
   readonly reportedCapabilities = new Map<object, Promise<readonly string[]>>();
+  /** Why a store could not be asked, by connection. */
+  readonly unreachableStores = new Map<object, CosiError>();
 
   // Which resource uses which backend or Kubernetes object.
   readonly buckets = new OwnershipIndex(this.drivers);

@@ -4,6 +4,7 @@ import {
   misconfiguredMetadata,
   nothingChanged,
   otherOwnerMetadata,
+  presenceMetadata,
   retainedMetadata,
   storeMetadata,
   warningMetadata,
@@ -112,6 +113,8 @@ export class Calls {
     const verified = store && (await this.guard?.verify(store, owners));
     const formerStore = verified?.formerStore;
     if (formerStore !== undefined) trailers.set(formerStoreMetadata, Buffer.from(formerStore));
+    const presence = store && (await this.guard?.find(store, owners));
+    if (presence !== undefined) trailers.set(presenceMetadata, presence);
     const ownerGuard = new OwnerGuard(owners);
     const warnings: string[] = [];
     const response = await collectWarnings(warnings, () =>

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ExpectedOwners, ExpectedStore } from "../../../provider/contracts/metadata";
+import type { ExpectedOwners, ExpectedStore, Presence } from "../../../provider/contracts/metadata";
 import { DriverError } from "../driver-error";
 import { parseStrings } from "./caller";
 
@@ -19,6 +19,9 @@ export interface StoreProbe {
   bucket(bucketId: string): Promise<Ownership | undefined>;
   /** Returns undefined if the store has no such account. */
   account(bucketId: string, accountId: string): Promise<Ownership | undefined>;
+  /** Unlike a record, which can be absent or outlive its object, this shows whether the data is there. */
+  hasBucket(bucketId: string): Promise<boolean>;
+  hasAccount(bucketId: string, accountId: string): Promise<boolean>;
 }
 
 /** The caller for which a bucket or account was created, if the store has a record of that. */
@@ -120,6 +123,22 @@ export class StoreGuard {
         (isUnrelated ? "has another ID" : "has no record of it"),
       override,
     );
+  }
+
+  /** Looks for the object that the caller has asked about. Call it after {@link verify}. */
+  async find(expected: ExpectedStore, owners?: ExpectedOwners): Promise<Presence | undefined> {
+    const { find, identity, bucketId, accountId } = expected;
+    if (find === undefined || bucketId === undefined) return undefined;
+    if (find === "bucket") return (await this.store.hasBucket(bucketId)) ? "present" : "missing";
+    if (accountId === undefined) return undefined;
+    if (await this.store.hasAccount(bucketId, accountId)) return "present";
+    // The caller replaces a missing key, so an equal address is not enough.
+    const { id, instance } = parseStrings<StoreIdentity>(identity, []);
+    const isProven =
+      (id !== undefined && id === (await this.#storeId())) ||
+      (instance !== undefined && isSameInstance(instance, await this.#storeInstance()) === true) ||
+      (await this.#holds({ ...expected, accountId: undefined }, owners, false));
+    return isProven ? "missing" : "unproven";
   }
 
   /** True if the store has the caller's resource. */

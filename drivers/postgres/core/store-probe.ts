@@ -22,6 +22,17 @@ export function storeProbe(server: Server, { host, port, user }: ServerConfig, d
       }),
     account: (_deployment, account) =>
       server.locked([], async (session) => (await findRole(session, driver, account))?.record),
+    hasBucket: (deployment) =>
+      server.locked([], async (session) => {
+        const { database } = await findDeployment(
+          session,
+          deployment,
+          deploymentRoles(driver, deployment).owner,
+        );
+        return database !== undefined;
+      }),
+    hasAccount: (_deployment, account) =>
+      server.locked([], async (session) => (await findRole(session, driver, account)) !== undefined),
   };
 }
 

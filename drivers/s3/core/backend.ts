@@ -110,6 +110,8 @@ export interface UserStore {
    * @param expected - the user probably exists, so an eventually consistent store is asked more than once.
    */
   recordOf(user: string, expected?: boolean): Promise<Tags | undefined>;
+  /** Only for a store on which the record outlives the user. */
+  readonly exists?: ((user: string) => Promise<boolean>) | undefined;
   /** Creates a user without access. Returns false, and changes nothing, if it exists. */
   create(user: string, record: Tags): Promise<boolean>;
   /** Replaces the record of a user that has no access yet. */

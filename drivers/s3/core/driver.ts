@@ -41,6 +41,8 @@ export interface Driver {
   holdsBucket(bucketId: string): Promise<Ownership | undefined>;
   /** Returns undefined if the store has no such account. */
   holdsAccount(accountId: string): Promise<Ownership | undefined>;
+  /** @param expected - see `UserStore.recordOf`. */
+  hasAccount(accountId: string, expected: boolean): Promise<boolean>;
   /** The same driver at the same store, with other keys than its own; calls of both are put in one order. */
   withKeys(keys: StoreCredentials): Driver;
   /** Stops background jobs. Repeating the call that started a job resumes it. */
@@ -122,6 +124,12 @@ export function createDriver(
         return found && { ...found, cannotBeRecorded: unsupported.records !== undefined };
       },
       holdsAccount: async (id) => ownership(await accountStore((await connect()).backend, id).recordOf(id)),
+      async hasAccount(id, expected) {
+        const { backend } = await connect();
+        const accounts = accountStore(backend, id);
+        if (accounts === backend.users && backend.users.exists) return backend.users.exists(id);
+        return (await accounts.recordOf(id, expected)) !== undefined;
+      },
       withKeys,
       stop: () => emptyings.stop(),
     };

@@ -43,6 +43,7 @@ export function guardedBackend(backend: Backend): Backend {
       OwnerGuard.current().note("account", user, record?.[TAG.owner]);
       return record;
     },
+    exists: users.exists?.bind(users),
     create: (...args) => users.create(...args),
     setRecord: (user, record) => requireAccount(user).then(() => users.setRecord(user, record)),
     async issueKey(user, access) {

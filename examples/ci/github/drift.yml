@@ -1,5 +1,5 @@
-# Nightly drift check at the commit of the last `pulumi up`. It needs read access to the cluster. Buckets with `settings`
-# also need the driver, and `verifyCredentials` needs the store. A due rotation (`everyDays`) fails the check, so schedule
+# Nightly drift check at the commit of the last `pulumi up`. It needs read access to the cluster. Checking buckets and keys
+# also needs the driver, and `verifyCredentials` needs the store. A due rotation (`everyDays`) fails the check, so schedule
 # a `pulumi up` before it.
 name: drift
 on:

@@ -10,6 +10,8 @@ import {
   expectedOwnersMetadata,
   formerStoreMetadata,
   ownerMetadata,
+  presenceMetadata,
+  presences,
   requestMetadata,
   storeMetadata,
 } from "../../contracts/metadata";
@@ -75,6 +77,8 @@ async function sendOnce<Request, Reply>(
       reported = trailers.get(storeMetadata)[0]?.toString();
       const former = trailers.get(formerStoreMetadata)[0]?.toString();
       if (settings.store !== undefined && former !== undefined) settings.store.formerStore = former;
+      const presence = presences.find((value) => value === trailers.get(presenceMetadata)[0]);
+      if (settings.store !== undefined && presence !== undefined) settings.store.presence = presence;
       settings.onTrailers?.(trailers);
     });
     if (settings.store !== undefined && reported !== undefined) settings.store.reported = reported;

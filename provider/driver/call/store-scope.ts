@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { ExpectedOwners, ExpectedStore } from "../../contracts/metadata";
+import type { ExpectedOwners, ExpectedStore, Presence } from "../../contracts/metadata";
 
 /** Overrides the store check. It is a variable because `destroy` runs no program. */
 export const acceptStoreVariable = "PULUMI_COSI_ACCEPT_STORE";
@@ -19,6 +19,8 @@ export interface StoreScope {
   reported?: string;
   /** The recorded address, if the user has accepted a store that has no record of the resource. */
   formerStore?: string;
+  /** Whether the resource exists, if this operation has asked. `unknown` if a refresh could not. */
+  presence?: Presence | "unknown";
   /** A delete or revoke changed nothing, because the record in the store names another owner or `Retain`. */
   wasSkipped?: boolean;
 }

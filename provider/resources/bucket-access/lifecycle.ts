@@ -122,9 +122,12 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
 /** True if the key is dead: the store was replaced without the account, or a refresh's finding is confirmed. */
 async function needsReissue(ctx: RunContext, olds: AccessOutputs, inputs: CheckedInputs): Promise<boolean> {
   if (retainedAccount({ ...inputs, accountId: olds.accountId }) !== undefined) return false;
-  if (storeScope.getStore()?.formerStore !== undefined) return true;
-  if (olds.keyRejected !== true) return false;
-  return (await KeyVerifier.for(ctx, inputs, olds.granted)?.isRejected(olds.grantedAt)) === true;
+  const { formerStore, presence } = storeScope.getStore() ?? {};
+  if (formerStore !== undefined) return true;
+  if (olds.keyRejected !== true && presence !== "missing") return false;
+  return (
+    (await KeyVerifier.for(ctx, inputs, olds.granted)?.isRejected(olds.grantedAt)) ?? presence === "missing"
+  );
 }
 
 /**
@@ -168,7 +171,7 @@ async function updateAdditionalBuckets(
   }
 }
 
-/** Detects drift. The driver is not called, because COSI cannot read an account. */
+/** Detects drift. COSI cannot read an account, so only the bundled drivers report whether it exists. */
 export async function read(
   ctx: RunContext,
   id: string,
@@ -192,9 +195,19 @@ export async function read(
 /** True if the key has to be reissued. An inconclusive probe keeps the previous finding. */
 async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<boolean> {
   const verifier = KeyVerifier.for(ctx, outputs, outputs.granted);
-  if (verifier === undefined) return false;
+  const { formerStore, presence } = storeScope.getStore() ?? {};
   maskGranted(ctx, outputs);
-  if (((await verifier.isRejected()) ?? outputs.keyRejected) !== true) return false;
+  const isMissing = presence === "missing" || formerStore !== undefined;
+  const isUndecided = verifier !== undefined || presence === "unknown";
+  if (!((await verifier?.isRejected()) ?? (isMissing || (isUndecided && outputs.keyRejected === true)))) {
+    if (presence === "unproven") {
+      const text =
+        "The store does not have the account, and may be another store at the same address. If it is the right " +
+        "one, change rotation.trigger to get a new key.";
+      ctx.log.warn("access", outputs.name, withCode("KeyRejected", text));
+    }
+    return false;
+  }
   const isManaged = retainedAccount(outputs) === undefined;
   const advice = isManaged
     ? "The next pulumi up issues a new one."

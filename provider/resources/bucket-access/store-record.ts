@@ -24,6 +24,7 @@ export function withAccessRecord(ctx: RunContext, operations: Provider): Provide
             ({ bucketId }) => [bucketId, ctx.bucketRecords.get(news.driver, bucketId)?.ownership] as const,
           ),
     account: ownershipOfAccounts(olds, news),
+    created: olds?.granted && retainedAccount(olds) === undefined ? "account" : undefined,
   }));
   return {
     ...provider,

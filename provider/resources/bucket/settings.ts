@@ -24,6 +24,9 @@ import { describeResource } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { recordedUnsupported, requireCapabilities } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
+import { refreshLimitSeconds } from "../driver/store-presence";
+import { storeScope } from "../../driver/call/store-scope";
+import { missingBucket, warnOfMissingBucket } from "./missing-bucket";
 import { parametersChanged } from "../shared-plan";
 import { reportOverwritten, withOverwritten, type Overwritten } from "./overwritten-settings";
 import { adoptionSteps } from "./plan-errors";
@@ -42,9 +45,6 @@ import { validateSettings } from "./validate-settings";
 import { withdrawnAccess } from "./withdrawn-access";
 
 type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
-
-/** A refresh gives up on an unreachable store sooner than an update. */
-const refreshLimitSeconds = 20;
 
 /** Adds `settings` and drift detection to the bucket provider. Makes no call for a bucket that uses neither. */
 export function withSettings(ctx: RunContext, provider: Provider): Provider {
@@ -66,7 +66,7 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
       const result = await provider.diff(id, olds, news);
       if (result.replaces?.length) return result;
       // The engine also calls `diff` during a refresh, which must not fail.
-      if (olds.bucketMissing === true) ctx.log.warn("bucket", olds.name, missingBucket(olds).message);
+      if (olds.bucketMissing === true) warnOfMissingBucket(ctx, olds);
       // After a failed update, only the store knows whether the lock was enabled, so `update` checks it.
       if (
         !isIncomplete(olds) &&
@@ -335,6 +335,9 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
   const { name, driver, bucketId, settings = {} } = olds;
   const fields = managedFields(olds).filter((field) => appliesTo(olds, field));
   if (bucketId === null || (fields.length === 0 && driver.verifyCredentials !== true)) return olds;
+  const presence = storeScope.getStore()?.presence;
+  if (presence === "unknown") return olds;
+  if (presence === "missing") return { ...olds, bucketMissing: true };
   try {
     const target = { ...targetOf(ctx, olds, bucketId), limitSeconds: refreshLimitSeconds };
     const reply = await extensionClient(connect(ctx, driver), target).getBucketSettings({ bucketId, fields });
@@ -489,16 +492,5 @@ function irreversibleLock({ name }: BucketOutputs): CosiError {
   return new CosiError(
     "IrreversibleSetting",
     `Object lock cannot be disabled on bucket ${name}. Use objectLock: {} to remove only the default retention.`,
-  );
-}
-
-function missingBucket({ bucketId, name, driver, existingBucketId }: BucketOutputs): CosiError {
-  const alternative =
-    existingBucketId === undefined
-      ? "To start with an empty bucket, run pulumi up --replace <URN of the bucket>."
-      : "Otherwise, correct its id or remove it from the program.";
-  return new CosiError(
-    "BucketMissing",
-    `Bucket ${bucketId ?? name} does not exist at driver ${driver.driverName} and is not recreated. Restore it in the store and run pulumi up. ${alternative}`,
   );
 }

@@ -15,6 +15,7 @@ import {
   withStoreRecord,
   type Expectation,
 } from "../driver/store-record";
+import { findUrn, missingBucket, warnOfMissingBucket } from "./missing-bucket";
 import { hasUniqueName } from "./naming";
 import { recordPolicy } from "./recorded-policy";
 import { inputKeys, isOwned, type BucketInputs, type BucketOutputs } from "./state";
@@ -24,13 +25,18 @@ type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
 /** Guards the calls of a bucket or deployment, and publishes its record for the grants of its accesses. */
 export function withBucketRecord(ctx: RunContext, operations: Provider): Provider {
   const update: Provider["update"] = async (id, olds, news) => {
+    if (isMissing()) throw missingBucket(olds, await findUrn(ctx, olds));
     const current = afterMove(olds, news);
     const { driver, deletionPolicy = "Retain" } = news;
     // It comes first, because a later step can fail and still store the new policy in the state.
     if (deletionPolicy !== olds.deletionPolicy) await recordPolicy(ctx, { ...olds, driver }, deletionPolicy);
     return operations.update(id, current, news);
   };
-  const provider = withStoreRecord(ctx, { ...operations, update }, expectation);
+  const read: Provider["read"] = async (id, olds) => {
+    if (olds !== undefined && isMissing()) warnOfMissingBucket(ctx, olds, await findUrn(ctx, olds));
+    return operations.read(id, olds);
+  };
+  const provider = withStoreRecord(ctx, { ...operations, read, update }, expectation);
   function publish(bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
     const { store, buckets } = expectation(bucket, undefined);
     const record = { store, ownership: buckets[0]?.[1] };
@@ -56,6 +62,10 @@ export function withBucketRecord(ctx: RunContext, operations: Provider): Provide
   };
 }
 
+function isMissing(): boolean {
+  return storeScope.getStore()?.presence === "missing";
+}
+
 function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undefined): Expectation {
   // With cosi-2020-02, the resource also has an account, even if it adopts its bucket.
   const account = ownershipOf(olds, news, (bucket) => !isOwned(bucket) || hasUniqueName(bucket));
@@ -70,6 +80,7 @@ function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undef
         ? []
         : [[bucketId, isOwned(olds) && !isTransfer ? account : undefined]],
     account,
+    created: olds !== undefined && isOwned(olds) ? "bucket" : undefined,
     policy: bucketId === null || isTransfer ? news && (news.deletionPolicy ?? "Retain") : undefined,
     // The revert of a transfer in place is an update, which deletes nothing.
     protectData: (bucketId === null || news === undefined) && (news ?? olds)?.protectData !== false,

@@ -1,7 +1,11 @@
 import type { IssuedCredential } from "../../contracts/contract";
-import { extensionClient } from "../../contracts/extension/client";
-import { contractTerms, identifyMethod } from "../../contracts/registry";
-import { ownerOf, type ExpectedStore, type RecordedPolicy } from "../../contracts/metadata";
+import {
+  isSameLocation,
+  ownerOf,
+  type ExpectedStore,
+  type OwnedKind,
+  type RecordedPolicy,
+} from "../../contracts/metadata";
 import {
   acceptOwnerVariable,
   acceptStoreVariable,
@@ -12,12 +16,15 @@ import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import { CosiError, withCode } from "../../util/errors";
 import { sameValue, secretOutput } from "../../util/values";
-import { connect, driverNameOf } from "./driver-reference";
+import { askStore, kindOf, tryStore } from "./store-presence";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
 import type { Ownership } from "../../run/store-records";
 import type { Origin } from "../../contracts/origin";
 import type { OriginInputs } from "../../run/origins";
+
+/** The drift that makes the next update look for the resource again. */
+const notInStore = "it was not found in the store";
 
 /** The inputs from which a resource's owner is derived. */
 interface OwnedResource {
@@ -41,6 +48,7 @@ export interface StoredResource extends OwnedResource, RecordOutputs {
   readonly bucketId: string | null;
   readonly accountId?: string | null;
   readonly objectsUnreachable?: boolean;
+  readonly drift?: readonly string[] | null;
   readonly issued?: IssuedCredential | readonly IssuedCredential[] | null;
 }
 
@@ -49,6 +57,8 @@ export interface Expectation {
   readonly store: ExpectedStore | undefined;
   readonly buckets: readonly (readonly [bucketId: string, Ownership | undefined])[];
   readonly account: Ownership | undefined;
+  /** The object that the driver created for the resource. Absent if it is adopted. */
+  readonly created: OwnedKind | undefined;
   /** A delete must not empty the bucket. */
   readonly keepsObjects?: boolean;
   /** The policy for the record of a bucket that is created or transferred. */
@@ -67,6 +77,12 @@ export function withStoreRecord<Inputs extends OwnedResource & OriginInputs, Out
   provider: CompleteProvider<Inputs, Outputs>,
   expect: (olds: Outputs | undefined, news: Inputs | undefined) => Expectation,
 ): CompleteProvider<Inputs, Outputs> {
+  /** A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created. */
+  const findable = (olds: Outputs) =>
+    olds.driver.contract === "cosi-2020-07" && olds.objects !== undefined
+      ? undefined
+      : expect(olds, undefined).created;
+
   async function recording<Result extends { readonly outs?: object }>(
     olds: Outputs | undefined,
     news: Inputs | undefined,
@@ -99,16 +115,30 @@ export function withStoreRecord<Inputs extends OwnedResource & OriginInputs, Out
     create: (inputs) => recording(undefined, inputs, () => provider.create(inputs)),
     update: (id, olds, news) =>
       recording(olds, news, async (scope) => {
-        if (scope.expected !== undefined) await verifyStore(ctx, olds, news.driver);
+        if (scope.expected !== undefined && needsVerification(olds, news.driver)) {
+          const isDoubted = wasNotFound(olds) || scope.expected.accepted !== undefined;
+          await askStore(
+            ctx,
+            { ...olds, driver: news.driver },
+            scope,
+            isDoubted ? findable(olds) : undefined,
+          );
+        }
         return provider.update(id, olds, news);
       }),
     read: async (id, olds) => {
       // An import has no state, and the provider rejects it.
       if (olds === undefined || !("driver" in olds)) return provider.read(id, olds);
-      const result = await storeScope.run(scopeOf(expect(olds, undefined)), () => provider.read(id, olds));
-      return result.props === undefined
-        ? result
-        : { ...result, props: { ...result.props, ...recordOutputs(olds, undefined, undefined) } };
+      const scope = scopeOf(expect(olds, undefined));
+      const isLost = await refreshPresence(ctx, olds, scope, findable(olds));
+      const result = await storeScope.run(scope, () => provider.read(id, olds));
+      const { props } = result;
+      if (props === undefined) return result;
+      // Only an update moves a resource to another store.
+      const isInPlace = scope.formerStore === undefined && isSameLocation(scope.reported, olds.__store);
+      const record = recordOutputs(olds, undefined, isInPlace ? scope.reported : undefined);
+      const drift = isLost ? { drift: [...(props.drift ?? []), notInStore] } : {};
+      return { ...result, props: { ...props, ...record, ...drift } };
     },
     delete: async (id, olds) => {
       await recording(olds, undefined, () => provider.delete(id, olds).then(() => ({})));
@@ -197,14 +227,33 @@ export function isReconfigured(before: DriverReference, after: DriverReference):
   return !sameValue([before.s3, before.environment], [after.s3, after.environment]);
 }
 
-/**
- * Checks changed store settings before they replace the working ones in the resource's state. The driver checks the
- * store on every call, so the cheapest one is sent.
- */
-async function verifyStore(ctx: RunContext, olds: StoredResource, driver: DriverReference): Promise<void> {
+/** Changed store settings are checked before they replace the working ones in the resource's state. */
+function needsVerification(olds: StoredResource, driver: DriverReference): boolean {
   // The driver's variables may have changed outside the program.
-  if (isReconfigured(olds.driver, driver) || process.env[acceptStoreVariable] !== undefined)
-    await identifyFor(ctx, olds, driver);
+  return (
+    isReconfigured(olds.driver, driver) || process.env[acceptStoreVariable] !== undefined || wasNotFound(olds)
+  );
+}
+
+function wasNotFound({ drift }: StoredResource): boolean {
+  return drift?.includes(notInStore) === true;
+}
+
+/** True if the store lacks the resource, or is another one. If it cannot be asked, the earlier finding stays. */
+async function refreshPresence(
+  ctx: RunContext,
+  olds: StoredResource,
+  scope: StoreScope,
+  find: OwnedKind | undefined,
+): Promise<boolean> {
+  if (find === undefined || scope.expected?.bucketId === undefined) return false;
+  const failure = await tryStore(ctx, olds, scope, find);
+  if (failure === undefined) return scope.presence === "missing" || scope.formerStore !== undefined;
+  scope.presence = "unknown";
+  const isOtherStore = failure.errorCode === "WrongStore";
+  const prefix = isOtherStore ? "" : "could not be checked for drift, so its state is unchanged. ";
+  ctx.log.warn(kindOf(olds), olds.name, prefix + failure.message);
+  return isOtherStore || wasNotFound(olds);
 }
 
 /**
@@ -222,25 +271,12 @@ export async function servesStoreOf(
   const owners = { owners: ownersOf(resource), buckets: [expected.bucketId ?? ""], account: false };
   const scope: StoreScope = { expected, owners, ownersAreComplete: true };
   try {
-    await storeScope.run(scope, () => identifyFor(ctx, resource, driver));
+    await askStore(ctx, { ...resource, driver }, scope);
     return scope.reported === undefined ? undefined : true;
   } catch (error) {
     if (!(error instanceof CosiError)) throw error;
     return error.errorCode === "WrongStore" ? false : undefined;
   }
-}
-
-async function identifyFor(ctx: RunContext, olds: StoredResource, driver: DriverReference): Promise<void> {
-  const connection = connect(ctx, driver);
-  const target = {
-    bucket: olds.bucketId ?? olds.name,
-    subject: `${kindOf(olds)} ${olds.name}`,
-    driverName: driverNameOf(ctx, driver),
-  };
-  const identify = identifyMethod(driver);
-  await (identify === null
-    ? extensionClient(connection, target).getCapabilities()
-    : connection.call(identify, undefined, target));
 }
 
 /** Names the bucket or key that an accepted store lacks, because no later run can reach it. */
@@ -256,8 +292,4 @@ function warnOfLeftBehind(
       ? `The accepted store has no record that this stack created ${bucketId}. The original may remain in the store at ${formerStore}.`
       : `The accepted store does not have account ${accountId}. Its credentials may still be valid in the store at ${formerStore}. Delete the account there.`;
   ctx.log.warn(kindOf(olds), olds.name, withCode("WrongStore", text));
-}
-
-function kindOf({ accountId, driver }: StoredResource): string {
-  return accountId === undefined ? contractTerms(driver).object : "access";
 }

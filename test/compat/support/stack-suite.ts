@@ -146,6 +146,9 @@ function flatten(path: string, value: unknown): string[] {
   }
   if (typeof value === "string" && path.endsWith(".plaintext"))
     return flatten(`${path}()`, JSON.parse(value));
+  // A store's identity can gain fields.
+  if (typeof value === "string" && path.endsWith(".__store.plaintext()"))
+    return flatten(`${path}()`, JSON.parse(value));
   // Internal properties are JSON with the two kinds of quotes swapped.
   if (typeof value === "string" && value.startsWith("{'")) {
     return flatten(path, JSON.parse(value.replace(/["']/g, (quote) => (quote === '"' ? "'" : '"'))));

@@ -20,6 +20,8 @@ function guardOfFake({
         ? Promise.reject(new Error("timeout"))
         : Promise.resolve(nodes.split(" ").filter(Boolean)),
     bucket: () => Promise.resolve({ owner }),
+    hasBucket: () => Promise.resolve(true),
+    hasAccount: () => Promise.resolve(false),
     account: () => Promise.resolve(undefined),
   });
 }
@@ -69,6 +71,24 @@ describe("StoreGuard", () => {
     const expected = { identity: await guardOfFake({}).identity(), owner: "us", bucketId: "photos" };
     assert.deepEqual(await guardOfFake({ nodes: "1", owner: "us" }).verify(expected), { instance: "1" });
     assert.deepEqual(await guardOfFake({ nodes: "2" }).verify(expected), { instance: undefined });
+  });
+
+  it("reports a missing account only if an ID or the bucket's record proves the store", async () => {
+    for (const [store, presence] of [
+      [{}, "unproven"],
+      [{ id: "1" }, "missing"],
+      [{ nodes: "1" }, "missing"],
+      [{ owner: "us" }, "missing"],
+    ] as const) {
+      const guard = guardOfFake(store);
+      const expected = {
+        identity: await guard.identity(),
+        owner: "us",
+        bucketId: "photos",
+        accountId: "app",
+      };
+      assert.equal(await guard.find({ ...expected, find: "account" }), presence);
+    }
   });
 
   it("rejects malformed metadata", async () => {

@@ -147,15 +147,19 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       assert.ok(all.every(({ PGUSER }) => PGUSER !== undefined && PGUSER !== postgres.user));
     });
 
-    it("has an empty preview before and after a refresh, with the server unreachable and no RPC [DEP-019] [DEP-097]", async () => {
+    it("has an empty preview without a server or an RPC, and a refresh that only calls DriverGetInfo [DEP-019] [DEP-097]", async () => {
       const variables = { ...traced, ...unusable };
       for (const [name, args] of [
         ["the second preview", ["preview", "--diff", "--expect-no-changes"]],
         ["refresh", ["refresh", "--yes", "--skip-preview", "--diff"]],
         ["the preview after refresh", ["preview", "--json", "--expect-no-changes"]],
       ] as const) {
-        printed[name] = await stack.succeed(args, variables);
-        assert.deepEqual(tracedRpcs(printed[name] ?? ""), [], name);
+        printed[name] = await stack.succeed(args, name === "refresh" ? traced : variables);
+        assert.deepEqual(
+          [...new Set(tracedRpcs(printed[name] ?? ""))],
+          name === "refresh" ? ["DriverGetInfo"] : [],
+          name,
+        );
       }
       assert.deepEqual(recorded(await stack.state()), recorded(state));
     });

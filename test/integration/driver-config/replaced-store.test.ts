@@ -5,6 +5,17 @@ import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { LocalPort, startForwardedStore, type ForwardedStore } from "../../support/stores/forwarded-stores";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
+function advisedVariable(output: string): Record<string, string> {
+  const [, name, value = ""] = /(PULUMI_COSI_\w*STORE\w*)=(\w+)/.exec(output) ?? [];
+  return name === undefined ? {} : { [name]: value };
+}
+
+function advisedCommand(output: string): Partial<Invocation> {
+  const [, prefix = "", replace] =
+    /error: \[BucketMissing\].*`(.*)pulumi up --replace '(.+)'`/.exec(output) ?? assert.fail(output);
+  return { replace, variables: advisedVariable(prefix) };
+}
+
 for (const product of ["minio", "garage", "postgres"] as const) {
   describe(`${product} behind a forwarded port, with the simulated engine`, function () {
     this.timeout(180_000);
@@ -21,7 +32,7 @@ for (const product of ["minio", "garage", "postgres"] as const) {
       servers.push((home = await skipIfUnavailable(this, product, startForwardedStore(product))));
       servers.push((other = await startForwardedStore(product)));
       await Promise.all(ports.map((port) => port.start()));
-      servers.push(...ports, (executor = await simulatedExecutor({ sharesDrivers: false })));
+      servers.push(...ports, (executor = await simulatedExecutor()));
     });
     after(async () => {
       for (const server of servers) await server.stop();
@@ -35,7 +46,7 @@ for (const product of ["minio", "garage", "postgres"] as const) {
 
     const name = () => `shop${count}`;
     const program = (trigger = 1) => [
-      { type: "Driver", name: "store", args: { command: [command], contract, retryBudgetSeconds: 0.1 } },
+      { type: "Driver", name: "store", args: { command: [command], contract, retryBudgetSeconds: 1 } },
       {
         type,
         name: "data",
@@ -79,6 +90,38 @@ for (const product of ["minio", "garage", "postgres"] as const) {
       await succeed({ command: "destroy" });
       await assert.rejects(home.assertWorks(old));
       assert.ok(!(await home.buckets()).includes(name()));
+    });
+
+    it("reissues a lost key after a refresh, and recreates lost data only with the command in the message", async () => {
+      const old = await key();
+      shell = other.forward(...ports);
+      assertCode(await succeed({ command: "refresh" }), "WrongStore");
+      shell = home.forward(...ports);
+      await succeed({});
+      assert.equal((await key())["checksum"], old["checksum"]);
+
+      await home.deleteAccount(old);
+      assertCode(await succeed({ refresh: true }), "KeyRejected");
+      await home.assertWorks(await key());
+      await assert.rejects(home.assertWorks(old));
+
+      await home.deleteBucket(name());
+      const missing = await fail({ refresh: true });
+      assert.ok(!(await home.buckets()).includes(name()));
+      await succeed(advisedCommand(missing));
+      await home.assertWorks(await key());
+    });
+
+    it("starts afresh on a new volume only after the store is accepted", async () => {
+      shell = other.forward(...ports);
+      const variables = advisedVariable(await fail({ refresh: true }));
+      const missing = await fail({ variables });
+      assert.ok(!(await other.buckets()).includes(name()));
+      await succeed(advisedCommand(missing));
+      await other.assertWorks(await key());
+      const state = await stack.state();
+      assert.equal(await succeed({ refresh: true }), "");
+      assert.deepEqual(await stack.state(), state);
     });
   });
 }

@@ -87,6 +87,7 @@ describe("the store of a resource", function () {
               ? await bucket.create({ driver, logicalName: "static", existingBucketId: bucketId, ...terms })
               : await access.create({ driver, logicalName: "rw", bucketName: name, bucketId, bucketInfo });
           const account = contract === "cosi-2020-02" ? bucket : access;
+          assert.deepEqual(await printed(() => account.read(granted.outputs)), []);
           return [() => account.delete(granted.outputs), () => bucket.delete(outputs)];
         });
         await at(other, async () => {
@@ -286,6 +287,23 @@ describe("the store of a resource", function () {
         beginRun();
         await bucket.delete(updated);
         await create(bucketInputs("old", { ...ambient, seed: "another stack" }));
+      }));
+
+    it("adds the instance to an older state in a refresh, without a diff", () =>
+      at(home, async () => {
+        for (const [resource, program] of [
+          [bucket, bucketInputs("older", ambient)],
+          [access, accessInputs("older", ambient)],
+        ] as const) {
+          const { outputs } = await resource.create(program);
+          const { instance, ...older } = JSON.parse(String(outputs["__store"])) as Properties;
+          assert.equal(typeof instance, "string");
+          beginRun();
+          const refreshed = (await resource.read({ ...outputs, __store: JSON.stringify(older) })).outputs;
+          assert.deepEqual(refreshed, outputs);
+          const { inputs } = await resource.check(refreshed, program);
+          assert.equal((await resource.diff(refreshed, inputs)).changes, false);
+        }
       }));
 
     it("deletes with the variables that the error names when the stored credentials have expired", async () => {

@@ -65,14 +65,19 @@ describe("a bucket deleted directly in the store", function () {
     await store.stop();
   });
 
-  it("is detected by the next grant, not by refresh, and the error explains how to recreate it", async () => {
-    assert.match(await stack.succeed(["refresh", "--yes"]), /unchanged/);
+  it("is detected by the next grant and by a refresh, and the error explains how to recreate it", async () => {
     stack.write(program(true));
     const text = await stack.fail(["up", "--yes", "--skip-preview"]);
     assert.match(text, /NOT_FOUND/);
     assert.match(text, /pulumi up --replace <URN>/);
     stack.write(program(false));
     await stack.up();
+    const refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview"]);
+    for (const name of ["photos", "logs"])
+      assert.match(
+        refreshed,
+        new RegExp(`BucketMissing.*pulumi up --replace 'urn:\\S+cosi:Bucket::${name}'`),
+      );
   });
 
   it("is recreated by `pulumi up --replace` with the same name and new keys, under either policy", async () => {

@@ -229,9 +229,11 @@ describe("the quickstart, on a real store and a real API server", function () {
       await cluster.client.patch(bucketClaimKind, reference, finalizersOfClaim(mine));
     });
 
-    it("makes no call to the driver in any preview or refresh [DATA-009]", () => {
+    it("makes no call to the driver in a preview, and only calls DriverGetInfo in a refresh [DATA-009]", () => {
       for (const [command, text] of Object.entries(printed)) {
-        if (/preview|refresh/.test(command)) assert.deepEqual(tracedRpcs(text), [], command);
+        const expected = /(^|with )refresh/.test(command) ? ["DriverGetInfo"] : [];
+        if (/preview|refresh/.test(command))
+          assert.deepEqual([...new Set(tracedRpcs(text))], expected, command);
       }
     });
 
@@ -261,11 +263,10 @@ describe("the quickstart, on a real store and a real API server", function () {
       before(() => run("destroy", ["destroy", "--refresh", "--yes", "--skip-preview"]));
 
       it("has revoked the access before it deleted the bucket", () => {
-        assert.deepEqual(tracedRpcs(printed["destroy"] ?? ""), [
-          "DriverGetInfo",
-          "DriverRevokeBucketAccess",
-          "DriverDeleteBucket",
-        ]);
+        assert.deepEqual(
+          tracedRpcs(printed["destroy"] ?? "").filter((rpc) => rpc !== "DriverGetInfo"),
+          ["DriverRevokeBucketAccess", "DriverDeleteBucket"],
+        );
       });
 
       it("leaves only the CRDs in the cluster", async () => {

@@ -123,7 +123,7 @@ describe("the without-cluster example, on a real store", function () {
       assert.deepEqual(temporary.socketFolders(), []);
     });
 
-    it("has an empty preview, before and after a refresh, without a call to the driver", async () => {
+    it("has an empty preview, before and after a refresh that only calls DriverGetInfo", async () => {
       printed["the second preview"] = await stack.succeed(
         ["preview", "--diff", "--expect-no-changes"],
         traced,
@@ -134,7 +134,11 @@ describe("the without-cluster example, on a real store", function () {
         traced,
       );
       for (const command of ["the second preview", "refresh", "the preview after refresh"]) {
-        assert.deepEqual(tracedRpcs(printed[command] ?? ""), [], command);
+        assert.deepEqual(
+          [...new Set(tracedRpcs(printed[command] ?? ""))],
+          command === "refresh" ? ["DriverGetInfo"] : [],
+          command,
+        );
       }
     });
 

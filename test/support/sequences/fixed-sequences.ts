@@ -60,6 +60,9 @@ export const fixedSequences: Readonly<Record<string, string>> = {
 
 /** Sequences with failures and older states. They run on the fake stores and on the real ones, and must end alike. */
 export const recoverySequences: Readonly<Record<string, string>> = {
+  "a lost key and a lost bucket that a refresh finds": `minio minio
+    staging add slot=a app; staging up; staging admin-revoke slot=a; staging up refresh
+    staging admin-delete slot=a; staging up refresh`,
   "a failed rollout from a key to a role, its retry, and a failed return": `minio minio
     staging add slot=a app; staging up; staging use-role slot=a name=web; staging up-failing-rollout retry
     staging use-role slot=a; staging up-failing-rollout`,

@@ -84,8 +84,12 @@ class MinioUsers implements UserStore {
   async recordOf(user: string): Promise<Tags | undefined> {
     const policy = await this.#policyOf(user);
     if (policy !== undefined) return decodeRecord(JSON.stringify(policy));
+    return (await this.exists(user)) ? FOREIGN : undefined;
+  }
+
+  async exists(user: string): Promise<boolean> {
     const info = await unlessGone(this.api.call("GET", "user-info", { accessKey: plainUserName(user) }));
-    return info === undefined ? undefined : FOREIGN;
+    return info !== undefined;
   }
 
   async create(user: string, record: Tags): Promise<boolean> {

@@ -24,6 +24,13 @@ const { withStepFaults } = load("./step-faults.cjs") as {
   withStepFaults: <Provider>(provider: Provider, source: string) => Provider;
 };
 
+const storeVariables = [
+  "S3_DRIVER_S3_ENDPOINT",
+  "S3_DRIVER_ADMIN_TOKEN",
+  "AWS_SECRET_ACCESS_KEY",
+  "PGPASSWORD",
+];
+
 /**
  * Runs the real program and providers in this process, under a fake engine. Driver processes outlive a run, as they do
  * in a Pod, because starting one takes longer than most runs.
@@ -33,7 +40,7 @@ const { withStepFaults } = load("./step-faults.cjs") as {
 export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<Executor> {
   const folder = await createRunFolder("sequences");
   /** By the store in the shell's variables, which a driver inherits. */
-  const drivers = new Map<string | undefined, supervised.DriverProcesses>();
+  const drivers = new Map<string, supervised.DriverProcesses>();
 
   async function deploy(
     stack: { readonly name: string; state: Entry[] },
@@ -42,7 +49,7 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
     log: (line: string) => void,
     killed: Promise<"killed">,
   ): Promise<Result["status"]> {
-    const shell = invocation.variables["S3_DRIVER_S3_ENDPOINT"];
+    const shell = storeVariables.map((name) => invocation.variables[name]).join();
     const processes = drivers.get(shell) ?? new DriverProcesses();
     drivers.set(shell, processes);
     const ctx = new RunContext();

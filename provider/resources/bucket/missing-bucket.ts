@@ -1,0 +1,44 @@
+import { contractTerms } from "../../contracts/registry";
+import { acceptStoreVariable, storeScope } from "../../driver/call/store-scope";
+import { stringAt } from "../../kubernetes/fields";
+import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
+import type { BucketOutputs } from "./state";
+
+/** The error for a bucket or database that the store no longer has. */
+export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
+  const { bucketId, name, driver, existingBucketId } = bucket;
+  const { object } = contractTerms(driver);
+  const { formerStore, expected } = storeScope.getStore() ?? {};
+  const accept = formerStore === undefined ? "" : `${acceptStoreVariable}=${expected?.accepted ?? ""} `;
+  const target = urn === undefined ? `<URN of the ${object}>` : `'${urn.replaceAll("'", "'\\''")}'`;
+  const alternative =
+    existingBucketId === undefined
+      ? `To start with an empty ${object}, run \`${accept}pulumi up --replace ${target}\`.`
+      : "Otherwise, correct its id or remove it from the program.";
+  return new CosiError(
+    "BucketMissing",
+    `${object === "bucket" ? "Bucket" : "Deployment"} ${bucketId ?? name} does not exist at driver ${driver.driverName} ` +
+      `and is not recreated. Restore it in the store and run pulumi up. ${alternative}`,
+  );
+}
+
+/** Warns once per run, although both the refresh and the diff notice it. */
+export function warnOfMissingBucket(ctx: RunContext, bucket: BucketOutputs, urn?: string): void {
+  const { driver, name } = bucket;
+  ctx.log.warn(
+    contractTerms(driver).object,
+    name,
+    missingBucket(bucket, urn).message,
+    `missing ${driver.seed} ${name}`,
+  );
+}
+
+/** Providers are not told their URN. Returns `undefined` unless exactly one resource has the bucket's name. */
+export async function findUrn(ctx: RunContext, { name }: BucketOutputs): Promise<string | undefined> {
+  const urns = ((await ctx.state.resources()) ?? [])
+    .filter((entry) => stringAt(entry, "id") === name)
+    .map((entry) => stringAt(entry, "urn") ?? "")
+    .filter((urn) => /(dynamic\/cosi|cosi:index):(Bucket|Deployment)::/.test(urn));
+  return new Set(urns).size === 1 ? urns[0] : undefined;
+}

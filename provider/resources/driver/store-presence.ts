@@ -1,0 +1,89 @@
+// Asks a bundled driver whether its store still has a bucket or an account.
+import { status } from "@grpc/grpc-js";
+import { extensionClient } from "../../contracts/extension/client";
+import type { OwnedKind } from "../../contracts/metadata";
+import { contractTerms, identifyMethod } from "../../contracts/registry";
+import { DriverError } from "../../driver/call/driver-error";
+import { storeScope, type StoreScope } from "../../driver/call/store-scope";
+import type { DriverReference } from "../../driver/reference";
+import { clusterOf } from "../../driver/settings";
+import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
+import { connect, driverNameOf } from "./driver-reference";
+
+/** A refresh gives up on an unreachable store sooner than an update. */
+export const refreshLimitSeconds = 20;
+
+/** A bucket or an access, with the driver to ask. */
+export interface Subject {
+  readonly driver: DriverReference;
+  readonly name: string;
+  readonly bucketId: string | null;
+  readonly accountId?: string | null;
+}
+
+export function kindOf({ accountId, driver }: Subject): string {
+  return accountId === undefined ? contractTerms(driver).object : "access";
+}
+
+/**
+ * Has the driver check the store, and notes the result in the scope. It does so on every call, so the cheapest is sent.
+ *
+ * @param find Also asks whether this object exists.
+ */
+export async function askStore(
+  ctx: RunContext,
+  subject: Subject,
+  scope: StoreScope,
+  find?: OwnedKind,
+  limitSeconds = Infinity,
+): Promise<void> {
+  const { driver, bucketId, name } = subject;
+  const connection = connect(ctx, driver);
+  const target = {
+    bucket: bucketId ?? name,
+    subject: `${kindOf(subject)} ${name}`,
+    driverName: driverNameOf(ctx, driver),
+    limitSeconds,
+  };
+  const identify = identifyMethod(driver);
+  const { expected } = scope;
+  const asking = { ...scope, expected: expected && { ...expected, find } };
+  await storeScope.run(asking, () =>
+    identify === null
+      ? extensionClient(connection, target).getCapabilities()
+      : connection.call(identify, undefined, target),
+  );
+  Object.assign(scope, asking, { expected });
+}
+
+/** Like {@link askStore}, but returns its failure. A run waits only once for a store that is unreachable. */
+export async function tryStore(
+  ctx: RunContext,
+  subject: Subject,
+  scope: StoreScope,
+  find: OwnedKind,
+): Promise<CosiError | undefined> {
+  const connection = connect(ctx, subject.driver);
+  const earlier = ctx.unreachableStores.get(connection);
+  if (earlier !== undefined) return earlier;
+  try {
+    await askStore(ctx, subject, scope, find, refreshLimitSeconds);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof CosiError)) throw error;
+    if (isUnreachable(ctx, subject, error)) ctx.unreachableStores.set(connection, error);
+    return error;
+  }
+}
+
+/** True if the store did not respond, or if its driver, Service, Secret or cluster was not found. */
+export function isUnreachable(ctx: RunContext, { driver }: Subject, error: unknown): error is DriverError {
+  if (!(error instanceof DriverError) || error.errorCode === "DriverStartFailed") return false;
+  if (error.code === status.UNAVAILABLE || error.code === status.DEADLINE_EXCEEDED) return true;
+  const cluster = clusterOf(ctx.drivers.current(driver));
+  return (
+    cluster !== undefined &&
+    ctx.clusters.isUnreachable({ kubeconfig: cluster.kubeconfig, context: cluster.context })
+  );
+}
