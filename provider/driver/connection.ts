@@ -7,6 +7,7 @@ import type {
   DriverClient,
   DriverIdentity,
   UnaryMethod,
+  Verb,
 } from "../contracts/contract";
 import { warningMetadata } from "../contracts/metadata";
 import { contractOf, identifyMethod } from "../contracts/registry";
@@ -22,6 +23,7 @@ import { storeScope } from "./call/store-scope";
 import { readAdministrator } from "./s3-cluster";
 import { openSession, type Session } from "./session";
 import { commandOf, describeDriver, type ConnectionSettings } from "./settings";
+import { withCode } from "../util/errors";
 import { canonical, sameValue } from "../util/values";
 import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";
@@ -29,6 +31,17 @@ import type { Logger } from "../util/logger";
 /** Minimum deadline of an attempt, in milliseconds. */
 const minimumDeadline = 100;
 const maximumCauseLength = 300;
+
+const leftInGoneStore: Partial<Record<Verb, string>> = {
+  revoke: withCode(
+    "StoreGone",
+    "It was not revoked. If the store or its volume returns, delete the account there.",
+  ),
+  delete: withCode(
+    "StoreGone",
+    "It was not deleted. If the store or its volume returns, it still has the data.",
+  ),
+};
 
 /** Returns the pool's connection for these settings. */
 export function connectionTo(pool: DriverPool, settings: ConnectionSettings): Connection {
@@ -75,6 +88,18 @@ export class Connection implements Caller {
     request: Request,
     target: CallTarget,
   ): Promise<CallResult<Reply>> {
+    const scope = storeScope.getStore();
+    // The caller of a create or a grant needs its response.
+    if (scope?.isGone === true && method.verb !== "create" && method.verb !== "grant") {
+      scope.wasSkipped = true;
+      return alreadyDone(
+        this.pool.log,
+        method,
+        target,
+        { outcomeUnknown: false },
+        leftInGoneStore[method.verb],
+      );
+    }
     return this.pool.withBucketLock(this.#settings, target.bucket, () =>
       this.#attempts(method, request, target),
     );
@@ -259,10 +284,10 @@ function alreadyDone<Request, Reply>(
   log: Logger,
   method: UnaryMethod<Request, Reply>,
   { subject }: CallTarget,
-  { outcomeUnknown }: RetryState,
-  text: string,
+  { outcomeUnknown }: Pick<RetryState, "outcomeUnknown">,
+  text: string | undefined,
 ): CallResult<Reply> {
   const [, kind = "driver", name = subject] = /^(\S+) (.+)$/s.exec(subject) ?? [];
-  log.warn(kind, name, text);
+  if (text !== undefined) log.warn(kind, name, text);
   return { reply: method.decode(new Uint8Array()), repeatedAfterUnknown: outcomeUnknown };
 }

@@ -21,7 +21,9 @@ export interface StoreScope {
   formerStore?: string;
   /** Whether the resource exists, if this operation has asked. `unknown` if a refresh could not. */
   presence?: Presence | "unknown";
-  /** A delete or revoke changed nothing, because the record in the store names another owner or `Retain`. */
+  /** The resource is being deleted, and the user has confirmed that its unreachable store no longer exists. */
+  isGone?: boolean;
+  /** A delete or revoke changed nothing, because the store is gone, or its record names another owner or `Retain`. */
   wasSkipped?: boolean;
 }
 

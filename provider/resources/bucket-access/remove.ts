@@ -1,5 +1,6 @@
 // Removes the accounts of an access from the store and from its Kubernetes objects.
 import { outcomeIsUnknown } from "../../driver/call/outcome";
+import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccountKey } from "../../lifecycle/account-record";
 import type { CredentialDetector } from "../../lifecycle/model";
@@ -232,7 +233,7 @@ async function revoke(
     await lifecycle?.revokeFailed(key, { outcomeUnknown: earlierAttempt || hadEffect, reason });
     throw error;
   }
-  await verifier?.requireRevoked(account.accountId);
+  if (storeScope.getStore()?.isGone !== true) await verifier?.requireRevoked(account.accountId);
 }
 
 export function lifecycleOf(ctx: RunContext, { objects }: CheckedInputs): AccessLifecycle | undefined {

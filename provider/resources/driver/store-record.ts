@@ -16,6 +16,7 @@ import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import { CosiError, withCode } from "../../util/errors";
 import { sameValue, secretOutput } from "../../util/values";
+import { withGoneStore } from "./gone-store";
 import { askStore, kindOf, tryStore } from "./store-presence";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
@@ -141,7 +142,9 @@ export function withStoreRecord<Inputs extends OwnedResource & OriginInputs, Out
       return { ...result, props: { ...props, ...record, ...drift } };
     },
     delete: async (id, olds) => {
-      await recording(olds, undefined, () => provider.delete(id, olds).then(() => ({})));
+      await recording(olds, undefined, (scope) =>
+        withGoneStore(ctx, olds, scope, () => provider.delete(id, olds)).then(() => ({})),
+      );
     },
   };
 }

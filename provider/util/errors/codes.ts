@@ -59,6 +59,8 @@ interface DriverCodes {
   WrongDriver: never;
   /** The driver is configured for a different store than the one that holds the resource. Restore its settings. If the store moved, set `PULUMI_COSI_ACCEPT_STORE` as the message shows. */
   WrongStore: never;
+  /** A warning: a key was not revoked or data was not deleted, because `PULUMI_COSI_STORE_GONE` confirms that [the store is gone](recovery.md#the-store-is-gone). If it returns, delete them there. */
+  StoreGone: never;
   /** The bucket, database or account was deleted in the store, and another stack has created one with its name. That one is never changed. Remove the resource from the program, or give it another name. */
   OtherOwner: never;
   /** The state says `Delete`, but the store has recorded a later `Retain`, or that the data is older than the resource. The data is retained. To delete it, apply the resource again with `Delete` and `protectData: false`, then remove it. */

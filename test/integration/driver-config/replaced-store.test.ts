@@ -6,7 +6,7 @@ import { LocalPort, startForwardedStore, type ForwardedStore } from "../../suppo
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 function advisedVariable(output: string): Record<string, string> {
-  const [, name, value = ""] = /(PULUMI_COSI_\w*STORE\w*)=(\w+)/.exec(output) ?? [];
+  const [, name, value = ""] = /(PULUMI_COSI_\w*STORE\w*)=([\w,]+)/.exec(output) ?? [];
   return name === undefined ? {} : { [name]: value };
 }
 
@@ -122,6 +122,26 @@ for (const product of ["minio", "garage", "postgres"] as const) {
       const state = await stack.state();
       assert.equal(await succeed({ refresh: true }), "");
       assert.deepEqual(await stack.state(), state);
+    });
+
+    it("destroys without the store only if it is confirmed as gone and does not respond", async () => {
+      const [old, state, restore] = [await key(), await stack.state(), stack.backUp()];
+      for (const port of ports) port.leadTo(undefined);
+      assert.match(await succeed({ command: "refresh" }), /could not be checked/);
+      assert.deepEqual(await stack.state(), state);
+      const variables = advisedVariable(
+        await fail({ command: "destroy", variables: { PULUMI_COSI_STORE_GONE: "0123abcd" } }),
+      );
+      const output = await succeed({ command: "destroy", variables });
+      assert.match(output, new RegExp(`${String(old["accountId"])}.*StoreGone.*not revoked`));
+      assert.match(output, new RegExp(`${name()}.*not deleted`));
+      assert.doesNotMatch(output, /Deleted/);
+      assert.deepEqual(await stack.state(), []);
+
+      await restore();
+      shell = home.forward(...ports);
+      assert.doesNotMatch(await succeed({ command: "destroy", variables }), /StoreGone/);
+      await assert.rejects(home.assertWorks(old));
     });
   });
 }

@@ -19,8 +19,8 @@ import { CertificateAuthority } from "../../support/certificate-authority";
 import { withEnvironment } from "../../support/environment";
 import { assertCode, errorWith } from "../../support/errors";
 import { FakeKubelet, type FakePod } from "../../support/fake-kubelet";
-import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { bucketProvider, driverProvider } from "../../support/providers";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
+import { bucketAccessProvider, bucketProvider, driverProvider } from "../../support/providers";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { declarationsOf, runInventory } from "../../support/stores/inventory";
 import { assertDenied, assertWorks, inventory, keyOf } from "../../support/stores/probes";
@@ -300,6 +300,29 @@ describe("a store behind a Service, through a real API server and a fake kubelet
         errorWith(...cause),
       );
       assertCode((await inventoryOf()).err, ...cause);
+    });
+
+    it("destroys after the Service and the Secret, once the store is confirmed as gone", async () => {
+      await addPod();
+      const driver = await createDriver();
+      const { bucket, access } = await provision(driver);
+      await closeConnections();
+      await cluster.client.delete(serviceKind, { namespace, name: "store" });
+      await cluster.client.delete(secretKind, { namespace, name: "root" });
+      const destroy = async () => {
+        beginRun();
+        const stored = { driver: reference({ ...driver, ...impatient }) };
+        await new Lifecycle(bucketAccessProvider).delete({ ...access.outputs, ...stored });
+        await buckets.delete({ ...bucket.outputs, ...stored });
+      };
+      const message = await destroy().then(() => "", String);
+      const [, variable = "", value = ""] = /again with (\w+)=(\w+)/.exec(message) ?? assert.fail(message);
+      const [key = "", data = "", ...others] = await withEnvironment({ [variable]: value }, () =>
+        printed(destroy),
+      );
+      assertCode(key, "StoreGone", String(access.outputs["accountId"]), "not revoked");
+      assertCode(data, "StoreGone", bucket.id, "not deleted");
+      assert.deepEqual(others, []);
     });
 
     it("deletes nothing through the same Service in another cluster", async () => {

@@ -1,0 +1,31 @@
+// Lets a stack be destroyed after its store.
+import { createHash } from "node:crypto";
+import { DriverError } from "../../driver/call/driver-error";
+import { defaultHint } from "../../driver/call/hints";
+import type { StoreScope } from "../../driver/call/store-scope";
+import type { RunContext } from "../../run/context";
+import { isUnreachable, tryStore, type Subject } from "./store-presence";
+
+const variable = "PULUMI_COSI_STORE_GONE";
+
+/** Runs a delete. Its driver calls are skipped if the user has confirmed that the store is gone, and it is unreachable. */
+export async function withGoneStore(
+  ctx: RunContext,
+  resource: Subject,
+  scope: StoreScope,
+  remove: () => Promise<void>,
+): Promise<void> {
+  if (scope.expected === undefined) return remove();
+  const store = createHash("sha256").update(scope.expected.identity).digest("hex").slice(0, 8);
+  const confirmed = (process.env[variable] ?? "").split(",").filter(Boolean);
+  if (confirmed.includes(store))
+    scope.isGone = isUnreachable(ctx, resource, await tryStore(ctx, resource, scope, "bucket"));
+  try {
+    await remove();
+  } catch (error) {
+    if (confirmed.includes(store) || !isUnreachable(ctx, resource, error)) throw error;
+    const { code, terms, verb, hint = defaultHint(code, terms, verb) } = error.details;
+    const advice = `If this store no longer exists, run the command again with ${variable}=${[...confirmed, store].join()}.`;
+    throw new DriverError({ ...error.details, hint: `${hint} ${advice}` });
+  }
+}
