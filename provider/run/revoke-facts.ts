@@ -157,7 +157,7 @@ export function gatherRevertFacts(
     const users = await listSecretUsers(client, secret.namespace, [secret.name]);
     // A revert starts its Pods just before it restores the Secret, so the same second counts.
     const pods = users.filter((pod) => pod.readAt >= since && pod.readAt <= writtenAt && !isOverdue(pod));
-    const staying = pods.filter(({ terminatesAt }) => terminatesAt === undefined);
+    const staying = pods.filter((pod) => pod.terminatesAt === undefined && !pod.workload.isReplacingPod);
     return {
       ...facts,
       holders: { leaving: pods.filter((pod) => !staying.includes(pod)), upcoming: [], staying },

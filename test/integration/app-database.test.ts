@@ -130,20 +130,23 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
   });
 
   it("shows a rotation in review, without a disrupted workload", async () => {
-    stack.write(program("rotation: { trigger: 2 }"));
+    stack.write(program("rotation: { trigger: 2, waitSeconds: 0 }"));
     assert.deepEqual(await review(), [["credential-rotated", "AppDatabase orders", "shop/orders"]]);
   });
 
   it("keeps the old password if the rollout fails", async () => {
     stack.write(
-      program("rotation: { trigger: 2 }", "protect: true").replace("selector:", "replicas: -1, selector:"),
+      program("rotation: { trigger: 2, waitSeconds: 0 }", "protect: true").replace(
+        "selector:",
+        "replicas: -1, selector:",
+      ),
     );
     assert.match(await upFails(), /spec\.replicas/);
     assert.equal(await psql(first.env, "SELECT item FROM orders"), "tea");
   });
 
   it("rotates under protect, and the new role reads and alters the tables of the old one", async () => {
-    stack.write(program("rotation: { trigger: 2 }", "protect: true"));
+    stack.write(program("rotation: { trigger: 2, waitSeconds: 0 }", "protect: true"));
     assertCode(await stack.up(), "OldKeyInUse", "shop/bare");
     const now = await observe();
     assert.equal(now.uid, first.uid);

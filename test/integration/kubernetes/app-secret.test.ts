@@ -5,7 +5,7 @@ import { podKind, secretKind } from "../../../provider/kubernetes/object";
 import { createProvider } from "../../../provider/resources/kubernetes/app-secret";
 import { assertCode, errorWith } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun, inCurrentRun } from "../../support/run";
+import { beginRun, ctx, inCurrentRun } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 
 describe("the Secret of an AppBucket", function () {
@@ -155,6 +155,21 @@ describe("the Secret of an AppBucket", function () {
         [inputs["data"], undefined],
       );
       assert.deepEqual((await secret.read(kept)).outputs["drift"], []);
+    });
+
+    it("waits for a Pod with the other key that its controller is replacing", async () => {
+      const pod = await startPod("late");
+      const ownerReferences = [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: "deleted", uid: "1" }];
+      await kube.client.patch(podKind, pod, { metadata: { ownerReferences } });
+      const done = revert();
+      const waiting = new Promise<string>((resolve) => {
+        ctx.log.redirect((line) => {
+          if (line.startsWith("Waiting")) resolve(line);
+        });
+      });
+      assert.match(await Promise.race([waiting, done.then(() => "")]), /ReplicaSet \S+deleted/);
+      await kube.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+      await done;
     });
 
     it("stops before the other key is revoked, until no Pod has it", async () => {
