@@ -292,8 +292,9 @@ function groupOf(
     record.secret?.restartWorkloads === true && rollingKinds.some(({ kind }) => kind === workload.kind);
   // The new Pods of a rollout that is already running get the old key.
   if (step === "create") return isAnnotated || isRestarted ? undefined : "staying";
-  if (workload.isReplacingPod)
-    return step === "update" && (isAnnotated || isRestarted) ? "upcoming" : "leaving";
+  // This update may repair a stuck rollout of ours, but it must not succeed while a leaked key stays valid.
+  const mayBeRepaired = step === "update" && key.cause !== "trigger" && (isAnnotated || isRestarted);
+  if (workload.isReplacingPod) return mayBeRepaired ? "upcoming" : "leaving";
   if (!isAnnotated) return "staying";
   // An access that is deleted first reaches its workloads afterwards.
   if (successor === undefined) return (record.declaredAs ?? record.revokedFirst) ? "staying" : "leaving";

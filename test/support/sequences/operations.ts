@@ -219,7 +219,7 @@ export const holderOperations = {
     6,
     {
       days: oneIn(2, "1"),
-      overlap: oneIn(2, "24", "24", "0"),
+      overlap: oneIn(2, "24", "48", "0"),
       wait: oneIn(3, "0", "60"),
       "in-use": oneIn(3, "keep", "revoke"),
     },

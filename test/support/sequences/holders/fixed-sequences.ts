@@ -46,6 +46,11 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     wait hours=13; up; wait hours=13; up`,
     "succeeded 1, succeeded 1, succeeded 0",
   ),
+  "fail while a stalled rollout holds a leaked key after its overlap, unless the overlap is raised": staging(
+    `${app}; start-pods of=a kind=annotated stalls; set-rotation of=a overlap=24; change-trigger of=a; up
+    wait hours=25; up-once; set-rotation of=a overlap=48; up; repair-pods; wait hours=25; up`,
+    "succeeded 1, failed 1, succeeded 1, succeeded 0",
+  ),
   "follow whenInUse, and end a waiting key with overlapHours: 0": staging(
     `${app}; start-pods of=a kind=plain; set-rotation of=a in-use=keep; change-trigger of=a; up
     set-rotation of=a in-use=keep overlap=0; up

@@ -112,15 +112,13 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | 
     return isJustReplaced ? objectionToSilence(run, staying) : undefined;
   if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
     return "despite overlapHours: 0";
-  // A known limit: a waiting key is checked before the rollout, which a failure would keep from being repaired.
-  const stuck = holding(events.holdersBefore).filter(
-    (holder) =>
-      holder.kind === "annotated" ||
-      (holder.isLeaving && accessAt(run.stack.program, key.place)?.restartWorkloads),
-  );
-  if (stuck.length > 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
-    return objectionToSilence(run, staying.length === 0 ? stuck : []);
   const isLeaked = (accessAt(run.stack.program, key.place)?.rotations ?? 0) > key.grantedTo.rotations;
+  // A known limit: a waiting key is checked before the update can start or repair a rollout.
+  const { restartWorkloads = false } = accessAt(run.stack.program, key.place) ?? {};
+  const awaitsRollout = holding(events.holdersBefore).some(({ kind, isLeaving }) =>
+    isLeaving ? !isLeaked && (kind === "annotated" || restartWorkloads) : kind === "annotated",
+  );
+  if (awaitsRollout && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
   if (whenInUse === undefined ? isLeaked : whenInUse === "revoke") return "although it had to be revoked";
   if (run.command.failsPodLists) return undefined;
   const holders = holding([...events.holdersBefore, ...events.holdersAfter]);
