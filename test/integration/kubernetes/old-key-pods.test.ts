@@ -395,7 +395,8 @@ describe("the Pods that use an old key [DATA-015]", function () {
   it("extends an overlap while a failed rollout depends on the old key", async () => {
     const pod = await startPod("web", { metadata: controlledBy("ReplicaSet") });
     await nextSecond();
-    const rotation = { trigger: 2, overlapHours: 1 };
+    changeRights();
+    const rotation = { trigger: 1, overlapHours: 1 };
     await writeKey(rotation);
     mock.timers.enable({ apis: ["Date"], now: Date.now() + 2 * 3_600_000 });
     assert.match((await writeKey(rotation)).join(), /stays valid, because.*\/web/);
