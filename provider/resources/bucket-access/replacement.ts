@@ -92,6 +92,9 @@ export async function guardReissue(
   const previous = olds ? accountOf(ctx, olds) : replaced?.account;
   // Granting a role again keeps its sessions.
   if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || revoked.size > 0) return;
+  // A claim whose bucket is new has no earlier key.
+  const isNewBucket = ctx.records.ofDriver(inputs.driver, inputs.bucketName).isCreated === true;
+  if (inputs.objects !== undefined && previous === undefined && isNewBucket) return;
   await permitReissue(ctx, account, async (secret) => {
     if (previous === undefined) {
       // A state from before the access was added does not have the account, but its Secret is there.
