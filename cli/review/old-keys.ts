@@ -20,7 +20,7 @@ export const revokeNowAdvice = "to revoke it now, set rotation.overlapHours to 0
 
 export function waitingKeys(state: PlannedState | undefined): VisibleKey[] {
   const listed = state?.outputs["retiredAccounts"];
-  // A refresh makes the whole list secret, because its entries contain secrets. It then counts as one key that is due.
+  // A refresh encrypts a list of release 0.4.0, whose entries contain secrets. It then counts as one key that is due.
   if (isHidden(listed)) return [{ accountId: "[secret]", since: "", cause: "trigger", overlapHours: 0 }];
   const retiredAccounts = (Array.isArray(listed) ? listed : []).flatMap((entry: unknown): VisibleKey[] => {
     const [accountId, name, since = "", cause] = ["accountId", "name", "since", "cause"].map((key) =>

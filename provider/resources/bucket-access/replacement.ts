@@ -56,7 +56,10 @@ export function accountOf(
       ? [{ kubernetes: objects.kubernetes, namespace: objects.access.namespace, name: objects.secretName }]
       : [],
     credentials: accountId === null || granted === null ? undefined : { login: loginOf(granted), areIn, key },
-    waitingKeys: waitingKeysOf(access),
+    waitingKeys: waitingKeysOf(access).map((old) => ({
+      terms: access.__waitingTerms?.[old.name] ?? key.terms,
+      ...old,
+    })),
   };
 }
 

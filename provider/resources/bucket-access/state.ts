@@ -62,7 +62,12 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<Pr
   /** A refresh found that the store rejects the key. The next `up` reissues it. */
   keyRejected?: boolean;
   /** The waiting keys, oldest first. Absent if there are none. */
-  retiredAccounts?: readonly WaitingAccount[];
+  retiredAccounts?: readonly (Omit<WaitingAccount, "terms"> & Partial<WaitingAccount>)[];
+  /**
+   * Their `terms` by name, which release 0.4.0 stored in the list. A refresh encrypts a whole list that contains a
+   * secret, and `review` and `inventory` could not read it.
+   */
+  __waitingTerms?: Readonly<Record<string, WaitingAccount["terms"]>>;
   /** Absent for deployments, for the children of components, and in older states. */
   secretData?: Record<string, string> | null;
   schemaVersion: typeof stateFormat;

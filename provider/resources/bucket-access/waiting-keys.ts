@@ -83,9 +83,7 @@ export function withWaitingKeys(ctx: RunContext, provider: Provider): Provider {
     async read(id, olds) {
       const result = await provider.read(id, olds);
       const { props } = result;
-      return props === undefined
-        ? result
-        : { ...result, props: withList(props, olds?.retiredAccounts ?? []) };
+      return props === undefined ? result : { ...result, props: withSecretTerms(props) };
     },
   };
 }
@@ -171,5 +169,23 @@ function listing(keys: readonly WaitingAccount[]): (error: unknown) => never {
 
 function withList<Outputs extends object>(outputs: Outputs, keys: readonly WaitingAccount[]): Outputs {
   if (keys.length === 0) return outputs;
-  return { ...outputs, retiredAccounts: keys.map((key) => ({ ...key, terms: secretOutput(key.terms) })) };
+  const parts = keys.map(({ terms, ...key }) => ({ key, terms }));
+  return {
+    ...outputs,
+    retiredAccounts: parts.map(({ key }) => key),
+    __waitingTerms: secretOutput(Object.fromEntries(parts.map(({ key, terms }) => [key.name, terms]))),
+  };
+}
+
+/** A refresh keeps the stored form, so that it reports no change. */
+function withSecretTerms(outputs: AccessOutputs): AccessOutputs {
+  const { retiredAccounts, __waitingTerms } = outputs;
+  if (retiredAccounts === undefined) return outputs;
+  return {
+    ...outputs,
+    retiredAccounts: retiredAccounts.map((key) =>
+      key.terms ? { ...key, terms: secretOutput(key.terms) } : key,
+    ),
+    ...(__waitingTerms && { __waitingTerms: secretOutput(__waitingTerms) }),
+  };
 }

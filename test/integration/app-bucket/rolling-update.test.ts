@@ -186,6 +186,8 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
       const keys = [running.key, rotated.key];
       for (const key of keys) await assertWorks(key);
       assert.match(await stack.succeed(["preview", "--refresh", "--expect-no-changes"]), /stays valid until/);
+      await stack.succeed(["refresh", "--yes", "--skip-preview"]);
+      assert.match(await stack.succeed(["stack", "export"]), /"retiredAccounts": \[/);
       await stack.destroy();
       for (const key of keys) await assertDenied(key);
     });

@@ -139,7 +139,7 @@ describe("rotation.overlapHours [DATA-015]", () => {
     await access.up(narrowed);
     assert.deepEqual(driver.liveKeys(), [first, currentKey()]);
     const { props } = await bucketAccessProvider.read("id", access.outputs as never);
-    assert.ok(holdsSecret(props?.retiredAccounts?.[0]?.terms));
+    assert.deepEqual([props?.__waitingTerms, props?.retiredAccounts].map(holdsSecret), [true, false]);
     const contexts: unknown[] = [];
     driver.on("received", (call) => {
       if (call.rpc === "revoke") contexts.push(Object.fromEntries(call.request.revokeAccessContext));
