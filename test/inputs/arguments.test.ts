@@ -127,7 +127,7 @@ describe("arguments of an untyped program", () => {
     [
       "a rotation that is none",
       () => new cosi.BucketAccess("rw", untyped({ bucket: bucket(), rotation: true })),
-      "BucketAccess rw: rotation must be a map with trigger, everyDays, overlapHours, not a boolean",
+      "BucketAccess rw: rotation must be a map with trigger, everyDays, overlapHours, whenInUse, waitSeconds, not a boolean",
     ],
     [
       "a misspelt part of an argument",

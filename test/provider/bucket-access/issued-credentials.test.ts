@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
 import { assertCode, errorWith } from "../../support/errors";
@@ -307,6 +308,8 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       nextRun();
       object.annotations[revokeSentAnnotation] = "true";
       object.rejectsNotes = true;
+      const fakeClientWithoutSecret = { getWithWriteTime: () => Promise.resolve(undefined) };
+      mock.method(ctx.clusters, "connect", () => Promise.resolve(fakeClientWithoutSecret));
       const failed = await failedResource(access.update(outputs, inputs({ objects })));
       assert.match(failed.message, /the API server is away.*Revoked 1 of 2/);
       assert.deepEqual([failed.properties["revoked"], failed.properties["granted"]], [[0], null]);
