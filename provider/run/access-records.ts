@@ -14,6 +14,9 @@ export interface WorkloadSecret {
   readonly kubernetes?: KubernetesTarget | null | undefined;
   readonly namespace: string;
   readonly name: string;
+  /** Its name and namespace in the state, which running Pods still use if this update moves it. */
+  readonly formerName?: string | undefined;
+  readonly formerNamespace?: string | undefined;
   /** Until it exists with this owner, workloads still use the controller's Secret, as after `--target`. */
   readonly ownerUid?: string | undefined;
   /** A change of the Secret restarts the workloads that use it. */
@@ -66,8 +69,6 @@ export interface AccessRecord {
   declaredAs?: string;
   /** The Secret in the program. An AppBucket's access does not store it, so that moving it never touches the key. */
   secret?: WorkloadSecret;
-  /** The Secret in the state, which running Pods still use if this update moves it. */
-  formerSecret?: WorkloadSecret;
   /** For the `check` of the Secret, to which a preview passes an unknown key. */
   plan?: KeyPlan;
   /** Where a grant finds the class, because the checked inputs may hold an older copy. */
@@ -210,7 +211,7 @@ export class AccessRecords {
     const { kubernetes, namespace, name } = secret;
     record.secret = { ...record.secret, kubernetes, namespace, name };
     if (stored.name !== undefined)
-      record.formerSecret = { kubernetes, namespace: stored.namespace ?? namespace, name: stored.name };
+      record.secret = { ...record.secret, formerName: stored.name, formerNamespace: stored.namespace };
   }
 
   /** The content that the program declares for a component's Secret. */

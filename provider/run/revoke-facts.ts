@@ -214,7 +214,11 @@ async function unlessUnreadable(
 
 /** The Secret that gets the new key, then the others from which Pods may have read the old one. */
 function secretsOf(ctx: RunContext, { account, successor }: OldKey, key: WaitingKey): WorkloadSecret[] {
-  const { secret, formerSecret } = account.record;
+  const { secret } = account.record;
+  const formerSecret =
+    secret?.formerName === undefined
+      ? undefined
+      : { namespace: secret.formerNamespace ?? secret.namespace, name: secret.formerName };
   const known = [secret, ...(successor?.secrets ?? []), formerSecret, ...account.secrets];
   if (successor === undefined) known.unshift(ctx.accesses.deletedSecretOf(account));
   // The key does not store the cluster.
