@@ -23,6 +23,7 @@ export class StackState {
   /** False for a context that Pulumi does not call, which has no stack. */
   exists = false;
   #resources: Promise<unknown[] | undefined> | undefined;
+  #unconfirmed: Promise<unknown[] | undefined> | undefined;
 
   /**
    * The resources as `pulumi stack export` prints them, with encrypted secrets. `undefined` means unknown, not empty.
@@ -35,12 +36,18 @@ export class StackState {
     return (this.#resources ??= this.#export().catch(() => undefined));
   }
 
+  /** For messages only. A refresh runs no program, so nothing confirms that the CLI's stack is this one. */
+  unconfirmedResources(): Promise<unknown[] | undefined> {
+    if (!this.exists || (this.name ?? this.sampleUrn) !== undefined) return this.resources();
+    return (this.#unconfirmed ??= this.#export(false).catch(() => undefined));
+  }
+
   /** Says why the resources are unknown. */
   get failure(): string {
     return `\`pulumi stack export${this.name === undefined ? "" : ` --stack ${this.name}`}\` failed`;
   }
 
-  async #export(): Promise<unknown[] | undefined> {
+  async #export(confirms = true): Promise<unknown[] | undefined> {
     const { name, sampleUrn } = this;
     const cli = await findRunningCli();
     if (cli === undefined && engineAddress() === undefined) return undefined;
@@ -55,7 +62,9 @@ export class StackState {
     if (!Array.isArray(resources)) return undefined;
     const isThisStack = (entry: unknown) =>
       stackOf(stringAt(entry, "urn") ?? "") === stackOf(sampleUrn ?? "");
-    return name !== undefined || resources.some(isThisStack) ? (resources as unknown[]) : undefined;
+    return !confirms || name !== undefined || resources.some(isThisStack)
+      ? (resources as unknown[])
+      : undefined;
   }
 }
 

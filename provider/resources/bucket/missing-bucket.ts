@@ -36,7 +36,7 @@ export function warnOfMissingBucket(ctx: RunContext, bucket: BucketOutputs, urn?
 
 /** Providers are not told their URN. Returns `undefined` unless exactly one resource has the bucket's name. */
 export async function findUrn(ctx: RunContext, { name }: BucketOutputs): Promise<string | undefined> {
-  const urns = ((await ctx.state.resources()) ?? [])
+  const urns = ((await ctx.state.unconfirmedResources()) ?? [])
     .filter((entry) => stringAt(entry, "id") === name)
     .map((entry) => stringAt(entry, "urn") ?? "")
     .filter((urn) => /(dynamic\/cosi|cosi:index):(Bucket|Deployment)::/.test(urn));
