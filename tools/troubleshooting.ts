@@ -35,7 +35,7 @@ export function troubleshootingPage(): string {
     "Errors contain a stable code, such as `[DataProtected]`. Fix the cause and run the same command again. " +
       "Warnings are output of the stack, not Pulumi diagnostics. " +
       "`PULUMI_COSI_TRACE=1` logs every driver call with secrets masked. " +
-      "After an interrupted update, see [deletion and recovery](recovery.md).",
+      "After an interrupted update, see [recovery](recovery.md).",
     ...readCodeGroups().flatMap(({ title, codes }) => [
       `## ${title}`,
       ...codes.flatMap(({ code, text }) => [`### ${code}`, text]),

@@ -1,4 +1,5 @@
-// The only place that decides whether data is deleted. docs/recovery.md prints it as a table, which is also its test.
+// The only place that decides whether data is deleted.
+// docs/development/architecture.md prints it as a table, which is also its test.
 
 /** Whether deleting or replacing a resource deletes its data in the backend. */
 export type DeletionPolicy = "Retain" | "Delete";

@@ -41,7 +41,7 @@ const reasons: Record<DeletionDecision["reason"], RegExp> = {
   policy: /Every policy/,
 };
 
-/** The column "Live", as the text below the table defines it. A preview has only the state's copy of it. */
+/** The column "Live", as the text above the table defines it. A preview has only the state's copy of it. */
 function liveColumn({ byController, state, live = [] }: DeletionFacts): string | undefined {
   if (byController !== true) return live.find((policy) => policy === "Retain");
   const known = live.length === 0 ? [state] : live;
@@ -62,7 +62,7 @@ function matches([mode = "", situation = "", state, program, live]: string[], fa
 
 describe("the deletion decision [DATA-003]", () => {
   const [, table = ""] =
-    /^\| Mode \| Situation .*\n.*\n((?:\|.*\n)+)/m.exec(readFile("docs/recovery.md")) ?? [];
+    /^\| Mode \| Situation .*\n.*\n((?:\|.*\n)+)/m.exec(readFile("docs/development/architecture.md")) ?? [];
   const rows = table
     .trim()
     .split("\n")
@@ -74,7 +74,7 @@ describe("the deletion decision [DATA-003]", () => {
     );
   const rowOf = (facts: DeletionFacts) => rows.find((row) => matches(row, facts));
 
-  it("has a row in docs/recovery.md for every combination of facts", () => {
+  it("has a row in docs/development/architecture.md for every combination of facts", () => {
     assert.deepEqual(
       everyCase.filter((facts) => rowOf(facts) === undefined),
       [],
