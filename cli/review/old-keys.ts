@@ -84,7 +84,8 @@ export function causeOf({ op, order, replaceReasons, before, after }: PlannedSte
   const [previous, next] = [before, after].map((state) => readableText(state, "bucketId", "deploymentId"));
   const isMoved =
     previous === undefined || next === undefined ? changesTarget(replaceReasons) : previous !== next;
-  if (isMoved || replaceReasons.includes("additionalBuckets")) return "move";
+  if (isMoved || replaceReasons.includes("driver") || replaceReasons.includes("additionalBuckets"))
+    return "move";
   const mayBeTriggered = isHidden(hiddenOrValue(after?.inputs, "rotation.trigger"));
   return mayBeTriggered || isTriggered(rotationOf(before), rotationOf(after)) ? "trigger" : "routine";
 }

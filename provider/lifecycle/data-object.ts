@@ -78,7 +78,7 @@ export async function writeDataObject(
   format: DataFormat,
   inputs: DataObjectContent,
   former: WrittenMetadata | undefined,
-  requireOwned: (found: KubernetesObject) => void,
+  requireOwned: (found: KubernetesObject) => void | Promise<void>,
 ): Promise<KubernetesObject> {
   const { kind } = format;
   // On the first write, a conflict reveals an existing object without an extra read.
@@ -93,7 +93,7 @@ export async function writeDataObject(
     }
   }
   const update = async (object: KubernetesObject): Promise<KubernetesObject | undefined> => {
-    requireOwned(object);
+    await requireOwned(object);
     if (object.metadata.deletionTimestamp === undefined && !isLocked(format, object, inputs))
       return client.patch(kind, inputs, patchOf(format, inputs, object, former));
     await requireRecreatable(client, format, inputs);

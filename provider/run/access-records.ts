@@ -31,6 +31,11 @@ export interface Account<Key extends WaitingKey = WaitingKey> {
   /** The name that is sent to the driver, or in controller mode that of the BucketAccess object. */
   readonly name: string;
   readonly rotation: RotationSchedule | undefined;
+  /** Absent in controller mode. A renamed or reconfigured Driver does not differ. */
+  readonly driver?: {
+    readonly reference: DriverReference;
+    readonly differsFrom: (other: DriverReference) => boolean;
+  };
   /** The ID of its bucket, then those of its additional buckets. */
   readonly buckets: readonly string[];
   /** The URN of its component, and the Secrets that its own state names. */

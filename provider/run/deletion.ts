@@ -61,8 +61,8 @@ export function isUsedByAnotherResource(
     elsewhere === undefined
       ? `${what}: ${resource} requested the same name in this run and failed. Fix that error and run \`pulumi ` +
           `up\` again. If ${resource} needs its own ${kind}, give it another name.`
-      : `${what}: ${resource} has the same id at a driver of the same name at ${elsewhere}. If that is ` +
-          `also the driver at ${describeDriver(driver)}, remove the old resource with \`pulumi state delete\`. ` +
+      : `${what}: ${resource} has the same id at the driver at ${elsewhere}. If that serves the same store as ` +
+          `the driver at ${describeDriver(driver)}, remove the old resource with \`pulumi state delete\`. ` +
           `Otherwise run the command again with ${distinctVariable}=${id}.`,
   );
 }

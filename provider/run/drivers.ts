@@ -21,6 +21,11 @@ export class Drivers {
     if (!containsUnknown(reference)) this.#found.set(reference.seed, reference);
   }
 
+  /** The seeds of the Drivers that this run has seen so far. */
+  seeds(): string[] {
+    return [...this.#found.keys()];
+  }
+
   /** Records a Driver in the state. Drivers with different parents can share an id. */
   recordSeed(id: string, seed: string): void {
     this.#seeds.set(id, new Set([...(this.#seeds.get(id) ?? []), seed]));

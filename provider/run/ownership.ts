@@ -28,6 +28,8 @@ export interface OwnedObject {
   readonly policy?: DeletionPolicy | undefined;
   /** Drivers that are known to serve another store. */
   readonly distinctFrom?: readonly DriverReference[];
+  /** The Driver of the resource's replacement. It may serve the same store, whatever its name and address. */
+  readonly movedTo?: DriverReference | undefined;
 }
 
 /** A resource that may be using the object, which blocks its deletion. */
@@ -274,7 +276,9 @@ export class OwnershipIndex {
     if (object.store !== undefined && object.distinctFrom === undefined)
       distinct.push(...others.filter(({ store }) => store !== undefined).map(({ driver }) => driver));
     const doubted = others.filter(
-      ({ driver }) => maybeSameDriver(driver, deleted) && !distinct.some((one) => isSameDriver(one, driver)),
+      ({ driver, reference }) =>
+        (maybeSameDriver(driver, deleted) || reference.seed === object.movedTo?.seed) &&
+        !distinct.some((one) => isSameDriver(one, driver)),
     );
     const user = doubted.find(({ creator, entry }) => (creator ?? entry) !== "") ?? doubted[0];
     if (user === undefined) return undefined;

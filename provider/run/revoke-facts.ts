@@ -169,6 +169,8 @@ export function gatherRevertFacts(
 function causeOf({ step, account, key, successor }: OldKey, listed: WaitingKey | undefined): RevokeCause {
   if (successor === undefined) return "removal";
   if (step !== "create" && listed !== undefined) return listed.cause ?? "routine";
+  // A copy can have the ID of its original, but the new Driver could not revoke a waiting key in the old store.
+  if (successor.driver && account.driver?.differsFrom(successor.driver.reference)) return "move";
   const lacksSome = (one: Account, other: Account) => other.buckets.some((id) => !one.buckets.includes(id));
   // Only the update that replaces an additional bucket can tell that from an edit of the list.
   const isSwapped =

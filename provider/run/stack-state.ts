@@ -36,7 +36,7 @@ export class StackState {
     return (this.#resources ??= this.#export().catch(() => undefined));
   }
 
-  /** For messages only. A refresh runs no program, so nothing confirms that the CLI's stack is this one. */
+  /** A refresh runs no program, so nothing confirms that the CLI's stack is this one. Trust only a random id in it. */
   unconfirmedResources(): Promise<unknown[] | undefined> {
     if (!this.exists || (this.name ?? this.sampleUrn) !== undefined) return this.resources();
     return (this.#unconfirmed ??= this.#export(false).catch(() => undefined));

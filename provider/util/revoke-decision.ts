@@ -6,7 +6,7 @@ export type RevokeCause =
   | "routine"
   /** `rotation.trigger` changed, so it may have leaked. */
   | "trigger"
-  /** Its access moved to another bucket. */
+  /** Its access moved to another bucket or Driver. */
   | "move"
   /** Its access is removed, swapped for another, destroyed, or deleted before its replacement. */
   | "removal"

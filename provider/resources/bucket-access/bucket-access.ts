@@ -226,7 +226,7 @@ export interface BucketAccessArgs extends BucketSecretOptions {
 
 /**
  * An account with credentials for a bucket. Deleting it revokes the account. A rotation or a change of rights grants a
- * new account and revokes the old one last. With `name`, or on another Driver, a replacement revokes first.
+ * new account and revokes the old one last. With `name`, a replacement revokes first.
  *
  * @example
  * ```ts

@@ -200,10 +200,17 @@ function orphanNotice({ driver }: CheckedInputs): string {
 
 /** True if another resource uses or requests the account. Throws if that cannot be determined. */
 export function isUsedElsewhere(ctx: RunContext, outputs: AccessOutputs, accountId: string | null): boolean {
-  return isUsedByAnotherResource(ctx, ctx.accounts, ownedAccount(outputs, accountId), outputs, {
-    kind: "access",
-    action: "revoked",
-  });
+  const movedTo = ctx.accesses.of(outputs).current?.driver?.reference;
+  return isUsedByAnotherResource(
+    ctx,
+    ctx.accounts,
+    { ...ownedAccount(outputs, accountId), movedTo },
+    outputs,
+    {
+      kind: "access",
+      action: "revoked",
+    },
+  );
 }
 
 /** Revokes an unusable account, unless it is shared, and returns the error to report. */

@@ -88,8 +88,7 @@ function planReplacement(
     record.stored ??= storedAccess(olds);
   }
   record.storedRotation = recordedRotation(olds);
-  // Another Driver may serve the same store, and could then get the same account.
-  if (record.hasGeneratedName === true && !replaces.includes("driver")) {
+  if (record.hasGeneratedName === true) {
     record.replaced = { ...replacedAccount(ctx, olds), losesBucket: replaces.includes("additionalBuckets") };
     return { changes: true, replaces, deleteBeforeReplace: false };
   }

@@ -50,6 +50,7 @@ export function accountOf(
     label: access.logicalName,
     name,
     rotation: access.rotation,
+    driver: { reference: access.driver, differsFrom: (other) => isOtherDriver(access.driver, other) },
     buckets: bucketsOf(access),
     component: objects === undefined ? access.parent : undefined,
     secrets: objects

@@ -144,8 +144,8 @@ export interface BucketArgs {
 /**
  * A bucket that a driver creates, or an existing bucket that is adopted by its id.
  *
- * The resource id is the name sent to the driver, and `bucketId` is the driver's id. A replacement deletes the old
- * resource first. Its data is retained if the old or the new policy is `Retain`.
+ * The resource id is the name sent to the driver, and `bucketId` is the driver's id. A replacement retains the old
+ * data if the old or the new policy is `Retain`.
  *
  * Grant access with a {@link BucketAccess}. With `cosi-2020-02`, the bucket has its own `credentials` instead, which
  * are revoked when the resource is deleted.

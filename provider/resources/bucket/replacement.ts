@@ -4,10 +4,11 @@ import type { RunContext } from "../../run/context";
 import { gatherFacts } from "../../run/deletion-facts";
 import { decideDeletion, deletesData, mayLoseData, storedFacts } from "../../util/deletion-decision";
 import { CosiError } from "../../util/errors";
+import { isBundledS3Driver } from "../driver/capabilities";
 import { modelNamed } from "../model-registry";
 import { byOption, dataProtectedMessage, lateRetainMessage, nameInUseMessage } from "./plan-errors";
 import { policyInput, warnOfEmptyReplacement, warnOfRetainInProgram } from "./retention";
-import { isOwned, type BucketInputs, type StoredBucket } from "./state";
+import { isOwned, type BucketInputs, type BucketOutputs, type StoredBucket } from "./state";
 
 /**
  * Rejects a replacement that would delete protected data or request the name of a retained bucket.
@@ -54,22 +55,32 @@ export function planReplacement(
 /** False if the new bucket can be created while workloads still use the old one. Call it after the bucket's check. */
 export function deletesFirst(
   ctx: RunContext,
-  olds: StoredBucket,
+  olds: BucketOutputs,
   news: BucketInputs,
   replaces: readonly string[],
 ): boolean {
-  // A claim's objects have fixed names, and another Driver may serve the same store.
-  if (olds.objects !== undefined || news.objects !== undefined || replaces.includes("driver")) return true;
+  // A claim's objects have fixed names.
+  if (olds.objects !== undefined || news.objects !== undefined) return true;
   const { existingBucketId } = news;
   const isSameName = (existingBucketId ?? ctx.records.ofState(olds).nextName) === olds.name;
-  if (isSameName && existingBucketId === undefined) return true;
+  const isDeleted = deletesData(gatherFacts(ctx, { stored: olds, bucket: olds }));
+  if (isSameName && existingBucketId === undefined) {
+    // Another Driver for the same store may return the old bucket, which must not be deleted afterwards.
+    if (!replaces.includes("driver") || (isDeleted && !canCompareStores(olds, news))) return true;
+  }
   // Both resources would have an account for the same bucket.
   if (hasAccount(olds)) return isSameName || existingBucketId === olds.bucketId;
   // If the update failed in between, the old entry would stay in the state with a `Delete` that the program has revoked.
-  const isReleased =
-    deletesData(storedFacts(olds)) && !deletesData(gatherFacts(ctx, { stored: olds, bucket: olds }));
+  const isReleased = deletesData(storedFacts(olds)) && !isDeleted;
   ctx.records.planSuccessor(olds, isReleased);
   return isReleased;
+}
+
+/** True if the old bucket's delete can ask the new driver whether it serves the same store. */
+function canCompareStores(olds: BucketOutputs, { driver }: BucketInputs): boolean {
+  return (
+    olds.__store !== undefined && (isBundledS3Driver(driver) || driver.driverName === olds.driver.driverName)
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 import { type BucketInputs, type CheckedInputs, type CreateOutcome, type StoredBucket } from "./state";
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { isUnknown } from "../../util/values";
+import { isOtherDriver } from "../driver/driver-reference";
 import { modelNamed } from "../model-registry";
 import type { RunContext } from "../../run/context";
 import { describeResource } from "../../util/type-token";
@@ -64,8 +65,9 @@ export function warnOfEmptyReplacement(
   const { object } = contractTerms(olds.driver);
   // The new inputs of a replaced claim are not available yet.
   const reverts = ctx.formerBuckets.has(name) ? " or reverts an earlier replacement" : "";
+  const returns = isOtherDriver(olds.driver, news.driver) ? ", unless it reverts an earlier move" : "";
   const unless =
-    news.objects === undefined ? "" : `, unless the program names an existing ${object}${reverts}`;
+    news.objects === undefined ? returns : `, unless the program names an existing ${object}${reverts}`;
   ctx.log.warn(
     object,
     name,

@@ -103,8 +103,8 @@ export interface DeploymentArgs {
 /**
  * A database, queue or other service that a Deployment Interface driver creates or adopts.
  *
- * The resource id is the name sent to the driver, and `deploymentId` is the driver's id. A replacement deletes the
- * old resource first. Its data is retained if the old or the new policy is `Retain`.
+ * The resource id is the name sent to the driver, and `deploymentId` is the driver's id. A replacement retains the
+ * old data if the old or the new policy is `Retain`.
  *
  * @example
  * ```ts

@@ -7,12 +7,7 @@ import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import {
-  belongsToStack,
-  componentAnnotations,
-  ownerAnnotation,
-  resourceAnnotation,
-} from "../../kubernetes/ownership";
+import { componentAnnotations, ownerAnnotation, resourceAnnotation } from "../../kubernetes/ownership";
 import { keepPriorData, type PriorData } from "../../kubernetes/prior-data";
 import { diffResult } from "../../kubernetes/recorded";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
@@ -30,6 +25,7 @@ import { processContext } from "../../run/process-context";
 import { select } from "../../util/select";
 import { sameValue, secretOutput } from "../../util/values";
 import { checksumKeys, planChecksum, writtenChecksum, type ChecksumInputs } from "./app-secret-checksum";
+import { isOwnSecret } from "./app-secret-owner";
 import { finishRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 
 export interface AppSecretInputs
@@ -77,8 +73,8 @@ export function createProvider(ctx: RunContext) {
     const content = await withPendingRestart(client, contentOf(inputs));
     let live: KubernetesObject | undefined;
     try {
-      live = await writeDataObject(client, secretFormat, content, olds, (found) => {
-        if (!isOwned(found, inputs) && !(olds && isOwned(found, olds))) throw foreignSecretError(found);
+      live = await writeDataObject(client, secretFormat, content, olds, async (found) => {
+        if (!(await isOwnSecret(ctx, found, inputs, olds))) throw foreignSecretError(found);
         Object.assign(written, writtenChecksum(olds, inputs, decoded(secretFormat, found)));
       });
       await finishRestart(ctx.log, client, content, live);
@@ -144,7 +140,7 @@ export function createProvider(ctx: RunContext) {
       }
       const found = await client.get(secretKind, props);
       if (found === undefined) return undefined;
-      if (!isOwned(found, props)) {
+      if (!(await isOwnSecret(ctx, found, props))) {
         const text = "no longer belongs to this stack. The next update will fail without changing it.";
         ctx.log.warn("Secret", pathOf(props), text);
         return undefined;
@@ -165,7 +161,7 @@ export function createProvider(ctx: RunContext) {
       if (otherCluster !== undefined) throw otherCluster;
       const found = await client.get(secretKind, props);
       if (found === undefined) return;
-      if (!isOwned(found, props)) {
+      if (!(await isOwnSecret(ctx, found, props))) {
         ctx.log.warn("Secret", pathOf(props), "was not deleted, because this stack does not own it");
         return;
       }
@@ -198,8 +194,8 @@ async function handBack(
   const write = async (former: WrittenMetadata, extra = {}) => {
     const content = { ...declared, annotations: { ...declared.annotations, ...extra } };
     const marked = await withPendingRestart(client, content);
-    const written = await writeDataObject(client, secretFormat, marked, former, (object) => {
-      if (!isOwned(object, removed)) throw foreignSecretError(object);
+    const written = await writeDataObject(client, secretFormat, marked, former, async (object) => {
+      if (!(await isOwnSecret(ctx, object, removed))) throw foreignSecretError(object);
     });
     await finishRestart(ctx.log, client, marked, written);
   };
@@ -217,10 +213,6 @@ async function handBack(
   ctx.accesses.deleteSecret(removed.resource, undefined);
   await requireNoReadersSince(ctx, removed, Date.parse(since));
   await write({ annotations: { [overwrittenAnnotation]: since } });
-}
-
-function isOwned(found: KubernetesObject, { stack, kubernetes, uid }: AppSecretInputs & Partial<Outputs>) {
-  return belongsToStack(found, { owner: stack, kubernetes }, uid);
 }
 
 function contentOf({ stack, kubernetes, resource, ...content }: AppSecretInputs): DataObjectContent {

@@ -207,7 +207,10 @@ function declaration(type: string, { name, aliases }: Named, args: object, optio
   };
 }
 
-function s3Input({ backend, server: { endpoint, admin, accessKeyId, secretAccessKey } }: TestStore): object {
+export function s3Input({
+  backend,
+  server: { endpoint, admin, accessKeyId, secretAccessKey },
+}: TestStore): object {
   return admin === undefined
     ? { endpoint, accessKeyId, secretAccessKey, ...(backend === "plain" && { backend: "s3" }) }
     : { endpoint, adminEndpoint: admin.endpoint, adminToken: admin.token };

@@ -1,0 +1,35 @@
+// The stack id of an app component's Secret derives from its Driver, so a stack has one for each of its Drivers.
+import { stringAt } from "../../kubernetes/fields";
+import { pathOf, type KubernetesObject } from "../../kubernetes/object";
+import { belongsToStack, hasOwnerAnnotation, stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
+import type { KubernetesTarget } from "../../kubernetes/target";
+import type { RunContext } from "../../run/context";
+
+interface SecretResource {
+  readonly stack: string;
+  readonly kubernetes: KubernetesTarget | null;
+  readonly uid?: string | null;
+}
+
+/** True if the stack wrote the Secret, with any of its Drivers. @param resources The inputs, the state, or both. */
+export async function isOwnSecret(
+  ctx: RunContext,
+  found: KubernetesObject,
+  ...resources: readonly (SecretResource | undefined)[]
+): Promise<boolean> {
+  const known = resources.filter((resource) => resource !== undefined);
+  if (known.some(({ stack, kubernetes, uid }) => belongsToStack(found, { owner: stack, kubernetes }, uid)))
+    return true;
+  if (!known.some(({ stack }) => hasOwnerAnnotation(found, stack))) return false;
+  const isWriter = (seed: string | null) => seed !== null && stackIdOfSeed(seed) === stackIdOf(found);
+  if (ctx.drivers.seeds().some(isWriter)) return true;
+  // The Driver is being removed, or no program runs. Its random seed also confirms that the state is the writer's.
+  const entries = await ctx.state.unconfirmedResources();
+  if (entries === undefined) {
+    const text =
+      `another Driver of this stack may have written it. That could not be checked, because ${ctx.state.failure}. ` +
+      "If you removed that Driver, declare it again until the update has succeeded.";
+    ctx.log.warn("Secret", pathOf(found.metadata), text);
+  }
+  return (entries ?? []).some((entry) => isWriter(stringAt(entry, "outputs", "seed")));
+}
