@@ -72,6 +72,14 @@ export interface AppDatabaseArgs extends ClusterArgs, SecretKeysArgs {
    */
   secretName?: pulumi.Input<string>;
   /**
+   * Adopts an existing Secret of that name in place, unless a controller or another component owns it. Its other keys
+   * are kept, and removing the component restores the overwritten values. If a Pulumi resource declares the Secret,
+   * first apply `retainOnDelete` to that resource.
+   *
+   * @default false
+   */
+  adoptSecret?: pulumi.Input<boolean>;
+  /**
    * Adds keys of your choice to the Secret: `{ DB_PASSWORD: "PGPASSWORD" }`. The variables are `DATABASE_URL`, `PGHOST`,
    * `PGPORT`, `PGDATABASE`, `PGUSER`, `PGPASSWORD` and `PGSSLMODE`, and with a private CA `caBundle` and `caFile`.
    *

@@ -25,7 +25,7 @@ export function appSecret(
   scope: AppScope,
   args: Pick<
     AppAccessArgs,
-    "secretName" | "secretLabels" | "secretAnnotations" | "clusterUid" | "restartWorkloads"
+    "secretName" | "adoptSecret" | "secretLabels" | "secretAnnotations" | "clusterUid" | "restartWorkloads"
   >,
 ): (
   target: DeepInput<KubernetesTarget>,
@@ -46,6 +46,7 @@ export function appSecret(
         ...dataInputs({ data, additions }),
         labels: args.secretLabels,
         annotations: args.secretAnnotations,
+        adoptSecret: args.adoptSecret,
         clusterUid: args.clusterUid,
         restartWorkloads: args.restartWorkloads,
         __checksum: checksumOf(data),

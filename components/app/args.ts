@@ -22,6 +22,14 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    */
   secretName?: pulumi.Input<string>;
   /**
+   * Adopts an existing Secret of that name in place, unless a controller or another component owns it. Its other keys
+   * are kept, and removing the component restores the overwritten values. If a Pulumi resource declares the Secret,
+   * first apply `retainOnDelete` to that resource.
+   *
+   * @default false
+   */
+  adoptSecret?: pulumi.Input<boolean>;
+  /**
    * Labels of the Secret.
    *
    * @default none

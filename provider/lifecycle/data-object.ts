@@ -61,7 +61,7 @@ export function createOrUpdate(
   inputs: DataObjectInputs,
   former?: WrittenMetadata,
 ): Promise<KubernetesObject> {
-  return writeDataObject(client, format, inputs, former, (found) => {
+  return writeDataObject(client, format, inputs, former, (found): undefined => {
     requireOwnedByUid(format.kind, found, inputs.owner);
   });
 }
@@ -71,14 +71,14 @@ export function createOrUpdate(
  * and its data must change.
  *
  * @param former The previous labels and annotations, so that obsolete ones are removed.
- * @param requireOwned Throws if an existing object must not be changed.
+ * @param prepare Throws if an existing object must not be changed. Returns a patch if only a part may be.
  */
 export async function writeDataObject(
   client: KubernetesClient,
   format: DataFormat,
   inputs: DataObjectContent,
   former: WrittenMetadata | undefined,
-  requireOwned: (found: KubernetesObject) => void | Promise<void>,
+  prepare: (found: KubernetesObject) => Promise<object | undefined> | undefined,
 ): Promise<KubernetesObject> {
   const { kind } = format;
   // On the first write, a conflict reveals an existing object without an extra read.
@@ -93,7 +93,8 @@ export async function writeDataObject(
     }
   }
   const update = async (object: KubernetesObject): Promise<KubernetesObject | undefined> => {
-    await requireOwned(object);
+    const partial = await prepare(object);
+    if (partial !== undefined) return client.patch(kind, inputs, partial);
     if (object.metadata.deletionTimestamp === undefined && !isLocked(format, object, inputs))
       return client.patch(kind, inputs, patchOf(format, inputs, object, former));
     await requireRecreatable(client, format, inputs);

@@ -4,11 +4,13 @@ import { pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { belongsToStack, hasOwnerAnnotation, stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
+import { isAdopted } from "./adopted-secret";
 
 interface SecretResource {
   readonly stack: string;
   readonly kubernetes: KubernetesTarget | null;
   readonly uid?: string | null;
+  readonly adopted?: boolean;
 }
 
 /** True if the stack wrote the Secret, with any of its Drivers. @param resources The inputs, the state, or both. */
@@ -18,6 +20,9 @@ export async function isOwnSecret(
   ...resources: readonly (SecretResource | undefined)[]
 ): Promise<boolean> {
   const known = resources.filter((resource) => resource !== undefined);
+  // An adopted Secret keeps its UID when it is released, so the UID in an older state does not prove ownership.
+  if (!isAdopted(found) && known.some(({ adopted, uid }) => adopted === true && uid === found.metadata.uid))
+    return false;
   if (known.some(({ stack, kubernetes, uid }) => belongsToStack(found, { owner: stack, kubernetes }, uid)))
     return true;
   if (!known.some(({ stack }) => hasOwnerAnnotation(found, stack))) return false;

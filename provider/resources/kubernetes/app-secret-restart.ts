@@ -6,6 +6,7 @@ import { requireRestartRights, restartSecretUsers } from "../../kubernetes/resta
 import { listSecretUsers } from "../../kubernetes/secret-users";
 import type { Logger } from "../../util/logger";
 import { sameValue } from "../../util/values";
+import { managedPart } from "./adopted-secret";
 
 type Content = DataObjectContent & { readonly restartWorkloads?: boolean };
 
@@ -25,7 +26,8 @@ export async function withPendingRestart(client: KubernetesClient, content: Cont
 
 async function changesData(client: KubernetesClient, content: Content): Promise<boolean> {
   const found = await client.get(secretKind, content);
-  if (found !== undefined) return !sameValue(decoded(secretFormat, found), content.data);
+  if (found !== undefined)
+    return !sameValue(decoded(secretFormat, managedPart(found, content)), content.data);
   // Pods that wait for the Secret start by themselves. Running ones have the data of a deleted Secret.
   const users = await listSecretUsers(client, content.namespace, [content.name]);
   return users.some(({ readAt }) => Number.isFinite(readAt));

@@ -7,7 +7,7 @@ import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { componentAnnotations, ownerAnnotation, resourceAnnotation } from "../../kubernetes/ownership";
+import { componentAnnotations, resourceAnnotation } from "../../kubernetes/ownership";
 import { keepPriorData, type PriorData } from "../../kubernetes/prior-data";
 import { diffResult } from "../../kubernetes/recorded";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
@@ -24,9 +24,18 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { select } from "../../util/select";
 import { sameValue, secretOutput } from "../../util/values";
+import {
+  endAdoption,
+  isAdopted,
+  managedPart,
+  overwrittenSince,
+  ownAnnotations,
+  prepareAdoptedWrite,
+} from "./adopted-secret";
 import { checksumKeys, planChecksum, writtenChecksum, type ChecksumInputs } from "./app-secret-checksum";
 import { isOwnSecret } from "./app-secret-owner";
 import { finishRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
+import { foreignSecretError, requireAdoptable } from "./foreign-secret";
 
 export interface AppSecretInputs
   extends Omit<DataObjectContent, "owner" | "finalizer">, PriorData, ChecksumInputs {
@@ -37,12 +46,14 @@ export interface AppSecretInputs
   resource: string;
   isDefaultName?: boolean;
   restartWorkloads?: boolean;
+  /** Only permits the adoption. The Secret itself records that it is adopted. */
+  adoptSecret?: boolean;
   /** The cluster that the program confirms. */
   clusterUid?: string | null;
 }
 
 /** `clusterUid` is the cluster that has the Secret, or `null` if the user may not read its UID. */
-type Outputs = AppSecretInputs & DataObjectRecord;
+type Outputs = AppSecretInputs & DataObjectRecord & { adopted?: boolean };
 
 /** When a removed resource overwrote the Secret. It stays until no Pod has that content, so that a retry checks too. */
 const overwrittenAnnotation = "pulumi-cosi/overwritten-at";
@@ -74,16 +85,20 @@ export function createProvider(ctx: RunContext) {
     let live: KubernetesObject | undefined;
     try {
       live = await writeDataObject(client, secretFormat, content, olds, async (found) => {
-        if (!(await isOwnSecret(ctx, found, inputs, olds))) throw foreignSecretError(found);
+        const isForeign = !(await isOwnSecret(ctx, found, inputs, olds));
+        if (isForeign && inputs.adoptSecret !== true) throw foreignSecretError(found);
+        ctx.state.name ??= inputs.stack;
+        if (isForeign) await requireAdoptable(ctx.state, found);
         Object.assign(written, writtenChecksum(olds, inputs, decoded(secretFormat, found)));
+        return isForeign || isAdopted(found) ? prepareAdoptedWrite(client, found, content, olds) : undefined;
       });
       await finishRestart(ctx.log, client, content, live);
-      return outputsOf({ ...written, uid: live.metadata.uid ?? null, drift: [] });
+      return outputsOf({ ...written, ...recordOf(live), drift: [] });
     } catch (error) {
       // An update that wrote nothing keeps the old state. A failed create may have left the Secret.
       if (live === undefined && (olds !== undefined || isRejection(error))) throw error;
       const drift = live === undefined ? ["not written completely"] : restartDrift(live);
-      const outs = outputsOf({ ...written, uid: live?.metadata.uid ?? null, drift });
+      const outs = outputsOf({ ...written, ...recordOf(live), drift });
       throw partialFailure(pathOf(inputs), inputs, outs, error);
     }
   }
@@ -100,9 +115,11 @@ export function createProvider(ctx: RunContext) {
       );
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("secretName", inputs.name, objectNameProblem);
-      failures.validate<unknown>("restartWorkloads", inputs.restartWorkloads, (value) =>
-        typeof value === "boolean" ? undefined : "must be true or false.",
-      );
+      for (const flag of ["restartWorkloads", "adoptSecret"] as const) {
+        failures.validate<unknown>(flag, inputs[flag], (value) =>
+          typeof value === "boolean" ? undefined : "must be true or false.",
+        );
+      }
       const problem = ctx.objectWriters.problemOf({
         ...inputs,
         kind: secretKind,
@@ -141,15 +158,17 @@ export function createProvider(ctx: RunContext) {
       const found = await client.get(secretKind, props);
       if (found === undefined) return undefined;
       if (!(await isOwnSecret(ctx, found, props))) {
-        const text = "no longer belongs to this stack. The next update will fail without changing it.";
+        const text =
+          "no longer belongs to this stack. Without adoptSecret, the next update will fail without changing it.";
         ctx.log.warn("Secret", pathOf(props), text);
         return undefined;
       }
+      const managed = managedPart(found, props);
       return outputsOf({
         ...props,
-        data: decoded(secretFormat, found),
-        uid: found.metadata.uid ?? null,
-        drift: [...driftOf(secretFormat, found, contentOf(props)), ...restartDrift(found)],
+        data: decoded(secretFormat, managed),
+        ...recordOf(found),
+        drift: [...driftOf(secretFormat, managed, contentOf(props)), ...restartDrift(found)],
       });
     },
 
@@ -171,7 +190,9 @@ export function createProvider(ctx: RunContext) {
       );
       if (declared !== undefined) await handBack(ctx, client, props, declared, found);
       else if ((found.metadata.annotations?.[resourceAnnotation] ?? props.resource) === props.resource)
-        await removeDataObject(client, secretFormat, props, found);
+        await (isAdopted(found)
+          ? release(ctx, client, props, found)
+          : removeDataObject(client, secretFormat, props, found));
     },
   });
 }
@@ -191,17 +212,17 @@ async function handBack(
 ): Promise<void> {
   const { annotations = {} } = found.metadata;
   let since = annotations[overwrittenAnnotation];
-  const write = async (former: WrittenMetadata, extra = {}) => {
-    const content = { ...declared, annotations: { ...declared.annotations, ...extra } };
-    const marked = await withPendingRestart(client, content);
-    const written = await writeDataObject(client, secretFormat, marked, former, async (object) => {
-      if (!(await isOwnSecret(ctx, object, removed))) throw foreignSecretError(object);
-    });
-    await finishRestart(ctx.log, client, marked, written);
-  };
+  const write = (former: WrittenMetadata, extra = {}) =>
+    rewrite(
+      ctx,
+      client,
+      removed,
+      { ...declared, annotations: { ...declared.annotations, ...extra } },
+      former,
+    );
   if (annotations[resourceAnnotation] !== declared.annotations?.[resourceAnnotation]) {
     rememberCredentials(ctx.log, declared.data);
-    if (!sameValue(decoded(secretFormat, found), declared.data)) {
+    if (!sameValue(decoded(secretFormat, managedPart(found, declared)), declared.data)) {
       const { writtenAt = 0 } = (await client.getWithWriteTime(secretKind, removed, "data")) ?? {};
       since ??= new Date(writtenAt).toISOString();
     }
@@ -209,10 +230,57 @@ async function handBack(
     ctx.log.info(`Restored ${describe(secretKind, removed)}, which a failed update had overwritten.`);
   } else await finishRestart(ctx.log, client, declared, found);
   if (since === undefined) return;
-  // The removed key is revoked next. Only this check can tell its Pods from those with the restored key.
+  await waitForReaders(ctx, removed, since);
+  await write({ annotations: { [overwrittenAnnotation]: since } });
+}
+
+/** Removes the managed entries of an adopted Secret. If that restores the application's earlier key, it is a revert. */
+async function release(
+  ctx: RunContext,
+  client: KubernetesClient,
+  removed: Outputs,
+  found: KubernetesObject,
+): Promise<void> {
+  const annotations = ownAnnotations(found.metadata.annotations);
+  const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found));
+  // A component that only moves to another Secret keeps its key.
+  const isRevert = since !== undefined && ctx.accesses.declaredSecret(removed.resource) === undefined;
+  if (isRevert) annotations[overwrittenAnnotation] = since;
+  const restartWorkloads = isRevert && removed.restartWorkloads === true;
+  const empty = { namespace: removed.namespace, name: removed.name, data: {}, annotations, restartWorkloads };
+  await rewrite(ctx, client, removed, empty, {});
+  if (isRevert) await waitForReaders(ctx, removed, since);
+  await endAdoption(client, found);
+  const restored = since === undefined ? "" : ", and the values that they had overwritten are restored";
+  ctx.log.info(
+    `Kept ${describe(secretKind, removed)}, which was adopted. The component's keys are removed${restored}.`,
+  );
+}
+
+/** Writes other content to the Secret of a removed resource. */
+async function rewrite(
+  ctx: RunContext,
+  client: KubernetesClient,
+  removed: Outputs,
+  content: DataObjectContent,
+  former: WrittenMetadata,
+): Promise<void> {
+  const marked = await withPendingRestart(client, content);
+  const written = await writeDataObject(client, secretFormat, marked, former, async (found) => {
+    if (!(await isOwnSecret(ctx, found, removed))) throw foreignSecretError(found);
+    return isAdopted(found) ? prepareAdoptedWrite(client, found, marked, former) : undefined;
+  });
+  await finishRestart(ctx.log, client, marked, written);
+}
+
+/** The removed key is revoked next. Only this check can tell its Pods from those with the restored key. */
+async function waitForReaders(ctx: RunContext, removed: Outputs, since: string): Promise<void> {
   ctx.accesses.deleteSecret(removed.resource, undefined);
   await requireNoReadersSince(ctx, removed, Date.parse(since));
-  await write({ annotations: { [overwrittenAnnotation]: since } });
+}
+
+function recordOf(live: KubernetesObject | undefined): Pick<Outputs, "uid" | "adopted"> {
+  return { uid: live?.metadata.uid ?? null, adopted: live !== undefined && isAdopted(live) };
 }
 
 function contentOf({ stack, kubernetes, resource, ...content }: AppSecretInputs): DataObjectContent {
@@ -224,6 +292,7 @@ function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
   const { kubernetes, namespace, name, stack, resource, data, clusterUid = null, uid, drift } = outputs;
   return {
     ...select(outputs, ["labels", "annotations", "isDefaultName", "restartWorkloads", ...checksumKeys]),
+    ...(outputs.adopted === true && { adopted: true }),
     kubernetes: targetOutput(kubernetes),
     data: secretOutput(data),
     namespace,
@@ -235,16 +304,6 @@ function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
     drift,
     schemaVersion: stateFormat,
   };
-}
-
-function foreignSecretError({ metadata }: KubernetesObject): RejectedError {
-  const owner = metadata.annotations?.[ownerAnnotation];
-  const whose = owner === undefined ? "" : ` It was written by ${owner}, with another state or Driver.`;
-  return new RejectedError(
-    "ForeignObject",
-    `${describe(secretKind, metadata)} exists and does not belong to this stack.${whose} Set another secretName, ` +
-      "or delete the Secret first.",
-  );
 }
 
 function otherClusterError(secret: AppSecretInputs, client: KubernetesClient, expected: string) {

@@ -25,6 +25,20 @@ describe("the Secret of an AppBucket", function () {
     return outputs;
   }
 
+  const nextSecond = () => pause(1050 - (Date.now() % 1000));
+
+  async function startPod(name: string) {
+    const containers = [{ name: "app", image: "app", envFrom: [{ secretRef: { name: inputs.name } }] }];
+    const { metadata } = await kube.client.create(podKind, {
+      metadata: { namespace: inputs.namespace, name },
+      spec: { nodeName: "node", containers },
+    });
+    const state = { running: { startedAt: Reflect.get(metadata, "creationTimestamp") as string } };
+    const container = { name: "app", image: "app", imageID: "", ready: true, restartCount: 0, state };
+    await kube.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses: [container] });
+    return metadata;
+  }
+
   beforeEach(async () => {
     beginRun();
     kube = await cluster();
@@ -120,24 +134,11 @@ describe("the Secret of an AppBucket", function () {
 
   describe("after a failed rename without an alias is reverted [DATA-016]", () => {
     let kept: Properties, removed: Properties;
-    const nextSecond = () => pause(1050 - (Date.now() % 1000));
 
     async function revert(): Promise<void> {
       beginRun();
       assert.equal((await secret.diff(kept, (await secret.check(kept, inputs)).inputs)).changes, false);
       await secret.delete(removed);
-    }
-
-    async function startPod(name: string) {
-      const containers = [{ name: "app", image: "app", envFrom: [{ secretRef: { name: inputs.name } }] }];
-      const { metadata } = await kube.client.create(podKind, {
-        metadata: { namespace: inputs.namespace, name },
-        spec: { nodeName: "node", containers },
-      });
-      const state = { running: { startedAt: Reflect.get(metadata, "creationTimestamp") as string } };
-      const container = { name: "app", image: "app", imageID: "", ready: true, restartCount: 0, state };
-      await kube.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses: [container] });
-      return metadata;
     }
 
     beforeEach(async () => {
@@ -183,6 +184,149 @@ describe("the Secret of an AppBucket", function () {
       await startPod("restarted");
       await revert();
       assert.equal((await live())?.metadata.annotations?.["pulumi-cosi/overwritten-at"], undefined);
+    });
+  });
+
+  describe("with adoptSecret", () => {
+    const original = { KEY: "original-value", OTHER: "other-value" };
+    const ours = { KEY: "first-value", ADDED: "added-value" };
+    const backup = () => ({ namespace: inputs.namespace, name: "photos-before-adoption" });
+    const edit = (patch: object) => kube.client.patch(secretKind, inputs, patch);
+    const secrets = async () =>
+      (await kube.client.list(secretKind, { namespace: inputs.namespace })).map(
+        ({ metadata: { uid, labels, annotations }, data }) => ({ uid, labels, annotations, data }),
+      );
+    const remove = async (outputs: Properties) => {
+      beginRun();
+      const lines: string[] = [];
+      ctx.log.redirect((line) => lines.push(line));
+      await secret.delete(outputs);
+      return lines;
+    };
+
+    beforeEach(async () => {
+      const { namespace, name } = inputs;
+      const metadata = { namespace, name, labels: { team: "shop" }, annotations: { note: "kept" } };
+      await kube.client.create(secretKind, { metadata, stringData: original });
+      Object.assign(inputs, { adoptSecret: true, data: ours, labels: { team: "web", tier: "new" } });
+    });
+
+    it("[DATA-016] restores everything on removal, also after a kill and from an older state", async () => {
+      await edit({ data: { KEY: "/wD+" } });
+      const before = await secrets();
+      await created();
+      const outputs = await created();
+      assert.deepEqual(await liveData(), { ...original, ...ours });
+      await secret.update(outputs, { ...inputs, data: { KEY: "second-value", OTHER: "overwritten-later" } });
+      assert.match((await remove(outputs)).join(), /Kept Secret .* restored/);
+      assert.deepEqual(await secrets(), before);
+      await remove(outputs);
+      await assert.rejects(
+        secret.update(outputs, { ...inputs, adoptSecret: false }),
+        errorWith("ForeignObject"),
+      );
+      assert.deepEqual(await secrets(), before);
+    });
+
+    it("manages only its own keys, also once the input is removed", async () => {
+      const outputs = await created();
+      delete inputs["adoptSecret"];
+      await edit({ stringData: { LATER: "later-value" } });
+      const refreshed = (await secret.read(outputs)).outputs;
+      assert.doesNotMatch(
+        JSON.stringify([refreshed, (await live())?.metadata]),
+        /(original|other|later)-value/,
+      );
+      assert.equal((await secret.diff(refreshed, inputs)).changes, false);
+      await edit({ stringData: { KEY: "edited" } });
+      const drifted = (await secret.read(outputs)).outputs;
+      assert.deepEqual(drifted["drift"], ["data key KEY was changed"]);
+      await secret.update(drifted, { ...inputs, data: { KEY: "second-value" } });
+      assert.deepEqual(await liveData(), { ...original, KEY: "second-value", LATER: "later-value" });
+    });
+
+    it("removes the overwritten keys too once the backup is deleted", async () => {
+      const outputs = await created();
+      await kube.client.delete(secretKind, backup());
+      await remove(outputs);
+      assert.deepEqual(await liveData(), { OTHER: original.OTHER });
+    });
+
+    it("creates and deletes a Secret that does not exist", async () => {
+      await kube.client.delete(secretKind, inputs);
+      const outputs = await created();
+      assert.deepEqual(await liveData(), ours);
+      await remove(outputs);
+      assert.deepEqual(await secrets(), []);
+    });
+
+    it("keeps the other keys when a rename without an alias is reverted", async () => {
+      const kept = await created();
+      const removed = await created({
+        resource: "cosi:index:AppBucket::pictures",
+        data: { KEY: "second-value" },
+      });
+      await secret.check(kept, inputs);
+      await secret.delete(removed);
+      assert.deepEqual(await liveData(), { ...original, ...ours });
+      await remove(kept);
+      assert.deepEqual(await liveData(), original);
+    });
+
+    it("stops a revert before the new key is revoked, until no Pod has it", async () => {
+      const before = await secrets();
+      await startPod("early");
+      await nextSecond();
+      const outputs = await created();
+      const pod = await startPod("late");
+      const namesOnlyLate = errorWith("RevertedKeyInUse", `use it: Pod ${inputs.namespace}/late.`);
+      await assert.rejects(remove(outputs), namesOnlyLate);
+      assert.deepEqual(await liveData(), original);
+      await nextSecond();
+      await startPod("restarted");
+      await assert.rejects(remove(outputs), namesOnlyLate);
+      await kube.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+      await remove(outputs);
+      assert.deepEqual(await secrets(), before);
+    });
+
+    const annotated = (annotations: object) => ({ metadata: { annotations } });
+    const argo = "argocd.argoproj.io/tracking-id";
+    const owner = { apiVersion: "bitnami.com/v1alpha1", kind: "SealedSecret", name: "sealed", uid: "1" };
+    for (const [reason, obstacle, remedy] of [
+      ["SealedSecret sealed owns it", { metadata: { ownerReferences: [owner] } }],
+      ["it is immutable", { immutable: true }],
+      [
+        "it was written by acme/shop/prod",
+        annotated({ "pulumi-cosi/owner": "acme/shop/prod" }),
+        { "pulumi-cosi/owner": null },
+      ],
+      ["Argo CD manages it", annotated({ [argo]: "shop" }), { [argo]: null }],
+      [
+        "the Helm release web would delete it",
+        annotated({ "meta.helm.sh/release-name": "web" }),
+        { "helm.sh/resource-policy": "keep" },
+      ],
+    ] as const) {
+      it(`[DATA-007] changes nothing if ${reason}`, async () => {
+        await edit(obstacle);
+        const before = await secrets();
+        await assert.rejects(created(), errorWith("ForeignObject", reason));
+        assert.deepEqual(await secrets(), before);
+        if (remedy !== undefined) await edit(annotated(remedy));
+        await created(remedy === undefined ? { name: "another" } : {});
+      });
+    }
+
+    it("changes nothing if the write is invalid, the state is unreadable or the backup's name is taken", async () => {
+      await assert.rejects(created({ labels: { team: "not valid" } }), errorWith("KubernetesRejected"));
+      assert.equal((await secrets()).length, 1);
+      await kube.client.create(secretKind, { metadata: backup(), stringData: { KEY: "unrelated" } });
+      const before = await secrets();
+      await assert.rejects(created(), errorWith("ForeignObject", backup().name));
+      ctx.state.resources = () => Promise.resolve(undefined);
+      await assert.rejects(created(), errorWith("ForeignObject", "pulumi stack export"));
+      assert.deepEqual([await secrets(), await liveData()], [before, original]);
     });
   });
 

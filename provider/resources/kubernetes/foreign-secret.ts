@@ -1,0 +1,86 @@
+// Decides whether a component may adopt a Secret that the stack does not own (DATA-007).
+import { isImmutable } from "../../kubernetes/data-object-format";
+import { fieldAt, stringAt } from "../../kubernetes/fields";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
+import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { ownerAnnotation, stackIdOf } from "../../kubernetes/ownership";
+import type { StackState } from "../../run/stack-state";
+
+/** The labels and annotations of controllers that rewrite or prune a Secret without an ownerReference. */
+const controllerMarks = {
+  "reconcile.external-secrets.io/data-hash": "External Secrets",
+  "argocd.argoproj.io/tracking-id": "Argo CD",
+  "kustomize.toolkit.fluxcd.io/name": "Flux",
+  "reflector.v1.k8s.emberstack.com/reflects": "Reflector",
+  "cert-manager.io/certificate-name": "cert-manager",
+  "kubernetes.io/service-account.name": "Kubernetes",
+};
+
+const retainFirst = "revert this change, set retainOnDelete: true on that resource and run `pulumi up`";
+
+/** @throws RejectedError if anything else would rewrite or delete the Secret. */
+export async function requireAdoptable(state: StackState, found: KubernetesObject): Promise<void> {
+  if (obstacleOf(found) !== undefined) throw foreignSecretError(found);
+  const { metadata } = found;
+  const resources = await state.resources();
+  const rejection = (reason: string) =>
+    new RejectedError(
+      "ForeignObject",
+      `${describe(secretKind, metadata)} was not adopted, because ${reason}`,
+    );
+  if (resources === undefined) {
+    throw rejection(
+      `${state.failure}, so it is unknown whether another resource would delete it. Run that command to see why, ` +
+        "fix the cause and update again.",
+    );
+  }
+  const deleter = resources.find(
+    (entry) =>
+      stringAt(entry, "type") === "kubernetes:core/v1:Secret" &&
+      stringAt(entry, "id") === pathOf(metadata) &&
+      ["retainOnDelete", "external"].every((option) => fieldAt(entry, option) !== true),
+  );
+  if (deleter === undefined) return;
+  throw rejection(
+    `Pulumi would delete it with the resource ${stringAt(deleter, "urn") ?? ""}. First ${retainFirst}. Then remove ` +
+      "that resource and adopt the Secret.",
+  );
+}
+
+export function foreignSecretError(found: KubernetesObject): RejectedError {
+  const advice =
+    obstacleOf(found) ??
+    `Do not delete it. If a Pulumi resource declared it, first ${retainFirst}. Then remove that resource, and set ` +
+      "adoptSecret: true on the component. To leave the Secret as it is, set another secretName.";
+  return new RejectedError(
+    "ForeignObject",
+    `${describe(secretKind, found.metadata)} exists and does not belong to this stack. ${advice}`,
+  );
+}
+
+/** Why the Secret cannot be adopted, and what to do. */
+function obstacleOf(found: KubernetesObject): string | undefined {
+  const { labels, annotations = {}, ownerReferences: [owner] = [], deletionTimestamp } = found.metadata;
+  const cannot = (reason: string, alternative = "") =>
+    `It cannot be adopted, because ${reason}. Set another secretName${alternative && `, or ${alternative}`}.`;
+  if (owner !== undefined) return cannot(`${owner.kind} ${owner.name} owns it`);
+  const stack = annotations[ownerAnnotation] ?? stackIdOf(found);
+  if (stack !== undefined) {
+    return cannot(
+      `it was written by ${stack}, with another state or Driver`,
+      "if no stack manages it any more, remove its pulumi-cosi/ annotations and set adoptSecret: true",
+    );
+  }
+  if (deletionTimestamp !== undefined) return cannot("it is being deleted");
+  if (isImmutable(found)) return cannot("it is immutable");
+  for (const [mark, controller] of Object.entries(controllerMarks)) {
+    if (mark in { ...labels, ...annotations })
+      return cannot(`${controller} manages it`, `if that has ended, remove ${mark} from its metadata`);
+  }
+  const release = annotations["meta.helm.sh/release-name"];
+  if (release === undefined || annotations["helm.sh/resource-policy"] === "keep") return undefined;
+  return cannot(
+    `the Helm release ${release} would delete it`,
+    "annotate it with helm.sh/resource-policy=keep and then remove it from the release",
+  );
+}
