@@ -6,12 +6,13 @@ import { isRecord } from "../../provider/util/values";
 import { isControlled } from "../review/controller";
 import { waitingKeys } from "../review/old-keys";
 import type { PlannedState } from "../review/preview";
-import { driverOf, isAccessType, isDataType } from "../review/resources";
+import { isAccessType, isDataType } from "../review/resources";
 import { readable, readableText } from "../review/values";
 import { describeDeletion } from "./deletion";
 import { roleOf, type Members } from "./membership";
 import type { Change, GraphResource } from "./resources";
 import type { Node } from "./stack-graph";
+import { storeName } from "./store-name";
 
 /** URNs deleted by the previewed update, and by a destroy after it. */
 export interface DeletedUrns {
@@ -50,7 +51,7 @@ export function nodeOf(
     name: isBackendObject ? (backendId(actor) ?? head.name) : (identity.name ?? head.name),
     namespace:
       isBackendObject || isClusterScoped(role) ? undefined : (identity.namespace ?? namespaceAmong(all)),
-    store: isBackendObject && actor.isKnown ? driverOf(actor.state) : undefined,
+    store: isBackendObject && actor.isKnown ? storeName(actor.state) : undefined,
     account: account === undefined || isBackendObject ? undefined : backendId(account),
     className: classNameOf(object),
     details: [

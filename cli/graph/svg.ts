@@ -1,30 +1,58 @@
 import type { Diagram } from "./diagram";
 import { computeLayout, metrics, widthOf, type Direction, type Layout, type Point } from "./layout";
 
+const light = {
+  page: "#ffffff",
+  ink: "#1f2328",
+  soft: "#59636e",
+  line: "#818b98",
+  box: "#f6f8fa",
+  store: "#eaf2fb",
+  workload: "#f3effc",
+  good: "#1a7f37",
+  care: "#9a6700",
+  bad: "#cf222e",
+};
+
+const dark: typeof light = {
+  page: "#0d1117",
+  ink: "#f0f6fc",
+  soft: "#b1bac4",
+  line: "#7d8590",
+  box: "#161b22",
+  store: "#132339",
+  workload: "#211b36",
+  good: "#3fb950",
+  care: "#d29922",
+  bad: "#ff7b72",
+};
+
+/** Many viewers other than browsers draw a CSS variable as black. */
+const colours = ({ page, ink, soft, line, box, store, workload, good, care, bad }: typeof light) => `
+  text { fill: ${ink}; }
+  .page { fill: ${page}; }
+  .box { fill: ${box}; }
+  .store { fill: ${store}; }
+  .workload { fill: ${workload}; }
+  .soft, .label { fill: ${soft}; }
+  .head { fill: ${line}; }
+  .box, .frame, .arrow { stroke: ${line}; }
+  .created { stroke: ${good}; }
+  .changed, .replaced { stroke: ${care}; }
+  .loss, .deleted { stroke: ${bad}; }`;
+
 /** Follows the reader's colour scheme. */
 const style = `
-  svg { --page: #ffffff; --ink: #1f2328; --soft: #59636e; --line: #818b98; --box: #f6f8fa; --store: #eaf2fb;
-    --workload: #f3effc; --good: #1a7f37; --care: #9a6700; --bad: #cf222e; }
-  @media (prefers-color-scheme: dark) {
-    svg { --page: #0d1117; --ink: #f0f6fc; --soft: #b1bac4; --line: #7d8590; --box: #161b22; --store: #132339;
-      --workload: #211b36; --good: #3fb950; --care: #d29922; --bad: #ff7b72; }
-  }
-  text { font: ${metrics.text}px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", monospace; fill: var(--ink); }
-  .page { fill: var(--page); }
-  .box { fill: var(--box); stroke: var(--line); }
-  .store { fill: var(--store); }
-  .workload { fill: var(--workload); }
-  .loss { stroke: var(--bad); stroke-width: 2; }
-  .created { stroke: var(--good); stroke-width: 3; }
-  .changed { stroke: var(--care); stroke-width: 2; stroke-dasharray: 4 2; }
-  .replaced { stroke: var(--care); stroke-width: 3; }
-  .deleted { stroke: var(--bad); stroke-width: 3; stroke-dasharray: 6 3; }
-  .frame { fill: none; stroke: var(--line); stroke-dasharray: 2 3; }
-  .soft { fill: var(--soft); }
+  text { font-size: ${metrics.text}px; font-family: ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", monospace; }
   .title { font-weight: bold; }
-  .arrow { fill: none; stroke: var(--line); stroke-width: 1.5; marker-end: url(#head); }
-  .head { fill: var(--line); }
-  .label { fill: var(--soft); }
+  .loss, .changed { stroke-width: 2; }
+  .created, .replaced, .deleted { stroke-width: 3; }
+  .changed { stroke-dasharray: 4 2; }
+  .deleted { stroke-dasharray: 6 3; }
+  .frame { fill: none; stroke-dasharray: 2 3; }
+  .arrow { fill: none; stroke-width: 1.5; marker-end: url(#head); }${colours(light)}
+  @media (prefers-color-scheme: dark) {${colours(dark)}
+  }
 `;
 
 /** Approximate width of a documentation page. Wider images are scaled down. */

@@ -137,6 +137,30 @@ describe("a diagram of 100 claims", () => {
   });
 });
 
+describe("the frame of a store", () => {
+  const service = { namespace: "storage", name: "main", port: 9000 };
+  const secret = {
+    "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
+    plaintext: `"https://${canary}"`,
+  };
+  for (const [title, driver] of Object.entries({
+    "minio.example.com:9000": { s3: { endpoint: "https://minio.example.com:9000/", region: "eu" } },
+    "main.storage.svc": { s3: { service, region: "eu" } },
+    "Amazon S3 eu-west-1": { s3: { region: "eu-west-1" } },
+    "db.example.com:5433": { postgres: { host: "db.example.com", port: 5433 } },
+    "secret-address.example.com": {
+      driverName: "secret-address.example.com",
+      s3: { endpoint: secret, region: "eu" },
+    },
+  })) {
+    it(`is titled "at ${title}"`, () => {
+      const urn = "urn:pulumi:prod::shop::pulumi-nodejs:dynamic/cosi:Bucket::photos";
+      const resources = [{ urn, custom: true, inputs: { driver } }];
+      assert.equal(folded(JSON.stringify({ deployment: { resources } })).frames[0]?.title, `at ${title}`);
+    });
+  }
+});
+
 describe("an SVG diagram", () => {
   for (const name of fixtures) {
     it(`is well-formed XML with non-overlapping boxes inside their frames: ${name}`, () => {
@@ -170,6 +194,7 @@ describe("an SVG diagram", () => {
   it("has light and dark colours and no external references", () => {
     const text = renderSvg(folded(fixture("objectstorage.state.json")));
     assert.match(text, /prefers-color-scheme: dark/);
+    assert.doesNotMatch(text, /var\(/);
     assert.deepEqual(text.match(/https?:[^"]*/g), ["http://www.w3.org/2000/svg"]);
   });
 });

@@ -8,6 +8,7 @@ const folder = path.join(__dirname, "..", "..", "..", "docs", "images");
 const account = /\b(cosi-[a-z]+-)([0-9a-f-]{30,})/g;
 /** The random suffix from @pulumi/kubernetes auto-naming. */
 const autoNamed = /(?<="web-)[0-9a-f]{8}(?=")/g;
+const localStore = /http:\/\/127\.0\.0\.1:\d+/g;
 const uid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 /**
@@ -17,7 +18,10 @@ const uid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
  * @param state The output of `pulumi stack export`.
  */
 export async function assertPicture(file: string, state: string): Promise<void> {
-  const { code, out, err } = await graph(["-", "--format", "svg"], withEqualIds(state));
+  const { code, out, err } = await graph(
+    ["-", "--format", "svg"],
+    withEqualIds(state.replaceAll(localStore, "https://s3.dev.example.com")),
+  );
   assert.equal(code, 0, err);
   const place = path.join(folder, file);
   if (process.env["UPDATE_GOLDEN"] === "1") {
