@@ -8,6 +8,8 @@ export interface InventoryArguments {
   /** Paths, or `-` for standard input. */
   readonly states: readonly string[];
   readonly cluster: ClusterInputs;
+  /** Selects a Driver of the states. */
+  readonly driver: string | undefined;
   readonly json: boolean;
   readonly adopt: { readonly names: readonly string[]; readonly folder: string } | undefined;
 }
@@ -15,6 +17,7 @@ export interface InventoryArguments {
 const flags = {
   ...clusterFlags,
   state: { type: "string", multiple: true },
+  driver: { type: "string" },
   json: { type: "boolean", default: false },
   adopt: { type: "string", multiple: true },
   out: { type: "string" },
@@ -40,15 +43,17 @@ export function readInventoryArguments(
     }
     if (token.value !== undefined) list?.add(token.value);
   }
-  const { json, out: folder } = values;
+  const { driver, json, out: folder } = values;
   const cluster = readClusterFlags(values);
+  if (driver !== undefined && (values.service ?? values.secret) !== undefined)
+    throw new UsageError("--driver cannot be used with --service or --secret.");
   if (names.size === 0) {
     if (folder !== undefined) throw new UsageError("--out requires --adopt with the names of the buckets.");
-    return { help: false, states: [...states], cluster, json, adopt: undefined };
+    return { help: false, states: [...states], cluster, driver, json, adopt: undefined };
   }
   if (!folder) throw new UsageError("--adopt requires --out, for example --out adopted.");
   if (json) throw new UsageError("--json cannot be used with --adopt.");
-  return { help: false, states: [...states], cluster, json, adopt: { names: [...names], folder } };
+  return { help: false, states: [...states], cluster, driver, json, adopt: { names: [...names], folder } };
 }
 
 function parsed(args: readonly string[]) {

@@ -2,6 +2,7 @@
 import * as path from "node:path";
 import { type Environment, optional } from "../../drivers/common/environment";
 import { ConnectFailure } from "../../provider/driver/connect/connect-failure";
+import { s3Environment } from "../../provider/driver/process/s3-environment";
 import { findRoute, readAdministrator } from "../../provider/driver/s3-cluster";
 import {
   clusterInputProblems,
@@ -18,6 +19,7 @@ import type { Terminal } from "../command";
 import { InputError } from "../input";
 import { printable } from "../printable";
 import { UsageError } from "../usage-error";
+import type { StackDriver } from "./stack-driver";
 
 export const clusterFlags = {
   service: { type: "string" },
@@ -30,7 +32,7 @@ export const clusterFlags = {
 
 type Flags = Readonly<Partial<Record<keyof typeof clusterFlags, string>>>;
 
-export type ClusterInputs = Pick<S3Settings, "service" | "credentialsFromSecret">;
+export type ClusterInputs = Pick<S3Settings, "service" | "credentialsFromSecret" | "credentialsFromEnv">;
 
 const flagNames = {
   service: "--service",
@@ -97,16 +99,17 @@ function parseSecret(text: string): S3Secret {
   return { namespace, name, ...keys };
 }
 
-/** Runs a task with the driver's variables, in which the flags replace the store's address and credentials. */
+/** Runs a task with the driver's variables, in which a stack's Driver or the flags replace the store's address and credentials. */
 export async function withClusterStore<T>(
   inputs: ClusterInputs,
+  driver: StackDriver | undefined,
   { environment, err, interrupt }: Terminal,
   task: (environment: Environment) => Promise<T>,
 ): Promise<T> {
   const { service, credentialsFromSecret: secret } = inputs;
-  if ((service ?? secret) === undefined) return task(environment);
+  if ((driver ?? service ?? secret) === undefined) return task(environment);
   const adminEndpoint = service ? undefined : optional(environment, s3Variables.adminEndpoint);
-  const s3 = { ...inputs, ...(adminEndpoint !== undefined && { adminEndpoint }) };
+  const s3 = driver?.s3 ?? { ...inputs, ...(adminEndpoint !== undefined && { adminEndpoint }) };
   if (secret && hasAdminApi(s3) !== (secret.adminTokenKey !== undefined)) {
     throw new UsageError(
       "--secret takes the keys of the access key ID and the secret key. With Garage's admin API, it takes only that of the token.",
@@ -118,9 +121,15 @@ export async function withClusterStore<T>(
   });
   const pool = { log, clusters: new ClusterPool(log), cancelled: interrupt };
   try {
-    const route = await findRoute(pool, { s3, connectTimeoutSeconds }, flagNames);
-    const administrator = await readAdministrator(pool, { s3, connectTimeoutSeconds }, flagNames);
-    const variables = { ...environment };
+    const settings = { s3, clusterUid: service?.clusterUid ?? null, connectTimeoutSeconds };
+    const names = driver ? undefined : flagNames;
+    const route = await findRoute(pool, settings, names);
+    const administrator = await readAdministrator(pool, settings, names);
+    const variables = {
+      ...environment,
+      ...(driver && s3Environment(s3, administrator)),
+      ...driver?.environment,
+    };
     if (administrator !== undefined) {
       for (const key of ["accessKeyId", "secretAccessKey", "sessionToken", "adminToken"] as const)
         variables[s3Variables[key]] = administrator[key];

@@ -6,6 +6,7 @@ import { UsageError } from "../usage-error";
 import { adoptBuckets } from "./adopt";
 import { readInventoryArguments } from "./arguments";
 import { withClusterStore } from "./cluster";
+import { publicInputs, selectDriver } from "./stack-driver";
 import { States } from "./states";
 import { classifyAccount, classifyBucket } from "./status";
 import { type OpenStore, type Scan, scanAccounts, scanBuckets, withStore } from "./store";
@@ -24,6 +25,7 @@ Examples:
 
 Options:
   --state <file>...     Output of pulumi stack export, or - for standard input
+  --driver <name>       The Driver whose store to list, if the states use several
   --json                Print JSON instead of tables
   --adopt <bucket>...   Write a program that adopts these buckets with their current settings
   --out <folder>        Folder for that program. It must not contain another project
@@ -35,7 +37,8 @@ Statuses:
   other-stack   Created by another stack, or by one that was destroyed
   foreign       Not created by a stack through the bundled driver
 
-The store is configured with the variables of cosi-driver-s3:
+The store and the source of its credentials come from the states' Driver with s3.
+Without one, or if S3_DRIVER_S3_ENDPOINT is set, the variables of cosi-driver-s3 apply:
   AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY
   S3_DRIVER_S3_ENDPOINT                            Omit it for Amazon S3
   S3_DRIVER_ADMIN_ENDPOINT, S3_DRIVER_ADMIN_TOKEN  For Garage, instead of the keys
@@ -68,11 +71,19 @@ export const inventoryCommand: Command = {
       terminal.err(`warning: ${printable(oneLine(text))}\n`);
     };
     states.warnings.forEach(warn);
-    return withClusterStore(options.cluster, terminal, (environment) =>
+    const driver = selectDriver(states.drivers, options, terminal.environment);
+    const cluster = driver ? publicInputs(driver) : options.cluster;
+    return withClusterStore(cluster, driver, terminal, (environment) =>
       withStore(environment, async (store) => {
         if (options.adopt === undefined) return list(store, states, options.json, terminal, warn);
         terminal.out(
-          await adoptBuckets(store, states, { ...options.adopt, cluster: options.cluster }, terminal, warn),
+          await adoptBuckets(
+            store,
+            states,
+            { ...options.adopt, cluster },
+            { ...terminal, environment },
+            warn,
+          ),
         );
         return exitCodes.ok;
       }),

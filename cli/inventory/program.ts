@@ -35,7 +35,7 @@ export function programSource(driver: object, buckets: readonly AdoptedBucket[])
 export function driverArguments(
   { config, driverName }: OpenStore,
   env: Environment,
-  { service, credentialsFromSecret }: ClusterInputs = {},
+  { service, credentialsFromSecret, credentialsFromEnv }: ClusterInputs = {},
 ): object {
   const given = (input: keyof typeof s3Variables) => optional(env, s3Variables[input]);
   const caFile = given("caFile");
@@ -55,7 +55,7 @@ export function driverArguments(
     // Only Amazon S3 may omit the source of its credentials.
     ...(prefix === undefined
       ? { profile: given("profile") ?? (config.s3Endpoint && "default") }
-      : { credentialsFromEnv: prefix }),
+      : { credentialsFromEnv: credentialsFromEnv ?? prefix }),
     ...(service && { service, endpoint: undefined, adminEndpoint: undefined, iamEndpoint: undefined }),
     ...(credentialsFromSecret && { credentialsFromSecret, credentialsFromEnv: undefined }),
   };

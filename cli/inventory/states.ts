@@ -9,6 +9,7 @@ import { readState } from "../review/preview";
 import { grantsAtCreate, typeOfUrn } from "../review/resources";
 import { hiddenOrValue, isHidden, knownProperties, readable } from "../review/values";
 import { originOf } from "../../provider/contracts/origin";
+import type { StoredDriver } from "./stack-driver";
 
 /** A resource that refers to a bucket or an account. */
 export interface StateResource {
@@ -31,6 +32,7 @@ export class States {
   readonly bucketAccounts = new Index();
   /** The `project/stack` of each owner. */
   readonly owners = new Map<string, string>();
+  readonly drivers: StoredDriver[] = [];
   readonly warnings: string[] = [];
 
   /**
@@ -71,6 +73,8 @@ export class States {
     const source = stackId ?? seed;
     const owner = source === undefined ? undefined : ownerOf({ seed: source });
     if (owner !== undefined) this.owners.set(owner, `${project}/${stack}`);
+    if (typeName(type) === "Driver" && at("s3") !== undefined)
+      this.drivers.push({ path: `${project}/${stack}/${urn.split("::").slice(3).join("::")}`, properties });
     if (descriptor.manages === undefined) return true;
 
     const isAdopted =

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ConfigError } from "../../drivers/common/config-error";
-import type { Environment } from "../../drivers/common/environment";
+import { type Environment, optional } from "../../drivers/common/environment";
 import { createLog } from "../../drivers/common/log";
 import { amazonS3Url } from "../../drivers/s3/aws-partition";
 import { selectBackend } from "../../drivers/s3/backends/select";
@@ -68,7 +68,7 @@ async function configure(env: Environment) {
     const { driverName, logLevel, store: config } = readDriverConfig(env);
     const log = createLog(logLevel);
     if (usesDefaultCredentials(env)) await requireDefaultCredentials(config, log);
-    return { driverName, config, log };
+    return { driverName, config: { ...config, profile: optional(env, "AWS_PROFILE") }, log };
   } catch (error) {
     throw error instanceof ConfigError ? new UsageError(`${error.message}.`) : error;
   }

@@ -62,6 +62,8 @@ export interface StoreConfig extends BackendConfig, ForwardingConfig {
   readonly certificateAuthorities: string | undefined;
   /** The administrator's keys; undefined: the chain of credential sources of the AWS SDK. */
   readonly credentials: StoreCredentials | undefined;
+  /** Set only by a caller whose process does not have it in AWS_PROFILE. */
+  readonly profile?: string | undefined;
   /** The tokens that roles trust. @default no roles are granted */
   readonly oidc?: OidcSettings;
 }

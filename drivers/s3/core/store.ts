@@ -28,6 +28,7 @@ export function connectStore(config: StoreConfig, log: Log): Store {
     useFipsEndpoint: false,
     useDualstackEndpoint: false,
     ...(config.credentials === undefined ? {} : { credentials: config.credentials }),
+    ...(config.profile === undefined ? {} : { profile: config.profile }),
     requestHandler: createRequestHandler(config),
   };
   const s3 = (attempts: Attempts) => {

@@ -1,0 +1,74 @@
+// Takes the store from a Driver of the given states.
+import { type Environment, optional } from "../../drivers/common/environment";
+import { s3Location, s3Variables, type S3Settings } from "../../provider/driver/s3-settings";
+import { canonical, isRecord, readStringMap, withoutNulls } from "../../provider/util/values";
+import { containsHidden, isHidden, readable } from "../review/values";
+import { UsageError } from "../usage-error";
+import type { InventoryArguments } from "./arguments";
+import type { ClusterInputs } from "./cluster";
+
+/** A Driver with the input `s3`, as a state has it. */
+export interface StoredDriver {
+  /** `<project>/<stack>/<name>` */
+  readonly path: string;
+  readonly properties: Readonly<Record<string, unknown>>;
+}
+
+export interface StackDriver {
+  readonly s3: S3Settings;
+  readonly environment: Environment;
+}
+
+/** Returns `undefined` if the flags or the variables configure the store. @throws UsageError */
+export function selectDriver(
+  drivers: readonly StoredDriver[],
+  { driver: name, cluster }: InventoryArguments,
+  shell: Environment,
+): StackDriver | undefined {
+  const given = cluster.service ?? cluster.credentialsFromSecret ?? optional(shell, s3Variables.endpoint);
+  if (name === undefined && (given !== undefined || drivers.length === 0)) return undefined;
+  const matches = drivers.filter(({ path }) => name === undefined || `/${path}`.endsWith(`/${name}`));
+  const choices = drivers.map(({ path }) => path).join(", ") || "none";
+  const [first] = matches;
+  if (first === undefined)
+    throw new UsageError(`--driver names no Driver with s3 in --state. The states have: ${choices}.`);
+  if (new Set(matches.map(storeOf)).size > 1)
+    throw new UsageError(`The states use several stores. Pass --driver with one of: ${choices}.`);
+  return settingsOf(matches.find(({ properties }) => !containsHidden(properties["s3"])) ?? first);
+}
+
+/** The inputs that a generated program may repeat. A stored kubeconfig is secret. */
+export function publicInputs({
+  s3: { service, credentialsFromSecret, credentialsFromEnv },
+}: StackDriver): ClusterInputs {
+  return {
+    ...(service && { service: { ...service, kubeconfig: undefined } }),
+    ...(credentialsFromSecret && {
+      credentialsFromSecret: { ...credentialsFromSecret, kubeconfig: undefined },
+    }),
+    ...(credentialsFromEnv && { credentialsFromEnv }),
+  };
+}
+
+/** All AWS accounts share an address, so there the source of the credentials identifies the store. */
+function storeOf({ properties: { s3, clusterUid } }: StoredDriver): string {
+  const hasAddress = isRecord(s3) && Boolean(s3["service"] ?? s3["endpoint"]);
+  return canonical([hasAddress ? s3Location(s3) : s3, clusterUid]);
+}
+
+function settingsOf({ path, properties }: StoredDriver): StackDriver {
+  const { environment, driverName, clusterUid } = properties;
+  if (containsHidden(properties["s3"])) {
+    throw new UsageError(
+      `Driver ${path} has encrypted settings. Pipe in pulumi stack export --show-secrets with --state -.`,
+    );
+  }
+  const s3 = withoutNulls(properties["s3"] as S3Settings);
+  return {
+    s3: { ...s3, ...(s3.service && { service: { ...s3.service, clusterUid: readable(clusterUid) } }) },
+    environment: {
+      ...(!isHidden(environment) && readStringMap(environment)),
+      S3_DRIVER_NAME: readable(driverName),
+    },
+  };
+}
