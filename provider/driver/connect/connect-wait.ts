@@ -51,10 +51,10 @@ export class ConnectWait {
     }
   }
 
-  /** Sleeps until the next poll and periodically reports progress. */
-  async pause(what: string, milliseconds = pollInterval): Promise<void> {
+  /** Sleeps until the next poll and periodically reports progress. Without `what`, it is silent. */
+  async pause(what: string | undefined, milliseconds = pollInterval): Promise<void> {
     const elapsed = Date.now() - this.#started;
-    this.#progress.report(elapsed, `waiting for ${what} … ${wholeSeconds(elapsed)}`);
+    if (what !== undefined) this.#progress.report(elapsed, `waiting for ${what} … ${wholeSeconds(elapsed)}`);
     await sleep(milliseconds);
   }
 }

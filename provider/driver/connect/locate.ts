@@ -126,7 +126,8 @@ async function untilSocket(driver: LocatedDriver, path: string, wait: ConnectWai
   while (!fs.existsSync(path)) {
     throwIfExited(driver);
     if (wait.left === 0) throw await timeoutFailure(`no socket appeared at ${path}`, driver, wait);
-    await wait.pause(`driver socket ${path}`);
+    // The user can do nothing about the socket of a child that is still starting.
+    await wait.pause(driver.process === undefined ? `driver socket ${path}` : undefined);
   }
 }
 

@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../provider/driver/connection";
 import { Progress } from "../../../provider/driver/progress";
+import { defaultTimeouts } from "../../../provider/driver/settings";
 import { answers, driverName, obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import { quickSettings } from "../../support/settings";
-import { ctx } from "../../support/run";
+import { closeConnections, ctx } from "../../support/run";
 
 /** The progress messages that an action prints. */
 async function waits(action: () => Promise<unknown> | undefined): Promise<string[]> {
@@ -47,17 +48,26 @@ describe("progress messages", () => {
     assert.deepEqual(lines, ["waiting for [secret]"]);
   });
 
-  it("name the awaited socket and the elapsed seconds", async () => {
+  it("name the awaited socket and the elapsed seconds, except for a child process", async () => {
     const driver = obligingDriver();
     const connection = new Connection(ctx.connections, {
       ...quickSettings(driver.endpoint),
       connectTimeoutSeconds: 6,
     });
+    const child = new Connection(ctx.connections, {
+      ...defaultTimeouts,
+      contract: "cosi.v1alpha1",
+      command: ["sleep", "8"],
+      connectTimeoutSeconds: 6,
+    });
     try {
-      const lines = await waits(() => connection.identity().catch(() => undefined));
+      const lines = await waits(() =>
+        Promise.all([connection, child].map((each) => assert.rejects(each.identity(), /no socket appeared/))),
+      );
       assert.equal(lines.length, 1);
       assert.match(lines[0] ?? "", /^waiting for driver socket \/.*\/cosi\.sock … [5-9] s$/);
     } finally {
+      await closeConnections();
       driver.stop();
     }
   });
