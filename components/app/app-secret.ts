@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checksumAnnotation } from "../../provider/kubernetes/names";
+import { checksumAnnotation, objectNameProblem } from "../../provider/kubernetes/names";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { AppSecret } from "../../provider/resources/kubernetes/app-secret-resource";
@@ -7,7 +7,7 @@ import type { ComponentResource } from "../kubernetes/component-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { stackName } from "../kubernetes/installation";
 import { publishThrough, type Publish } from "../kubernetes/public-outputs";
-import { objectNameInput } from "../kubernetes/validation";
+import { objectNameInput, ProblemError, validateNow } from "../kubernetes/validation";
 import { checksumOf, dataInputs, type SecretContent } from "../secrets/secret-content";
 import type { AppComponent } from "./app-workload";
 import type { AppAccessArgs } from "./args";
@@ -32,6 +32,13 @@ export function appSecret(
   data: SecretContent["data"],
   additions?: SecretContent["additions"],
 ) => WrittenSecret {
+  validateNow(scope, () => {
+    const problem = args.secretName === undefined ? objectNameProblem(scope.logicalName) : undefined;
+    if (problem === undefined) return;
+    throw new ProblemError(
+      `The component's name, which its Secret gets by default, ${problem}. Set secretName, or choose another name.`,
+    );
+  });
   const name = objectNameInput(scope, "secretName", args.secretName ?? scope.logicalName);
   return (target, data, additions) => {
     const secret = new AppSecret(
