@@ -1,6 +1,7 @@
 import type { IssuedCredential } from "../provider/contracts/contract";
 import type { GrantedCredentials } from "../provider/contracts/credentials/reader";
 import { computedName } from "../provider/contracts/fields/naming";
+import { s3Variables } from "../provider/driver/s3-settings";
 import { fieldAt, stringAt } from "../provider/kubernetes/fields";
 import { accountOutputs } from "../provider/lifecycle/bucket-account";
 import type { CheckedInputs } from "../provider/resources/bucket-access/inputs";
@@ -28,6 +29,13 @@ function backendName({ name, given }: MockedResource): string {
   );
 }
 
+/** What the program tells the bundled driver to hand out. The administrator's `endpoint` is never returned. */
+function declaredAddress({ given }: MockedResource) {
+  const setting = (name: "clientEndpoint" | "region") =>
+    stringAt(given, "driver", "s3", name) ?? stringAt(given, "driver", "environment", s3Variables[name]);
+  return { endpoint: setting("clientEndpoint"), region: setting("region") };
+}
+
 /** The outputs that buckets and deployments share. @param existing The input that adopts one. */
 function storage(resource: MockedResource, existing: string) {
   const adopted = stringAt(resource.given, existing);
@@ -45,11 +53,11 @@ function storage(resource: MockedResource, existing: string) {
 export const bucket: ResourceMock = (resource) => {
   const outputs = storage(resource, "existingBucketId");
   const { name: bucketName } = outputs;
-  const { endpoint, region } = store;
+  const { endpoint, region } = declaredAddress(resource);
   const values = {
     bucketName,
-    endpoint,
-    region,
+    endpoint: endpoint ?? store.endpoint,
+    region: region ?? store.region,
     userName: bucketName,
     ...resource.backend.keyOf(bucketName),
   };
@@ -94,9 +102,11 @@ export const bucketAccess: ResourceMock = (resource) =>
     const chosen = (key: string) => stringAt(given, key) ?? stringAt(given, "existingAccount", key);
     if (given["protocol"] === "Azure")
       return { granted: { protocol: "Azure", secrets: { accessToken: chosen("accessToken") ?? secretKey } } };
+    const { endpoint, region } = declaredAddress(resource);
     const address = {
-      endpoint: stringAt(given, "endpoint") ?? stringAt(given, "defaultEndpoint") ?? store.endpoint,
-      region: stringAt(given, "region") ?? stringAt(given, "defaultRegion") ?? store.region,
+      endpoint:
+        endpoint ?? stringAt(given, "endpoint") ?? stringAt(given, "defaultEndpoint") ?? store.endpoint,
+      region: region ?? stringAt(given, "region") ?? stringAt(given, "defaultRegion") ?? store.region,
     };
     const secrets = {
       accessKeyID: chosen("accessKeyId") ?? accessKeyId,

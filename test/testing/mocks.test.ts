@@ -290,6 +290,27 @@ describe("pulumi-cosi/testing", function () {
       assert.match(String(secrets[name]?.["objstore.yml"]), /^prefix: "team-a"$/m, name);
   });
 
+  it("hands out the Driver's clientEndpoint and region", async () => {
+    const clientEndpoint = "http://minio.storage.svc:9000";
+    const { photos } = await secretsOf(() => {
+      const driver = new cosi.Driver("store", { s3: { ...s3, clientEndpoint, region: "eu-1" } });
+      return [new cosi.AppBucket("photos", { namespace, driver })];
+    });
+    assert.deepEqual([photos?.["S3_ENDPOINT_URL"], photos?.["AWS_REGION"]], [clientEndpoint, "eu-1"]);
+  });
+
+  it("blames the component's name for an invalid default name of its Secret", async () => {
+    const secrets = await secretsOf(() => {
+      const args = { namespace, driver: new cosi.Driver("store", { s3 }) };
+      assert.throws(
+        () => new cosi.AppBucket("userFiles", args),
+        errorWith("InvalidArgument", "The component's name", "Set secretName"),
+      );
+      return [new cosi.AppBucket("userUploads", { ...args, secretName: "uploads" })];
+    });
+    assert.deepEqual(Object.keys(secrets), ["uploads"]);
+  });
+
   it("keeps keys secret", async () => {
     await setMocks();
     const bucket = new cosi.Bucket("photos", { driver: new cosi.Driver("store", { s3 }) });
