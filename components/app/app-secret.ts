@@ -1,4 +1,3 @@
-import * as pulumi from "@pulumi/pulumi";
 import { checksumAnnotation, objectNameProblem } from "../../provider/kubernetes/names";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
@@ -12,6 +11,7 @@ import { checksumOf, dataInputs, type SecretContent } from "../secrets/secret-co
 import type { AppComponent } from "./app-workload";
 import type { AppAccessArgs } from "./args";
 import type { AppScope } from "./scope";
+import { derive } from "../../provider/pulumi/derive";
 
 interface WrittenSecret {
   readonly outputs: Omit<AppComponent, keyof ComponentResource>;
@@ -64,16 +64,16 @@ export function appSecret(
       },
     );
     // With the name, workloads also wait for the Secret.
-    const written = pulumi.all([secret.name, secret.__checksum]);
+    const written = [secret.name, secret.__checksum] as const;
     const publish = publishThrough(secret);
     const outputs = {
       envFrom: secret.name.apply((known) => [{ secretRef: { name: known } }]),
       podAnnotations: publish(
-        written.apply(([known, checksum]) => ({ [checksumAnnotation(known)]: checksum })),
+        derive(written, ([known, checksum]) => ({ [checksumAnnotation(known)]: checksum })),
       ),
       namespace: scope.namespace,
       secretName: secret.name,
-      checksum: publish(written.apply(([, checksum]) => checksum)),
+      checksum: publish(derive(written, ([, checksum]) => checksum)),
     };
     return { outputs, publish, secret };
   };

@@ -16,6 +16,7 @@ import type { AdditionalAppBucket, AppBucketArgs } from "./args";
 import type { AppScope } from "./scope";
 import { clusterTarget, secretTarget } from "./secret-target";
 import { otherSources, secretLocation, type Grant, type GrantArgs, type Storage } from "./storage";
+import { derive } from "../../provider/pulumi/derive";
 
 /** The bucket's inputs do not depend on the namespace or the Secret, so neither can replace it. */
 export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driver): Storage {
@@ -51,9 +52,7 @@ export function storageOf(bucket: AppBucket | Bucket): Storage {
 
 function bucketStorage(bucket: Bucket, givenName?: Storage["givenName"]): Storage {
   // If the ID is not the requested name, the credentials may report a third one.
-  const confirmedName = pulumi
-    .all([bucket.bucketId, bucket.id])
-    .apply(([id, name]) => (id === name ? id : null));
+  const confirmedName = derive([bucket.bucketId, bucket.id], ([id, name]) => (id === name ? id : null));
   return {
     source: "driver",
     bucketName: givenName ?? unknownIfNull(confirmedName),

@@ -1,9 +1,9 @@
 // Where the Secret of a component with a `driver` is written.
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { stackIdOfSeed } from "../../provider/kubernetes/ownership";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
-import { valueWithoutDependencies } from "../../provider/pulumi/sdk-workarounds";
+import { secretOf, resolveInput } from "../../provider/pulumi/derive";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import { protectKubeconfig } from "../kubernetes/providers";
@@ -11,10 +11,7 @@ import type { AppScope } from "./scope";
 
 /** Without dependencies, so that deleting a namespace or a cluster with its dependents keeps the data. */
 export function secretTarget({ namespace, cluster }: AppScope): pulumi.Output<object | undefined> {
-  // `apply` makes the whole target unknown if a part is.
-  return pulumi.secret(
-    valueWithoutDependencies(pulumi.output({ namespace, ...cluster }).apply((known) => known)),
-  );
+  return secretOf(resolveInput({ namespace, ...cluster }).then(({ value }) => value));
 }
 
 /**

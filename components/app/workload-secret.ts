@@ -20,6 +20,7 @@ import type { WorkloadOutputs } from "./app-workload";
 import type { AppAccessArgs } from "./args";
 import type { AppScope } from "./scope";
 import type { Grant } from "./storage";
+import { derive } from "../../provider/pulumi/derive";
 
 /** S3 clients need a region for their signatures, and stores without regions accept this one. */
 const defaultRegion = "us-east-1";
@@ -84,7 +85,7 @@ export function workloadSecret(
         throw new LayoutError(`${variables[index] ?? "BUCKET_NAME"} has no value. ${unknownNameAdvice}`);
       },
     );
-    const base = pulumi.all([allNames, credentials, args.pathStyle]).apply(([names, known, pathStyle]) => {
+    const base = derive([allNames, credentials, args.pathStyle], ([names, known, pathStyle]) => {
       const [bucketId = ""] = names;
       return {
         ...extraKeys(
@@ -160,8 +161,9 @@ function addressOf(scope: AppScope, args: AppAccessArgs, grant: Pick<Grant, "end
         throw new LayoutError("The source returned no http or https endpoint. Set endpointOverride.");
       },
     ),
-    region: pulumi
-      .all([grant.region, args.region])
-      .apply(([reported, fallback]) => nonEmpty(reported) ?? nonEmpty(fallback) ?? defaultRegion),
+    region: derive(
+      [grant.region, args.region],
+      ([reported, fallback]) => nonEmpty(reported) ?? nonEmpty(fallback) ?? defaultRegion,
+    ),
   };
 }

@@ -7,6 +7,7 @@ import { namespaceProblem, objectNameProblem } from "../../provider/kubernetes/n
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { CosiError, withCode, type ErrorCode } from "../../provider/util/errors";
 import type { NamedComponent } from "./custom-resource";
+import { derive } from "../../provider/pulumi/derive";
 
 /** An invalid value. {@link validateInput} and {@link validateNow} add the component to the message. */
 export class ProblemError extends CosiError {
@@ -58,7 +59,7 @@ export function validateInput<T, R>(
   validate: (value: T) => R,
 ): pulumi.Output<R> {
   const run = (value: T): R => validateNow(scope, () => validate(value));
-  return isPlain<T>(input) ? unwrapped(run(input)) : unwrapped(input).apply(run);
+  return isPlain<T>(input) ? unwrapped(run(input)) : derive([input], ([value]) => run(value as T));
 }
 
 /** `pulumi.output`, whose result type TypeScript cannot resolve for a type parameter. */

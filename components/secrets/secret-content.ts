@@ -21,6 +21,7 @@ import type { NamedComponent } from "../kubernetes/custom-resource";
 import { validateInput } from "../kubernetes/validation";
 import { clientVariables } from "./extra-keys";
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
+import { secretOf, derive } from "../../provider/pulumi/derive";
 
 /** Customizes the Secret of an access. */
 export interface SecretKeysArgs extends SecretKeyOptions {
@@ -56,8 +57,8 @@ export interface SecretContent {
 export function dataInputs({ data, additions }: Pick<SecretContent, "data" | "additions">) {
   if (additions === undefined) return { data };
   return {
-    data: pulumi.all([data, additions]).apply(([prior, added]) => ({ ...prior, ...added })),
-    priorData: pulumi.secret(data),
+    data: derive([data, additions], ([prior, added]) => ({ ...prior, ...added })),
+    priorData: secretOf(data),
   };
 }
 
@@ -66,7 +67,7 @@ export function withClientVariables<Content extends Pick<SecretContent, "data" |
   content: Content,
   prefix?: pulumi.Output<string | undefined>,
 ): Content {
-  const additions = pulumi.all([content.data, content.additions, prefix]).apply(([data, others, known]) => ({
+  const additions = derive([content.data, content.additions, prefix], ([data, others, known]) => ({
     ...Object.fromEntries(
       Object.entries(clientVariables(data, known)).filter(([key]) => !Object.hasOwn(data, key)),
     ),
@@ -122,9 +123,7 @@ export function secretCustomizer(
       return { data, checksum: checksumOf(data) };
     // `data` comes first, because it reports the errors.
     const additions = data.apply(() =>
-      pulumi
-        .all([fitting, connection])
-        .apply(([known, values]) => prefixedLayouts(known, values as SecretConnection)),
+      derive([fitting, connection], ([known, values]) => prefixedLayouts(known, values as SecretConnection)),
     );
     return { data, checksum: checksumOf(data), additions };
   };
@@ -135,7 +134,7 @@ export function withDriverKeys(
   data: pulumi.Output<Record<string, string>>,
   credentials: pulumi.Output<Credentials>,
 ): pulumi.Output<Record<string, string>> {
-  return pulumi.all([data, credentials]).apply(([own, granted]) => ({ ...extraSecretData(granted), ...own }));
+  return derive([data, credentials], ([own, granted]) => ({ ...extraSecretData(granted), ...own }));
 }
 
 /** A hash of a Secret's data that is not itself secret. */
@@ -150,7 +149,8 @@ export function s3Connection(
   credentials: pulumi.Output<Credentials>,
   prefix?: pulumi.Output<string | undefined>,
 ): pulumi.Output<SecretConnection> {
-  return pulumi
-    .all([bucketName, credentials, prefix])
-    .apply(([name, values, known]) => ({ ...secretConnection(name, values), prefix: known }));
+  return derive([bucketName, credentials, prefix], ([name, values, known]) => ({
+    ...secretConnection(name, values),
+    prefix: known,
+  }));
 }

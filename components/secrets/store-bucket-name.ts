@@ -10,6 +10,7 @@ import {
 import type { ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import type { NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
+import { derive } from "../../provider/pulumi/derive";
 
 export interface StoreBucketNameArgs {
   /**
@@ -39,9 +40,9 @@ export function bucketNameOf(
   bucket: DeepInput<NamedBucket>,
   credentials?: pulumi.Output<Credentials>,
 ): pulumi.Output<string> {
-  return pulumi
-    .all([pulumi.output(bucket), credentials && pulumi.unsecret(credentials)])
-    .apply(([known, granted]) => storeBucketName(known, granted));
+  return derive([bucket, credentials && pulumi.unsecret(credentials)], ([known, granted]) =>
+    storeBucketName(known, granted),
+  );
 }
 
 /** The name that a claim has recorded. The state of release 0.3.0 has only the ID. */
@@ -51,5 +52,5 @@ export function claimedBucketName(claim: ControlledBucketClaim): pulumi.Output<s
   const ifRecorded = withValueOf(recorded, undefined, isAbsent(recorded)) as pulumi.Output<
     string | undefined
   >;
-  return pulumi.all([ifRecorded, fromId]).apply(([name, fallback]) => name ?? fallback);
+  return derive([ifRecorded, fromId], ([name, fallback]) => name ?? fallback);
 }

@@ -35,7 +35,22 @@ interface OutputInternals {
   allResources(): Promise<Set<pulumi.Resource>>;
 }
 
-const internalsOf = (output: pulumi.Output<unknown>) => output as unknown as OutputInternals;
+export const internalsOf = (output: pulumi.Output<unknown>) => output as unknown as OutputInternals;
+
+type Dependencies = pulumi.Resource | Iterable<pulumi.Resource>;
+
+/** The private constructor. If the value is an output, the result takes its value, secrecy and dependencies too. */
+export function createOutput<T>(
+  ...parts: [
+    resources: Dependencies,
+    value: Promise<unknown>,
+    isKnown: Promise<boolean>,
+    isSecret: Promise<boolean>,
+    allResources: Promise<Dependencies>,
+  ]
+): pulumi.Output<T> {
+  return new (pulumi.Output as unknown as new (...parts: unknown[]) => pulumi.Output<T>)(...parts);
+}
 
 /** True if the engine returned no value for a resource's output in a preview, not even an unknown one. */
 export async function isAbsent(output: pulumi.Output<unknown>): Promise<boolean> {
@@ -51,8 +66,7 @@ export function withValueOf(
 ): pulumi.Output<unknown> {
   const own = internalsOf(output);
   const chosen = useOther.then((yes) => (yes ? internalsOf(pulumi.output(other)) : own));
-  const Output = pulumi.Output as unknown as new (...parts: unknown[]) => pulumi.Output<unknown>;
-  return new Output(
+  return createOutput(
     own.resources(),
     chosen.then((parts) => parts.promise(true)),
     chosen.then((parts) => parts.isKnown),
@@ -64,8 +78,13 @@ export function withValueOf(
 /** The output's value, known and secret as before, with `resource` as its only dependency. */
 export function dependingOnlyOn<T>(resource: pulumi.Resource, output: pulumi.Output<T>): pulumi.Output<T> {
   const parts = internalsOf(output);
-  const Output = pulumi.Output as unknown as new (...parts: unknown[]) => pulumi.Output<T>;
-  return new Output(resource, parts.promise(true), parts.isKnown, parts.isSecret, Promise.resolve(resource));
+  return createOutput(
+    resource,
+    parts.promise(true),
+    parts.isKnown,
+    parts.isSecret,
+    Promise.resolve(resource),
+  );
 }
 
 /**
@@ -242,8 +261,7 @@ export function outputWith(
   dependencies: readonly string[],
 ): pulumi.Output<unknown> {
   const resources = dependencies.map(resourceWithUrn);
-  const Output = pulumi.Output as unknown as new (...parts: unknown[]) => pulumi.Output<undefined>;
-  const marks = new Output(
+  const marks = createOutput<undefined>(
     resources,
     Promise.resolve(undefined),
     Promise.resolve(!isUnknown(value)),

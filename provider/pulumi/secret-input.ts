@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import { resolveInput } from "./derive";
 import { secretValues } from "../util/values";
 import type { RunContext } from "../run/context";
 
@@ -8,7 +8,7 @@ import type { RunContext } from "../run/context";
  */
 export async function isSecretInput(value: unknown): Promise<true | undefined> {
   if (typeof value !== "object") return undefined;
-  return (await pulumi.isSecret(pulumi.output(value))) ? true : undefined;
+  return (await resolveInput(value)).isSecret ? true : undefined;
 }
 
 /** Parameters, and whether any of them is secret. */

@@ -1,6 +1,7 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { DynamicResource } from "../../pulumi/resource";
 import { decideDeletion, observedPolicy } from "../../util/deletion-decision";
+import { derive } from "../../pulumi/derive";
 
 interface DeclaredPolicy {
   readonly deletionPolicy?: pulumi.Input<string> | undefined;
@@ -19,7 +20,7 @@ export function announceRetain(
   { ignoreChanges = [] }: pulumi.CustomResourceOptions,
 ): void {
   if (ignoreChanges.includes("deletionPolicy") || ignoreChanges.includes("*")) return;
-  pulumi.all([bucket.deletionPolicy, deletionPolicy]).apply(([state, program]) => {
+  derive([bucket.deletionPolicy, deletionPolicy], ([state, program]) => {
     const facts = { state: observedPolicy(state), program: observedPolicy(program) };
     if (facts.state !== "unknown" && decideDeletion(facts).reason === "program")
       new RetainNotice(name, bucket);

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { split } from "../../util/select";
 import type { AppSecretInputs } from "./app-secret";
+import { secretOf } from "../../pulumi/derive";
 
 export type AppSecretArgs = { [Key in keyof AppSecretInputs]: DeepInput<AppSecretInputs[Key]> | undefined };
 
@@ -24,7 +25,7 @@ export class AppSecret extends DynamicResource {
       name,
       {
         ...given,
-        data: pulumi.secret(args.data),
+        data: secretOf(args.data),
         ...(pulumi.runtime.isDryRun() ? { __address: undefined } : {}),
       },
       { ...opts, additionalSecretOutputs: ["data"] },

@@ -1,0 +1,78 @@
+import * as pulumi from "@pulumi/pulumi";
+import { isUnknown } from "@pulumi/pulumi/output";
+import { createOutput, internalsOf } from "./sdk-workarounds";
+
+/** What the outputs in an input contribute besides their values. */
+interface Marks {
+  isKnown: boolean;
+  isSecret: boolean;
+  readonly resources: Set<pulumi.Resource>;
+}
+
+type Values<Inputs> = { [Key in keyof Inputs]: pulumi.Unwrap<Inputs[Key]> };
+
+/**
+ * Equivalent to `pulumi.all(inputs).apply(compute)`. That creates two outputs for each input and two more, of about
+ * 5 KB each, and this creates one. Use it in code that runs for every component.
+ */
+export function derive<Inputs extends readonly unknown[], Result>(
+  inputs: readonly [...Inputs],
+  compute: (values: Values<Inputs>) => pulumi.Output<Result> | Result,
+): pulumi.Output<Result> {
+  return outputOf(inputs, noMarks(), (values) => compute(values as Values<Inputs>));
+}
+
+/** Like `pulumi.secret`, with one output. It is unknown as a whole if any part is. */
+export function secretOf<Input>(input: Input): pulumi.Output<pulumi.Unwrap<Input>> {
+  return outputOf(input, { ...noMarks(), isSecret: true }, (value) => value);
+}
+
+function outputOf<Result>(
+  input: unknown,
+  marks: Marks,
+  compute: (value: unknown) => unknown,
+): pulumi.Output<Result> {
+  const value = resolve(input, marks).then((known) => (marks.isKnown ? compute(known) : undefined));
+  return createOutput(
+    marks.resources,
+    value,
+    value.then(() => marks.isKnown),
+    value.then(() => marks.isSecret),
+    value.then(() => marks.resources),
+  );
+}
+
+/** Resolves an input without creating an output or a dependency. The value is `undefined` if any part is unknown. */
+export async function resolveInput<Input>(
+  input: Input,
+): Promise<{ value: pulumi.Unwrap<Input> | undefined; isSecret: boolean }> {
+  const marks = noMarks();
+  const value = (await resolve(input, marks)) as pulumi.Unwrap<Input>;
+  return { value: marks.isKnown ? value : undefined, isSecret: marks.isSecret };
+}
+
+function noMarks(): Marks {
+  return { isKnown: true, isSecret: false, resources: new Set() };
+}
+
+async function resolve(input: unknown, marks: Marks): Promise<unknown> {
+  if (typeof input !== "object" || input === null || pulumi.Resource.isInstance(input)) return input;
+  if (isUnknown(input)) {
+    marks.isKnown = false;
+    return undefined;
+  }
+  if (input instanceof Promise) return resolve(await input, marks);
+  if (pulumi.Output.isInstance(input)) {
+    const output = internalsOf(input);
+    for (const resource of output.resources()) marks.resources.add(resource);
+    const [isKnown, isSecret] = await Promise.all([output.isKnown, output.isSecret]);
+    marks.isKnown &&= isKnown;
+    marks.isSecret ||= isSecret;
+    for (const resource of await output.allResources()) marks.resources.add(resource);
+    return resolve(await output.promise(true), marks);
+  }
+  if (Array.isArray(input)) return Promise.all(input.map((item) => resolve(item, marks)));
+  const keys = Object.keys(input);
+  const values = await Promise.all(Object.values(input).map((item) => resolve(item, marks)));
+  return Object.fromEntries(keys.map((key, index) => [key, values[index]]));
+}
