@@ -105,7 +105,7 @@ export class Deployment {
     for (const { urn, dependencies } of this.state) {
       if (this.#isTarget(urn) || dependencies.some((each) => targeted.has(each))) targeted.add(urn);
     }
-    for (const old of this.#olds.filter(({ urn }) => targeted.has(urn)).reverse()) {
+    for (const old of inDeleteOrder(this.#olds.filter(({ urn }) => targeted.has(urn)))) {
       await this.#delete(old);
       this.#change(old, undefined);
     }
@@ -250,6 +250,20 @@ export class Deployment {
   #isTarget(urn: string): boolean {
     return this.options.targets?.some((end) => urn.endsWith(end)) ?? true;
   }
+}
+
+/** Pulumi deletes in layers, starting with the entries that have the longest chain of deleted dependencies. */
+function inDeleteOrder(entries: readonly Entry[]): Entry[] {
+  const depths = new Map<string | undefined, number>();
+  const layered = entries.map((entry) => {
+    const depth = 1 + Math.max(...[entry.parent, ...entry.dependencies].map((urn) => depths.get(urn) ?? 0));
+    depths.set(entry.urn, depth);
+    return { entry, depth };
+  });
+  return layered
+    .reverse()
+    .sort((one, other) => other.depth - one.depth)
+    .map(({ entry }) => entry);
 }
 
 /** Adding or removing a trigger replaces nothing. An unknown value differs from every stored one. */

@@ -18,6 +18,10 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; start-pods of=a kind=annotated; change-mode slot=a mode=ro; up; remove slot=a; up`,
     "succeeded 0, succeeded 0",
   ),
+  "wait for the Pods of an access that is removed after a failed rotation": staging(
+    `${app}; start-pods of=a kind=annotated stalls; change-trigger of=a; up-once; remove slot=a; up`,
+    "failed 1, succeeded 0",
+  ),
   "fail while a rollout stalls, and finish once it moves": staging(
     `${app}; start-pods of=a kind=reloader stalls; change-trigger of=a; up-once; up-once; repair-pods; up`,
     "failed 1, failed 1, succeeded 0",

@@ -69,12 +69,6 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
     `access ${accessAt(run.stack.program, key.place)?.name ?? ""}: [AccessInterrupted]`,
   );
   if (key.accessRemoved || isDeletedFirst) {
-    // A known limit: Pulumi deletes the entries of a failed update first, and they do not name their Secret.
-    if (
-      listedAccounts(run.stack.state.filter(({ isComplete }) => !isComplete)).includes(accountOf(key.login))
-    )
-      return undefined;
-    if (run.command.failsPodLists) return undefined;
     const stored = [
       key.grantedTo,
       ...programsOf(run).flatMap((program) => accessAt(program, key.place) ?? []),
