@@ -85,7 +85,7 @@ export async function gatherRevokeFacts(
   const isDecided = decideRevoke(facts).action !== "revoke";
   if (secret === undefined || (isDecided && step !== "create")) return facts;
 
-  return unlessUnreadable(facts, async () => {
+  return unlessUnreadable(ctx, facts, async () => {
     const client = await ctx.clusters.connect(secret.kubernetes ?? {});
     const [found, live] = await findSecret(client, secret, step === "delete" ? undefined : account);
     const isOverwritten = live !== undefined && hasNewerKey(old, live);
@@ -124,13 +124,13 @@ export async function gatherRevokeFacts(
 export async function gatherReissueFacts(
   ctx: RunContext,
   { record, rotation, secrets }: Account,
-  heldSince: (secret: LiveSecret | "unknown") => Promise<number | undefined>,
+  heldSince: (secret: LiveSecret) => Promise<number | undefined>,
 ): Promise<GatheredFacts> {
   const secret = record.secret ?? secrets[0];
   const { whenInUse, forced } = limits(rotation, 0);
   const facts = { cause: "reissue", whenInUse, forced, secret } as const;
   if (secret === undefined) return facts;
-  const found = await unlessUnreadable(facts, async () => {
+  return unlessUnreadable(ctx, facts, async () => {
     const client = await ctx.clusters.connect(secret.kubernetes ?? {});
     const [{ namespace, name }, live] = await findSecret(client, secret, record.replaced?.account);
     if (live === undefined) return facts;
@@ -140,7 +140,6 @@ export async function gatherReissueFacts(
     const staying = running.filter(({ lastReadAt }) => since !== undefined && lastReadAt >= since);
     return { ...facts, holders: { leaving: [], upcoming: [], staying } };
   });
-  return found.holders === "unknown" && (await heldSince("unknown")) === undefined ? facts : found;
 }
 
 /** Gathers the facts about the key of a failed update, which was in a Secret from `since` until a revert restored it. */
@@ -151,7 +150,7 @@ export function gatherRevertFacts(
   startedAt: number,
 ): Promise<GatheredFacts> {
   const facts = { cause: "routine", ...limits(undefined, Date.now() - startedAt), secret } as const;
-  return unlessUnreadable(facts, async () => {
+  return unlessUnreadable(ctx, facts, async () => {
     const client = await ctx.clusters.connect(secret.kubernetes ?? {});
     const { writtenAt = 0 } = (await readSecret(client, secret)) ?? {};
     const users = await listSecretUsers(client, secret.namespace, [secret.name]);
@@ -200,6 +199,7 @@ function limits(rotation: RotationSchedule | undefined, waited: number) {
 
 /** A failed read is not "no Pods". */
 async function unlessUnreadable(
+  ctx: RunContext,
   facts: GatheredFacts,
   read: () => Promise<GatheredFacts>,
 ): Promise<GatheredFacts> {
@@ -208,8 +208,10 @@ async function unlessUnreadable(
   } catch (error) {
     if (!(error instanceof CosiError)) throw error;
     if (error instanceof KubernetesError && error.forbidden) return { ...facts, holders: "forbidden", error };
-    // Waiting does not repair a kubeconfig.
-    const mayWait = facts.mayWait === true && error.errorCode === "KubernetesUnavailable";
+    // Waiting neither repairs a kubeconfig nor restores a deleted cluster. See pulumi/unreachable-cluster.ts.
+    const mayBeDeleted =
+      facts.cause === "removal" && ctx.clusters.isUnreachable(facts.secret?.kubernetes ?? {});
+    const mayWait = facts.mayWait === true && !mayBeDeleted && error.errorCode === "KubernetesUnavailable";
     return { ...facts, holders: "unknown", error, mayWait };
   }
 }

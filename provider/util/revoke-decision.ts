@@ -83,9 +83,9 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
 
   const waitFor = (reason: "leaving" | "unknown") =>
     ({ action: mayWait ? "wait" : "reject", reason }) as const;
-  if (cause === "removal")
-    return holders !== "unknown" && holders.leaving.length > 0 && mayWait ? waitFor("leaving") : revoke;
+  if (cause === "removal" && !mayWait) return revoke;
   if (holders === "unknown") return waitFor("unknown");
+  if (cause === "removal") return holders.leaving.length > 0 ? waitFor("leaving") : revoke;
 
   const keeps = canStay && (facts.whenInUse ?? (cause === "trigger" ? "revoke" : "keep")) === "keep";
   const isStaying = holders.staying.length > 0;

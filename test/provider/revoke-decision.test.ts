@@ -12,7 +12,7 @@ describe("the decision to revoke a key [DATA-015]", () => {
     ["no holder", { holders: none }, "revoke revoke revoke revoke"],
     ["a rollout", { holders: leaving, mayWait: true }, "wait wait wait wait"],
     ["a rollout at the limit", { holders: leaving }, "reject reject reject revoke"],
-    ["no response", { holders: "unknown", mayWait: true }, "wait wait wait revoke"],
+    ["no response", { holders: "unknown", mayWait: true }, "wait wait wait wait"],
     ["no response at the limit", { holders: "unknown" }, "reject reject reject revoke"],
     [
       "Pods that may catch up",

@@ -103,12 +103,9 @@ export async function guardReissue(
     if (previous === undefined) {
       // A state from before the access was added does not have the account, but its Secret is there.
       const isOwn =
-        secret !== "unknown" &&
-        isWrittenFor(account, secret) &&
-        stackIdOf(secret.object) === stackIdOfSeed(inputs.driver.seed);
+        isWrittenFor(account, secret) && stackIdOf(secret.object) === stackIdOfSeed(inputs.driver.seed);
       return (isOwn && stored === undefined) || (await mayBeInState(ctx, inputs)) ? 0 : undefined;
     }
-    if (secret === "unknown") return 0;
     const { values, writtenAt } = secret;
     const { credentials } = previous;
     if (credentials === undefined || credentials.login.length === 0 || credentials.areIn(values))

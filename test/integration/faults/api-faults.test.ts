@@ -204,15 +204,27 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
       });
     }
 
-    it(`a read that hangs stops ${command}, and a rerun resumes`, async () => {
+    it(`a read that hangs is repeated before the next RPC, or stops ${command} until a rerun`, async () => {
       await prepare(command);
       for (let hanging = 1, reads = Infinity; reads >= hanging - 1; hanging++) {
         reads = 0;
-        world.api.atRead = () => (++reads === hanging ? hang() : undefined);
+        // The check for Pods retries until its limit. Each read is listed with the number of RPCs before it.
+        const sent: string[] = [];
+        world.api.atRead = (path) => {
+          sent.push(`${rpcs().length} ${path}`);
+          return ++reads === hanging ? hang() : undefined;
+        };
         const result = await run(command);
         world.api.atRead = () => undefined;
         if (reads < hanging) assertEnded(result);
-        else assert.match(result.message, timeout, `read ${hanging}`);
+        else if (result.stoppedAt !== undefined) assert.match(result.message, timeout, `read ${hanging}`);
+        else {
+          assert.ok(sent.includes(sent[hanging - 1] ?? "", hanging), `${sent[hanging - 1]} was not repeated`);
+          await assertDone(command);
+          world.reset();
+          made = await world.stack(ofCase);
+          await prepare(command);
+        }
       }
       await assertDone(command);
     });

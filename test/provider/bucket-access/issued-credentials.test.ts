@@ -270,7 +270,13 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
     beforeEach(() => {
       object = new FakeAccessObject();
       objectstorageV1alpha1.access = () => fakeHooks(object);
+      fakeCluster();
     });
+
+    function fakeCluster() {
+      const clientWithoutSecret = { getWithWriteTime: () => Promise.resolve(undefined) };
+      mock.method(ctx.clusters, "connect", () => Promise.resolve(clientWithoutSecret));
+    }
 
     afterEach(() => {
       Object.assign(objectstorageV1alpha1, model);
@@ -308,8 +314,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       nextRun();
       object.annotations[revokeSentAnnotation] = "true";
       object.rejectsNotes = true;
-      const fakeClientWithoutSecret = { getWithWriteTime: () => Promise.resolve(undefined) };
-      mock.method(ctx.clusters, "connect", () => Promise.resolve(fakeClientWithoutSecret));
+      fakeCluster();
       const failed = await failedResource(access.update(outputs, inputs({ objects })));
       assert.match(failed.message, /the API server is away.*Revoked 1 of 2/);
       assert.deepEqual([failed.properties["revoked"], failed.properties["granted"]], [[0], null]);
