@@ -141,5 +141,7 @@ export const deploymentAccess: ResourceMock = (resource) =>
     const [PGHOST, PGPORT, PGSSLMODE] = ["postgres.example.test", "5432", "require"];
     const DATABASE_URL = `postgresql://${PGUSER}:${PGPASSWORD}@${PGHOST}:${PGPORT}/${PGDATABASE}`;
     const postgres = { PGHOST, PGPORT, PGDATABASE, PGSSLMODE, PGUSER, PGPASSWORD, DATABASE_URL };
-    return { granted: { entries: { postgres } } };
+    const hasRole = stringAt(resource.given, "parameters", "stableRole") === "true";
+    const role = hasRole ? { DATABASE_ROLE: `role-${backendName(resource)}` } : {};
+    return { granted: { entries: { postgres: { ...postgres, ...role } } } };
   });

@@ -10,6 +10,15 @@ import type { ResourceMock } from "./resource-mock";
 /** For a resource whose outputs are its inputs. */
 const inputsOnly: ResourceMock = () => ({});
 
+/** Every mocked Secret is new, so that of a database has the TLS defaults. */
+const secret: ResourceMock = ({ given }) =>
+  given["tlsDefaults"] === undefined
+    ? {}
+    : {
+        __caFolder: stringAt(given, "tlsDefaults", "caFolder") ?? "",
+        __checksum: stringAt(given, "tlsDefaults", "checksum"),
+      };
+
 const definitions: ResourceMock = ({ given, backend, uid }) => ({
   clusterUid: stringAt(given, "clusterUid") ?? backend.uid("cluster", given["kubernetes"]),
   stackId: stringAt(given, "givenStackId") ?? uid,
@@ -30,7 +39,7 @@ export const resourceMocks: ReadonlyMap<string, ResourceMock> = new Map(
     "cosi/kubernetes:DeletionGuard": inputsOnly,
     "cosi/kubernetes:Lookup": claims.lookup,
     "cosi/kubernetes:NameGuard": inputsOnly,
-    "cosi/kubernetes:Secret": inputsOnly,
+    "cosi/kubernetes:Secret": secret,
     "cosi/kubernetes:WorkloadAnchor": inputsOnly,
     "cosi/controller:BucketClaim": claims.controlledClaim,
     "cosi/controller:BucketAccess": claims.controlledAccess,

@@ -1,9 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { CredentialEntries } from "../../provider/contracts/credentials/reader";
 import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
-import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
-import { DeploymentAccess } from "../../provider/resources/deployment-access/deployment-access";
 import { Deployment } from "../../provider/resources/deployment/deployment";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
@@ -11,18 +8,14 @@ import { withoutNulls } from "../../provider/util/values";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { direct } from "../kubernetes/public-outputs";
-import { replaceableKey } from "../kubernetes/replaceable";
-import { validateInput } from "../kubernetes/validation";
-import { entryKeys } from "../secrets/driver-keys";
-import { secretCustomizer, type SecretKeysArgs } from "../secrets/secret-content";
-import { appSecret } from "./app-secret";
-import { AppComponent } from "./app-workload";
-import { createScope, requireArguments } from "./scope";
-import { clusterTarget, secretTarget } from "./secret-target";
-import { secretLocation } from "./storage";
+import type { SecretKeysArgs } from "../secrets/secret-content";
+import { AppLogin } from "./app-workload";
+import { databaseLogin } from "./database-login";
+import { createScope, requireArguments, type AppScope } from "./scope";
+import { secretTarget } from "./secret-target";
 
 /** Arguments of {@link AppDatabase}. */
-export interface AppDatabaseArgs extends ClusterArgs, SecretKeysArgs {
+export interface AppDatabaseArgs extends AppLoginArgs {
   /** Namespace of the workload. It must exist. A change keeps the database and the password. */
   namespace: pulumi.Input<string>;
   /** `deployment-driver-postgres`, or a driver that also accepts `mode: admin` and returns `DATABASE_URL`. */
@@ -52,6 +45,22 @@ export interface AppDatabaseArgs extends ClusterArgs, SecretKeysArgs {
    * @default the driver's defaults
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+}
+
+/** The arguments that {@link AppDatabase} and `AppDatabaseAccess` share. */
+export interface AppLoginArgs extends ClusterArgs, SecretKeysArgs {
+  /**
+   * PEM certificates of the authorities that clients must trust. Written to the key `ca.crt`.
+   *
+   * @default the Driver's CA
+   */
+  caBundle?: pulumi.Input<string>;
+  /**
+   * Absolute path at which workloads mount the Secret. With a CA, the variables and `volumeMounts` refer to it.
+   *
+   * @default a folder below /var/run/secrets/pulumi-cosi, if the TLS mode verifies the server
+   */
+  secretMountPath?: pulumi.Input<string>;
   /**
    * When to rotate the role and its password. The old role is dropped after the Secret and its workloads are updated.
    *
@@ -80,8 +89,8 @@ export interface AppDatabaseArgs extends ClusterArgs, SecretKeysArgs {
    */
   adoptSecret?: pulumi.Input<boolean>;
   /**
-   * Adds keys of your choice to the Secret: `{ DB_PASSWORD: "PGPASSWORD" }`. The variables are `DATABASE_URL`, `PGHOST`,
-   * `PGPORT`, `PGDATABASE`, `PGUSER`, `PGPASSWORD` and `PGSSLMODE`, and with a private CA `caBundle` and `caFile`.
+   * Adds keys of your choice to the Secret: `{ DB_PASSWORD: "PGPASSWORD" }`. The variables are the Secret's own keys,
+   * such as `DATABASE_URL` and `JDBC_URL`, and with a private CA `caBundle` and `caFile`.
    *
    * @default none
    */
@@ -108,13 +117,11 @@ export interface AppDatabaseArgs extends ClusterArgs, SecretKeysArgs {
   clusterUid?: pulumi.Input<string>;
 }
 
-const reservedKeys = ["DATABASE_URL", "PGHOST", "PGPORT", "PGDATABASE", "PGUSER", "PGPASSWORD", "PGSSLMODE"];
-
 /**
  * A database, a role for it, and a Secret that a workload reads with `envFrom`.
  *
- * The Secret has `DATABASE_URL`, `PGHOST`, `PGPORT`, `PGDATABASE`, `PGUSER`, `PGPASSWORD` and `PGSSLMODE`. The role can
- * run migrations, also on the tables that it created before a rotation.
+ * The Secret has `DATABASE_URL`, `JDBC_URL`, `PGHOST`, `PGPORT`, `PGDATABASE`, `PGUSER`, `PGPASSWORD` and `PGSSLMODE`.
+ * The role can run migrations, also on the tables that it created before a rotation.
  *
  * @example
  * ```ts
@@ -122,12 +129,13 @@ const reservedKeys = ["DATABASE_URL", "PGHOST", "PGPORT", "PGDATABASE", "PGUSER"
  * // In the Pod template: envFrom: orders.envFrom, and annotations: orders.podAnnotations
  * ```
  */
-export class AppDatabase extends AppComponent {
+export class AppDatabase extends AppLogin {
   /** @internal */
   static readonly __pulumiType = "cosi:index:AppDatabase";
 
   /** The driver's id for the database, which `existingDeploymentId` takes. */
   readonly deploymentId: pulumi.Output<string>;
+  readonly #source: AccessSource;
 
   constructor(name: string, args: AppDatabaseArgs, opts?: pulumi.ComponentResourceOptions) {
     super(AppDatabase.__pulumiType, name, opts);
@@ -137,8 +145,7 @@ export class AppDatabase extends AppComponent {
     const { driver, existingDeploymentId } = given;
     const place = { namespace: given.namespace, cluster: select(given, ["kubeconfig", "context"]) };
     const scope = createScope(named, place, opts, ["deletionPolicy", "protectData"]);
-    const declareSecret = appSecret(scope, given);
-    const customize = secretCustomizer(scope, given, { reservedKeys, driverDefined: true });
+    const declareLogin = databaseLogin(scope, given);
     const __secretTarget = secretTarget(scope);
     const deployment = new Deployment(
       name,
@@ -150,32 +157,23 @@ export class AppDatabase extends AppComponent {
       },
       { parent: this, ...ignoreChangesFor(scope, sameNames("deletionPolicy", "protectData")) },
     );
-    const { credentials, checksum } = new DeploymentAccess(
-      name,
-      {
-        deployment,
-        // The tables of an `admin` account belong to a shared role, so its successor can alter them.
-        parameters: { mode: "admin" },
-        workloadSecret: secretLocation(scope, given),
-        __secretTarget,
-        ...select(given, ["rotation"]),
-      },
-      { parent: this, transformations: [replaceableKey], ...ignoreChangesFor(scope, sameNames("rotation")) },
-    );
-    const { data } = customize({ data: validateInput(scope, credentials, connectionVariables), checksum });
-    const { outputs, publish } = declareSecret(clusterTarget(scope, driver), data);
+    this.#source = { scope, deployment, defaults: select(given, ["caBundle"]) };
+    // The tables of an `admin` account belong to a shared role, so its successor can alter them.
+    const { outputs, publish } = declareLogin(deployment, { mode: "admin" });
     Object.assign(this, outputs);
     this.deploymentId = publish(deployment.deploymentId);
     this.registerOutputs({ deploymentId: this.deploymentId, secretName: this.secretName });
   }
+
+  /** @internal */
+  source(): AccessSource {
+    return this.#source;
+  }
 }
 
-/** The values stay as the driver returned them, which is how a revoke detects a Secret with the old password. */
-function connectionVariables(credentials: CredentialEntries): Record<string, string> {
-  const variables = entryKeys(credentials);
-  if ((variables["DATABASE_URL"] ?? "") !== "") return variables;
-  throw new LayoutError(
-    "The driver did not return a single credential entry with DATABASE_URL. Use deployment-driver-postgres, or " +
-      "declare a deployment.DeploymentRequest and a deployment.DeploymentAccess instead.",
-  );
+/** The parts of a database that its accesses use. */
+interface AccessSource {
+  readonly scope: AppScope;
+  readonly deployment: Deployment;
+  readonly defaults: AppLoginArgs;
 }

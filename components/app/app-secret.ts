@@ -1,7 +1,7 @@
 import { checksumAnnotation, objectNameProblem } from "../../provider/kubernetes/names";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
-import { AppSecret } from "../../provider/resources/kubernetes/app-secret-resource";
+import { AppSecret, type AppSecretArgs } from "../../provider/resources/kubernetes/app-secret-resource";
 import type { ComponentResource } from "../kubernetes/component-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { stackName } from "../kubernetes/installation";
@@ -31,6 +31,7 @@ export function appSecret(
   target: DeepInput<KubernetesTarget>,
   data: SecretContent["data"],
   additions?: SecretContent["additions"],
+  ofDatabase?: Pick<AppSecretArgs, "tlsDefaults" | "__caFolder" | "__roleName">,
 ) => WrittenSecret {
   validateNow(scope, () => {
     const problem = args.secretName === undefined ? objectNameProblem(scope.logicalName) : undefined;
@@ -40,7 +41,7 @@ export function appSecret(
     );
   });
   const name = objectNameInput(scope, "secretName", args.secretName ?? scope.logicalName);
-  return (target, data, additions) => {
+  return (target, data, additions, ofDatabase) => {
     const secret = new AppSecret(
       scope.logicalName,
       {
@@ -57,6 +58,7 @@ export function appSecret(
         clusterUid: args.clusterUid,
         restartWorkloads: args.restartWorkloads,
         __checksum: checksumOf(data),
+        ...ofDatabase,
       },
       {
         parent: scope.component,

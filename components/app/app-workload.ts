@@ -17,6 +17,32 @@ export abstract class AppComponent extends ComponentResource {
   declare readonly checksum: pulumi.Output<string>;
 }
 
+/** A volume of a Pod with the CA of a database server. */
+export interface CaVolume {
+  /** Differs between Secrets, so that a Pod can have the volumes of several. */
+  name: string;
+  /** The key `ca.crt` of the Secret. With `secretMountPath`, all of its keys. */
+  secret: { secretName: string; items?: { key: string; path: string }[] };
+}
+
+/** Mounts a {@link CaVolume} where `PGSSLROOTCERT` points. */
+export interface CaVolumeMount {
+  /** Name of the volume. */
+  name: string;
+  /** The folder of `ca.crt`. */
+  mountPath: string;
+  /** Always true. */
+  readOnly: boolean;
+}
+
+/** The outputs with which a workload uses an `AppDatabase` or an `AppDatabaseAccess`. */
+export abstract class AppLogin extends AppComponent {
+  /** For the `volumes` of a Pod: the server's CA. Empty unless the Secret refers to its `ca.crt`. */
+  declare readonly volumes: pulumi.Output<CaVolume[]>;
+  /** For the `volumeMounts` of a container. Empty if `volumes` is. */
+  declare readonly volumeMounts: pulumi.Output<CaVolumeMount[]>;
+}
+
 /** The outputs with which a workload uses an `AppBucket` or an `AppBucketAccess`. */
 export abstract class AppWorkload extends AppComponent {
   /** Name of the bucket at the store. With `additionalBuckets`, of the main one. */

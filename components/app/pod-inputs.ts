@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { withCode } from "../../provider/util/errors";
 import { isRecord } from "../../provider/util/values";
 import type { TokenVolume, TokenVolumeMount } from "../secrets/token-volume";
-import type { AppComponent, AppWorkload } from "./app-workload";
+import type { AppComponent, CaVolume, CaVolumeMount } from "./app-workload";
 
 /** Options of {@link podInputs}. */
 export interface PodInputsOptions {
@@ -21,9 +21,9 @@ export interface PodInputs {
   /** For the annotations of a Pod template. They change with any of the Secrets, which restarts the Pods. */
   readonly podAnnotations: pulumi.Output<Record<string, string>>;
   /** For the `volumes` of a Pod. */
-  readonly volumes: pulumi.Output<TokenVolume[]>;
+  readonly volumes: pulumi.Output<(TokenVolume | CaVolume)[]>;
   /** For the `volumeMounts` of a container. */
-  readonly volumeMounts: pulumi.Output<TokenVolumeMount[]>;
+  readonly volumeMounts: pulumi.Output<(TokenVolumeMount | CaVolumeMount)[]>;
 }
 
 /**
@@ -39,7 +39,7 @@ export function podInputs(components: readonly AppComponent[], options: PodInput
   const problem = componentsProblem(components) ?? optionsProblem(options);
   if (problem !== undefined) throw new pulumi.RunError(withCode("InvalidArgument", `podInputs: ${problem}`));
   // Kubernetes rejects a repeated volume.
-  const sources: (AppComponent & Partial<AppWorkload>)[] = [...new Set(components)];
+  const sources: (AppComponent & Partial<PodInputs>)[] = [...new Set(components)];
   const annotations = [pulumi.output(options.annotations), ...sources.map((source) => source.podAnnotations)];
   return {
     envFrom: pulumi.all(sources.map(({ envFrom }) => envFrom)).apply(flatten),
@@ -47,7 +47,7 @@ export function podInputs(components: readonly AppComponent[], options: PodInput
       .all(annotations)
       .apply((maps) => Object.fromEntries(maps.flatMap((map) => Object.entries(map ?? {})))),
     volumes: pulumi.all(sources.map(({ volumes }) => volumes ?? [])).apply(flatten),
-    volumeMounts: pulumi.all(sources.map(({ volumeMounts }) => volumeMounts ?? [])).apply(flatten),
+    volumeMounts: pulumi.all(sources.map(({ volumeMounts }) => volumeMounts ?? [])).apply(lastPerPath),
   };
 }
 
@@ -55,11 +55,16 @@ function flatten<T>(lists: T[][]): T[] {
   return lists.flat();
 }
 
+/** The logins of one database have the same CA folder, and Kubernetes rejects a repeated path. */
+function lastPerPath<Mount extends { mountPath: string }>(lists: Mount[][]): Mount[] {
+  return [...new Map(lists.flat().map((mount) => [mount.mountPath, mount])).values()];
+}
+
 function componentsProblem(components: unknown): string | undefined {
   if (!Array.isArray(components)) return "components must be a plain list, such as [photos, orders].";
   const index = components.findIndex((entry) => !(isRecord(entry) && "podAnnotations" in entry));
   if (index === -1) return undefined;
-  return `components[${index}] is not an AppBucket, AppBucketAccess or AppDatabase. Pass the component itself.`;
+  return `components[${index}] is not an AppBucket, AppBucketAccess, AppDatabase or AppDatabaseAccess. Pass the component itself.`;
 }
 
 function optionsProblem(options: unknown): string | undefined {

@@ -81,7 +81,12 @@ export const resourceTypes: ReadonlyMap<string, ResourceDescriptor> = new Map([
 ]);
 
 /** Components without a Kubernetes object of their own. Tools look at their children. */
-const appComponents: ModelDescriptor["components"] = { AppBucket: {}, AppBucketAccess: {}, AppDatabase: {} };
+const appComponents: ModelDescriptor["components"] = {
+  AppBucket: {},
+  AppBucketAccess: {},
+  AppDatabase: {},
+  AppDatabaseAccess: {},
+};
 
 /** The package's components, by type token. */
 export const componentTypes: ReadonlyMap<string, ComponentDescriptor> = new Map([

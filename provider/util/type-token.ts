@@ -35,9 +35,9 @@ export function isAppAccessUrn(urn: unknown): urn is string {
   return typeof urn === "string" && /(^|\$|::)cosi:index:AppBucketAccess::/.test(urn);
 }
 
-/** Like {@link isAppBucketUrn}, for an `AppDatabase`. */
+/** Like {@link isAppBucketUrn}, for an `AppDatabase` or an `AppDatabaseAccess`. */
 export function isAppDatabaseUrn(urn: unknown): urn is string {
-  return typeof urn === "string" && /(^|\$|::)cosi:index:AppDatabase::/.test(urn);
+  return typeof urn === "string" && /(^|\$|::)cosi:index:AppDatabase(Access)?::/.test(urn);
 }
 
 /** A URN without its stack and project. */

@@ -127,6 +127,15 @@ const components: Record<string, readonly [make: Make, through: string, key?: st
     "Secret",
     "DeploymentAccess",
   ],
+  AppDatabaseAccess: [
+    (name, opts) => {
+      const driver = new cosi.Driver(`of-${name}`, { endpoint, contract: "deployment.v1alpha1" });
+      const database = new cosi.AppDatabase(`of-${name}`, { namespace, driver });
+      return new cosi.AppDatabaseAccess(name, { database }, opts);
+    },
+    "Secret",
+    "DeploymentAccess",
+  ],
   "a controller's BucketClaim": [controlledClaim, "component"],
   "a controller's BucketAccess": [controlledAccess({}), "WorkloadAnchor", "BucketAccess"],
   "a controller's rotating BucketAccess": [

@@ -105,12 +105,17 @@ describe("the plugin's components", function () {
       context: "west",
       deletionPolicy: "Delete",
     };
-    const { dependenciesOf } = await construct("index:AppDatabase", "orders", inputs);
+    const { dependenciesOf, urn } = await construct("index:AppDatabase", "orders", inputs);
     assert.equal(monitor.of("Deployment", "orders").inputs["deletionPolicy"], "Delete");
     const secret = monitor.of("Secret", "orders");
     assert.equal(readRecord(plain(secret.inputs["kubernetes"]))["context"], "west");
     for (const name of ["deploymentId", "envFrom", "podAnnotations"])
       assert.deepEqual(dependenciesOf(name), [secret.urn], name);
+
+    const access = await construct("index:AppDatabaseAccess", "reports", { database: urn, accessMode: "ro" });
+    const own = monitor.of("Secret", "reports");
+    assert.equal(readRecord(plain(own.inputs["kubernetes"]))["context"], "west");
+    assert.deepEqual(access.dependenciesOf("roleName"), [own.urn]);
   });
 
   it("makes the Secret depend on its namespace, but not the bucket or the component", async () => {

@@ -11,9 +11,22 @@ import type { DescribedArguments } from "../../provider/pulumi/inputs/described"
 import argumentTypes from "../../provider/pulumi/inputs/argument-types.json";
 
 const classes = { Driver, Bucket, BucketAccess, Deployment, DeploymentAccess };
-const { AppBucket, AppBucketAccess, AppDatabase, objectstorage, objectbucket, deployment } = cosi;
+const {
+  AppBucket,
+  AppBucketAccess,
+  AppDatabase,
+  AppDatabaseAccess,
+  objectstorage,
+  objectbucket,
+  deployment,
+} = cosi;
 const clusterInputs = ["context", "installation", "kubeconfig"];
-const modules = { app: { AppBucket, AppBucketAccess, AppDatabase }, objectstorage, objectbucket, deployment };
+const modules = {
+  app: { AppBucket, AppBucketAccess, AppDatabase, AppDatabaseAccess },
+  objectstorage,
+  objectbucket,
+  deployment,
+};
 
 describe("the schema for other languages", function () {
   this.timeout(60_000);

@@ -127,7 +127,7 @@ describe("the policy pack", () => {
 
   it("recognizes every component as a writer of Kubernetes objects", () => {
     const modules = [
-      [cosi.AppBucket, cosi.AppBucketAccess, cosi.AppDatabase],
+      [cosi.AppBucket, cosi.AppBucketAccess, cosi.AppDatabase, cosi.AppDatabaseAccess],
       cosi.objectstorage,
       cosi.objectbucket,
       cosi.deployment,
@@ -137,7 +137,7 @@ describe("the policy pack", () => {
     const types = modules.flatMap((module) =>
       Object.values<object>(module).flatMap((part): unknown => Reflect.get(part, "__pulumiType") ?? []),
     );
-    assert.equal(types.length, 24);
+    assert.equal(types.length, 25);
     assert.deepEqual(new Set(types), new Set(componentTypes.keys()));
   });
 

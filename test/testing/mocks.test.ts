@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { rootCertificates } from "node:tls";
 import { setImmediate } from "node:timers/promises";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -97,7 +98,13 @@ function appBuckets(): pulumi.Resource[] {
 
 function appDatabase(args = {}): pulumi.Resource[] {
   const driver = new cosi.Driver("postgres", { endpoint, contract: "deployment.v1alpha1" });
-  return [new cosi.AppDatabase("orders", { namespace, driver, secretKeys: { DB_USER: "PGUSER" }, ...args })];
+  const database = new cosi.AppDatabase("orders", {
+    namespace,
+    driver,
+    secretKeys: { DB_USER: "PGUSER" },
+    ...args,
+  });
+  return [database, new cosi.AppDatabaseAccess("reports", { database, accessMode: "ro" })];
 }
 
 function controllerMode(): pulumi.Resource[] {
@@ -376,6 +383,14 @@ describe("pulumi-cosi/testing", function () {
     }
     assert.deepEqual(annotations[1], annotations[0]);
     assert.notDeepEqual(annotations[2], annotations[0]);
+  });
+
+  it("gives an AppDatabase the volume of its CA, and an access a role name", async () => {
+    await setMocks();
+    const tls = { caBundle: rootCertificates[0], secretMountPath: "/etc/db" };
+    const [orders = {}, reports = {}] = await outputsOf(() => appDatabase(tls));
+    assert.match(JSON.stringify(orders["volumeMounts"]), /"mountPath":"\/etc\/db"/);
+    assert.match(String(reports["roleName"]), /^role-reports-/);
   });
 
   it("still rejects invalid arguments", async () => {

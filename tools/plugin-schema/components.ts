@@ -58,8 +58,8 @@ function withInstallation(
   inputs: Members["properties"],
   described: { description?: string },
 ): Members["properties"] {
-  const [, module = "", name] = token.split(":");
-  if (name === "Installation" || name === "AppBucketAccess" || name === "AppDatabase") return inputs;
+  const [, module = "", name = ""] = token.split(":");
+  if (["Installation", "AppBucketAccess", "AppDatabase", "AppDatabaseAccess"].includes(name)) return inputs;
   // It takes the Installation of either objectstorage or objectbucket.
   if (name === "AppBucket") return { ...inputs, installation: { ...anyType, ...described } };
   return {

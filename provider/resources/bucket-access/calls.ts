@@ -27,6 +27,7 @@ import { enforcedRights } from "./enforced-rights";
 import { usableSecrets, warnOfMissingValues } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./key-verifier";
+import { followPostgresAddress } from "./postgres-address";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { lineageOf } from "./rotation";
 import { requiresRoles, serviceAccountParameters } from "./service-account";
@@ -77,7 +78,7 @@ export async function grantAccess(
   const reply = await sendGrant(ctx, inputs, earlierAttempt, lifecycle);
   const { accountId, credentials } = reply;
   try {
-    const granted = usableSecrets(ctx, inputs, reply);
+    const granted = await followPostgresAddress(ctx, inputs, usableSecrets(ctx, inputs, reply));
     warnOfMissingValues(ctx, inputs, granted, reply);
     const { name, driver } = inputs;
     warnOfLongId(ctx.log, { kind: "access", name, field: "account_id", id: accountId, driver });

@@ -15,6 +15,7 @@ import { adopted, retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs } from "./inputs";
 import { recordedRotation, storedAccess } from "./naming";
+import { isCaFileRenewed } from "./postgres-address";
 import { plansRenewal } from "./renewal";
 import { accountOf, guardReplacement } from "./replacement";
 import { isOtherServiceAccount } from "./service-account";
@@ -67,6 +68,7 @@ export async function diff(
       (isDeclared && plansRenewal(ctx, olds, news)) ||
       record.hasStaleBucketList === true ||
       olds.granted === null ||
+      (isDeclared && isCaFileRenewed(olds)) ||
       (olds.drift ?? null) !== null ||
       !sameInputs(olds, news, inputKeys),
     replaces: [],

@@ -34,6 +34,7 @@ import { activateAccount, guardReissue } from "./replacement";
 import { errorDetail, withCode } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
+import { followPostgresAddress, postgresAddressDrift } from "./postgres-address";
 import { isTrustChanged } from "./service-account";
 import { needsRenewal, renew, revokeExpired, revokeSuperseded } from "./renewal";
 import { followStoreAddress, withServiceEndpoint } from "./store-address";
@@ -105,7 +106,10 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   if (isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, { revokesFirst: false });
   let current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
-    granted: followStoreAddress(granted, olds.driver, await withServiceEndpoint(ctx, inputs.driver)),
+    granted:
+      "entries" in granted
+        ? await followPostgresAddress(ctx, inputs, granted, olds.driver)
+        : followStoreAddress(granted, olds.driver, await withServiceEndpoint(ctx, inputs.driver)),
   };
   ctx.objectUsage.use(inputs.objects);
   if (needsRenewal(olds, inputs)) {
@@ -189,6 +193,8 @@ export async function read(
     outputs.keyRejected = true;
     outputs.drift = [...(outputs.drift ?? []), "the store rejects the key"];
   }
+  const moved = await postgresAddressDrift(ctx, props);
+  if (moved.length > 0) outputs.drift = [...(outputs.drift ?? []), ...moved];
   return refreshed(id, outputs, [...inputKeys, "typedParameters"]);
 }
 

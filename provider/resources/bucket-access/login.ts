@@ -1,5 +1,6 @@
 import { isAddressKey } from "../../contracts/credentials/masking";
 import { secretEntries, type GrantedCredentials } from "../../contracts/credentials/reader";
+import { secretsWithin } from "../../util/secrets/address-password";
 import { isRecord } from "../../util/values";
 import type { CredentialDetector } from "../../lifecycle/model";
 
@@ -37,9 +38,11 @@ export function credentialDetector(
 ): CredentialDetector {
   const login = loginOf(granted).filter((secret) => !replacement.includes(secret));
   if (granted === null || login.length === 0) return () => false;
-  // Deployment entries are all written verbatim. Bucket layouts omit or embed values, so one match is enough.
+  // A URL that repeats the password also has an address, which can change.
+  const repeatsPassword = (value: string) => secretsWithin(value).some((part) => login.includes(part));
+  // Other deployment entries are written verbatim. Bucket layouts omit or embed values, so one match is enough.
   return "entries" in granted
-    ? (values) => login.every((secret) => values.includes(secret))
+    ? (values) => login.every((secret) => values.includes(secret) || repeatsPassword(secret))
     : (values) => {
         const whole = new Set(values.flatMap(stringsIn));
         return login.some(

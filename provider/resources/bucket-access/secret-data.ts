@@ -94,6 +94,8 @@ export interface ExpectedCredentials {
   readonly protocols?: readonly string[] | undefined;
   /** The access gets a role and no key. @default false */
   readonly keyless?: boolean | undefined;
+  /** The driver can supply `caBundle` and `caFile`. @default false */
+  readonly mayHaveCa?: boolean | undefined;
 }
 
 /** Where Pods mount the token of their ServiceAccount. The default is written to Secrets, so never change it. */
@@ -156,7 +158,7 @@ export function validateSecretOptions(
   given: SecretOptions,
   reservedKeys: readonly string[] = [],
   driverDefined = false,
-  { protocols, keyless = false }: ExpectedCredentials = {},
+  { protocols, keyless = false, mayHaveCa = false }: ExpectedCredentials = {},
 ): void {
   const options = withoutNulls(given);
   for (const name of secretOptionNames) {
@@ -171,7 +173,7 @@ export function validateSecretOptions(
   render(
     options,
     reserved,
-    { ...values, ...absent },
+    { ...values, ...absent, ...(mayHaveCa ? { caBundle: "sample", caFile: "sample" } : {}) },
     { isPending: (name) => driverDefined || name.startsWith(extraPrefix) },
   );
 }
@@ -201,11 +203,31 @@ export function renderSecretData(
   connection?: SecretConnection,
 ): Record<string, string> {
   const options = withoutNulls(given);
-  if (connection === undefined) return render(options, base, base);
+  if (connection === undefined) return renderDeploymentData(options, base);
   // The 2020 models copy the driver's keys, which include the endpoint.
   const { endpointOverride: endpoint } = options;
   const data = endpoint !== undefined && "endpoint" in base ? { ...base, endpoint } : base;
   return render(options, data, bucketValues(options, connection));
+}
+
+/** The user's own CA and path replace those of the driver. @throws LayoutError */
+export function renderDeploymentData(
+  options: SecretOptions,
+  base: Readonly<Record<string, string>>,
+  values: Values = base,
+): Record<string, string> {
+  const isReplaced = (key: string) => [caKey, "PGSSLROOTCERT"].includes(key) && definesKey(options, key);
+  return render(
+    options,
+    Object.fromEntries(Object.entries(base).filter(([key]) => !isReplaced(key))),
+    values,
+  );
+}
+
+export function definesKey({ caBundle, secretKeys, secretTemplates }: SecretOptions, key: string): boolean {
+  return (
+    (key === caKey && caBundle !== undefined) || Object.hasOwn({ ...secretKeys, ...secretTemplates }, key)
+  );
 }
 
 /**
@@ -299,10 +321,16 @@ function render(
 ): Record<string, string> {
   const { caBundle, secretMountPath, secretLayouts = [], secretKeys = {}, secretTemplates = {} } = options;
   const caFile =
-    caBundle === undefined || secretMountPath === undefined ? undefined : posix.join(secretMountPath, caKey);
+    caBundle === undefined || secretMountPath === undefined
+      ? values["caFile"]
+      : posix.join(secretMountPath, caKey);
   const data = new Map(Object.entries(base));
   const add = (source: string, generate: (variables: Variables) => Record<string, string>): void => {
-    const variables = variablesFor(source, { ...values, caBundle, caFile }, isPending);
+    const variables = variablesFor(
+      source,
+      { ...values, caBundle: caBundle ?? values["caBundle"], caFile },
+      isPending,
+    );
     for (const [key, value] of Object.entries(generate(variables))) {
       if ((data.get(key) ?? value) !== value) {
         throw new LayoutError(

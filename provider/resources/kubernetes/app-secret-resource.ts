@@ -12,6 +12,10 @@ export class AppSecret extends DynamicResource {
   declare readonly name: pulumi.Output<string>;
   /** The value for `podAnnotations`. */
   declare readonly __checksum: pulumi.Output<string>;
+  /** Registered only for a database. */
+  declare readonly __caFolder?: pulumi.Output<string>;
+  /** Registered only for an AppDatabaseAccess. */
+  declare readonly __roleName?: pulumi.Output<string>;
   /** Registered only in a preview. */
   declare readonly __address?: pulumi.Output<AppSecretInputs["__address"]>;
 

@@ -36,9 +36,10 @@ import { checksumKeys, planChecksum, writtenChecksum, type ChecksumInputs } from
 import { isOwnSecret } from "./app-secret-owner";
 import { finishRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError, requireAdoptable } from "./foreign-secret";
+import { planDatabaseSecret, databaseSecretKeys, type DatabaseSecretInputs } from "./app-secret-database";
 
 export interface AppSecretInputs
-  extends Omit<DataObjectContent, "owner" | "finalizer">, PriorData, ChecksumInputs {
+  extends Omit<DataObjectContent, "owner" | "finalizer">, PriorData, ChecksumInputs, DatabaseSecretInputs {
   kubernetes: KubernetesTarget | null;
   /** `<organization>/<project>/<stack>`. */
   stack: string;
@@ -59,7 +60,15 @@ type Outputs = AppSecretInputs & DataObjectRecord & { adopted?: boolean };
 const overwrittenAnnotation = "pulumi-cosi/overwritten-at";
 
 const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName", "restartWorkloads"] as const;
-const inputKeys = ["kubernetes", "namespace", "name", "resource", ...updatedKeys, ...checksumKeys] as const;
+const inputKeys = [
+  "kubernetes",
+  "namespace",
+  "name",
+  "resource",
+  ...updatedKeys,
+  ...checksumKeys,
+  ...databaseSecretKeys,
+] as const;
 
 export function createProvider(ctx: RunContext) {
   /** Connects, and describes the problem if this is not the expected cluster. */
@@ -108,10 +117,11 @@ export function createProvider(ctx: RunContext) {
     inputKeys,
 
     check(olds, news, failures) {
+      const { plan } = ctx.accesses.ofComponent(news.resource);
       // Removing `secretName` restores the default name.
       const inputs = keepNamed(
         olds.isDefaultName === true ? olds : select(olds, ["resource"]),
-        keepPriorData(olds, news),
+        keepPriorData(olds, planDatabaseSecret(olds, news, plan)),
       );
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("secretName", inputs.name, objectNameProblem);
@@ -132,7 +142,7 @@ export function createProvider(ctx: RunContext) {
         { ...contentOf(inputs), kubernetes: inputs.kubernetes },
         olds,
       );
-      return { ...inputs, ...planChecksum(olds, inputs, ctx.accesses.ofComponent(news.resource).plan) };
+      return { ...inputs, ...planChecksum(olds, inputs, plan) };
     },
 
     diff(_id, olds, news) {
@@ -291,8 +301,15 @@ function contentOf({ stack, kubernetes, resource, ...content }: AppSecretInputs)
 function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
   const { kubernetes, namespace, name, stack, resource, data, clusterUid = null, uid, drift } = outputs;
   return {
-    ...select(outputs, ["labels", "annotations", "isDefaultName", "restartWorkloads", ...checksumKeys]),
     ...(outputs.adopted === true && { adopted: true }),
+    ...select(outputs, [
+      "labels",
+      "annotations",
+      "isDefaultName",
+      "restartWorkloads",
+      ...checksumKeys,
+      ...databaseSecretKeys,
+    ]),
     kubernetes: targetOutput(kubernetes),
     data: secretOutput(data),
     namespace,

@@ -6,11 +6,12 @@ import { only, run } from "../objectstorage/mocks";
 
 const postgres = { DATABASE_URL: "postgresql://app:s3cr3t@db/orders", PGUSER: "app", PGPASSWORD: "s3cr3t" };
 
-function declare(args: object, credentials: object = { postgres }, opts = {}) {
+function declare(args: object, credentials: object = { postgres }, access?: object) {
   return run(
     () => {
       const driver = new cosi.Driver("postgres", { contract: "deployment.v1alpha1" });
-      new cosi.AppDatabase("orders", { namespace: "shop", driver, ...args }, opts);
+      const database = new cosi.AppDatabase("orders", { namespace: "shop", driver, ...args });
+      if (access !== undefined) new cosi.AppDatabaseAccess("reports", { database, ...access });
     },
     {
       answer: ({ type, name, inputs }) =>
@@ -54,4 +55,23 @@ describe("AppDatabase", () => {
       await assert.rejects(declare(args), errorWith(code, text));
     });
   }
+});
+
+describe("AppDatabaseAccess", () => {
+  for (const [args, text] of [
+    [{ accessMode: "readonly" }, "accessMode"],
+    [{ database: undefined }, "database is required"],
+    [{ database: "orders" }, "AppDatabase"],
+  ] as const) {
+    it(`rejects ${JSON.stringify(args)}`, async () => {
+      await assert.rejects(declare({}, { postgres }, args), errorWith("InvalidArgument", text));
+    });
+  }
+
+  it("rejects a driver that may have ignored the access mode", async () => {
+    await assert.rejects(declare({}, { postgres }, { accessMode: "ro" }), (error) => {
+      assertCode(error, "InvalidSecretContent", "AppDatabaseAccess reports", "DATABASE_ROLE");
+      return true;
+    });
+  });
 });

@@ -19,6 +19,14 @@ describe("detection of an account's credentials", () => {
     assert.equal(entries([...Object.values(old), "more"]), true);
   });
 
+  it("matches a Secret whose URL has another address", () => {
+    const url = (host: string) => `postgresql://da-1:old%20password@${host}/orders`;
+    const detects = credentialDetector(
+      outputs({ entries: { postgres: { ...old, DATABASE_URL: url("db") } } }),
+    );
+    assert.equal(detects([...Object.values(old), url("pooler")]), true);
+  });
+
   it("does not match a replacement's Secret with a shared certificate and name prefix", () => {
     const successor = { ...old, PGUSER: "da-1-r1-abcdef", PGPASSWORD: "new password" };
     assert.equal(entries(Object.values(successor)), false);

@@ -174,8 +174,9 @@ const places = {
   b: { slot: "b", role: "main" },
   second: { slot: "b", role: "second" },
   database: "database",
+  reader: "reader",
 } as const satisfies Record<string, Place>;
-const place = ["a", "a", "a", "a", "a", "b", "second", "database", "database"] as const;
+const place = ["a", "a", "a", "a", "a", "b", "second", "database", "reader"] as const;
 const numberOf = (text: string | undefined) => (text === undefined ? undefined : Number(text));
 
 function holderEdit<const C extends Choices>(
@@ -207,6 +208,7 @@ export const holderOperations = {
       session.hasFakePods &&
       session.edit((program) => {
         program.database = program.database ? undefined : newAccess("app-a", "rw", false);
+        program.reader = program.database && newAccess("reader", "ro", false);
       }),
   ),
   "change-trigger": holderEdit(12, {}, (access) => {

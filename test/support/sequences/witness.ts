@@ -193,7 +193,8 @@ export class Witness {
     const handouts: Handout[] = [];
     for (const { urn, outputs } of state.filter(({ isComplete }) => isComplete)) {
       const access = urn.split("::").at(-1) ?? "";
-      if (urn.includes(":AppDatabase$") || access === workloadName("database")) continue;
+      if (urn.includes(":AppDatabase") || [workloadName("database"), workloadName("reader")].includes(access))
+        continue;
       if (urn.includes("cosi:BucketAccess::")) {
         const { endpoint, accessKeyId, accessSecretKey: secretAccessKey } = outputs;
         const key = this.#key(stack, access, { ...roleIn(outputs), endpoint, accessKeyId, secretAccessKey });

@@ -70,6 +70,11 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     wait hours=25; up`,
     "failed 1, succeeded 1, succeeded 0",
   ),
+  "keep the login of a database's reader until its own Pods have moved": staging(
+    `toggle-database; set-rotation of=reader days=1; ${app}; start-pods of=reader kind=plain
+    wait hours=25; change-trigger of=database; up; restart-pods; up`,
+    "succeeded 1, succeeded 0",
+  ),
   "tell a bucket's keys from those of a database of the same name": staging(
     `toggle-database; set-rotation of=database days=1; ${app}; start-pods of=a kind=plain
     start-pods of=database kind=plain; wait hours=25; change-trigger of=a; up; toggle-database; up`,

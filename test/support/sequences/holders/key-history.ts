@@ -148,7 +148,7 @@ export class KeyHistory {
       access.rotation?.overlapHours ?? (isWaiting ? shortest : 0),
     );
     record.longestOverlapHours = Math.max(record.longestOverlapHours, access.rotation?.overlapHours ?? 0);
-    if (place === "database") return;
+    if (typeof place === "string") return;
     const addresses = (program: Program, state: readonly StateResource[]) =>
       [place.slot, access.alsoReads].map((slot) => {
         const bucket = bucketIn(program, slot);

@@ -29,7 +29,7 @@ export class FakeDatabaseDriver {
     driverDeleteDeployment(_call, done) {
       done(null, {});
     },
-    driverGrantDeploymentAccess: ({ request: { name, deploymentId } }, done) => {
+    driverGrantDeploymentAccess: ({ request: { name, deploymentId, parameters } }, done) => {
       const password = randomUUID();
       this.passwords.set(name, password);
       const secrets = new Map([
@@ -37,6 +37,7 @@ export class FakeDatabaseDriver {
         ["PGPASSWORD", password],
         ["DATABASE_URL", `postgresql://${name}:${password}@db.invalid/${deploymentId}`],
       ]);
+      if (parameters.has("stableRole")) secrets.set("DATABASE_ROLE", "stable");
       done(null, { accountId: name, credentials: new Map([["postgres", { secrets }]]) });
     },
     driverRevokeDeploymentAccess: ({ request }, done) => {

@@ -156,6 +156,7 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
           driver("databases", { command: [FakeDatabaseDriver.command], contract: "deployment.v1alpha1" }),
           ...databaseDeclarations(database, stack),
         ]),
+    ...(program.reader === undefined ? [] : readerDeclarations(program.reader)),
   ];
 }
 
@@ -173,8 +174,21 @@ function databaseDeclarations(access: AccessSpec, namespace: string): Declaratio
   ];
 }
 
+function readerDeclarations(access: AccessSpec): Declaration[] {
+  const args = {
+    database: { $resource: "database" },
+    accessMode: access.mode,
+    restartWorkloads: access.restartWorkloads,
+    rotation: rotationOf(access),
+  };
+  return [
+    declaration("AppDatabaseAccess", access, args),
+    { type: "FakeWorkload", name: workloadName("reader"), args: { app: { $resource: access.name } } },
+  ];
+}
+
 export function workloadName(place: Place): string {
-  return place === "database" ? "workload-database" : `workload-${place.slot}-${place.role}`;
+  return typeof place === "string" ? `workload-${place}` : `workload-${place.slot}-${place.role}`;
 }
 
 function rotationOf({ rotations, rotation }: AccessSpec): object | undefined {

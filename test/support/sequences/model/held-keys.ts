@@ -138,7 +138,7 @@ function isRolledByUpdate(
   { place, grantedTo }: OldKey,
   { kind }: Holder,
 ): boolean {
-  const isApp = place === "database" || bucketIn(program, place.slot)?.isApp === true;
+  const isApp = typeof place === "string" || bucketIn(program, place.slot)?.isApp === true;
   // Setting the input restarts nothing, so it must have been set when the Secret changed.
   const restarts = [grantedTo, ...[program, ...inForce].map((each) => accessAt(each, place))].every(
     (access) => access?.restartWorkloads,

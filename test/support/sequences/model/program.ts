@@ -97,6 +97,8 @@ export interface Program {
   buckets: BucketSpec[];
   /** An `AppDatabase`. Its terms do not apply. */
   database?: AccessSpec | undefined;
+  /** An `AppDatabaseAccess` for it. */
+  reader?: AccessSpec | undefined;
   /** Makes new logical names unique. */
   renames: number;
 }
@@ -119,24 +121,26 @@ export function accessesOf(bucket: BucketSpec): AccessSpec[] {
 }
 
 /** Identifies an access in a sequence, even after it is renamed. */
-export type Place = { readonly slot: Slot; readonly role: Role } | "database";
+export type Place = { readonly slot: Slot; readonly role: Role } | "database" | "reader";
 
 export function accessAt(program: Program, place: Place): AccessSpec | undefined {
-  return place === "database" ? program.database : bucketIn(program, place.slot)?.accesses[place.role];
+  return typeof place === "string" ? program[place] : bucketIn(program, place.slot)?.accesses[place.role];
 }
 
-export function placesOf({ buckets, database }: Program): [Place, AccessSpec][] {
+export function placesOf({ buckets, database, reader }: Program): [Place, AccessSpec][] {
   const places = buckets.flatMap(({ slot, accesses }) =>
     Object.entries(accesses).map(([role, access]): [Place, AccessSpec] => [
       { slot, role: role as Role },
       access,
     ]),
   );
-  return database === undefined ? places : [...places, ["database", database]];
+  if (database !== undefined) places.push(["database", database]);
+  if (reader !== undefined) places.push(["reader", reader]);
+  return places;
 }
 
 export function withoutResources(program: Program): Program {
-  return { ...program, buckets: [], database: undefined };
+  return { ...program, buckets: [], database: undefined, reader: undefined };
 }
 
 export function hasRoles({ buckets }: Program): boolean {

@@ -1,0 +1,126 @@
+import * as pulumi from "@pulumi/pulumi";
+import { caKey } from "../../provider/contracts/credentials/postgres";
+import type { CredentialEntries } from "../../provider/contracts/credentials/reader";
+import { computedName } from "../../provider/contracts/fields/naming";
+import type { DeepInput } from "../../provider/pulumi/resource";
+import {
+  definesKey,
+  validateSecretOptions,
+  type SecretOptions,
+} from "../../provider/resources/bucket-access/secret-data";
+import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
+import { DeploymentAccess } from "../../provider/resources/deployment-access/deployment-access";
+import type { Deployment } from "../../provider/resources/deployment/deployment";
+import { select } from "../../provider/util/select";
+import { digest, withoutNulls } from "../../provider/util/values";
+import type { ComponentResource } from "../kubernetes/component-resource";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
+import type { Publish } from "../kubernetes/public-outputs";
+import { replaceableKey } from "../kubernetes/replaceable";
+import { validateInput } from "../kubernetes/validation";
+import { databaseKeys, reservedKeys, type DatabaseKeys } from "../secrets/database-keys";
+import { checksumOf } from "../secrets/secret-content";
+import type { AppLoginArgs } from "./app-database";
+import { appSecret } from "./app-secret";
+import type { AppLogin } from "./app-workload";
+import type { AppScope } from "./scope";
+import { clusterTarget, secretTarget } from "./secret-target";
+import { secretLocation } from "./storage";
+
+interface DeclaredLogin {
+  readonly outputs: Omit<AppLogin, keyof ComponentResource>;
+  readonly publish: Publish;
+  /** Only with `stableRole`. */
+  readonly roleName: pulumi.Output<string> | undefined;
+}
+
+/** Validates the Secret's arguments, and returns the function that declares a login and its Secret. */
+export function databaseLogin(
+  scope: AppScope,
+  args: AppLoginArgs,
+): (
+  deployment: Deployment,
+  parameters: { mode: pulumi.Input<string>; stableRole?: "true" },
+) => DeclaredLogin {
+  const declareSecret = appSecret(scope, args);
+  const given = select(args, ["caBundle", "secretMountPath", "secretKeys", "secretTemplates"]);
+  const options = validateInput(scope, given as DeepInput<SecretOptions>, (known: SecretOptions) => {
+    validateSecretOptions(known, reservedKeys, true, { mayHaveCa: true });
+    return withoutNulls(known);
+  });
+  return (deployment, parameters) => {
+    const driver = deployment.driverResource();
+    const { credentials } = new DeploymentAccess(
+      scope.logicalName,
+      {
+        deployment,
+        parameters,
+        workloadSecret: secretLocation(scope, args),
+        __secretTarget: secretTarget(scope),
+        ...select(args, ["rotation"]),
+      },
+      {
+        parent: scope.component,
+        transformations: [replaceableKey],
+        ...ignoreChangesFor(scope, sameNames("rotation")),
+      },
+    );
+    const keys = validateInput<[SecretOptions, CredentialEntries], DatabaseKeys>(
+      scope,
+      [options, credentials],
+      (known) => databaseKeys(...known),
+    );
+    const tls = pulumi.unsecret(options.apply(tlsOptions));
+    const { outputs, publish, secret } = declareSecret(clusterTarget(scope, driver), keys.prior, keys.data, {
+      __caFolder: "",
+      __roleName: parameters.stableRole && pulumi.unsecret(validateInput(scope, keys.data, stableRoleIn)),
+      tlsDefaults: {
+        dataWithout: pulumi.secret(keys.withoutTlsDefaults),
+        checksum: checksumOf(keys.data),
+        caFolder: pulumi.unsecret(keys.caFolder),
+        options: pulumi.all([tls, parameters.mode]).apply(digest),
+        mountsOwnCa: tls.apply(({ hasBundle, mountPath }) => hasBundle && mountPath !== undefined),
+      },
+    });
+    const mounted = pulumi
+      .all([secret.name, secret.__caFolder, args.secretMountPath])
+      .apply(([name, folder, ownPath]) => caVolumes(name, folder, ownPath !== undefined));
+    return {
+      outputs: {
+        ...outputs,
+        volumes: publish(mounted.volumes),
+        volumeMounts: publish(mounted.volumeMounts),
+      },
+      publish,
+      roleName: secret.__roleName && publish(secret.__roleName),
+    };
+  };
+}
+
+/** A driver that ignores `stableRole` may also ignore `mode`, so its login must not reach a workload. */
+function stableRoleIn({ DATABASE_ROLE: role }: Record<string, string>): string {
+  if (role !== undefined) return role;
+  throw new LayoutError(
+    "The driver did not return DATABASE_ROLE, so it may have ignored accessMode. Use deployment-driver-postgres of " +
+      "this release, or declare a cosi.DeploymentAccess instead.",
+  );
+}
+
+/** The part of the options that decides where the CA is mounted. */
+function tlsOptions(options: SecretOptions) {
+  return {
+    hasBundle: options.caBundle !== undefined,
+    mountPath: options.secretMountPath,
+    hasOwnRootCert: definesKey(options, "PGSSLROOTCERT"),
+  };
+}
+
+/** @param isWhole Mounts every key, because the user's templates may be files. */
+function caVolumes(secretName: string, mountPath: string | undefined, isWhole: boolean) {
+  if (!mountPath) return { volumes: [], volumeMounts: [] };
+  const name = computedName("", "ca", secretName);
+  return {
+    volumes: [{ name, secret: { secretName, ...(isWhole ? {} : { items: [{ key: caKey, path: caKey }] }) } }],
+    volumeMounts: [{ name, mountPath, readOnly: true }],
+  };
+}

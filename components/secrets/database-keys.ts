@@ -1,0 +1,89 @@
+// The Secret of an AppDatabase or an AppDatabaseAccess.
+import { posix } from "node:path";
+import {
+  caKey,
+  jdbcUrl,
+  readPostgresLogin,
+  withRootCert,
+  type PostgresLogin,
+} from "../../provider/contracts/credentials/postgres";
+import type { CredentialEntries } from "../../provider/contracts/credentials/reader";
+import { computedName } from "../../provider/contracts/fields/naming";
+import {
+  definesKey,
+  renderDeploymentData,
+  type SecretOptions,
+} from "../../provider/resources/bucket-access/secret-data";
+import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
+import { entryKeys } from "./driver-keys";
+
+type Data = Record<string, string>;
+
+export const reservedKeys = [
+  "DATABASE_URL",
+  "PGHOST",
+  "PGPORT",
+  "PGDATABASE",
+  "PGUSER",
+  "PGPASSWORD",
+  "PGSSLMODE",
+];
+
+export interface DatabaseKeys {
+  readonly data: Data;
+  readonly withoutTlsDefaults: Data;
+  /** As release 0.4.0 wrote it: also without `JDBC_URL`. */
+  readonly prior: Data;
+  /** The folder in which `data` expects its `ca.crt`, or `""`. */
+  readonly caFolder: string;
+}
+
+/** @throws LayoutError */
+export function databaseKeys(options: SecretOptions, credentials: CredentialEntries): DatabaseKeys {
+  const granted = entryKeys(credentials);
+  const { DATABASE_URL: url = "" } = granted;
+  if (url === "") {
+    throw new LayoutError(
+      "The driver did not return a single credential entry with DATABASE_URL. Use deployment-driver-postgres, or " +
+        "declare a deployment.DeploymentRequest and a deployment.DeploymentAccess instead.",
+    );
+  }
+  const login = readPostgresLogin(granted);
+  const caBundle = options.caBundle ?? granted[caKey];
+  const rootCert = login && rootCertOf(login, options);
+  const caFile = caBundle !== undefined && rootCert?.endsWith(`/${caKey}`) === true ? rootCert : undefined;
+  const withTls =
+    rootCert === undefined
+      ? granted
+      : { ...granted, PGSSLROOTCERT: rootCert, DATABASE_URL: withRootCert(url, rootCert) };
+  const render = (base: Data) =>
+    renderDeploymentData(options, base, { ...withTls, ...withJdbcUrl(base), caBundle, caFile });
+  const prior = render(granted);
+  return {
+    data: withJdbcUrl(render(withTls)),
+    withoutTlsDefaults: withJdbcUrl(prior),
+    prior,
+    caFolder: caFile === undefined ? "" : posix.dirname(caFile),
+  };
+}
+
+/** Where clients find the CAs to trust. Without it, libpq reads `~/.postgresql/root.crt`. */
+function rootCertOf(login: PostgresLogin, options: SecretOptions): string | undefined {
+  const { sslMode, sslRootCert, database } = login;
+  const { caBundle = login.caCertificates, secretMountPath } = options;
+  if (sslMode === "disable") return undefined;
+  if (caBundle !== undefined && secretMountPath !== undefined) return posix.join(secretMountPath, caKey);
+  if (sslRootCert !== undefined || definesKey(options, "PGSSLROOTCERT")) return sslRootCert;
+  // libpq rejects `system` in every other mode.
+  if (caBundle === undefined) return sslMode === "verify-full" ? "system" : undefined;
+  // The path is written to Secrets, so never change it. It does not depend on a name that an alias can change.
+  const folder = `/var/run/secrets/pulumi-cosi/${computedName("", "postgres", database)}`;
+  return sslMode.startsWith("verify-") ? posix.join(folder, caKey) : undefined;
+}
+
+/** An existing key of that name wins. */
+function withJdbcUrl(data: Data): Data {
+  const login = readPostgresLogin(data);
+  const url = login && jdbcUrl(login);
+  return url === undefined ? data : { JDBC_URL: url, ...data };
+}

@@ -1,0 +1,140 @@
+// Keeps the address, the TLS mode and the CA in a login's credentials equal to those of its Driver (DATA-014).
+// Repeating the grant would also return them, but would change the password.
+import { readFileSync } from "node:fs";
+import {
+  certificatesIn,
+  loginVariables,
+  readPostgresLogin,
+  type PostgresClient,
+  type PostgresLogin,
+} from "../../contracts/credentials/postgres";
+import type { GrantedCredentials } from "../../contracts/credentials/reader";
+import type { DriverReference } from "../../driver/reference";
+import type { RunContext } from "../../run/context";
+import { errorText } from "../../util/error-text";
+import { nonEmpty, sameValue } from "../../util/values";
+import { adopted } from "./existing-account";
+import type { CheckedInputs } from "./inputs";
+import type { AccessOutputs } from "./state";
+
+/** `envFrom` also makes a variable of the CA, and Linux starts no process with a variable over 128 KiB. */
+const maxCaBytes = 131_000;
+
+const clientRootCert = "POSTGRES_DRIVER_CLIENT_SSLROOTCERT";
+
+/**
+ * Returns the credentials with the Driver's current settings. A new grant needs this too, because the contract has no
+ * room for a CA over 4 KB.
+ *
+ * @param before The Driver with which the credentials were stored.
+ */
+export async function followPostgresAddress(
+  ctx: RunContext,
+  access: CheckedInputs,
+  granted: GrantedCredentials,
+  before = access.driver,
+): Promise<GrantedCredentials> {
+  const stored = loginIn(granted);
+  if (stored === undefined) return granted;
+  const warn = (text: string) => {
+    ctx.log.warn("access", access.name, text);
+  };
+  const client = await Promise.resolve(commandClient(stored, before, access.driver, warn));
+  if (client === undefined) return granted;
+  const login = { ...stored, ...client };
+  if (!fitsVariable(login.caCertificates)) {
+    warn(
+      "The Driver's CA bundle is left out of the credentials, because a container cannot start with a variable over " +
+        "128 KiB. Give the Driver only the CAs of this server, such as the bundle of its region.",
+    );
+    login.caCertificates = stored.caCertificates;
+  }
+  return { entries: { postgres: loginVariables(login) } };
+}
+
+/** For a refresh, which finds the changes that the program does not show, such as a CA that was renewed in its Secret. */
+export async function postgresAddressDrift(ctx: RunContext, access: AccessOutputs): Promise<string[]> {
+  const drift = "the server's address, TLS mode or CA has changed";
+  const { granted } = access;
+  if (granted === null || adopted(access) !== undefined) return [];
+  try {
+    return sameValue(await followPostgresAddress(ctx, access, granted), granted) ? [] : [drift];
+  } catch (error) {
+    ctx.log.warn("access", access.name, `its address and CA could not be checked. ${errorText(error)}`);
+    return access.drift?.filter((earlier) => earlier === drift) ?? [];
+  }
+}
+
+/** True if the CA file that the program names no longer has the stored certificates. */
+export function isCaFileRenewed(access: AccessOutputs): boolean {
+  const { granted, driver } = access;
+  const stored = loginIn(granted)?.caCertificates;
+  if (stored === undefined || adopted(access) !== undefined) return false;
+  const current = readCertificates(declared(driver, "PGSSLROOTCERT"));
+  return current !== undefined && current !== stored && fitsVariable(current);
+}
+
+/** Returns `undefined` unless the credentials have exactly the layout of the bundled driver. */
+function loginIn(granted: GrantedCredentials | null | undefined): PostgresLogin | undefined {
+  if (!granted || !("entries" in granted)) return undefined;
+  const login = readPostgresLogin(granted.entries["postgres"] ?? {});
+  return login && sameValue(granted.entries, { postgres: loginVariables(login) }) ? login : undefined;
+}
+
+/**
+ * The settings of a driver that `command` starts. The administrator's address counts only when the program changes it,
+ * because that of a shell may be a tunnel that no Pod can reach.
+ */
+function commandClient(
+  stored: PostgresClient,
+  before: DriverReference,
+  driver: DriverReference,
+  warn: (text: string) => void,
+): PostgresClient | undefined {
+  if (driver.command === undefined) return undefined;
+  // Another command, such as a script, may not pass on the shell's variables.
+  const inherits = driver.command.some((part) => /(driver-postgres|postgres\/main\.js)$/.test(part));
+  const variables = { ...(inherits ? process.env : {}), ...driver.environment };
+  const current = (name: string) => nonEmpty(variables[name]);
+  const isEdited = (name: string) => declared(before, name) !== declared(driver, name);
+  const setting = (suffix: string, old: string, fallback: string): string => {
+    const [own, forClients] = [`PG${suffix}`, `POSTGRES_DRIVER_CLIENT_${suffix}`];
+    const value = current(forClients) ?? current(own);
+    if (current(forClients) !== undefined || isEdited(forClients) || isEdited(own))
+      return value ?? (inherits ? fallback : old);
+    if ((value ?? old) !== old)
+      warn(
+        `Its credentials keep their ${own}, which differs from the driver's. To change it, set ${forClients} in the Driver's environment.`,
+      );
+    return old;
+  };
+  const unlessEdited = (name: string, old: string | undefined) => (isEdited(name) ? undefined : old);
+  const caFile = current("PGSSLROOTCERT") ?? "system";
+  return {
+    host: setting("HOST", stored.host, stored.host),
+    port: setting("PORT", `${stored.port}`, "5432"),
+    sslMode: setting("SSLMODE", stored.sslMode, "verify-full"),
+    sslRootCert: current(clientRootCert) ?? unlessEdited(clientRootCert, stored.sslRootCert),
+    caCertificates:
+      caFile === "system"
+        ? unlessEdited("PGSSLROOTCERT", stored.caCertificates)
+        : (readCertificates(caFile) ?? stored.caCertificates),
+  };
+}
+
+function declared({ environment }: DriverReference, name: string): string | undefined {
+  return nonEmpty(environment?.[name]);
+}
+
+/** Returns `undefined` for an unreadable file, which the driver reports when it starts. */
+function readCertificates(file: string | undefined): string | undefined {
+  try {
+    return file === undefined ? undefined : certificatesIn(readFileSync(file, "utf8"));
+  } catch {
+    return undefined;
+  }
+}
+
+function fitsVariable(certificates = ""): boolean {
+  return certificates.length <= maxCaBytes;
+}
