@@ -1,9 +1,11 @@
-// Generates docs/troubleshooting.md from the comments on the error codes. Run by `npm run docs`.
+// Generates the error codes of docs/troubleshooting.md from their comments. Run by `npm run docs`.
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import ts from "typescript";
 
 const root = path.join(__dirname, "..");
+const page = path.join(root, "docs/troubleshooting.md");
+const marker = "<!-- The rest is generated from provider/util/errors by `npm run docs`. Do not edit it. -->";
 
 export interface CodeGroup {
   readonly title: string;
@@ -28,20 +30,18 @@ function commentOf(node: ts.Node): string {
   return text.replace(/\s+/g, " ");
 }
 
+/** The page's text above the marker, followed by the current codes. */
 export function troubleshootingPage(): string {
+  const [symptoms = "", generated] = readFileSync(page, "utf8").split(marker);
+  if (generated === undefined) throw new Error(`Restore this line in ${page}: ${marker}`);
   const blocks = [
-    "# Troubleshooting",
-    "<!-- Generated from provider/util/errors by `npm run docs`. Do not edit. -->",
-    "Errors contain a stable code, such as `[DataProtected]`. Fix the cause and run the same command again. " +
-      "Warnings are output of the stack, not Pulumi diagnostics. " +
-      "`PULUMI_COSI_TRACE=1` logs every driver call with secrets masked. " +
-      "After an interrupted update, see [recovery](recovery.md).",
+    symptoms + marker,
     ...readCodeGroups().flatMap(({ title, codes }) => [
-      `## ${title}`,
-      ...codes.flatMap(({ code, text }) => [`### ${code}`, text]),
+      `### ${title}`,
+      ...codes.flatMap(({ code, text }) => [`#### ${code}`, text]),
     ]),
   ];
   return `${blocks.join("\n\n")}\n`;
 }
 
-if (require.main === module) writeFileSync(path.join(root, "docs/troubleshooting.md"), troubleshootingPage());
+if (require.main === module) writeFileSync(page, troubleshootingPage());

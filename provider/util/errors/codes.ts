@@ -171,7 +171,7 @@ interface KubernetesCodes {
   KubernetesUnavailable: never;
   /** The API server rejected a request. Create the namespace, or fix the permission, admission policy, quota or field that the message names. */
   KubernetesRejected: never;
-  /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or confirm a rebuilt one with `install({ clusterUid })`. */
+  /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or [confirm a rebuilt one](recovery.md#move-to-a-rebuilt-cluster) with `clusterUid`: on an app component that has a `driver`, and otherwise in `install()`. */
   ClusterChanged: never;
   /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. Use only a provider, or set `kubeconfig`. For an existing component this is a warning. */
   AmbiguousCluster: never;
