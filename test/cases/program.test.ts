@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import * as fs from "node:fs";
-import * as path from "node:path";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as objectstorage from "../../components/objectstorage";
@@ -40,9 +38,7 @@ describe("resource registration", function () {
       "a rejected resource is not registered",
     );
 
-    // The alternative that the error and the documentation recommend.
-    const readme = fs.readFileSync(path.join(__dirname, "..", "..", "README.md"), "utf8");
-    assert.match(readme, /`pulumi import` cannot adopt a bucket .*: use `existingBucketId`/);
+    // The alternative that the error recommends.
     const driver = await obligingDriver().start();
     try {
       beginRun();

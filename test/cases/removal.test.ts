@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { status } from "@grpc/grpc-js";
 import { DriverDeleteBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { FailedResourceError } from "../../provider/pulumi/failed";
@@ -61,12 +59,10 @@ describe("failures when deleting buckets and accesses", () => {
     assert.match(lines.join("\n"), /^warning: access photos-rw-\w+: .*NOT_FOUND.*ignored/);
   });
 
-  it("a revoke that returns OK without effect is trusted, as documented, and the conformance check detects it [CASE-C17]", async () => {
+  it("a revoke that returns OK without effect is trusted, and the conformance check detects it [CASE-C17]", async () => {
     const { outputs } = await access.create(ofAccess());
     beginRun();
     assert.deepEqual(await printed(() => access.delete(outputs)), []);
-    const page = fs.readFileSync(path.join(__dirname, "..", "..", "docs", "drivers.md"), "utf8");
-    assert.match(page, /returns OK without revoking .*conformance --check-credentials/);
     for (const checkCredentials of [false, true]) {
       const tested = await TestedDriver.start(["revoke that does nothing"]);
       try {

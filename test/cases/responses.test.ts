@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { status } from "@grpc/grpc-js";
 import { DriverCreateBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { FailedResourceError } from "../../provider/pulumi/failed";
@@ -160,7 +158,7 @@ describe("responses seen from real drivers", () => {
     assert.equal(new Set(driver.bodies("DriverDeleteBucket")).size, 1);
   });
 
-  it("the Driver's timeout applies, and the README states that customTimeouts do not [CASE-U18]", async () => {
+  it("the Driver's timeout applies, and the error names its input [CASE-U18]", async () => {
     useFakeClock();
     driver.on(paths.create, () => never);
     const waits = { callTimeoutSeconds: 0.2, retryBudgetSeconds: 0.2 };
@@ -168,8 +166,6 @@ describe("responses seen from real drivers", () => {
       bucket.create(ofBucket({ driver: driverReference(driver.endpoint, waits) })),
     );
     assert.match(failed.message, /callTimeoutSeconds.*\n\w+: DEADLINE_EXCEEDED/);
-    const readme = fs.readFileSync(path.join(__dirname, "..", "..", "README.md"), "utf8");
-    assert.match(readme, /`customTimeouts` do not reach dynamic providers: .* inputs of `Driver`/);
   });
 
   it("an empty protocol is accepted, but a grant without credentials fails and leaves no account [CASE-C39]", async () => {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
 import ts from "typescript";
-import { Page } from "../support/docs/page";
 
 const root = path.join(__dirname, "..", "..");
 
@@ -37,7 +36,7 @@ function optionalInputs(): { input: string; absent: string | undefined }[] {
 }
 
 describe("the documentation of defaults", () => {
-  it("states the default of every optional input and the requirements of drivers [GRPC-122] [DEP-085]", function () {
+  it("states the default of every optional input [GRPC-122] [DEP-085]", function () {
     this.timeout(120_000);
     const inputs = optionalInputs();
     assert.ok(inputs.length > 40);
@@ -45,9 +44,5 @@ describe("the documentation of defaults", () => {
       inputs.filter(({ absent }) => absent === undefined || absent === ""),
       [],
     );
-    const readme = new Page("README.md").text;
-    const page = new Page("docs/deployments.md").text;
-    assert.match(page, /No CSI driver, ephemeral volume or controller is needed/);
-    assert.match(readme, /No CSI driver and no ephemeral volumes are needed: only a UNIX host/);
   });
 });

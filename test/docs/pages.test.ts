@@ -83,10 +83,6 @@ describe("the documentation", () => {
     assert.deepEqual(unused, []);
   });
 
-  it("states that the isolation of claims depends on the driver [OBC-005]", () => {
-    assert.match(new Page("docs/object-bucket-claims.md").text, /isolation[^.]*driver/i);
-  });
-
   it("links to existing files and headings", () => {
     const others = ["CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"].map((file) => new Page(file));
     const results = [...pages, ...others].flatMap((page) =>

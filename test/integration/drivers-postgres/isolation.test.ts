@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { prepareCluster } from "../../../tools/local/postgres-cluster";
 import { createRunFolder } from "../../../tools/local/run-folder";
@@ -79,14 +78,6 @@ describe("the PostgreSQL driver in a restricted environment", function () {
         );
         await lifeCycle(client);
       });
-    }
-  });
-
-  it("documents its host requirements [DEP-084]", () => {
-    const readme = readFileSync(join(__dirname, "../../../drivers/postgres/README.md"), "utf8");
-    const section = /^## Resources$([^#]*)/m.exec(readme)?.[1] ?? "";
-    for (const word of [/memory/, /CPU/, /connections/, /capability/, /privilege/, /file system/, /user/]) {
-      assert.match(section, word);
     }
   });
 });

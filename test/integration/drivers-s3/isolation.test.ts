@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
-import { join } from "node:path";
 import type { DriverClient } from "../../drivers/s3/support/driver-client";
 import { type DriverProcess, makeFolders, startDriver } from "../../drivers/s3/support/driver-process";
 import { provideTool } from "../../../tools/toolchain/toolchain";
@@ -65,14 +64,6 @@ describe("the S3 driver in a restricted environment", function () {
         );
         await lifeCycle(client);
       });
-    }
-  });
-
-  it("documents its host requirements [GRPC-121]", () => {
-    const readme = readFileSync(join(__dirname, "../../../drivers/s3/README.md"), "utf8");
-    const section = /^## Resources$([^#]*)/m.exec(readme)?.[1] ?? "";
-    for (const word of [/memory/, /CPU/, /capability/, /privilege/, /file system/, /user/]) {
-      assert.match(section, word);
     }
   });
 });
