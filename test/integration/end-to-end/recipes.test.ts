@@ -6,6 +6,7 @@ import type { S3 } from "@aws-sdk/client-s3";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { storeCredentials, withEndpoint } from "../../../tools/local/example-store";
+import { startLocalStore } from "../../../tools/local/store";
 import { driverEnvironment } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { Page } from "../../support/docs/page";
@@ -13,7 +14,7 @@ import { Cluster } from "../../support/end-to-end/cluster";
 import { quickProgram } from "../../support/end-to-end/program";
 import { Stack } from "../../support/stack";
 import { allowed, assertWorks } from "../../support/stores/probes";
-import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
 
 const cli = path.resolve(__dirname, "../../../dist/cli/main.js");
 
@@ -23,11 +24,20 @@ describe("docs/recipes.md", function () {
   const cleanups: (() => Promise<void>)[] = [];
   let cluster: Cluster;
   let admin: S3;
+  let seaweedfsAdmin: S3;
   let env: Record<string, string>;
   let stack: Stack;
 
   before(async function () {
-    const store = await startStoreOrSkip(this, "seaweedfs");
+    const seaweedfs = await startStoreOrSkip(this, "seaweedfs");
+    cleanups.unshift(() => seaweedfs.stop());
+    seaweedfsAdmin = s3Client(seaweedfs);
+    const variables = { MINIO_API_CORS_ALLOW_ORIGIN: "https://shop.example.org" };
+    const store = await skipIfUnavailable(
+      this,
+      "minio",
+      startLocalStore("minio", undefined, undefined, variables),
+    );
     cleanups.unshift(() => store.stop());
     cluster = await Cluster.start({ controllerManager: false });
     cleanups.unshift(() => cluster.stop());
@@ -38,11 +48,20 @@ describe("docs/recipes.md", function () {
     await admin.putObject({ Bucket: "invoices", Key: "2025.pdf", Body: "paid" });
     await admin.putBucketVersioning({ Bucket: "scans", VersioningConfiguration: { Status: "Enabled" } });
 
-    env = { ...driverEnvironment(store), ...storeCredentials(store), ...cluster.variables, ...quickProgram };
+    env = {
+      ...driverEnvironment(store),
+      ...storeCredentials(store),
+      ...cluster.variables,
+      ...quickProgram,
+      SEAWEEDFS_ACCESS_KEY_ID: seaweedfs.accessKeyId,
+      SEAWEEDFS_SECRET_ACCESS_KEY: seaweedfs.secretAccessKey,
+    };
     // The second program needs operators and charts, so it only runs with mocks.
     const [source = "", ...others] = page.programs();
     assert.equal(others.length, 1);
-    stack = await createStack(withEndpoint(source, store));
+    stack = await createStack(
+      withEndpoint(source, store).replace("https://seaweedfs.example.com", seaweedfs.endpoint),
+    );
     assert.doesNotMatch(await stack.up(), /warning(?!.*LoopbackEndpoint)/i);
   });
 
@@ -100,8 +119,8 @@ describe("docs/recipes.md", function () {
     assert.deepEqual(await allowed({ list: () => s3.listObjectsV2({ Bucket: "invoices" }) }), []);
   });
 
-  it("accepts a browser's presigned upload only from the origin and below the prefix", async () => {
-    const { s3, key, Bucket } = await workload("uploads");
+  async function assertLimitsUploads(secret: string, reader: S3): Promise<void> {
+    const { s3, key, Bucket } = await workload(secret);
     const presign = async (method: string, Key: string) => {
       const url = new URL(`${key.endpoint}/${Bucket}/${Key}`);
       const { protocol, hostname, host, pathname } = url;
@@ -122,10 +141,16 @@ describe("docs/recipes.md", function () {
 
     const upload = { method: "PUT", body: "meow" };
     assert.equal((await fetch(url, upload)).status, 200);
-    assert.equal(await textOf(admin, { Bucket, Key: "incoming/cat.jpg" }), "meow");
+    assert.equal(await textOf(reader, { Bucket, Key: "incoming/cat.jpg" }), "meow");
     assert.equal((await fetch(await presign("PUT", "cat.jpg"), upload)).status, 403);
     assert.equal((await fetch(await presign("GET", "incoming/cat.jpg"))).status, 403);
-  });
+  }
+
+  it("limits a browser's presigned upload to the origin and the prefix on MinIO", () =>
+    assertLimitsUploads("uploads", admin));
+
+  it("limits a browser's presigned upload to the origin and the prefix on SeaweedFS", () =>
+    assertLimitsUploads("avatars", seaweedfsAdmin));
 
   it("lets anyone download the assets, but not list or write them", async () => {
     const { s3, key, Bucket } = await workload("assets");
