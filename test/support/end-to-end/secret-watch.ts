@@ -189,7 +189,8 @@ export class SecretWatch {
     const texts = await textsOfCluster(kubeconfig);
     if (texts === undefined) return;
     this.#objects = texts.open;
-    for (const secret of texts.hidden) this.know(`of a Secret (${this.#secrets.length})`, secret);
+    for (const secret of texts.hidden.filter((text) => !accountId.test(text)))
+      this.know(`of a Secret (${this.#secrets.length})`, secret);
   }
 }
 
