@@ -46,6 +46,7 @@ export function useSimulatedStack(backend: Backend) {
   return {
     driver: { $resource: driver.name },
     store: () => store,
+    secrets: () => cluster.secrets(),
     up: update("succeeded"),
     failingUp: update("failed"),
   };
