@@ -36,6 +36,11 @@ export type {
   WebIdentity,
 } from "./provider/contracts/credentials/credentials";
 export { Driver, type DriverArgs } from "./provider/resources/driver/driver";
+export type {
+  PostgresSecretArgs,
+  PostgresServerArgs,
+  PostgresServiceArgs,
+} from "./provider/resources/driver/postgres-server";
 export type { S3SecretArgs, S3ServiceArgs } from "./provider/resources/driver/s3-service";
 export type { DriverPodArgs } from "./provider/resources/driver/driver-pod";
 export type { DriverTls } from "./provider/resources/driver/driver-tls";

@@ -16,11 +16,15 @@ export const grantedAt = "2026-01-01T00:00:00.000Z";
 
 export const driver: ResourceMock = ({ name, given, uid }) => ({
   id: name,
-  driverName:
-    stringAt(given, "driverName") ?? (given["s3"] === undefined ? "cosi.example.test" : "s3.pulumi-cosi.dev"),
+  driverName: stringAt(given, "driverName") ?? defaultDriverName(given),
   seed: uid.replaceAll("-", ""),
   clusterUid: null,
 });
+
+function defaultDriverName(given: MockedResource["given"]): string {
+  const bundled = ["s3", "postgres"].find((input) => given[input] !== undefined);
+  return bundled === undefined ? "cosi.example.test" : `${bundled}.pulumi-cosi.dev`;
+}
 
 /** The name that is sent to the driver. */
 function backendName({ name, given }: MockedResource): string {

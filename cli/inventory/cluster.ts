@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { type Environment, optional } from "../../drivers/common/environment";
 import { ConnectFailure } from "../../provider/driver/connect/connect-failure";
 import { s3Environment } from "../../provider/driver/process/s3-environment";
-import { findRoute, readAdministrator } from "../../provider/driver/s3-cluster";
+import { findRoute, readAdministrator } from "../../provider/driver/store-cluster";
 import {
   clusterInputProblems,
   defaultRegion,

@@ -188,13 +188,14 @@ function backendKeys(driver: unknown, id: unknown, current: CurrentDrivers): str
 }
 
 function driverLocations(driver: Readonly<Record<string, unknown>>): string[] {
-  const { endpoint, command, environment, contract, s3, clusterUid } = withoutNulls(driver);
-  const store = isRecord(s3) && !isHidden(s3) ? [s3["endpoint"], s3["region"]] : s3;
+  const { endpoint, command, environment, contract, s3, postgres, clusterUid } = withoutNulls(driver);
+  const settings = s3 ?? postgres;
+  const store = ["endpoint", "region", "host", "port"].map((key) => hiddenOrValue(settings, key));
   // The cluster's UID replaces a Service's kubeconfig, which is always hidden.
-  const service = ["namespace", "name"].map((key) => hiddenOrValue(s3, `service.${key}`));
-  const cluster = s3 === undefined ? undefined : (clusterUid ?? hiddenOrValue(s3, "service"));
+  const service = ["namespace", "name"].map((key) => hiddenOrValue(settings, `service.${key}`));
+  const cluster = settings === undefined ? undefined : (clusterUid ?? hiddenOrValue(settings, "service"));
   if (containsHidden([endpoint, command, environment, store, service, cluster])) return [];
-  return [storedDriverLocation({ endpoint, command, environment, contract, s3, clusterUid })];
+  return [storedDriverLocation({ endpoint, command, environment, contract, s3, postgres, clusterUid })];
 }
 
 function isReadable(text: unknown): text is string {

@@ -31,14 +31,13 @@ export function findStores(steps: readonly PlannedStep[]): (finding: Finding) =>
 }
 
 function declaredAddress(state: PlannedState): string | undefined {
-  const [endpoint, region] = ["endpoint", "region"].map((key) =>
-    hiddenOrValue(state.inputs, `driver.s3.${key}`),
-  );
+  const setting = (key: string) =>
+    hiddenOrValue(state.inputs, `driver.s3.${key}`) ?? hiddenOrValue(state.inputs, `driver.postgres.${key}`);
+  const [endpoint, region, host] = ["endpoint", "region", "host"].map(setting);
   if (endpoint !== undefined) return hostOf(endpoint);
-  if (hiddenOrValue(state.inputs, "driver.s3.service") !== undefined) {
-    const parts = ["name", "namespace"].map((key) =>
-      readable(hiddenOrValue(state.inputs, `driver.s3.service.${key}`)),
-    );
+  if (host !== undefined) return readable(host);
+  if (setting("service") !== undefined) {
+    const parts = ["name", "namespace"].map((key) => readable(setting(`service.${key}`)));
     return parts.includes(undefined) ? undefined : `${parts.join(".")}.svc`;
   }
   const name = readable(region);

@@ -1,4 +1,5 @@
-import { isIPv6 } from "node:net";
+import { dirname, resolve } from "node:path";
+import { clientSslModes, hostFormat, isHost, sslModes } from "../../provider/contracts/postgres-server";
 import {
   type Environment,
   certificateAuthorities,
@@ -11,15 +12,14 @@ import { ConfigError } from "../common/config-error";
 import { LOG_LEVELS, type LogLevel } from "../common/log";
 import { type SocketConfig, readSocketConfig } from "../common/server/socket-config";
 
-/** libpq's modes, without `allow` and `prefer`, which silently fall back to plain text. */
-export const SSL_MODES = ["disable", "require", "verify-ca", "verify-full"] as const;
-
-export type SslMode = (typeof SSL_MODES)[number];
+export type SslMode = (typeof sslModes)[number];
 
 export interface ServerConfig {
   /** A host name, an IP address or a socket directory. */
   readonly host: string;
   readonly port: number;
+  /** A socket that leads to `host`, and the cluster in which that name is valid. */
+  readonly forwarding?: { readonly socket: string; readonly cluster: string | undefined };
   readonly user: string;
   readonly password: string;
   /** The database from which others are created and dropped. */
@@ -81,23 +81,19 @@ function requiredVariable(env: Environment, name: keyof typeof REQUIRED_VARIABLE
 function readServerConfig(env: Environment): ServerConfig {
   const host = readHost(env, "PGHOST") ?? requiredVariable(env, "PGHOST");
   const port = readPort(env, "PGPORT") ?? DEFAULT_PORT;
-  const sslMode = choice(env, "PGSSLMODE", SSL_MODES, "verify-full");
-  const clientSslMode = choice(
-    env,
-    "POSTGRES_DRIVER_CLIENT_SSLMODE",
-    ["allow", "prefer", ...SSL_MODES],
-    sslMode,
-  );
+  const sslMode = choice(env, "PGSSLMODE", sslModes, "verify-full");
+  const clientSslMode = choice(env, "POSTGRES_DRIVER_CLIENT_SSLMODE", clientSslModes, sslMode);
   const authorities =
     readRootCert(env, "PGSSLROOTCERT", sslMode) === "system"
       ? undefined
-      : certificateAuthorities(env, "PGSSLROOTCERT");
+      : (certificateAuthorities(env, "PGSSLROOTCERT") ?? optional(env, "POSTGRES_DRIVER_CA_BUNDLE"));
   // The file may also contain a private key, which clients must not receive.
   const certificates = authorities?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   const sslRootCert = readRootCert(env, "POSTGRES_DRIVER_CLIENT_SSLROOTCERT", clientSslMode);
   return {
     host,
     port,
+    ...readForwarding(env),
     user: requiredVariable(env, "PGUSER"),
     password: requiredVariable(env, "PGPASSWORD"),
     maintenanceDatabase: optional(env, "PGDATABASE") ?? "postgres",
@@ -122,21 +118,20 @@ function readRootCert(env: Environment, name: string, sslMode: string): string |
   return value;
 }
 
-/** libpq's host lists are rejected, because a deployment must be on one known server. */
 function readHost(env: Environment, name: string): string | undefined {
   const host = optional(env, name);
-  if (host !== undefined && !/^(\/[^,]*|[A-Za-z0-9._-]+)$/.test(host) && !isIPv6WithZone(host)) {
-    throw new ConfigError(
-      name,
-      `"${host}" must be a single host name, address or socket directory, without a port`,
-    );
-  }
+  if (host !== undefined && !isHost(host)) throw new ConfigError(name, `"${host}" must be ${hostFormat}`);
   return host;
 }
 
-function isIPv6WithZone(host: string): boolean {
-  const [address = "", ...zone] = host.split("%");
-  return isIPv6(address) && zone.every((part) => /^[A-Za-z0-9._-]+$/.test(part)) && zone.length <= 1;
+/** A relative path is in the folder of the driver's own socket. */
+function readForwarding(env: Environment): Pick<ServerConfig, "forwarding"> {
+  const socket = optional(env, "POSTGRES_DRIVER_SERVER_SOCKET");
+  if (socket === undefined) return {};
+  const folder = dirname(optional(env, ENDPOINT_VARIABLE)?.replace(/^unix:\/\//, "") ?? "");
+  return {
+    forwarding: { socket: resolve(folder, socket), cluster: optional(env, "POSTGRES_DRIVER_CLUSTER") },
+  };
 }
 
 function readPort(env: Environment, name: string): number | undefined {

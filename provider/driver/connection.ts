@@ -20,7 +20,7 @@ import { verifyDriver, withRequiredIds } from "./call/guard";
 import { Progress } from "./progress";
 import { pauseBeforeRetry, sleep } from "./call/retry";
 import { storeScope } from "./call/store-scope";
-import { readAdministrator } from "./s3-cluster";
+import { readAdministrator } from "./store-cluster";
 import { openSession, type Session } from "./session";
 import { commandOf, describeDriver, type ConnectionSettings } from "./settings";
 import { withCode } from "../util/errors";
@@ -78,9 +78,10 @@ export class Connection implements Caller {
     return (await this.#connected()).identity;
   }
 
-  /** The URL of `s3.service`. Only the cluster knows the number of a named port. */
+  /** The URL of the store's `service`. Only the cluster knows the number of a named port. */
   async serviceEndpoint(): Promise<string | undefined> {
-    return this.#settings.s3?.service ? (await this.#connected()).route?.endpoint : undefined;
+    const { s3, postgres } = this.#settings;
+    return (s3 ?? postgres)?.service ? (await this.#connected()).route?.endpoint : undefined;
   }
 
   async call<Request, Reply>(

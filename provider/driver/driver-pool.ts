@@ -5,7 +5,7 @@ import type { Logger } from "../util/logger";
 import { canonical } from "../util/values";
 import type { Connection } from "./connection";
 import { DriverProcesses, type SupervisedDriver } from "./process/supervised-driver";
-import type { StoreRoute } from "./s3-cluster";
+import type { StoreRoute } from "./store-cluster";
 import { locationKey, type ConnectionSettings } from "./settings";
 
 /** The driver connections of a run, and the processes and locks that they share. */

@@ -1,6 +1,5 @@
 import { oidcVariables, type OidcSettings } from "../contracts/extension/roles";
 import { isRecord } from "../util/values";
-import { markKubeconfig } from "./pod/settings";
 import {
   formatProblems,
   objectLocation,
@@ -78,8 +77,6 @@ export interface S3Service extends ServiceSettings {
 export type S3Secret = SecretSettings &
   Partial<Record<"accessKeyIdKey" | "secretAccessKeyKey" | "adminTokenKey", string | undefined>>;
 
-export type S3Credentials = Partial<Record<keyof typeof credentialSuffixes, string | undefined>>;
-
 /** Validates the known values of `service` and `credentialsFromSecret`. */
 export function clusterInputProblems({
   service,
@@ -114,35 +111,7 @@ export function defaultRegion(s3: S3Settings): string {
   return hasAdminApi(s3) ? "garage" : "us-east-1";
 }
 
-/** The settings that are credentials, each with the suffix of its variable under `credentialsFromEnv`. */
-export const credentialSuffixes = {
-  accessKeyId: "_ACCESS_KEY_ID",
-  secretAccessKey: "_SECRET_ACCESS_KEY",
-  sessionToken: "_SESSION_TOKEN",
-  adminToken: "_ADMIN_TOKEN",
-} as const;
-
-/**
- * Applies `mark` to each credential that is set. Unknown settings are returned unchanged.
- *
- * @param markCluster Marks an input that can contain a kubeconfig.
- */
-export function markCredentials<T>(
-  settings: T,
-  mark: (value: unknown) => unknown,
-  markCluster = (input: unknown): unknown => markKubeconfig(input, mark),
-): T {
-  if (!isRecord(settings)) return settings;
-  const marked = (keys: readonly string[], apply: typeof mark) =>
-    Object.fromEntries(
-      keys.filter((key) => (settings[key] ?? null) !== null).map((key) => [key, apply(settings[key])]),
-    );
-  return {
-    ...settings,
-    ...marked(Object.keys(credentialSuffixes), mark),
-    ...marked(["service", "credentialsFromSecret"], markCluster),
-  };
-}
+export const s3Credentials = ["accessKeyId", "secretAccessKey", "sessionToken", "adminToken"] as const;
 
 /** The settings that locate the store. A Service's port is not among them, because it has a number and a name. */
 export function s3Location(settings: S3Settings | undefined): unknown {

@@ -22,7 +22,7 @@ import { openRelay } from "./pod/relay";
 import type { PodSettings } from "./pod/settings";
 import { openTunnel } from "./pod/tunnel";
 import type { DriverOutput } from "./process/driver-output";
-import { findRoute, readAdministrator } from "./s3-cluster";
+import { findRoute, readAdministrator } from "./store-cluster";
 import type { ConnectionSettings } from "./settings";
 import { warnOfOpenSocket } from "./connect/socket-access";
 import type { DriverPool } from "./driver-pool";

@@ -1,10 +1,17 @@
 import type { ContractName, EndpointVariable } from "../contracts/contract";
 import { select } from "../util/select";
-import { canonical, containsUnknown, isUnknown, withoutNulls } from "../util/values";
+import { canonical, containsUnknown, isRecord, isUnknown, withoutNulls } from "../util/values";
 import type { TlsSettings } from "./connect/tls-settings";
 import { normalizeEndpoint } from "./connect/endpoint";
-import { describePod, podLocation, type ClusterSettings, type PodSettings } from "./pod/settings";
-import { s3Location, type S3Settings } from "./s3-settings";
+import {
+  describePod,
+  markKubeconfig,
+  podLocation,
+  type ClusterSettings,
+  type PodSettings,
+} from "./pod/settings";
+import { postgresLocation, type PostgresSettings } from "./postgres-settings";
+import { s3Credentials, s3Location, type S3Settings } from "./s3-settings";
 import { traitsOf } from "../contracts/traits";
 
 /** The specification leaves timeouts to the caller. Source: requirements of cosi.v1alpha1, section 1. */
@@ -20,8 +27,9 @@ export interface ConnectionSettings {
   endpoint?: string;
   tls?: TlsSettings;
   s3?: S3Settings;
+  postgres?: PostgresSettings;
   pod?: PodSettings;
-  /** An output: the recorded cluster of `pod` or `s3.service`, or `null` if the user may not read its UID. */
+  /** An output: the recorded cluster of `pod` or `service`, or `null` if the user may not read its UID. */
   clusterUid?: string | null;
   command?: string[];
   /** The program marked an argument of `command` as secret. */
@@ -46,13 +54,22 @@ export type StoredSettings = Omit<ConnectionSettings, Timeout> & Partial<Pick<Co
 /** The settings that determine which driver is reached. */
 export type DriverLocation = Pick<
   ConnectionSettings,
-  "endpoint" | "tls" | "command" | "environment" | "s3" | "pod" | "clusterUid"
+  "endpoint" | "tls" | "command" | "environment" | "s3" | "postgres" | "pod" | "clusterUid"
 > &
   Partial<Pick<ConnectionSettings, "contract">>;
 
 /** Returns `undefined` for an external driver. */
-export function commandOf({ command, s3 }: Pick<DriverLocation, "command" | "s3">): string[] | undefined {
+export function commandOf({
+  command,
+  s3,
+  postgres,
+}: Pick<DriverLocation, "command" | "s3" | "postgres">): string[] | undefined {
+  if (postgres !== undefined) return ["deployment-driver-postgres"];
   return s3 === undefined ? command : ["cosi-driver-s3"];
+}
+
+export function defaultContract({ postgres }: { readonly postgres?: unknown }): ContractName {
+  return (postgres ?? null) === null ? "cosi.v1alpha1" : "deployment.v1alpha1";
 }
 
 export function endpointVariableOf({ contract }: Pick<DriverLocation, "contract">): EndpointVariable {
@@ -69,16 +86,21 @@ export function effectiveEndpoint(location: DriverLocation): string | undefined 
 }
 
 /** The settings of the cluster whose UID the Driver records. */
-export function clusterOf({ pod, s3 }: Pick<DriverLocation, "pod" | "s3">): ClusterSettings | undefined {
-  return pod ?? s3?.service ?? undefined;
+export function clusterOf({
+  pod,
+  s3,
+  postgres,
+}: Pick<DriverLocation, "pod" | "s3" | "postgres">): ClusterSettings | undefined {
+  return pod ?? (s3 ?? postgres)?.service ?? undefined;
 }
 
 /** A key that is equal for all settings that lead to the same driver. */
 export function locationKey(settings: DriverLocation): string {
-  const { s3, pod, clusterUid } = settings;
+  const { s3, postgres, pod, clusterUid } = settings;
   const given = clusterOf(settings);
   const cluster = given && (clusterUid ?? [given.kubeconfig, given.context]);
   if (s3 !== undefined) return canonical({ s3: s3Location(s3), cluster });
+  if (postgres !== undefined) return canonical({ postgres: postgresLocation(postgres), cluster });
   if (pod !== undefined) return canonical([podLocation(pod), cluster]);
   const endpoint = effectiveEndpoint(settings);
   if (endpoint === undefined) return canonical([settings.command, settings.environment ?? {}]);
@@ -92,6 +114,7 @@ export function isLocationKnown({
   command,
   environment,
   s3,
+  postgres,
   pod,
   clusterUid,
 }: DriverLocation): boolean {
@@ -101,8 +124,9 @@ export function isLocationKnown({
     command,
     environment,
     s3Location(s3),
+    postgresLocation(postgres),
     pod,
-    clusterUid ?? s3?.service,
+    clusterUid ?? (s3 ?? postgres)?.service,
   ]);
 }
 
@@ -128,6 +152,7 @@ export function connectionSettingsOf(from: StoredSettings): ConnectionSettings {
       "endpoint",
       "tls",
       "s3",
+      "postgres",
       "pod",
       "clusterUid",
       "command",
@@ -138,5 +163,27 @@ export function connectionSettingsOf(from: StoredSettings): ConnectionSettings {
       "largeFields",
       "verifyCredentials",
     ]),
+  };
+}
+
+/**
+ * Applies `mark` to each secret of `s3` or `postgres`. Unknown settings are returned unchanged.
+ *
+ * @param markCluster Marks an input that can contain a kubeconfig.
+ */
+export function markCredentials<T>(
+  settings: T,
+  mark: (value: unknown) => unknown,
+  markCluster = (input: unknown): unknown => markKubeconfig(input, mark),
+): T {
+  if (!isRecord(settings)) return settings;
+  const marked = (keys: readonly string[], apply: typeof mark) =>
+    Object.fromEntries(
+      keys.filter((key) => (settings[key] ?? null) !== null).map((key) => [key, apply(settings[key])]),
+    );
+  return {
+    ...settings,
+    ...marked([...s3Credentials, "password"], mark),
+    ...marked(["service", "credentialsFromSecret"], markCluster),
   };
 }

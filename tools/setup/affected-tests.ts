@@ -27,7 +27,7 @@ const PACKAGE = /^(index\.ts|core\.ts|provider\/|components\/)/;
 /** A helper or test whose text matches the first pattern starts or compiles the files that match the second. */
 const PROGRAMS: readonly (readonly [mention: RegExp, files: RegExp])[] = [
   [/DriverProcess\("s3"|cosi-driver-s3|drivers(\/|", ")s3(\/|", ")main|\bs3: \{/, /^drivers\/s3\/main\.ts$/],
-  [/DriverProcess\("postgres"|deployment-driver-postgres/, /^drivers\/postgres\/main\.ts$/],
+  [/DriverProcess\("postgres"|deployment-driver-postgres|\bpostgres: \{/, /^drivers\/postgres\/main\.ts$/],
   [/dist(\/|", ")cli/, /^cli\/main\.ts$/],
   [/plugin(\/|", ")main|pulumi-resource-cosi/, /^components\/plugin\/main\.ts$/],
   [/(from |require\()["'`]pulumi-cosi|createPulumiEnvironment|typedoc|createProgram/, PACKAGE],

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConnectionOptions, checkServerIdentity } from "node:tls";
@@ -56,7 +57,8 @@ export class Connections {
 
   /** Runs a task with a connection to a database. */
   async connected<T>(database: string, task: (session: Session) => Promise<T>): Promise<T> {
-    const socket = new Socket();
+    const { forwarding } = this.config;
+    const socket = forwarding === undefined ? new Socket() : new ForwardedSocket(forwarding.socket);
     const client = new Client({
       ...NOT_FROM_ENVIRONMENT,
       stream: () => socket,
@@ -79,12 +81,37 @@ export class Connections {
     try {
       await client.connect().catch(explainTls);
       StoreWrites.record();
-      return await task(new Session(client, database, this.log));
+      return await task(new Session(client, database, this.log)).finally(() =>
+        waitBriefly(disconnect(client)),
+      );
     } finally {
-      await waitBriefly(client.end());
       socket.destroy();
     }
   }
+}
+
+/** Connects to a local socket, while TLS still uses the server's name. */
+class ForwardedSocket extends Socket {
+  constructor(private readonly path: string) {
+    super();
+  }
+
+  override connect(): this {
+    return super.connect(this.path);
+  }
+}
+
+/** The protocol's Terminate message. */
+const TERMINATE = Buffer.from("X\0\0\0\x04");
+
+/**
+ * Lets the server close first, and sends nothing after that. `client.end()` also sends a TLS alert that the server never
+ * reads. Its kernel then resets the connection, which can end a `kubectl port-forward`.
+ */
+async function disconnect({ connection: { stream } }: Client): Promise<void> {
+  if (!stream.writable) return;
+  stream.once("end", () => stream.destroy()).write(TERMINATE);
+  await once(stream, "close");
 }
 
 /** @throws MisconfiguredError for a TLS failure that no retry cures, and any other error unchanged. */

@@ -10,9 +10,13 @@ import { type Session, textIn } from "./session";
 const NOT_AVAILABLE: readonly unknown[] = ["42501", "42883", "0A000"];
 
 /** Identifies the driver's PostgreSQL server. */
-export function storeProbe(server: Server, { host, port, user }: ServerConfig, driver: string): StoreProbe {
+export function storeProbe(
+  server: Server,
+  { host, port, user, forwarding }: ServerConfig,
+  driver: string,
+): StoreProbe {
   return {
-    address: `${host}:${port}`,
+    address: `${host}:${port}${forwarding?.cluster === undefined ? "" : ` in cluster ${forwarding.cluster}`}`,
     principal: user,
     id: () => server.locked([], systemIdentifier),
     bucket: (deployment) =>

@@ -11,8 +11,9 @@ import { outputOf, withCauseFirst, withoutLogLines, type DriverOutput } from "..
 import { outputMask } from "../secrets/output-mask";
 import { s3Environment } from "../process/s3-environment";
 import type { SupervisedDriver } from "../process/supervised-driver";
-import type { StoreRoute } from "../s3-cluster";
-import type { S3Credentials } from "../s3-settings";
+import type { StoreRoute } from "../store-cluster";
+import type { Credentials } from "../process/credential-source";
+import { postgresEnvironment } from "../process/postgres-environment";
 import type { Tunnel } from "../pod/tunnel";
 import { untilSecure } from "./tls-handshake";
 import { readTls, type ClientTls } from "./tls-settings";
@@ -24,10 +25,10 @@ import { errorDetail } from "../../util/errors";
 /** In milliseconds. */
 const readyInterval = 1_000;
 
-/** The results of `s3.service` and `s3.credentialsFromSecret`. */
+/** The results of `service` and `credentialsFromSecret`. */
 export interface ClusterStore {
   readonly route?: StoreRoute | undefined;
-  readonly administrator?: S3Credentials | undefined;
+  readonly administrator?: Credentials | undefined;
 }
 
 /** A driver's endpoint, and its process if it is a child. */
@@ -49,13 +50,14 @@ export async function locateDriver(
   settings: ConnectionSettings,
   { route, administrator }: ClusterStore = {},
 ): Promise<LocatedDriver> {
-  const { endpoint, s3 } = settings;
+  const { endpoint, s3, postgres } = settings;
   const command = commandOf(settings);
   const variable = endpointVariableOf(settings);
   if (endpoint !== undefined) return find(pool.log, endpoint, settings);
   if (command !== undefined) {
     const environment = {
       ...(s3 === undefined ? {} : s3Environment(s3, administrator)),
+      ...(postgres === undefined ? {} : postgresEnvironment(postgres, administrator)),
       ...settings.environment,
       ...route?.variables(),
     };
@@ -84,7 +86,7 @@ export async function locateDriver(
   const inherited = effectiveEndpoint(settings);
   if (inherited === undefined) {
     throw new ConnectFailure("DriverUnreachable", `the Driver has no endpoint, and ${variable} is not set`, {
-      hint: `Set ${variable}, or one of the Driver's inputs s3, pod, endpoint and command.`,
+      hint: `Set ${variable}, or one of the Driver's inputs s3, postgres, pod, endpoint and command.`,
     });
   }
   return find(pool.log, inherited, settings, `${variable}: `);

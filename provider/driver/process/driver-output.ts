@@ -1,6 +1,9 @@
 import { withInputNames } from "../s3-settings";
 import type { SupervisedDriver } from "./supervised-driver";
-import { credentialsAdvice } from "./s3-environment";
+import { withPostgresInputs } from "../postgres-settings";
+import { credentialsAdvice } from "./credential-source";
+import { postgresSource } from "./postgres-environment";
+import { s3Source } from "./s3-environment";
 import { commandOf, type ConnectionSettings } from "../settings";
 
 /** The output of a child driver, which is its only log. */
@@ -42,17 +45,18 @@ export function outputOf(
   driver: SupervisedDriver,
   settings: ConnectionSettings,
 ): DriverOutput {
+  const { s3, postgres } = settings;
+  const source = postgres ? postgresSource(postgres) : s3 && s3Source(s3);
+  const withPostgresNames = (text: string) => (postgres ? withPostgresInputs(text, postgres) : text);
   return {
     mask,
-    describeExit: (report) => withCauseFirst(mask(withoutLogLines(report, settings))),
+    describeExit: (report) => withPostgresNames(withCauseFirst(mask(withoutLogLines(report, settings)))),
     hidesLog: hidesLog(settings),
-    ...(settings.s3 === undefined
-      ? {}
-      : {
-          configurationAdvice: "Correct the Driver's s3 settings or credentials.",
-          credentialsAdvice: credentialsAdvice(settings.s3),
-          withInputNames: (message: string) => withInputNames(message, settings.s3),
-        }),
+    ...(source && {
+      configurationAdvice: `Correct the Driver's ${source.input} settings or credentials.`,
+      credentialsAdvice: credentialsAdvice(source),
+      withInputNames: s3 ? (message: string) => withInputNames(message, s3) : withPostgresNames,
+    }),
     // Mask the joined lines, because a secret can span several.
     lastLines: async () =>
       mask(withoutLogLines((await driver.lastLines()).join("\n"), settings))

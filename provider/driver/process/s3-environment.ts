@@ -1,18 +1,15 @@
-import { createHash } from "node:crypto";
 import { oidcKeys, oidcVariables } from "../../contracts/extension/roles";
-import { canonical, withoutNulls } from "../../util/values";
-import { ConnectFailure } from "../connect/connect-failure";
-import {
-  credentialSuffixes,
-  defaultRegion,
-  hasAdminApi,
-  s3Variables,
-  type S3Credentials,
-  type S3Settings,
-} from "../s3-settings";
+import { withoutNulls } from "../../util/values";
+import { s3Credentials, defaultRegion, hasAdminApi, s3Variables, type S3Settings } from "../s3-settings";
 import { objectLocation } from "../service/settings";
-
-type Credential = keyof typeof credentialSuffixes;
+import {
+  credentialsOf,
+  credentialSuffixes,
+  overridePrefix,
+  requireCredentials,
+  type Credentials,
+  type CredentialSource,
+} from "./credential-source";
 
 /** Inherited by every driver, because they select neither a store nor an identity. */
 const neutralVariables = ["AWS_EC2_METADATA_DISABLED", "S3_DRIVER_LOG_LEVEL"];
@@ -26,25 +23,16 @@ const neutralVariables = ["AWS_EC2_METADATA_DISABLED", "S3_DRIVER_LOG_LEVEL"];
  */
 export function s3Environment(
   given: S3Settings,
-  administrator?: S3Credentials,
+  administrator?: Credentials,
 ): Record<string, string | undefined> {
   const { oidc, ...s3 } = withoutNulls(given);
-  const credentials = administrator ?? credentialsOf(s3);
-  const usesSdkChain = s3.credentialsFromSecret === undefined && overridePrefix(s3) === undefined;
-  const missing = usesSdkChain ? [] : requiredCredentials(s3).filter((key) => credentials[key] === undefined);
-  if (missing.length > 0) {
-    throw new ConnectFailure(
-      "DriverStartFailed",
-      "the store's credentials are missing from the environment",
-      {
-        hint: `Set ${variableNames(s3, missing)}.`,
-      },
-    );
-  }
+  const source = s3Source(s3);
+  const credentials = administrator ?? requireCredentials(source);
+  const usesSdkChain = source.secret === undefined && source.prefix === undefined;
   const isForeign = (name: string): boolean => {
     if (neutralVariables.includes(name)) return false;
     if (/^(S3_DRIVER_|AWS_ENDPOINT_URL)/.test(name)) return true;
-    const isCredential = Object.values(credentialSuffixes).some((suffix) => name.endsWith(suffix));
+    const isCredential = s3Credentials.some((key) => name.endsWith(credentialSuffixes[key]));
     if (!name.startsWith("AWS_")) return isCredential;
     return !usesSdkChain || (isCredential && s3.profile !== undefined);
   };
@@ -64,65 +52,24 @@ export function s3Environment(
 }
 
 /** The values to mask in the driver's output. A short access key ID, such as "admin", is also an ordinary word. */
-export function s3Secrets(s3: S3Settings, administrator?: S3Credentials): string[] {
-  const { accessKeyId = "", ...secrets } = administrator ?? credentialsOf(withoutNulls(s3));
+export function s3Secrets(s3: S3Settings, administrator?: Credentials): string[] {
+  const { accessKeyId = "", ...secrets } = administrator ?? credentialsOf(s3Source(s3));
   const values = Object.values(secrets).filter((value) => value !== undefined);
   return accessKeyId.length < 8 ? values : [accessKeyId, ...values];
 }
 
-/** What to do when the store rejects the credentials; `undefined` if they come from the AWS SDK. */
-export function credentialsAdvice(given: S3Settings): string | undefined {
+export function s3Source(given: S3Settings): CredentialSource {
   const s3 = withoutNulls(given);
-  if (s3.credentialsFromSecret !== undefined) {
-    const { namespace, name } = s3.credentialsFromSecret;
-    return `Correct Secret ${namespace}/${name} or s3.credentialsFromSecret. If the Secret has changed, restart the store so that it reads the new value.`;
-  }
-  if (overridePrefix(s3) === undefined) return undefined;
-  const required = requiredCredentials(s3);
-  const variables = variableNames(s3, required);
-  if (credentialsFromEnvironment(s3) !== undefined) return `Correct ${variables}.`;
-  const inputs = required.map((key) => `s3.${key}`).join(" and ");
-  return `Correct ${inputs} and run pulumi up. For a destroy, override the stored credentials with ${variables}.`;
-}
-
-function credentialsOf(s3: S3Settings): S3Credentials {
   const { accessKeyId, secretAccessKey, sessionToken, adminToken } = s3;
-  return credentialsFromEnvironment(s3) ?? { accessKeyId, secretAccessKey, sessionToken, adminToken };
-}
-
-function credentialsFromEnvironment(s3: S3Settings): S3Credentials | undefined {
-  const prefix = overridePrefix(s3);
-  if (prefix === undefined) return undefined;
-  const found: S3Credentials = {};
-  for (const key of [...requiredCredentials(s3), "sessionToken" as const]) {
-    const value = process.env[prefix + credentialSuffixes[key]];
-    found[key] = value === "" ? undefined : value;
-  }
-  return Object.values(found).some((value) => value !== undefined) ? found : undefined;
-}
-
-/**
- * `destroy` runs no program and would use credentials from the state even after they expired. They can be overridden
- * under a prefix that is specific to the store and the key.
- */
-function overridePrefix({
-  credentialsFromEnv,
-  endpoint,
-  service,
-  accessKeyId,
-  adminToken,
-}: S3Settings): string | undefined {
-  if (accessKeyId === undefined && adminToken === undefined) return credentialsFromEnv;
-  const hash = createHash("sha256")
-    .update(canonical([endpoint ?? objectLocation(service), accessKeyId]))
-    .digest("hex");
-  return `PULUMI_COSI_${hash.slice(0, 6).toUpperCase()}`;
-}
-
-function requiredCredentials(s3: S3Settings): Credential[] {
-  return hasAdminApi(s3) ? ["adminToken"] : ["accessKeyId", "secretAccessKey"];
-}
-
-function variableNames(s3: S3Settings, keys: readonly Credential[]): string {
-  return keys.map((key) => `${overridePrefix(s3) ?? ""}${credentialSuffixes[key]}`).join(" and ");
+  return {
+    input: "s3",
+    required: hasAdminApi(s3) ? ["adminToken"] : ["accessKeyId", "secretAccessKey"],
+    optional: ["sessionToken"],
+    inline: { accessKeyId, secretAccessKey, sessionToken, adminToken },
+    prefix:
+      accessKeyId === undefined && adminToken === undefined
+        ? s3.credentialsFromEnv
+        : overridePrefix(s3.endpoint ?? objectLocation(s3.service), accessKeyId),
+    secret: s3.credentialsFromSecret,
+  };
 }

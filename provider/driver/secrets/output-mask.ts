@@ -1,6 +1,7 @@
 import { WordMask } from "../../util/secrets/secret-mask";
 import type { ConnectionSettings } from "../settings";
-import type { S3Credentials } from "../s3-settings";
+import type { Credentials } from "../process/credential-source";
+import { postgresSecrets } from "../process/postgres-environment";
 import { s3Secrets } from "../process/s3-environment";
 import { isOrdinary } from "../../util/secrets/secret-names";
 import type { Logger } from "../../util/logger";
@@ -14,8 +15,8 @@ const shortestAnywhere = 8;
  */
 export function outputMask(
   log: Logger,
-  settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3">,
-  administrator?: S3Credentials,
+  settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3" | "postgres">,
+  administrator?: Credentials,
 ): (text: string) => string {
   const words = new WordMask();
   for (const value of givenSecrets(settings, administrator)) {
@@ -31,12 +32,14 @@ function givenSecrets(
     environment = {},
     secretCommand,
     s3,
-  }: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3">,
-  administrator?: S3Credentials,
+    postgres,
+  }: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3" | "postgres">,
+  administrator?: Credentials,
 ): string[] {
   const variables = [
     ...Object.values(environment),
     ...(s3 === undefined ? [] : s3Secrets(s3, administrator)),
+    ...(postgres === undefined ? [] : postgresSecrets(postgres, administrator)),
   ];
   if (secretCommand !== true) return variables;
   // The program itself is named in messages.

@@ -113,7 +113,7 @@ export function accessKind(
       const isUnchanged = sources.every((key) => sameValue(olds[key], news[key]));
       // The stored credentials follow the address of the bundled driver.
       const [before, after] = [olds, news].map(({ driver }) =>
-        select(entriesOf(driver) ?? {}, ["s3", "environment"]),
+        select(entriesOf(driver) ?? {}, ["s3", "postgres", "environment"]),
       );
       if (!sameValue(before, after)) return account.filter((key) => key !== "granted");
       return isUnchanged ? [...account, ...derived] : account;

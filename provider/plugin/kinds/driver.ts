@@ -1,8 +1,7 @@
 import { createProvider } from "../../resources/driver/provider";
 import { sameDriverName } from "../../contracts/driver-name";
 import { markKubeconfig } from "../../driver/pod/settings";
-import { markCredentials } from "../../driver/s3-settings";
-import { clusterOf, defaultTimeouts } from "../../driver/settings";
+import { clusterOf, defaultContract, defaultTimeouts, markCredentials } from "../../driver/settings";
 import { select } from "../../util/select";
 import { holdsSecret, isRecord, isUnknown, plainProperties } from "../../util/values";
 import { isEmptyMap } from "../lost-secrets";
@@ -42,13 +41,14 @@ export const driverKind: ResourceKind = {
   providerInputs: ["logicalName", "secretCommand"],
   complete: (inputs) => ({
     ...inputs,
-    contract: inputs["contract"] ?? "cosi.v1alpha1",
+    contract: inputs["contract"] ?? defaultContract(inputs),
     ...Object.fromEntries(
       Object.entries(defaultTimeouts).map(([wait, value]) => [wait, inputs[wait] ?? value]),
     ),
     // In a reference, an empty map indicates a lost secret.
     environment: isEmptyMap(inputs["environment"]) ? undefined : secret(inputs["environment"] ?? undefined),
     s3: markCredentials(inputs["s3"], secret),
+    postgres: markCredentials(inputs["postgres"], secret),
     pod: markKubeconfig(inputs["pod"], secret),
     tls: withSecretKey(inputs["tls"]),
     secretCommand: holdsSecret(inputs["command"]) ? true : undefined,
@@ -59,7 +59,7 @@ export const driverKind: ResourceKind = {
   reference: (outputs) =>
     select<Record<string, unknown>, string>(outputs, [
       ...referenceKeys,
-      ...(outputs["pod"] === undefined ? [] : ["pod"]),
+      ...["pod", "postgres"].filter((key) => outputs[key] !== undefined),
       ...(clusterOf(plainProperties(outputs)) === undefined ? [] : ["clusterUid"]),
     ]),
   describeDeleted: () => undefined,

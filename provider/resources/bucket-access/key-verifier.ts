@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readCredentials, type GrantedCredentials } from "../../contracts/credentials/reader";
-import { findRoute, socketNames } from "../../driver/s3-cluster";
+import { findRoute, socketNames } from "../../driver/store-cluster";
 import { isAmazonEndpoint } from "../../driver/s3-settings";
 import { serviceHost } from "../../driver/service/settings";
 import type { RunContext } from "../../run/context";

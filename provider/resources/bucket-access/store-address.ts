@@ -4,7 +4,7 @@ import { s3Variables } from "../../driver/s3-settings";
 import type { RunContext } from "../../run/context";
 import { connect } from "../driver/driver-reference";
 
-type DriverSettings = Pick<DriverReference, "s3" | "environment">;
+type DriverSettings = Pick<DriverReference, "s3" | "postgres" | "environment">;
 
 /** A setting of the bundled driver, if the program configures it. */
 export function storeSetting(
@@ -17,7 +17,10 @@ export function storeSetting(
 /** Fills in the endpoint of a store behind a Service. */
 export async function withServiceEndpoint(ctx: RunContext, driver: DriverReference): Promise<DriverSettings> {
   const endpoint = await connect(ctx, driver).serviceEndpoint();
-  return endpoint === undefined ? driver : { ...driver, s3: { ...driver.s3, endpoint } };
+  if (endpoint === undefined) return driver;
+  if (driver.postgres === undefined) return { ...driver, s3: { ...driver.s3, endpoint } };
+  const { hostname: host, port } = new URL(endpoint);
+  return { ...driver, postgres: { ...driver.postgres, host, port: Number(port) } };
 }
 
 /**

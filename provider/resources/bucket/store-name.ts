@@ -10,9 +10,9 @@ export function describeStore({
   readonly driver: DriverReference;
   readonly plainEndpoint?: boolean;
 }): string {
-  const { driverName, s3, environment, secretCommand } = driver;
+  const { driverName, s3, postgres, environment, secretCommand } = driver;
   const mayBeSecret =
-    environment !== undefined || secretCommand === true || (s3 !== undefined && !plainEndpoint);
+    environment !== undefined || secretCommand === true || ((s3 ?? postgres) !== undefined && !plainEndpoint);
   const scope = storeScope.getStore();
   const address = mayBeSecret ? undefined : addressOf(scope?.reported ?? scope?.expected?.identity);
   return address === undefined ? `driver ${driverName}` : `${address} (driver ${driverName})`;

@@ -2,6 +2,7 @@ import { type Connection, connectionTo } from "../../driver/connection";
 import { sameDriverName } from "../../contracts/driver-name";
 import { secretSettings } from "./secret-settings";
 import { podLocation } from "../../driver/pod/settings";
+import { postgresLocation } from "../../driver/postgres-settings";
 import { s3Location } from "../../driver/s3-settings";
 import { objectLocation } from "../../driver/service/settings";
 import { connectionSettingsOf } from "../../driver/settings";
@@ -90,6 +91,7 @@ function connectionOf({
   command,
   environment,
   s3,
+  postgres,
   pod,
   clusterUid,
 }: DriverReference): unknown[] {
@@ -101,8 +103,8 @@ function connectionOf({
   return [
     [endpoint, isUnknown(tls) ? tls : tls?.serverName, podLocation(pod)],
     // A cluster is identified by its UID, so a renewed kubeconfig changes nothing.
-    [endpoint, podLocation(pod), clusterUid ?? (pod ?? s3?.service)?.context],
-    [command, s3Location(s3), account],
+    [endpoint, podLocation(pod), clusterUid ?? (pod ?? (s3 ?? postgres)?.service)?.context],
+    [command, s3Location(s3), postgresLocation(postgres), account],
     environment,
   ];
 }

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { contractNames, type ContractName } from "../../contracts/contract";
 import { contractTraits, type ContractTraits } from "../../contracts/traits";
-import { defaultTimeouts } from "../../driver/settings";
+import { defaultContract, defaultTimeouts } from "../../driver/settings";
 import { DynamicResource } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
@@ -9,7 +9,8 @@ import { isRecord, withoutNulls } from "../../util/values";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { DriverPodArgs } from "./driver-pod";
 import type { DriverTls } from "./driver-tls";
-import { withoutKubernetesProvider, withProviderCluster } from "./s3-provider";
+import { withoutKubernetesProvider, withProviderCluster } from "./store-provider";
+import type { PostgresServerArgs } from "./postgres-server";
 import type { S3StoreArgs } from "./s3-store";
 import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
 
@@ -30,6 +31,13 @@ export interface DriverArgs {
    * @default none
    */
   s3?: pulumi.Input<S3StoreArgs>;
+  /**
+   * Starts the bundled `deployment-driver-postgres` for this server. The driver ignores the shell's `PG*` variables. Cannot be
+   * combined with `s3`, `pod`, `endpoint` or `command`.
+   *
+   * @default none
+   */
+  postgres?: pulumi.Input<PostgresServerArgs>;
   /**
    * Reaches a driver in a Kubernetes Pod through the API server. Cannot be combined with `s3`, `endpoint` or `command`.
    *
@@ -71,7 +79,7 @@ export interface DriverArgs {
    */
   command?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Additional environment variables for `command` or `s3`. They are secret in the state and masked in the
+   * Additional environment variables for `command`, `s3` or `postgres`. They are secret in the state and masked in the
    * driver's output and errors: values of 8 or more characters everywhere, and values of 4 to 7 characters as
    * whole words, except common ones (`true`, `info`, numbers of up to 5 digits).
    *
@@ -83,7 +91,7 @@ export interface DriverArgs {
    * `deployment.v1alpha1` or `database.v1alpha1` for {@link Deployment}. It cannot change while resources use the
    * Driver, except between the last two. Add a second Driver instead.
    *
-   * @default "cosi.v1alpha1"
+   * @default "cosi.v1alpha1", or "deployment.v1alpha1" with `postgres`
    */
   contract?: pulumi.Input<ContractName>;
   /**
@@ -103,8 +111,8 @@ export interface DriverArgs {
    */
   identityMethod?: pulumi.Input<string>;
   /**
-   * Timeout for connecting to the driver and identifying it, in seconds. It also limits the waits for `s3.service` and
-   * `s3.credentialsFromSecret`.
+   * Timeout for connecting to the driver and identifying it, in seconds. It also limits the waits for `service` and
+   * `credentialsFromSecret`.
    *
    * @default 30
    */
@@ -163,7 +171,7 @@ export class Driver extends DynamicResource {
   /** Random seed for the generated names of this driver's buckets and accounts. */
   declare readonly seed: pulumi.Output<string>;
   /**
-   * Registered as an output only if `pod` or `s3.service` may be set.
+   * Registered as an output only if `pod` or `service` may be set.
    *
    * @internal
    */
@@ -176,24 +184,28 @@ export class Driver extends DynamicResource {
   constructor(name: string, args: DriverArgs = {}, opts?: pulumi.CustomResourceOptions) {
     requireArguments("Driver", name, args);
     const given = withoutNulls(args);
-    const settings = {
-      ...(given.s3 === undefined
+    const storeInput = (key: "s3" | "postgres") =>
+      given[key] === undefined
         ? {}
-        : { s3: withSecretCredentials(withProviderCluster(name, given.s3, opts)) }),
+        : { [key]: withSecretCredentials(withProviderCluster(name, key, given[key], opts)) };
+    const settings = {
+      ...storeInput("s3"),
+      ...storeInput("postgres"),
       ...(given.pod === undefined ? {} : { pod: withSecretKubeconfig(given.pod) }),
       endpoint: given.endpoint,
       tls: given.tls === undefined ? undefined : withSecretKey(given.tls),
       command: given.command,
       secretCommand: given.command === undefined ? undefined : isSecretInput(given.command),
       environment: given.environment === undefined ? undefined : pulumi.secret(given.environment),
-      contract: given.contract ?? "cosi.v1alpha1",
+      contract: given.contract ?? defaultContract(given),
       identityMethod: given.identityMethod,
       ...select(given, timeouts),
       maxConcurrentCalls: given.maxConcurrentCalls,
       largeFields: given.largeFields,
       ...select(given, ["verifyCredentials"]),
     };
-    const cluster = given.pod ?? mapInput(given.s3, (s3) => (isRecord(s3) ? s3["service"] : undefined));
+    const store = given.s3 ?? given.postgres;
+    const cluster = given.pod ?? mapInput(store, (known) => (isRecord(known) ? known["service"] : undefined));
     const outputs = { seed: undefined, ...(cluster === undefined ? {} : { clusterUid: undefined }) };
     const props = {
       ...outputs,
@@ -202,8 +214,8 @@ export class Driver extends DynamicResource {
       driverName: given.driverName,
       logicalName: name,
     };
-    // Only `s3` takes its cluster from a provider. With `pod`, the option must not be silently ignored.
-    const options = given.s3 === undefined ? opts : withoutKubernetesProvider(opts);
+    // Only a store takes its cluster from a provider. With `pod`, the option must not be silently ignored.
+    const options = store === undefined ? opts : withoutKubernetesProvider(opts);
     super("cosi", "Driver", "driver-resource/provider", name, props, options);
     // The input can resolve to undefined. The output is then absent, which every preview would treat as unknown.
     const clusterUid = mapInput(cluster, (known) => (isRecord(known) ? this.clusterUid : undefined));

@@ -50,7 +50,7 @@ export function read(id: string, props?: DriverOutputs): pulumi.dynamic.ReadResu
   return { id, props: secretSettings(props), inputs: inputs as DriverOutputs };
 }
 
-/** Adds the UID of the cluster of `pod` or `s3.service`. Once recorded, only their `clusterUid` changes it. */
+/** Adds the UID of the cluster of `pod` or `service`. Once recorded, only their `clusterUid` changes it. */
 async function withCluster(
   ctx: RunContext,
   inputs: DriverInputs,

@@ -2,12 +2,13 @@ import type * as pulumi from "@pulumi/pulumi";
 import { contractNames, type Contract, type DriverNaming } from "../../contracts/contract";
 import { knownContract } from "../../contracts/registry";
 import { parseEndpoint, requireTls } from "../../driver/connect/endpoint";
-import { connectionSettingsOf, endpointVariableOf } from "../../driver/settings";
+import { commandOf, connectionSettingsOf, endpointVariableOf } from "../../driver/settings";
 import { tlsProblem } from "../../driver/connect/tls-settings";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { podProblems } from "../../driver/pod/settings";
 import { inputSettings, referenceTo, type DriverInputs, type DriverOutputs } from "./state";
+import { validatePostgres } from "./validate-postgres";
 import { validateS3 } from "./validate-s3";
 import type { RunContext } from "../../run/context";
 import { errorDetail } from "../../util/errors";
@@ -23,6 +24,7 @@ export function check(
   const variable = endpointVariableOf(news);
   const endpointRules = isUnknown(contract) ? { plainTextToLoopback: true } : rules;
   validateS3(failures, news);
+  validatePostgres(failures, news);
   validatePod(failures, news);
   failures.validate("endpoint", endpoint, (value) => {
     if (command !== undefined) return "cannot be combined with command. Remove one of them";
@@ -45,7 +47,7 @@ export function check(
     value.length === 0 || value[0] === "" ? "is empty. Specify a program and its arguments" : undefined,
   );
   failures.validate("environment", environment, (value) => {
-    if (command === undefined && news.s3 === undefined) return "requires command or s3";
+    if (commandOf(news) === undefined) return "requires command, s3 or postgres";
     if (variable in value) return `sets ${variable}, which pulumi-cosi sets itself. Remove it`;
     return undefined;
   });
@@ -107,7 +109,7 @@ function requireNameAndLocation(
 function validatePod(failures: CheckFailures, inputs: DriverInputs): void {
   const { pod } = inputs;
   if (pod === undefined || isUnknown(pod)) return;
-  for (const key of ["endpoint", "tls", "command", "s3"] as const) {
+  for (const key of ["endpoint", "tls", "command", "s3", "postgres"] as const) {
     if (inputs[key] !== undefined && !isUnknown(inputs[key]))
       failures.add(key, "cannot be combined with pod. Remove one of them");
   }

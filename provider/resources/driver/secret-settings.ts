@@ -1,21 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import { markKubeconfig } from "../../driver/pod/settings";
-import { markCredentials } from "../../driver/s3-settings";
 import { isRecord, secretOutput } from "../../util/values";
-import type { ConnectionSettings } from "../../driver/settings";
+import { markCredentials, type ConnectionSettings } from "../../driver/settings";
 
 type SecretSettings = Pick<
   ConnectionSettings,
-  "command" | "secretCommand" | "environment" | "tls" | "s3" | "pod"
+  "command" | "secretCommand" | "environment" | "tls" | "s3" | "postgres" | "pod"
 >;
 
 /** Marks the secret settings, because the provider host passes inputs in plain text. */
 export function secretSettings<T extends SecretSettings>(settings: T): T {
-  const { command, secretCommand, environment, tls, s3, pod } = settings;
+  const { command, secretCommand, environment, tls, s3, postgres, pod } = settings;
   return {
     ...settings,
     ...(pod === undefined ? {} : { pod: markKubeconfig(pod, secretOutput) }),
     ...(s3 === undefined ? {} : { s3: markCredentials(s3, secretOutput) }),
+    ...(postgres === undefined ? {} : { postgres: markCredentials(postgres, secretOutput) }),
     ...(command === undefined || secretCommand !== true ? {} : { command: secretOutput(command) }),
     ...(environment === undefined ? {} : { environment: secretOutput(environment) }),
     ...(tls?.key === undefined ? {} : { tls: { ...tls, key: secretOutput(tls.key) } }),
@@ -24,8 +24,8 @@ export function secretSettings<T extends SecretSettings>(settings: T): T {
 
 // In the program, the same values are marked as secret even if they were passed as plain text.
 
-export function withSecretCredentials(s3: unknown): unknown {
-  return mapInput(s3, (value) => markCredentials(value, pulumi.secret, withSecretKubeconfig));
+export function withSecretCredentials(store: unknown): unknown {
+  return mapInput(store, (value) => markCredentials(value, pulumi.secret, withSecretKubeconfig));
 }
 
 export function withSecretKubeconfig(input: unknown): unknown {

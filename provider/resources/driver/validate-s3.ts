@@ -10,18 +10,15 @@ import {
   type S3Settings,
 } from "../../driver/s3-settings";
 import type { CheckFailures } from "../../pulumi/check-failures";
-import { isRecord, isUnknown, withoutNulls } from "../../util/values";
+import { isUnknown, withoutNulls } from "../../util/values";
 import type { DriverInputs } from "./state";
+import { combinationRules, rejectOtherSettings, variablePrefix } from "./validate-store";
 
 const backends: readonly string[] = ["iam", "minio", "garage", "ceph", "s3"] satisfies S3Backend[];
 
 const formats = [
   ["region", /^[\w-]+$/, "a region name such as us-east-1"],
-  [
-    "credentialsFromEnv",
-    /^[A-Za-z](\w*[A-Za-z0-9])?$/,
-    "a variable prefix, such as MINIO for MINIO_ACCESS_KEY_ID",
-  ],
+  ["credentialsFromEnv", variablePrefix, "a variable prefix, such as MINIO for MINIO_ACCESS_KEY_ID"],
   ["iamPath", /^\/([!-~]+\/)?$/, "a path that starts and ends with a slash"],
   ["permissionsBoundary", /^arn:\S+:policy\/\S+$/, "the ARN of an IAM policy"],
 ] as const;
@@ -29,20 +26,9 @@ const formats = [
 /** Validates the `s3` input of a Driver. Messages quote no value, because any of them can be secret. */
 export function validateS3(failures: CheckFailures, inputs: DriverInputs): void {
   if (inputs.s3 === undefined || isUnknown(inputs.s3)) return;
-  for (const key of ["endpoint", "tls", "command"] as const) {
-    failures.validate(
-      key,
-      inputs[key],
-      () => "cannot be combined with s3, which starts the bundled driver: remove one of them",
-    );
-  }
+  rejectOtherSettings(failures, inputs, "s3", s3Inputs);
   if ((knownContract(inputs.contract)?.endpointVariable ?? "COSI_ENDPOINT") !== "COSI_ENDPOINT") {
     failures.add("contract", "must be a COSI contract when s3 is set");
-  }
-  for (const [key, variable] of s3Inputs) {
-    if (isRecord(inputs.environment) && variable in inputs.environment) {
-      failures.add("environment", `sets ${variable}: use s3.${key} instead`);
-    }
   }
   const s3 = withoutNulls(inputs.s3);
   validateValues(failures, s3);
@@ -86,26 +72,10 @@ function validateValues(failures: CheckFailures, s3: S3Settings): void {
   }
 }
 
-/** An unknown value may turn out to be absent: it satisfies a requirement but causes no conflict. */
 function validateCombination(failures: CheckFailures, s3: S3Settings): void {
   type Key = keyof S3Settings | `service.${keyof S3Service}` | `credentialsFromSecret.${keyof S3Secret}`;
-  const valueOf = (key: Key): unknown =>
-    key.split(".").reduce<unknown>((value, part) => (isRecord(value) ? value[part] : value), s3) ?? undefined;
-  const isSet = (key: Key): boolean => valueOf(key) !== undefined && !isUnknown(valueOf(key));
-  const need = (key: Key, when: string): void => {
-    if (valueOf(key) === undefined) failures.add(`s3.${key}`, `is required ${when}`);
-  };
-  const reject = (keys: readonly Key[], reason: string): void => {
-    for (const key of keys.filter(isSet)) failures.add(`s3.${key}`, `${reason}: remove it`);
-  };
-
-  if (isSet("service")) {
-    reject(["endpoint", "adminEndpoint"], "cannot be combined with s3.service");
-    reject(
-      ["credentialsFromSecret.kubeconfig", "credentialsFromSecret.context"],
-      "cannot be combined with s3.service, whose cluster has the Secret",
-    );
-  }
+  const { isSet, need, reject, checkService, checkSources } = combinationRules<Key>(failures, "s3", s3);
+  checkService(["endpoint", "adminEndpoint"]);
 
   const garageKeys = [
     "adminEndpoint",
@@ -147,9 +117,7 @@ function validateCombination(failures: CheckFailures, s3: S3Settings): void {
     "credentialsFromSecret",
     "profile",
   ] as const;
-  const chosen = sources.filter(isSet);
-  if (chosen.length > 1)
-    failures.add("s3", `has several credential sources (${chosen.join(", ")}): keep one`);
+  checkSources(sources);
   if ((isSet("endpoint") || isSet("service")) && !isAmazon && sources.every((key) => s3[key] === undefined)) {
     const inline = isGarage ? "adminToken" : "accessKeyId and secretAccessKey, profile";
     failures.add("s3", `has no credentials: set ${inline}, credentialsFromSecret or credentialsFromEnv`);

@@ -8,10 +8,11 @@ import { withCode } from "../../util/errors";
 import { isRecord, withoutNulls } from "../../util/values";
 import { mapInput } from "./secret-settings";
 
-/** Gives `s3.service`, or else `s3.credentialsFromSecret`, the cluster of the Driver's Kubernetes provider. */
+/** Gives `service`, or else `credentialsFromSecret`, the cluster of the Driver's Kubernetes provider. */
 export function withProviderCluster(
   name: string,
-  s3: unknown,
+  inputName: "s3" | "postgres",
+  settings: unknown,
   opts: pulumi.ResourceOptions | undefined,
 ): unknown {
   const subject = `Driver ${name}`;
@@ -28,9 +29,11 @@ export function withProviderCluster(
       provider === undefined
         ? "the stack disables the default kubernetes provider. Pass a k8s.Provider in the provider option, or set"
         : "the settings of its kubernetes provider cannot be read. Set";
-    throw new pulumi.RunError(withCode("InvalidArgument", `${subject}: ${problem} s3.${key}.kubeconfig.`));
+    throw new pulumi.RunError(
+      withCode("InvalidArgument", `${subject}: ${problem} ${inputName}.${key}.kubeconfig.`),
+    );
   };
-  return mapInput(s3, (store) => {
+  return mapInput(settings, (store) => {
     if (!isRecord(store)) return store;
     const { service, credentialsFromSecret: secret } = withoutNulls(store);
     // An output can resolve to no Service.

@@ -1,4 +1,4 @@
-// Resolves `s3.service` and `s3.credentialsFromSecret`.
+// Resolves the `service` and `credentialsFromSecret` of `s3` and `postgres`.
 import type { Server } from "node:net";
 import * as path from "node:path";
 import { removeFolder } from "../util/process-group";
@@ -8,24 +8,30 @@ import { ConnectWait } from "./connect/connect-wait";
 import { createSocketPath } from "./connect/endpoint";
 import type { DriverPool } from "./driver-pool";
 import { connectCluster } from "./pod/cluster";
-import { hasAdminApi, s3Variables, serviceUrl, type S3Credentials, type S3Service } from "./s3-settings";
+import { postgresVariables } from "./postgres-settings";
+import type { Credentials } from "./process/credential-source";
+import { hasAdminApi, s3Variables, serviceUrl, type S3Service } from "./s3-settings";
 import { ServiceForwarder } from "./service/forwarder";
 import { readSecretValues } from "./service/secret";
+import { serviceHost } from "./service/settings";
 import { defaultTimeouts, type StoredSettings } from "./settings";
 
-type Settings = Pick<StoredSettings, "s3" | "clusterUid" | "connectTimeoutSeconds">;
+type Settings = Pick<StoredSettings, "s3" | "postgres" | "clusterUid" | "connectTimeoutSeconds">;
 type Pool = Pick<DriverPool, "log" | "clusters" | "cancelled">;
 
 /** How messages refer to the settings. A command has flags instead. */
-const driverInputs = {
-  service: "s3.service",
-  port: "s3.service.port",
-  adminPort: "s3.service.adminPort",
-  secret: "s3.credentialsFromSecret",
-};
+function driverInputs({ postgres }: Settings) {
+  const input = postgres ? "postgres" : "s3";
+  return {
+    service: `${input}.service`,
+    port: `${input}.service.port`,
+    adminPort: `${input}.service.adminPort`,
+    secret: `${input}.credentialsFromSecret`,
+  };
+}
 
 /** No longer than the name of the driver's own socket, whose folder they share. */
-export const socketNames = { s3: "s3.sock", admin: "admin.sock" } as const;
+export const socketNames = { s3: "s3.sock", admin: "admin.sock", postgres: "pg.sock" } as const;
 
 interface ForwardedApi {
   readonly url: string;
@@ -40,27 +46,36 @@ export class StoreRoute {
   /** @param cluster Distinguishes Services with equal names. */
   constructor(
     private readonly cluster: string,
-    private readonly s3: ForwardedApi,
+    private readonly main: ForwardedApi,
     private readonly admin: ForwardedApi | undefined,
   ) {}
 
-  /** The URL of the S3 API inside the cluster. */
+  /** The URL of the store inside the cluster. */
   get endpoint(): string {
-    return this.s3.url;
+    return this.main.url;
   }
 
   /** See {@link ServiceForwarder.failure}. */
   get failure(): ConnectFailure | undefined {
-    return this.admin?.forwarder.failure ?? this.s3.forwarder.failure;
+    return this.admin?.forwarder.failure ?? this.main.forwarder.failure;
   }
 
-  /** The variables of `cosi-driver-s3`. @param folder Defaults to that of the driver's own socket. */
+  /** The variables of the bundled driver. @param folder Defaults to that of the driver's own socket. */
   variables(folder = ""): Record<string, string> {
-    const { cluster, s3, admin } = this;
+    const { cluster, main, admin } = this;
+    if (main.socket === socketNames.postgres) {
+      const { hostname, port } = new URL(main.url);
+      return {
+        POSTGRES_DRIVER_CLUSTER: cluster,
+        [postgresVariables.host]: hostname,
+        [postgresVariables.port]: port,
+        POSTGRES_DRIVER_SERVER_SOCKET: path.join(folder, main.socket),
+      };
+    }
     return {
       S3_DRIVER_CLUSTER: cluster,
-      [s3Variables.endpoint]: s3.url,
-      S3_DRIVER_S3_SOCKET: path.join(folder, s3.socket),
+      [s3Variables.endpoint]: main.url,
+      S3_DRIVER_S3_SOCKET: path.join(folder, main.socket),
       ...(admin && {
         [s3Variables.adminEndpoint]: admin.url,
         S3_DRIVER_ADMIN_SOCKET: path.join(folder, admin.socket),
@@ -70,7 +85,7 @@ export class StoreRoute {
 
   /** Serves the sockets in a private folder until {@link close}. */
   async listen(folder: string): Promise<this> {
-    for (const api of [this.s3, this.admin]) {
+    for (const api of [this.main, this.admin]) {
       if (api !== undefined) this.#servers.push(await api.forwarder.listen(path.join(folder, api.socket)));
     }
     return this;
@@ -94,14 +109,14 @@ export class StoreRoute {
 }
 
 /**
- * Waits until the Service has a ready Pod. Returns `undefined` without `s3.service`.
+ * Waits until the Service has a ready Pod. Returns `undefined` without `service`.
  *
  * @throws ConnectFailure
  */
 export async function findRoute(
   pool: Pool,
   settings: Settings,
-  inputs = driverInputs,
+  inputs = driverInputs(settings),
 ): Promise<StoreRoute | undefined> {
   const service = serviceOf(settings);
   if (service === undefined) return undefined;
@@ -115,48 +130,58 @@ export async function findRoute(
         mayBeUnlisted: key === "adminPort",
         inputs: { service: inputs.service, port: inputs[key] },
       });
-      return { forwarder, socket, url: serviceUrl(service, await forwarder.verify()) };
+      const number = await forwarder.verify();
+      const url = settings.postgres
+        ? `postgresql://${serviceHost(service)}:${number}`
+        : serviceUrl(service, number);
+      return { forwarder, socket, url };
     };
     const { port, adminPort } = service;
     return new StoreRoute(
       // An unreadable UID does not prove that this is the recorded cluster. The store's records then decide.
       client.clusterUid ?? digest(client.server).slice(0, 12),
-      await forward("port", port, socketNames.s3),
+      await forward("port", port, settings.postgres ? socketNames.postgres : socketNames.s3),
       adminPort === undefined ? undefined : await forward("adminPort", adminPort, socketNames.admin),
     );
   });
 }
 
 /**
- * Waits for the Secret and reads it. Returns `undefined` without `s3.credentialsFromSecret`.
+ * Waits for the Secret and reads it. Returns `undefined` without `credentialsFromSecret`.
  *
  * @throws ConnectFailure
  */
 export async function readAdministrator(
   pool: Pool,
   settings: Settings,
-  inputs = driverInputs,
-): Promise<S3Credentials | undefined> {
-  const { s3 } = settings;
-  if (!s3?.credentialsFromSecret) return undefined;
-  const secret = s3.credentialsFromSecret;
-  const keys = hasAdminApi(s3)
-    ? { adminToken: secret.adminTokenKey ?? "" }
-    : {
-        accessKeyId: secret.accessKeyIdKey ?? s3Variables.accessKeyId,
-        secretAccessKey: secret.secretAccessKeyKey ?? s3Variables.secretAccessKey,
-      };
+  inputs = driverInputs(settings),
+): Promise<Credentials | undefined> {
+  const secret = (settings.s3 ?? settings.postgres)?.credentialsFromSecret;
+  if (!secret) return undefined;
   return waitOf(pool, settings).retry("the store's credentials", async () => {
     const client = await connectCluster(pool.clusters, serviceOf(settings) ?? secret, inputs.service);
-    return readSecretValues(client, secret, keys, inputs.secret);
+    return readSecretValues(client, secret, secretKeys(settings), inputs.secret);
   });
 }
 
+/** The Secret's key for each credential. */
+function secretKeys({ s3 = {}, postgres }: Settings): Record<string, string> {
+  if (postgres) {
+    const { userKey, passwordKey } = postgres.credentialsFromSecret ?? {};
+    return { ...(postgres.user ? {} : { user: userKey ?? "username" }), password: passwordKey ?? "password" };
+  }
+  const { adminTokenKey, accessKeyIdKey, secretAccessKeyKey } = s3.credentialsFromSecret ?? {};
+  if (hasAdminApi(s3)) return { adminToken: adminTokenKey ?? "" };
+  return {
+    accessKeyId: accessKeyIdKey ?? s3Variables.accessKeyId,
+    secretAccessKey: secretAccessKeyKey ?? s3Variables.secretAccessKey,
+  };
+}
+
 /** The Service, with the UID that its cluster must have. */
-function serviceOf({ s3, clusterUid }: Settings): S3Service | undefined {
-  return s3?.service
-    ? withoutNulls({ ...s3.service, clusterUid: s3.service.clusterUid ?? clusterUid })
-    : undefined;
+function serviceOf({ s3, postgres, clusterUid }: Settings): S3Service | undefined {
+  const service = (s3 ?? postgres)?.service;
+  return service ? withoutNulls({ ...service, clusterUid: service.clusterUid ?? clusterUid }) : undefined;
 }
 
 function waitOf({ log, cancelled }: Pool, { connectTimeoutSeconds }: Settings): ConnectWait {
