@@ -15,6 +15,17 @@ export const noOwner = "none";
  */
 export const requestMetadata = "pulumi-cosi-request";
 
+/** Request header of a grant, with a {@link Succession} as JSON. Only `deployment-driver-postgres` uses it. */
+export const successionMetadata = "pulumi-cosi-succession-bin";
+
+/** Relates an account to the earlier accounts of the same access. */
+export interface Succession {
+  /** The name of the first one. */
+  readonly lineage: string;
+  /** The name of the latest one, if it is known. */
+  readonly replaces?: string | undefined;
+}
+
 /** The value for {@link requestMetadata}. */
 export function requestOf(...parts: readonly string[]): string {
   return createHash("sha256")

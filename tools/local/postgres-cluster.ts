@@ -10,6 +10,8 @@ import { copyPrograms, handOver, serverIdentity, type Identity } from "./postgre
 export interface ClusterOptions {
   /** Certificate and key, PEM: the server then offers TLS too. @default plain text only */
   readonly tls?: { readonly cert: string; readonly key: string };
+  /** The folder of `initdb` and `postgres`. @default those of the npm package */
+  readonly installation?: string;
   /** Additional `postgresql.conf` settings. */
   readonly settings?: Readonly<Record<string, string>>;
 }
@@ -31,13 +33,13 @@ export interface Cluster {
 export async function prepareCluster(
   folder: string,
   access: PostgresAccess,
-  { tls, settings = {} }: ClusterOptions = {},
+  { tls, installation, settings = {} }: ClusterOptions = {},
 ): Promise<Cluster> {
   const identity = serverIdentity();
   // Do not inherit the environment, whose `PG…` variables the programs would read.
   const env = { PATH: process.env["PATH"], HOME: folder, TMPDIR: folder, LC_ALL: "C", TZ: "UTC" };
   await handOver(folder, identity);
-  const programs = await copyPrograms(folder);
+  const programs = installation ?? (await copyPrograms(folder));
   const data = join(folder, "data");
   await mkdir(data, { mode: 0o700 });
   await handOver(data, identity);

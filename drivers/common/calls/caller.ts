@@ -7,6 +7,8 @@ import {
   recordedPolicies,
   requestMetadata,
   storeMetadata,
+  type Succession,
+  successionMetadata,
 } from "../../../provider/contracts/metadata";
 import { DriverError } from "../driver-error";
 
@@ -15,6 +17,7 @@ export interface Caller {
   readonly owner: string | undefined;
   /** The same for every retry. */
   readonly requestId: string | undefined;
+  readonly succession?: Succession;
   readonly store: ExpectedStore | undefined;
   readonly owners: ExpectedOwners | undefined;
 }
@@ -22,7 +25,7 @@ export interface Caller {
 /** @throws DriverError `failed-precondition` for a malformed expectation, which must not disable its check. */
 export function readCaller(metadata: Metadata): Caller {
   const owner = hexIn(metadata, ownerMetadata);
-  const [store, owners] = [storeMetadata, expectedOwnersMetadata].map((key) =>
+  const [store, owners, succession] = [storeMetadata, expectedOwnersMetadata, successionMetadata].map((key) =>
     metadata.get(key)[0]?.toString(),
   );
   // Earlier releases send only their owner.
@@ -30,6 +33,7 @@ export function readCaller(metadata: Metadata): Caller {
   return {
     owner,
     requestId: hexIn(metadata, requestMetadata),
+    ...(succession !== undefined && { succession: parseStrings<Succession>(succession, ["lineage"]) }),
     store: store === undefined ? undefined : parseStrings<ExpectedStore>(store, ["identity", "owner"]),
     owners: owners === undefined ? implied : parseOwners(owners),
   };

@@ -7,6 +7,7 @@ import {
   presenceMetadata,
   retainedMetadata,
   storeMetadata,
+  type Succession,
   warningMetadata,
   wrongStoreMetadata,
 } from "../../../provider/contracts/metadata";
@@ -31,7 +32,12 @@ export interface UnaryCall<Request, Response> {
    * @param owner The caller's owner metadata, if any.
    * @param id The request ID, which is the same for every retry.
    */
-  readonly handle: (request: Request, owner: string | undefined, id: string | undefined) => Promise<Response>;
+  readonly handle: (
+    request: Request,
+    owner: string | undefined,
+    id: string | undefined,
+    succession?: Succession,
+  ) => Promise<Response>;
   /** The contract's name for an error, used as the message's prefix. @default none */
   readonly errorName?: (error: unknown, kind: ErrorKind) => string | undefined;
   /** Adds trailers to a successful response. */
@@ -109,7 +115,7 @@ export class Calls {
     metadata: Metadata,
     trailers: Metadata,
   ): Promise<Response> {
-    const { owner, requestId, store, owners } = readCaller(metadata);
+    const { owner, requestId, succession, store, owners } = readCaller(metadata);
     const verified = store && (await this.guard?.verify(store, owners));
     const formerStore = verified?.formerStore;
     if (formerStore !== undefined) trailers.set(formerStoreMetadata, Buffer.from(formerStore));
@@ -118,7 +124,7 @@ export class Calls {
     const ownerGuard = new OwnerGuard(owners);
     const warnings: string[] = [];
     const response = await collectWarnings(warnings, () =>
-      ownerGuard.run(() => withOrigin(metadata, () => call.handle(request, owner, requestId))),
+      ownerGuard.run(() => withOrigin(metadata, () => call.handle(request, owner, requestId, succession))),
     );
     for (const warning of warnings) {
       this.log.info("warning", { rpc: call.rpc, ...call.subject(request), warning });

@@ -7,6 +7,7 @@ export type AccessMode = "readonly" | "readwrite" | "admin";
 const RULES = {
   mode: oneOf("readonly", "readwrite", "admin"),
   onRevoke: oneOf("reassign", "refuse"),
+  stableRole: oneOf("true", "false"),
   connectionLimit,
 } satisfies Rules;
 
@@ -19,6 +20,7 @@ export interface AccountSettings {
   readonly mode: AccessMode;
   /** A revoke fails while the account owns objects. */
   readonly keepsOwned: boolean;
+  readonly hasStableRole: boolean;
   readonly connectionLimit: number | undefined;
 }
 
@@ -28,6 +30,7 @@ export function accountSettings(parameters: Parameters): AccountSettings {
   return {
     mode: mode === "readonly" || mode === "admin" ? mode : "readwrite",
     keepsOwned: parameters.get("onRevoke") === "refuse",
+    hasStableRole: parameters.get("stableRole") === "true",
     connectionLimit: limit === undefined ? undefined : Number(limit),
   };
 }

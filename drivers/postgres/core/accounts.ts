@@ -1,31 +1,46 @@
+import type { Succession } from "../../../provider/contracts/metadata";
+import { warnCaller } from "../../common/calls/call-warnings";
 import { DriverError } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import type { Parameters } from "../../common/parameters";
-import { quote } from "../../common/text";
+import { quote, shorten } from "../../common/text";
 import { accountSettings, type AccountSettings } from "./account-parameters";
 import { administratorOf, joinRoles, requireOtherRole } from "./administrator";
-import { findRole, holdingsOf, type FoundRole } from "./catalog";
+import { findRole, holdingsOf, loginsOf, type FoundRole, type Login } from "./catalog";
 import { changing } from "./changes";
 import type { Deployments } from "./deployments";
 import { dropIdleHeirs, ensureHeir } from "./heirs";
 import { disableLogin, enableLogin, terminateSessions } from "./login";
 import { checkRoleName, requireNameInDatabase } from "./names";
 import { withPreparedHint } from "./prepared";
-import { accountPrivileges, grantMembership } from "./privileges";
+import { grantMembership } from "./privileges";
 import { reassignOwned, reassignToRest, releaseElsewhere, releaseHere, type RoleRemoval } from "./reassign";
 import { formatRecord, requireSame, type AccountRecord } from "./record";
+import { carryRestrictions, restrictHeir } from "./restrictions";
 import { retryWhileInUse } from "./retries";
 import { newPassword, scramVerifier } from "./scram";
 import type { Server } from "./server";
 import { toDriverError } from "./server-error";
 import type { Session } from "./session";
 import { identifier, literal, sql } from "./sql";
+import {
+  grantRoles,
+  isNamedInDumps,
+  leavePlaceholder,
+  reclaimPlaceholder,
+  stableRoles,
+} from "./stable-roles";
+
+/** Warnings are sent in a trailer. */
+const MAX_WARNING = 1_000;
 
 /** An account and its current password. */
 export interface Grant {
   /** Name of the role. */
   readonly accountId: string;
   readonly password: string;
+  /** With the parameter `stableRole`: a role that the account shares with its successors. */
+  readonly role?: string;
 }
 
 /** Manages accounts. Each is a login role with access to one database. */
@@ -38,14 +53,22 @@ export class Accounts {
 
   /**
    * Grants access. A repeated grant sets a new password, because the old one cannot be read back. Open sessions
-   * continue.
+   * continue. A new account gets the restrictions of the one that it succeeds.
    *
    * @throws DriverError `not-found` for a missing deployment, `already-exists` for a conflicting role.
    */
-  async grant(deployment: string, account: string, parameters: Parameters, owner?: string): Promise<Grant> {
+  async grant(
+    deployment: string,
+    account: string,
+    parameters: Parameters,
+    owner?: string,
+    succession?: Succession,
+  ): Promise<Grant> {
     checkRoleName("name", account);
     return changing(this.server, this.driver, { verb: "grant", deployment, account }, async (session) => {
       await this.deployments.requireReady(session, deployment);
+      const found = await findRole(session, this.driver, account);
+      const lineage = (found?.record ?? succession)?.lineage;
       const record: AccountRecord = {
         kind: "account",
         driver: this.driver,
@@ -54,19 +77,33 @@ export class Accounts {
         parameters,
         owner,
         leaving: false,
+        lineage: lineage === account ? undefined : lineage,
       };
-      const exists = this.#isGranted(await findRole(session, this.driver, account), record);
+      const exists = this.#isGranted(found, record);
+      const old = exists ? undefined : succession && (await findPredecessor(session, record, succession));
       const password = newPassword();
       const verifier = await scramVerifier(password);
       const write = async () => {
         await requireNameInDatabase(session, "name", account, deployment);
-        await this.server.connected(deployment, async (inside) => {
-          // A client's open transaction could otherwise block the password change.
-          await this.server.unblock(inside, this.#write(inside, record, exists, verifier), session);
-        });
+        const copied = await this.server.connected(deployment, (inside) =>
+          inside.transaction(async () => {
+            // A client's open transaction could otherwise block the password change.
+            await this.server.unblock(inside, writeLogin(inside, record, exists, verifier), session);
+            // This waits for the users of tables, which must not be terminated.
+            return old === undefined ? [] : carryRestrictions(inside, old, { name: account, record });
+          }),
+        );
+        if (copied.length > 0)
+          warnCaller(
+            shorten(
+              `login ${quote(account)} has these from the login that it replaces: ${copied.join(", ")}`,
+              MAX_WARNING,
+            ),
+          );
       };
       await (exists ? updateExisting("the account", "reset its password", toDriverError, write) : write());
-      return { accountId: account, password };
+      const role = stableRoles(record).access;
+      return { accountId: account, password, ...(role !== undefined && { role }) };
     });
   }
 
@@ -137,24 +174,6 @@ export class Accounts {
     return record;
   }
 
-  /** Creates or updates the role and its privileges in one transaction. */
-  async #write(inside: Session, record: AccountRecord, exists: boolean, verifier: string): Promise<void> {
-    const { account, deployment, parameters } = record;
-    const settings = accountSettings(parameters);
-    await inside.transaction(async () => {
-      const verb = exists ? "ALTER" : "CREATE";
-      await inside.query(
-        `${verb} ${sql`ROLE ${identifier(account)} LOGIN PASSWORD ${literal(verifier)}`} ${limitOf(settings)}`,
-      );
-      await inside.query(sql`COMMENT ON ROLE ${identifier(account)} IS ${literal(formatRecord(record))}`);
-      await joinRoles(inside, [account]);
-      const roles = this.deployments.rolesOf(deployment);
-      const administrator = await administratorOf(inside);
-      const rights = accountPrivileges(account, settings.mode, deployment, roles, administrator);
-      await inside.query(rights.join("; "));
-    });
-  }
-
   /**
    * Reassigns the role's objects and drops it. Each attempt looks again, because a superuser may still act as the
    * role.
@@ -173,12 +192,18 @@ export class Accounts {
       await releaseElsewhere(this.server, session, removal, home);
       await this.server.connected(home ?? this.server.maintenanceDatabase, (inside) =>
         inside.transaction(async () => {
+          const keepsName =
+            isAdmin &&
+            home !== undefined &&
+            (await isNamedInDumps(inside, role.oid)) &&
+            (await loginsOf(inside, this.driver, deployment)).length > 1;
           await releaseHere(inside, session, removal, async () => {
             if (home === undefined) await reassignToRest(inside, removal);
             else if (isAdmin) await this.#reassignToAdmins(inside, role, deployment);
             else await this.#reassignToHeir(inside, removal);
           });
           await inside.query(sql`DROP ROLE ${identifier(role.name)}`);
+          if (keepsName) await leavePlaceholder(inside, { ...record, of: role.name });
         }),
       );
     });
@@ -195,9 +220,40 @@ export class Accounts {
     const { admin, reader } = this.deployments.rolesOf(record.deployment);
     const heir = await ensureHeir(inside, "heir", record, oldOwner);
     await reassignOwned(inside, oldOwner, heir, [oldOwner.name, admin]);
+    await restrictHeir(inside, oldOwner.name, heir);
     await inside.query(sql`GRANT ${identifier(reader)} TO ${identifier(heir)}`);
     await inside.query(grantMembership(await administratorOf(inside), { of: heir, member: admin }));
   }
+}
+
+/** Creates or updates the role and its privileges. */
+async function writeLogin(
+  inside: Session,
+  record: AccountRecord,
+  exists: boolean,
+  verifier: string,
+): Promise<void> {
+  const role = identifier(record.account);
+  const verb = exists || (await reclaimPlaceholder(inside, record)) ? "ALTER" : "CREATE";
+  await inside.query(
+    `${verb} ${sql`ROLE ${role} LOGIN PASSWORD ${literal(verifier)}`} ${limitOf(accountSettings(record.parameters))}`,
+  );
+  await inside.query(sql`COMMENT ON ROLE ${role} IS ${literal(formatRecord(record))}`);
+  await joinRoles(inside, [record.account]);
+  await grantRoles(inside, record);
+}
+
+/** After an interrupted update the caller may not know the account, so the records decide. */
+async function findPredecessor(
+  session: Session,
+  { driver, deployment, owner }: AccountRecord,
+  { lineage, replaces }: Succession,
+): Promise<Login | undefined> {
+  const logins = await loginsOf(session, driver, deployment);
+  return (
+    logins.find(({ record }) => record.account === replaces) ??
+    logins.find(({ record }) => (record.lineage ?? record.account) === lineage && record.owner === owner)
+  );
 }
 
 function limitOf({ connectionLimit }: AccountSettings): string {

@@ -3,6 +3,7 @@ import {
   type DeploymentRecord,
   parseAccountRecord,
   parseDeploymentRecord,
+  parseHeirRecord,
 } from "./record";
 import { type Session, textIn } from "./session";
 
@@ -66,30 +67,44 @@ export async function findRole(
       ORDER BY rolname::text = $1::text DESC, rolname`,
     [account],
   );
-  const roles = rows.map((row) => ({
-    oid: textIn(row, "oid"),
-    name: textIn(row, "name"),
-    canLogin: row["canLogin"] === true,
-    record: parseAccountRecord(textIn(row, "record")),
-  }));
+  // The placeholder of a revoked account is no account.
+  const roles = rows
+    .filter((row) => parseHeirRecord(textIn(row, "record"))?.of !== account)
+    .map((row) => ({
+      oid: textIn(row, "oid"),
+      name: textIn(row, "name"),
+      canLogin: row["canLogin"] === true,
+      record: parseAccountRecord(textIn(row, "record")),
+    }));
   return (
     roles.find(({ record }) => record?.driver === driver && record.account === account) ??
     roles.find(({ name }) => name === account)
   );
 }
 
-/** The sorted role names of a deployment's accounts. */
-export async function accountsOf(session: Session, driver: string, deployment: string): Promise<string[]> {
+/** The role of an account. */
+export interface Login {
+  readonly name: string;
+  readonly record: AccountRecord;
+}
+
+/** A deployment's accounts, newest first. */
+export async function loginsOf(session: Session, driver: string, deployment: string): Promise<Login[]> {
   const roles = await session.query(
     `SELECT rolname::text AS name, shobj_description(oid, 'pg_authid') AS record FROM pg_roles
-      WHERE shobj_description(oid, 'pg_authid') LIKE '{"kind":"account"%' ORDER BY rolname`,
+      WHERE shobj_description(oid, 'pg_authid') LIKE '{"kind":"account"%' ORDER BY oid DESC`,
   );
-  return roles
-    .filter((role) => {
-      const record = parseAccountRecord(textIn(role, "record"));
-      return record?.driver === driver && record.deployment === deployment;
-    })
-    .map((role) => textIn(role, "name"));
+  return roles.flatMap((role) => {
+    const record = parseAccountRecord(textIn(role, "record"));
+    return record?.driver === driver && record.deployment === deployment
+      ? { name: textIn(role, "name"), record }
+      : [];
+  });
+}
+
+/** The sorted role names of a deployment's accounts. */
+export async function accountsOf(session: Session, driver: string, deployment: string): Promise<string[]> {
+  return (await loginsOf(session, driver, deployment)).map(({ name }) => name).sort();
 }
 
 /** Lists up to three user objects. Extension members only count if a non-superuser owns them. */

@@ -18,13 +18,17 @@ export interface RoleRef {
  *
  * @param part - `heir` in the deployment's database, `rest` in others. Both appear in stored role names.
  */
-export async function ensureHeir(
+export function ensureHeir(
   session: Session,
   part: "heir" | "rest",
   record: HeirRecord,
   oldOwner: RoleRef,
 ): Promise<string> {
-  const name = heirName(part, record, oldOwner.oid);
+  return ensureRole(session, heirName(part, record, oldOwner.oid), record);
+}
+
+/** Finds or creates a role that cannot log in, and that {@link dropIdleHeirs} drops. */
+export async function ensureRole(session: Session, name: string, record: HeirRecord): Promise<string> {
   const [existing] = await session.query(
     "SELECT shobj_description(oid, 'pg_authid') AS record FROM pg_roles WHERE rolname::text = $1::text",
     [name],
@@ -43,7 +47,7 @@ export async function ensureHeir(
   return name;
 }
 
-/** Drops the heirs that no longer own anything. */
+/** Drops the heirs that no object refers to and that no account is a member of. */
 export async function dropIdleHeirs(
   server: Server,
   session: Session,
@@ -53,7 +57,9 @@ export async function dropIdleHeirs(
   const roles = await session.query(
     `SELECT rolname::text AS name, shobj_description(oid, 'pg_authid') AS record FROM pg_roles r
       WHERE shobj_description(oid, 'pg_authid') LIKE '{"kind":"heir"%'
-      AND NOT EXISTS (SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = r.oid)`,
+      AND NOT EXISTS (SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = r.oid)
+      AND NOT EXISTS (SELECT FROM pg_auth_members
+        WHERE roleid = r.oid AND shobj_description(member, 'pg_authid') LIKE '{"kind":"account"%')`,
   );
   for (const role of roles) {
     const record = parseHeirRecord(textIn(role, "record"));

@@ -82,11 +82,14 @@ export function accountPrivileges(
         ...defaultPrivileges(account, roles),
       ];
     case "admin":
-      return [
-        sql`GRANT ${identifier(roles.admin)} TO ${role}`,
-        // Its objects belong to the shared admin role and survive a revoke.
-        sql`ALTER ROLE ${role} IN DATABASE ${identifier(database)} SET role TO ${literal(roles.admin)}`,
-        ...defaultPrivileges(account, roles),
-      ];
+      return runAs(account, roles.admin, database);
   }
+}
+
+/** The account's objects then belong to `role` and survive a revoke, and no dump names the account. */
+export function runAs(account: string, role: string, database: string): readonly string[] {
+  return [
+    sql`GRANT ${identifier(role)} TO ${identifier(account)}`,
+    sql`ALTER ROLE ${identifier(account)} IN DATABASE ${identifier(database)} SET role TO ${literal(role)}`,
+  ];
 }

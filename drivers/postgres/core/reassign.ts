@@ -1,5 +1,6 @@
 import { DriverError } from "../../common/driver-error";
-import { databasesOf, holdingsOf } from "./catalog";
+import { quote } from "../../common/text";
+import { databasesOf, findDeployment, holdingsOf } from "./catalog";
 import { ensureHeir, type RoleRef } from "./heirs";
 import type { HeirRecord } from "./record";
 import type { Server } from "./server";
@@ -32,9 +33,22 @@ export async function releaseElsewhere(
   }
   for (const { database } of await holdingsOf(session, oldOwner.oid)) {
     if (database === home || database === undefined) continue;
-    await server.connected(database, (inside) =>
-      inside.transaction(() => releaseHere(inside, session, removal, () => reassignToRest(inside, removal))),
-    );
+    await server
+      .connected(database, (inside) =>
+        inside.transaction(() =>
+          releaseHere(inside, session, removal, () => reassignToRest(inside, removal)),
+        ),
+      )
+      .catch(async (error: unknown) => {
+        // No lock keeps another call from dropping that database, and the role's objects with it.
+        const found = (await findDeployment(session, database, "")).database;
+        if (found === undefined) return;
+        if (!found.broken) throw error;
+        throw new DriverError(
+          "aborted",
+          `database ${quote(database)} is being dropped; retry after that has finished`,
+        );
+      });
   }
 }
 

@@ -29,9 +29,11 @@ export interface AccountRecord {
   readonly owner: string | undefined;
   /** True once a revoke has disabled the login, so that a rejected revoke can restore it. */
   readonly leaving: boolean;
+  /** The first account of the same access, if that was another one. */
+  readonly lineage?: string | undefined;
 }
 
-/** Stored on a role that inherits a dropped role's objects. */
+/** Stored on a role that inherits a dropped role's objects, or that outlives a login. */
 export interface HeirRecord {
   readonly kind: "heir";
   readonly driver: string;
@@ -57,8 +59,15 @@ export function parseAccountRecord(comment: string): AccountRecord | undefined {
   const found = parse(comment);
   if (found?.["kind"] !== "account" || typeof found["account"] !== "string") return undefined;
   const common = parseCommon(found);
+  const lineage = typeof found["lineage"] === "string" && { lineage: found["lineage"] };
   return (
-    common && { kind: "account", ...common, account: found["account"], leaving: found["leaving"] === true }
+    common && {
+      kind: "account",
+      ...common,
+      ...lineage,
+      account: found["account"],
+      leaving: found["leaving"] === true,
+    }
   );
 }
 

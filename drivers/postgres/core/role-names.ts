@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import type { AccessMode } from "./account-parameters";
 
 /** The NOLOGIN roles of a deployment. */
 export interface DeploymentRoles {
@@ -26,13 +27,17 @@ export function allOf({ admin, writer, reader, owner }: DeploymentRoles): readon
   return [admin, writer, reader, owner];
 }
 
-/** Derives an heir's name from the role's OID, because a role name can be reused. */
+export function groupOf({ admin, writer, reader }: DeploymentRoles, mode: AccessMode): string {
+  return { admin, readwrite: writer, readonly: reader }[mode];
+}
+
+/** @param key - the OID of a dropped role, whose name can be reused, or the lineage of a stable role. */
 export function heirName(
-  part: "heir" | "rest",
+  part: "heir" | "rest" | "access" | "session",
   { driver, deployment }: { readonly driver: string; readonly deployment: string },
-  roleOid: string,
+  key: string,
 ): string {
-  return nameOf(part, deployment, [driver, part, deployment, roleOid]);
+  return nameOf(part, deployment, [driver, part, deployment, key]);
 }
 
 function nameOf(part: string, deployment: string, unique: readonly string[]): string {

@@ -14,6 +14,7 @@ import {
   presences,
   requestMetadata,
   storeMetadata,
+  successionMetadata,
 } from "../../contracts/metadata";
 import type { Failure } from "./driver-error";
 import { readTransportStatus } from "./transport-status";
@@ -118,6 +119,7 @@ function metadataOf({
   return {
     ...(owner === undefined ? {} : { [ownerMetadata]: owner }),
     ...(owner !== undefined && store?.origin ? { [originMetadata]: store.origin } : {}),
+    ...(owner !== undefined && store?.succession ? { [successionMetadata]: binary(store.succession) } : {}),
     ...(request === undefined ? {} : { [requestMetadata]: request }),
     ...(store === undefined ? {} : { [expectedOwnersMetadata]: binary({ ...store.owners, stackOwners }) }),
     ...(store?.expected === undefined ? {} : { [storeMetadata]: binary(store.expected) }),

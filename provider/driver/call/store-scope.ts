@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { ExpectedOwners, ExpectedStore, Presence } from "../../contracts/metadata";
+import type { ExpectedOwners, ExpectedStore, Presence, Succession } from "../../contracts/metadata";
 
 /** Overrides the store check. It is a variable because `destroy` runs no program. */
 export const acceptStoreVariable = "PULUMI_COSI_ACCEPT_STORE";
@@ -15,6 +15,8 @@ export interface StoreScope {
   readonly ownersAreComplete: boolean;
   /** Where the resource is declared. A create or grant sends it. */
   readonly origin?: string | undefined;
+  /** The earlier logins of an access to a database. A grant sends them. */
+  readonly succession?: Succession | undefined;
   /** The identity that the last successful call reported. */
   reported?: string;
   /** The recorded address, if the user has accepted a store that has no record of the resource. */

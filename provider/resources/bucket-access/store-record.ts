@@ -1,5 +1,6 @@
-import type { ExpectedStore } from "../../contracts/metadata";
+import type { ExpectedStore, Succession } from "../../contracts/metadata";
 import type { CompleteProvider } from "../../pulumi/hosted";
+import { firstAccountOf } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import type { Ownership } from "../../run/store-records";
 import { containsUnknown } from "../../util/values";
@@ -8,6 +9,7 @@ import type { BucketRecordInput } from "../driver/record-input";
 import { retainedAccount } from "./existing-account";
 import { storeSetting } from "./store-address";
 import type { AccessInputs } from "./inputs";
+import { rotatedName } from "./rotation";
 import type { AccessOutputs } from "./state";
 
 type Provider = CompleteProvider<AccessInputs, AccessOutputs>;
@@ -23,6 +25,7 @@ export function withAccessRecord(ctx: RunContext, operations: Provider): Provide
         : [news, ...(news.additionalBuckets ?? [])].map(
             ({ bucketId }) => [bucketId, ctx.bucketRecords.get(news.driver, bucketId)?.ownership] as const,
           ),
+    succession: news && successionOf(ctx, news),
     account: ownershipOfAccounts(olds, news),
     created: olds?.granted && retainedAccount(olds) === undefined ? "account" : undefined,
   }));
@@ -35,6 +38,17 @@ export function withAccessRecord(ctx: RunContext, operations: Provider): Provide
       return result;
     },
   };
+}
+
+function successionOf(ctx: RunContext, access: AccessInputs): Succession | undefined {
+  const { driver, rotation } = access;
+  const lineage = firstAccountOf(access);
+  if (driver.contract !== "deployment.v1alpha1" || lineage === undefined) return undefined;
+  // The retry of a failed rotation is an update, which knows of no replaced account.
+  const previous = rotation?.generation
+    ? rotatedName(rotation.firstName, rotation.generation - 1)
+    : undefined;
+  return { lineage, replaces: ctx.accesses.of(access).replaced?.name ?? previous };
 }
 
 /** Publishes the record of a bucket that the provider has not seen in this run. */

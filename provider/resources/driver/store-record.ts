@@ -5,6 +5,7 @@ import {
   type ExpectedStore,
   type OwnedKind,
   type RecordedPolicy,
+  type Succession,
 } from "../../contracts/metadata";
 import {
   acceptOwnerVariable,
@@ -60,6 +61,7 @@ export interface Expectation {
   readonly account: Ownership | undefined;
   /** The object that the driver created for the resource. Absent if it is adopted. */
   readonly created: OwnedKind | undefined;
+  readonly succession?: Succession | undefined;
   /** A delete must not empty the bucket. */
   readonly keepsObjects?: boolean;
   /** The policy for the record of a bucket that is created or transferred. */
@@ -149,7 +151,15 @@ export function withStoreRecord<Inputs extends OwnedResource & OriginInputs, Out
   };
 }
 
-function scopeOf({ store, buckets, account, keepsObjects, policy, protectData }: Expectation): StoreScope {
+function scopeOf({
+  store,
+  succession,
+  buckets,
+  account,
+  keepsObjects,
+  policy,
+  protectData,
+}: Expectation): StoreScope {
   const checked = [account, ...buckets.map(([, ownership]) => ownership)].filter((one) => one !== undefined);
   const ownersAreComplete = checked.every(({ isComplete }) => isComplete);
   const accepted = ownersAreComplete ? [] : (process.env[acceptOwnerVariable]?.split(",") ?? []);
@@ -164,6 +174,7 @@ function scopeOf({ store, buckets, account, keepsObjects, policy, protectData }:
       protectData,
     },
     ownersAreComplete,
+    succession,
   };
 }
 
@@ -227,7 +238,10 @@ export function ownershipOf<Outputs extends StoredResource>(
 
 /** True if the program has changed the store settings of a driver. */
 export function isReconfigured(before: DriverReference, after: DriverReference): boolean {
-  return !sameValue([before.s3, before.environment], [after.s3, after.environment]);
+  return !sameValue(
+    [before.s3, before.postgres, before.environment],
+    [after.s3, after.postgres, after.environment],
+  );
 }
 
 /** Changed store settings are checked before they replace the working ones in the resource's state. */

@@ -132,9 +132,9 @@ describe("privileges of PostgreSQL driver accounts", function () {
     await admin.queryAs(one, "CREATE SCHEMA app; CREATE TABLE app.t (a int); CREATE EXTENSION citext");
     assert.equal(await admin.obstacle(reader, "SELECT * FROM app.t"), undefined);
     await admin.queryAs(two, "ALTER TABLE app.t ADD COLUMN b int; DROP EXTENSION citext");
-    // This also applies to an admin that has switched out of the shared role.
+    // Objects from outside the shared role join it at the revoke.
     await admin.queryAs(one, "RESET ROLE; SET ROLE NONE; CREATE TABLE app2 (a int)");
-    assert.equal(await admin.obstacle(reader, "SELECT * FROM app2"), undefined);
+    assert.equal(await admin.obstacle(reader, "SELECT * FROM app2"), DENIED);
     await driver.accounts.revoke(database, one.user);
     assert.equal(await admin.obstacle(two, "DROP SCHEMA app CASCADE; DROP TABLE app2"), undefined);
   });

@@ -71,14 +71,15 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
       attempt: ({ deploymentId, name }) =>
         `grant account ${quote(name)} access to database ${quote(deploymentId)}`,
       subject: ({ deploymentId, name }) => ({ deployment: quote(deploymentId), account: quote(name) }),
-      handle: async ({ deploymentId, name, authenticationType, parameters }, owner) => {
+      handle: async ({ deploymentId, name, authenticationType, parameters }, owner, _id, succession) => {
         checkRequired("deployment_id", deploymentId);
         checkRequired("name", name);
         checkAuthenticationType(authenticationType);
         checkMapSize("parameters", parameters);
         checkAccountParameters("parameters", parameters);
-        const grant = await driver.accounts.grant(deploymentId, name, parameters, owner);
+        const grant = await driver.accounts.grant(deploymentId, name, parameters, owner, succession);
         const details = postgresCredentials(driver.client, deploymentId, grant);
+        if (grant.role !== undefined) details.secrets.set("DATABASE_ROLE", grant.role);
         return { accountId: grant.accountId, credentials: new Map([["postgres", details]]) };
       },
     }),

@@ -1,0 +1,184 @@
+// Carries the restrictions that were put on a login outside the driver over to the login that replaces it.
+import { DriverError } from "../../common/driver-error";
+import { quote } from "../../common/text";
+import { accountSettings } from "./account-parameters";
+import type { Login } from "./catalog";
+import { useShortLockTimeout } from "./reassign";
+import type { AccountRecord } from "./record";
+import { allOf, deploymentRoles, groupOf } from "./role-names";
+import { kindOf, reasonOf } from "./server-error";
+import { textIn, type Session } from "./session";
+import { identifier, identifiers, literal, sql } from "./sql";
+import { stableRoles } from "./stable-roles";
+
+/** One restriction to copy. */
+interface Copy {
+  readonly subject: string;
+  readonly statement: string;
+  /** What enables the administrator to run the statement. */
+  readonly remedy: string;
+}
+
+/**
+ * Runs in the transaction that creates `next`, so that it never exists without the restrictions.
+ *
+ * @returns what was copied, without values.
+ * @throws DriverError `failed-precondition` if a restriction cannot be copied, `aborted` if a table is in use.
+ */
+export async function carryRestrictions(inside: Session, old: Login, next: Login): Promise<string[]> {
+  const obstacle = await findObstacle(inside, old);
+  if (obstacle !== undefined) throw stopped("failed-precondition", old, obstacle);
+  // Policies apply to the role that a session runs as.
+  const runsAs = ({ name, record }: Login) => stableRoles(record).session ?? name;
+  const [from, to] = runsAs(old) === runsAs(next) ? [old.name, next.name] : [runsAs(old), runsAs(next)];
+  const copies = [
+    ...(await limitCopies(inside, old, next)),
+    ...(await settingCopies(inside, old, next.name)),
+    ...(await membershipCopies(inside, from, to, sharedRoles(old.record))),
+    ...(await policyCopies(inside, from, to)),
+  ];
+  await useShortLockTimeout(inside);
+  for (const { subject, statement, remedy } of copies) {
+    await inside.query(statement).catch((error: unknown) => {
+      const kind = kindOf(error);
+      if (kind === "unavailable") throw error;
+      const problem = `its ${subject} cannot be copied (${reasonOf(error)})`;
+      throw kind === "aborted"
+        ? stopped(kind, old, `${problem}; retry when no long transaction uses it`)
+        : stopped("failed-precondition", old, `${problem}; remove it, or ${remedy}`);
+    });
+  }
+  return copies.map(({ subject }) => subject);
+}
+
+/** A view reads with its owner's policies, so an heir needs those of the login. */
+export async function restrictHeir(inside: Session, login: string, heir: string): Promise<void> {
+  for (const { statement, isAllowed } of await policyCopies(inside, login, heir))
+    if (isAllowed) await inside.query(statement);
+}
+
+/** The password may have leaked, so the message includes a way to end it without a rotation. */
+function stopped(kind: "failed-precondition" | "aborted", { name }: Login, problem: string): DriverError {
+  const disable = sql`ALTER ROLE ${identifier(name)} NOLOGIN;
+    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${literal(name)}`;
+  return new DriverError(
+    kind,
+    `the new login could get more access than the old one, because ${problem}. The old login is unchanged. ` +
+      `To disable it now, run \`${disable}\` as the administrator`,
+  );
+}
+
+/** The roles that a login gets from its mode. */
+function sharedRoles(record: AccountRecord): string[] {
+  const { session } = stableRoles(record);
+  return [
+    ...allOf(deploymentRoles(record.driver, record.deployment)),
+    ...(session === undefined ? [] : [session]),
+  ];
+}
+
+/** Describes a restriction that no statement can copy. */
+async function findObstacle(inside: Session, { name, record }: Login): Promise<string | undefined> {
+  const group = groupOf(
+    deploymentRoles(record.driver, record.deployment),
+    accountSettings(record.parameters).mode,
+  );
+  const [row = {}] = await inside.query(
+    `SELECT pg_has_role(r.oid, $2::name, 'USAGE') AS member,
+      (SELECT min(format('%I on %s', polname, polrelid::regclass)) FROM pg_policy WHERE strpos(
+        concat(pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid)), quote_literal(rolname)) > 0) AS policy,
+      (SELECT min(datname::text) FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+        WHERE refobjid = r.oid AND deptype = 'r' AND datname <> current_database()) AS database
+      FROM pg_roles r WHERE rolname = $1`,
+    [name, group],
+  );
+  const [policy, database] = [textIn(row, "policy"), textIn(row, "database")];
+  if (row["member"] !== true)
+    return `it no longer inherits from the role ${identifier(group).text}; restore that, and restrict it with policies`;
+  if (policy !== "")
+    return `the condition of policy ${policy} contains its name; name it in the policy's TO clause instead`;
+  if (database !== "") return `a policy in database ${quote(database)} names it; remove it from that policy`;
+  return undefined;
+}
+
+async function limitCopies(inside: Session, old: Login, next: Login): Promise<Copy[]> {
+  const [row] = await inside.query("SELECT rolconnlimit FROM pg_roles WHERE rolname = $1", [old.name]);
+  const limit = Number(row?.["rolconnlimit"]);
+  const [before, after] = [old, next].map(({ record }) => accountSettings(record.parameters).connectionLimit);
+  // A changed parameter takes precedence.
+  if (limit < 0 || before !== after || limit >= (after ?? Infinity)) return [];
+  const statement = sql`ALTER ROLE ${identifier(next.name)} CONNECTION LIMIT ${limit}`;
+  return [{ subject: "connection limit", statement, remedy: "set the parameter connectionLimit" }];
+}
+
+/** The server stores these as lists of identifiers, and would take one literal for one element. */
+const LIST_SETTINGS = /^(search_path|temp_tablespaces|(local|session)_preload_libraries)$/;
+
+async function settingCopies(inside: Session, old: Login, to: string): Promise<Copy[]> {
+  const rows = await inside.query(
+    `SELECT datname::text AS database, option_name AS name, option_value AS value
+      FROM pg_db_role_setting s JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase,
+      pg_options_to_table(setconfig) WHERE rolname = $1 AND NOT (option_name = 'role' AND option_value = $2)`,
+    [
+      old.name,
+      stableRoles(old.record).session ?? deploymentRoles(old.record.driver, old.record.deployment).admin,
+    ],
+  );
+  return rows.map((row) => {
+    const [database, name, value] = [textIn(row, "database"), textIn(row, "name"), textIn(row, "value")];
+    const elements = [...value.matchAll(/"((?:[^"]|"")*)"|[^\s,]+/g)].map(
+      ([plain, quoted]) => quoted?.replaceAll('""', '"') ?? plain.toLowerCase(),
+    );
+    const values = LIST_SETTINGS.test(name) && elements.length > 0 ? elements : [value];
+    const statement = [
+      sql`ALTER ROLE ${identifier(to)}`,
+      database === "" ? "" : sql`IN DATABASE ${identifier(database)}`,
+      sql`SET ${identifier(name)} TO`,
+      values.map((element) => literal(element).text).join(", "),
+    ].join(" ");
+    const remedy = `let a superuser GRANT SET ON PARAMETER ${name} to the administrator`;
+    return { subject: `setting ${name}`, statement, remedy };
+  });
+}
+
+/** The memberships through which a policy applies, or that the setting `role` needs. */
+async function membershipCopies(
+  inside: Session,
+  from: string,
+  to: string,
+  except: readonly string[],
+): Promise<Copy[]> {
+  const rows = await inside.query(
+    `SELECT DISTINCT g.rolname::text AS name FROM pg_auth_members m
+      JOIN pg_roles g ON g.oid = m.roleid JOIN pg_roles r ON r.oid = m.member
+      WHERE r.rolname = $1 AND g.rolname <> ALL ($3::name[]) AND NOT pg_has_role($2::name, g.oid, 'MEMBER')
+      AND EXISTS (SELECT FROM pg_roles t WHERE pg_has_role(g.oid, t.oid, 'MEMBER') AND t.rolname <> ALL ($3::name[])
+        AND (EXISTS (SELECT FROM pg_policy WHERE t.oid = ANY (polroles))
+          OR EXISTS (SELECT FROM pg_db_role_setting WHERE setrole = r.oid AND 'role=' || t.rolname = ANY (setconfig))))`,
+    [from, to, except],
+  );
+  return rows.map((row) => ({
+    subject: `membership in ${quote(textIn(row, "name"))}`,
+    statement: sql`GRANT ${identifier(textIn(row, "name"))} TO ${identifier(to)}`,
+    remedy: "grant that role to the administrator WITH ADMIN OPTION",
+  }));
+}
+
+async function policyCopies(
+  inside: Session,
+  from: string,
+  to: string,
+): Promise<(Copy & { isAllowed: boolean })[]> {
+  const rows = await inside.query(
+    `SELECT format('%I ON %I.%I', policyname, schemaname, tablename) AS policy, roles::text[],
+      pg_has_role(tableowner, 'USAGE') AS allowed FROM pg_policies JOIN pg_tables USING (schemaname, tablename)
+      WHERE $1 = ANY (roles) AND $2 <> ALL (roles) ORDER BY 1`,
+    [from, to],
+  );
+  return rows.map((row) => ({
+    subject: `policy ${textIn(row, "policy")}`,
+    statement: `ALTER POLICY ${textIn(row, "policy")} ${sql`TO ${identifiers([row["roles"], to].flat().map(String))}`}`,
+    remedy: "give the table to a role that the administrator is a member of",
+    isAllowed: row["allowed"] === true,
+  }));
+}
