@@ -3,6 +3,7 @@ import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
 import { declaredUrn, describeUrn } from "./declared";
 import { categories, type Finding, type ReportedFinding } from "./finding";
+import { otherProviderFindings } from "./other-providers";
 import { transferFindings } from "./ownership-transfer";
 import { parameterFindings } from "./parameters";
 import { PreviewError, type PlannedStep } from "./preview";
@@ -30,6 +31,7 @@ export function review(planned: readonly PlannedStep[]): Review {
   const found = [
     ...dataFindings(steps),
     ...workloadFindings(steps),
+    ...otherProviderFindings(steps),
     ...protectionFindings(steps),
     ...operatorFindings(steps),
     ...transferFindings(steps),

@@ -42,7 +42,7 @@ function referencedSecret(state: PlannedState | undefined): SecretName | undefin
   return [isRecord(location) ? location["namespace"] : undefined, secretName];
 }
 
-function writtenSecret(state: PlannedState | undefined): SecretName | undefined {
+export function writtenSecret(state: PlannedState | undefined): SecretName | undefined {
   const { namespace, name, bucket, secretName } = state?.inputs ?? {};
   if (isRecord(bucket)) {
     return (secretName ?? undefined) === undefined ? undefined : [bucket["namespace"], secretName];
