@@ -7,7 +7,7 @@ export interface Origin {
   readonly name?: string | undefined;
 }
 
-/** The {@link formatOrigin} of a create or grant. `cosi-driver-s3` records it. Other drivers ignore it. */
+/** The {@link formatOrigin} of a create or grant. The bundled drivers record it. Other drivers ignore it. */
 export const originMetadata = "pulumi-cosi-origin";
 
 const keys = ["project", "stack", "namespace", "name"] as const;

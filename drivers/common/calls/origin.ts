@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Metadata } from "@grpc/grpc-js";
 import { formatOrigin, originMetadata, parseOrigin } from "../../../provider/contracts/origin";
+import { quote } from "../text";
 
 const running = new AsyncLocalStorage<string>();
 
@@ -12,4 +13,12 @@ export function withOrigin<T>(metadata: Metadata, call: () => T): T {
 /** The formatted origin of the running call, or an empty string. */
 export function currentOrigin(): string {
   return running.getStore() ?? "";
+}
+
+/** Ends the error for a taken name with the stack that its record names. Empty if it names none. */
+export function originClause(origin = "", policy?: string): string {
+  const { project, stack } = parseOrigin(origin);
+  if (project === undefined || stack === undefined) return "";
+  const verb = policy === "Released" ? "released it and retained its data" : "declared it";
+  return `; stack ${quote(`${project}/${stack}`)} ${verb}`;
 }

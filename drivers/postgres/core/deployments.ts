@@ -1,3 +1,4 @@
+import { currentOrigin } from "../../common/calls/origin";
 import { OwnerGuard } from "../../common/calls/owner-guard";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
@@ -78,6 +79,7 @@ export class Deployments {
         owner,
         complete: false,
         policy: OwnerGuard.current().policy,
+        origin: currentOrigin() || undefined,
       }),
     );
   }

@@ -1,3 +1,4 @@
+import { originClause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
 
@@ -17,6 +18,8 @@ export interface DeploymentRecord {
   readonly complete: boolean;
   /** `Retain`, `Released` or `Inherited`. Each can make the driver reject a delete. */
   readonly policy?: string | undefined;
+  /** Where it was declared when it was created. No decision depends on it. */
+  readonly origin?: string | undefined;
 }
 
 /** Stored on an account's role. */
@@ -51,8 +54,11 @@ export function parseDeploymentRecord(comment: string): DeploymentRecord | undef
   const found = parse(comment);
   if (found?.["kind"] !== "deployment") return undefined;
   const common = parseCommon(found);
+  const origin = typeof found["origin"] === "string" && { origin: found["origin"] };
   const policy = typeof found["policy"] === "string" && { policy: found["policy"] };
-  return common && { kind: "deployment", ...common, complete: found["complete"] === true, ...policy };
+  return (
+    common && { kind: "deployment", ...common, complete: found["complete"] === true, ...policy, ...origin }
+  );
 }
 
 export function parseAccountRecord(comment: string): AccountRecord | undefined {
@@ -85,7 +91,7 @@ export function parseHeirRecord(comment: string): HeirRecord | undefined {
  * data.
  */
 export function requireSame(
-  existing: Pick<DeploymentRecord, "parameters" | "owner">,
+  existing: Pick<DeploymentRecord, "origin" | "policy" | "parameters" | "owner">,
   requested: Pick<DeploymentRecord, "parameters" | "owner">,
 ): void {
   requireSameParameters(existing, requested);
@@ -93,7 +99,7 @@ export function requireSame(
 }
 
 function requireSameParameters(
-  existing: Pick<DeploymentRecord, "parameters">,
+  existing: Pick<DeploymentRecord, "origin" | "policy" | "parameters">,
   requested: Pick<DeploymentRecord, "parameters">,
 ): void {
   const keys = new Set([...existing.parameters.keys(), ...requested.parameters.keys()]);
@@ -101,20 +107,22 @@ function requireSameParameters(
   if (others.length > 0) {
     throw new DriverError(
       "already-exists",
-      `it already exists with other parameters: ${others.sort().join(", ")}`,
+      `it already exists with other parameters: ${others.sort().join(", ")}` +
+        originClause(existing.origin, existing.policy),
     );
   }
 }
 
 /** A name stays with its owner even if the database was dropped. @throws DriverError `already-exists` */
 export function requireSameOwner(
-  existing: Pick<DeploymentRecord, "owner">,
+  existing: Pick<DeploymentRecord, "origin" | "policy" | "owner">,
   requested: Pick<DeploymentRecord, "owner">,
 ): void {
   if (existing.owner !== undefined && requested.owner !== undefined && existing.owner !== requested.owner) {
     throw new DriverError(
       "already-exists",
-      "it belongs to another owner, such as another Pulumi stack; use another name, or adopt it by its ID",
+      `it belongs to another owner, such as another Pulumi stack${originClause(existing.origin, existing.policy)}; ` +
+        "use another name, or adopt it by its ID",
     );
   }
 }

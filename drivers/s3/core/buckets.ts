@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { contentsOf, emptyBucket } from "./bucket-contents";
 import type { Backend } from "./backend";
+import { originClause } from "../../common/calls/origin";
 import { OwnerGuard } from "../../common/calls/owner-guard";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
@@ -192,7 +193,8 @@ export class Buckets {
       const others = tags[TAG.parameters];
       throw new DriverError(
         "already-exists",
-        `it exists and was created with ${others ? `other parameters: ${others}` : "no parameters"}`,
+        `it exists and was created with ${others ? `other parameters: ${others}` : "no parameters"}` +
+          originClause(tags[TAG.origin], tags[TAG.policy]),
       );
     } else {
       requireOwner(tags, owner);

@@ -1,5 +1,5 @@
 import { isReservedTag } from "../../../provider/contracts/extension/fields";
-import { currentOrigin } from "../../common/calls/origin";
+import { currentOrigin, originClause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
 
 /** Tags of a bucket or an IAM user, by key. */
@@ -103,7 +103,8 @@ export function requireOwner(tags: Tags, owner: string | undefined): void {
   if (!isOfOther(tags, owner)) return;
   throw new DriverError(
     "already-exists",
-    "it belongs to another owner, such as another Pulumi stack; use another name, or adopt it by its id",
+    `it belongs to another owner, such as another Pulumi stack${originClause(tags[TAG.origin], tags[TAG.policy])}; ` +
+      "use another name, or adopt it by its id",
   );
 }
 

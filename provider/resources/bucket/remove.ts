@@ -1,4 +1,4 @@
-import { contractTerms } from "../../contracts/registry";
+import { contractTerms, propertyName } from "../../contracts/registry";
 import { outcomeIsUnknown } from "../../driver/call/outcome";
 import { hasAccount, rememberAccount } from "../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
@@ -13,6 +13,7 @@ import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
 import { describeResource, isAppBucketUrn } from "../../util/type-token";
 import { servesStoreOf } from "../driver/store-record";
+import { modelNamed } from "../model-registry";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
 import { deleteBucket, recoverBucket } from "./calls";
 import { lifecycleOf } from "./lifecycle";
@@ -71,7 +72,21 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
   if (decision.action !== "delete") warnOfReleasedSettings(ctx, outputs);
   if (decision.action !== "retain" || decision.reason === "inUse" || bucketId === null) return;
   const why = retentionReason(decision.reason, policyInput(outputs));
-  ctx.log.info(`Retained ${contractTerms(driver).object} ${bucketId} at ${describeStore(outputs)}: ${why}.`);
+  ctx.log.info(
+    `Retained ${contractTerms(driver).object} ${bucketId} at ${describeStore(outputs)}: ${why}. ` +
+      `To use it again, set ${adoptingInput(outputs, bucketId)}.`,
+  );
+}
+
+function adoptingInput(
+  { driver, objects, parent, nameComputed, existingBucketId }: BucketOutputs,
+  bucketId: string,
+): string {
+  const id = JSON.stringify(bucketId);
+  if (objects !== undefined) return `${modelNamed(objects.model).advice.existingId} to ${id}`;
+  const input = `${propertyName(driver, "existingBucketId")}: ${id}`;
+  if (nameComputed === true || existingBucketId !== undefined) return input;
+  return `${input} instead of ${isAppBucketUrn(parent) ? "bucketName" : "name"}`;
 }
 
 function retentionReason(

@@ -10,6 +10,7 @@ import {
   ignoringInputs,
 } from "../../pulumi/resource-options";
 import { announceRetain } from "../bucket/retain-notice-resource";
+import { originInput } from "../../pulumi/origin";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
@@ -157,6 +158,7 @@ export class Deployment extends DynamicResource {
       parameters,
       driver: driver.reference(),
       secretParameters: isSecretInput(parameters),
+      origin: originInput(name, undefined),
       logicalName: name,
       parent: parentUrn(opts),
     };

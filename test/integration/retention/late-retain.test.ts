@@ -60,7 +60,7 @@ describe("a switch to Retain that no update has stored", function () {
       ["photos"],
     );
     const at = `at ${store.endpoint} (driver s3.pulumi-cosi.dev)`;
-    assert.deepEqual([...new Set(text.match(/(Deleted|Retained) bucket .*/g))].sort(), [
+    assert.deepEqual([...new Set(text.match(/(Deleted|Retained) bucket .*?\.(?= |$)/gm))].sort(), [
       "Deleted bucket hidden at driver s3.pulumi-cosi.dev.",
       `Deleted bucket leader ${at}.`,
       `Retained bucket photos ${at}: deletionPolicy is "Retain" in the program.`,

@@ -188,10 +188,10 @@ describe("data retention of a Bucket", () => {
 
     it("when it retains it, with the reason", async () => {
       assert.deepEqual(await removal(retain), [
-        `Retained bucket photos at ${store}: deletionPolicy is "Retain" in the state.`,
+        `Retained bucket photos at ${store}: deletionPolicy is "Retain" in the state. To use it again, set existingBucketId: "photos" instead of name.`,
       ]);
       assert.deepEqual(await removal({ ...retain, name: undefined, existingBucketId: "old" }), [
-        `Retained bucket old at ${store}: it existed before.`,
+        `Retained bucket old at ${store}: it existed before. To use it again, set existingBucketId: "old".`,
       ]);
     });
 
