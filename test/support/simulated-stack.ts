@@ -45,6 +45,7 @@ export function useSimulatedStack(backend: Backend) {
     };
   return {
     driver: { $resource: driver.name },
+    cluster: () => cluster,
     store: () => store,
     secrets: () => cluster.secrets(),
     up: update("succeeded"),

@@ -151,7 +151,7 @@ interface AccessCodes {
 
 /** Kubernetes */
 interface KubernetesCodes {
-  /** An object with this name exists and this stack does not own it. Choose another name or delete the object. After a [rename or its revert](recovery.md#revert-a-rename), add the alias that the error prints. */
+  /** An object with this name exists and this stack does not own it. Choose another name, or [adopt an application's Secret](moving-in.md). Delete the object only if nothing uses or declares it. After a [rename or its revert](recovery.md#revert-a-rename), add the alias that the error prints. */
   ForeignObject: never;
   /** An object that the resource needs does not exist. Create it, or run `pulumi up --refresh` if the stack manages it. */
   ObjectMissing: never;
@@ -199,7 +199,7 @@ interface ClaimCodes {
   DeletionIncomplete: never;
   /** The old account of a rotation was not revoked because the Secret still contains its keys. Run `pulumi up` without `--target`. */
   SecretNotRotated: never;
-  /** A failed update overwrote a Secret, and Pods started with that key before the revert restored it. The key stays valid. Restart those Pods, then run `pulumi up`. */
+  /** A failed update or an adoption overwrote a Secret, and Pods started with that key before a revert or removal restored it. The key stays valid. Restart those Pods, then repeat the command. */
   RevertedKeyInUse: never;
   /** `restartWorkloads` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. */
   RestartFailed: never;

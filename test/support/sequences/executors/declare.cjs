@@ -1,4 +1,5 @@
 // The Pulumi program of every generated sequence. It creates the resources that a list of declarations describes.
+const { compileFunction } = require("node:vm");
 const pulumi = require("@pulumi/pulumi");
 const cosi = require("pulumi-cosi");
 const { FakeWorkload } = require("./fake-workload.cjs");
@@ -9,7 +10,14 @@ class Parent extends pulumi.ComponentResource {
   }
 }
 
-const classes = { FakeWorkload, Parent };
+/** Runs the CommonJS text of a program, with the project's configuration. */
+function Script(_name, { source, config = {} }) {
+  for (const [key, value] of Object.entries(config))
+    pulumi.runtime.setConfig(`${pulumi.getProject()}:${key}`, value);
+  compileFunction(source, ["require", "exports"])(require, {});
+}
+
+const classes = { FakeWorkload, Parent, Script };
 
 module.exports = function declare(declarations) {
   // An alias can name the parent after the program has removed it.

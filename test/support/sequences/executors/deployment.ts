@@ -232,8 +232,8 @@ export class Deployment {
     return [...found, ...following].filter(({ isPendingReplacement }) => !isPendingReplacement);
   }
 
-  async #delete({ isCustom, isPendingReplacement, id, outputs }: Entry): Promise<void> {
-    if (!isCustom || isPendingReplacement || this.options.isPreview) return;
+  async #delete({ isCustom, isPendingReplacement, retainOnDelete, id, outputs }: Entry): Promise<void> {
+    if (!isCustom || isPendingReplacement || retainOnDelete || this.options.isPreview) return;
     await this.providerOf(outputs).delete(outputs, id);
   }
 

@@ -6,7 +6,7 @@ export interface Reference {
 
 /** A resource of the program, as JSON. Arguments and options can contain references. */
 export interface Declaration {
-  /** The path of a class that `pulumi-cosi` exports, `FakeWorkload` or `Parent`. */
+  /** The path of a class that `pulumi-cosi` exports, `FakeWorkload`, `Parent` or `Script`. */
   readonly type: string;
   /** What references call it. @default its name */
   readonly id?: string;

@@ -32,6 +32,7 @@ export interface Goal {
   readonly propertyDependencies: Readonly<Record<string, readonly string[]>>;
   readonly replaceWith: readonly string[];
   readonly deleteBeforeReplace: boolean | undefined;
+  readonly retainOnDelete?: boolean;
   readonly replacementTrigger?: unknown;
 }
 
@@ -178,6 +179,7 @@ function goalOf(stack: string, request: RegisterResourceRequest, aliases: readon
     dependencies: [request.getParent(), ...request.getDependenciesList(), ...replaceWith],
     propertyDependencies,
     replaceWith,
+    retainOnDelete: request.getRetainondelete() === true,
     replacementTrigger: wire({ value: request.getReplacementTrigger()?.toJavaScript() })["value"],
     deleteBeforeReplace: request.getDeletebeforereplacedefined()
       ? request.getDeletebeforereplace()

@@ -42,6 +42,12 @@ export class FakeApiServer implements Cluster {
     return Promise.resolve(new Map(this.list("secrets/").map((secret) => [pathOf(secret), decoded(secret)])));
   }
 
+  createSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
+    const encoded = Object.fromEntries(Object.entries(data).map(([key, value]) => [key, btoa(value)]));
+    this.put("secrets", { metadata: { namespace, name, uid: randomUUID() }, data: encoded });
+    return Promise.resolve();
+  }
+
   clear(): Promise<void> {
     this.#objects.clear();
     this.failsPodLists = false;
@@ -108,7 +114,7 @@ export class FakeApiServer implements Cluster {
       if (found !== undefined) return failure(409, "AlreadyExists");
       const conditions = [{ type: "Established", status: "True" }];
       const created = plural === "customresourcedefinitions" ? { ...given, status: { conditions } } : given;
-      return save(created, { uid: randomUUID() });
+      return save(created, { uid: randomUUID(), creationTimestamp: timestamp() });
     }
     if (found === undefined) return failure(404, "NotFound");
     for (const field of ["uid", "resourceVersion"] as const) {

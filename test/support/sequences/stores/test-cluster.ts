@@ -17,6 +17,7 @@ export interface Cluster {
   /** The environment with which a run reaches it. */
   readonly variables: Readonly<Record<string, string>>;
   secrets(): Promise<Secrets>;
+  createSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void>;
   clear(): Promise<void>;
   /** Returns a function that restores the present content. Only a fake can. */
   snapshot?(): () => void;
@@ -55,6 +56,13 @@ export class TestCluster implements Cluster {
       }
     }
     return secrets;
+  }
+
+  async createSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
+    await this.#request("POST", `/api/v1/namespaces/${namespace}/secrets`, {
+      metadata: { name },
+      stringData: data,
+    });
   }
 
   async clear(): Promise<void> {
