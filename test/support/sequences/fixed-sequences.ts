@@ -147,6 +147,11 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "a failed new parent that turns emptyOnDelete off, and its revert": `minio minio
     staging add slot=a setting=expire-by-tag bucket=photos delete=emptying; staging up
     staging wrap slot=a; staging up-in-outage at=2 then=revert; staging destroy`,
+  "a failed adoption of a Secret, its revert, a rotation and an older state": `minio minio
+    staging add slot=b; staging up
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-failing-step at=1 of=workload then=revert
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up; staging rotate slot=a; staging up
+    staging remove slot=a; staging up; staging import-state age=1`,
   "a failed transfer of ownership, and its revert": `minio minio
     production add slot=a bucket=photos; production up
     staging add slot=b; staging up

@@ -21,6 +21,7 @@ const variants: readonly (readonly Theme[])[] = [
   ["recovery", "roles"],
   ["recovery", "claims"],
   ["holders"],
+  ["recovery", "adoption"],
 ];
 export const seedsPerVariant = 36;
 
@@ -78,12 +79,17 @@ function start(mixture: Mixture, stack: StackName): fc.Arbitrary<Step[]> {
     .tuple(
       step(mixture, stack, "driver", theme.length > 1 ? {} : { store }),
       maybe(25, anyStep(mixture, stack, "admin")),
-      mixture.themes.includes("recovery") && add === "add"
-        ? fc.oneof(
-            step(mixture, stack, "add", { slot: "a" }),
+      mixture.themes.includes("adoption")
+        ? fc.tuple(
             step(mixture, stack, "add", { slot: "a", app: "yes" }),
+            step(mixture, stack, "toggle-adopted-secret", { slot: "a", role: undefined }),
           )
-        : step(mixture, stack, add, { slot: "a" }),
+        : mixture.themes.includes("recovery") && add === "add"
+          ? fc.oneof(
+              step(mixture, stack, "add", { slot: "a" }),
+              step(mixture, stack, "add", { slot: "a", app: "yes" }),
+            )
+          : step(mixture, stack, add, { slot: "a" }),
       maybe(stack === "staging" ? 75 : 25, step(mixture, stack, add, { slot: "b", bucket: undefined })),
       ...(mixture.themes.includes("roles")
         ? [maybe(75, step(mixture, stack, "use-role", { slot: "a", role: undefined, name: "web" }))]

@@ -1,4 +1,5 @@
 import { applicationKinds } from "./holders/fake-application";
+import { existingPrefix } from "./model/adopted-secrets";
 import { originalValues } from "./model/invariants";
 import {
   accessAt,
@@ -27,8 +28,8 @@ import type { Session } from "./session";
 
 /** A sequence mixes the operations of one theme, or all of them. Fewer operations reach deeper states. */
 export const themes = ["ownership", "replacement", "settings", "keys", "stores"] as const;
-/** Short sequences add `recovery` to their theme, and some also `roles` or `claims`. Others have only `holders`. */
-export type Theme = (typeof themes)[number] | "recovery" | "roles" | "claims" | "holders";
+/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others have only `holders`. */
+export type Theme = (typeof themes)[number] | "recovery" | "roles" | "claims" | "holders" | "adoption";
 
 /** The values of each argument. Repeat a value to make it more likely; `undefined` omits the argument. */
 type Choices = Readonly<Record<string, readonly (string | undefined)[]>>;
@@ -498,6 +499,16 @@ export const operations = {
   "move-secret": bucketEdit({ ownership: 1, keys: 2, roles: 2 }, {}, (bucket) => {
     if (bucket.isApp)
       for (const access of accessesOf(bucket)) access.usesOtherNamespace = !access.usesOtherNamespace;
+  }),
+  /** Moves an app component to a Secret that exists already, or back to one of its own. */
+  "toggle-adopted-secret": operation("edit", { adoption: 14 }, { slot, role }, (session, args) => {
+    const name = `${existingPrefix}${args.slot}-${args.role ?? "main"}`;
+    const isEdited = session.edit((program) => {
+      const bucket = bucketIn(program, args.slot);
+      const access = bucket?.isApp ? bucket.accesses[args.role ?? "main"] : undefined;
+      if (access !== undefined) access.adoptedSecret = access.adoptedSecret ? undefined : name;
+    });
+    return isEdited && session.createSecret(name);
   }),
   "move-claim": bucketEdit({ claims: 3 }, {}, (bucket) => {
     if (bucket.isClaim) bucket.usesOtherNamespace = !bucket.usesOtherNamespace;

@@ -3,6 +3,7 @@ import type { Invocation, StackExecutor, StateResource } from "./executors/execu
 import type { ApplicationKind } from "./holders/fake-application";
 import { secretOf } from "./holders/key-history";
 import type { Timeline } from "./holders/timeline";
+import { existingData } from "./model/adopted-secrets";
 import { declarationsOf, workloadName } from "./model/declarations";
 import {
   accessAt,
@@ -202,6 +203,16 @@ export class Session {
     const [store, bucket] = partsOf(address);
     await this.witness.stores[store].createBucket(bucket);
     await this.witness.stores[store].configure(bucket, documents);
+    return this.#administered();
+  }
+
+  /** Creates a Secret in those of the stack's namespaces that lack it. */
+  async createSecret(name: string): Promise<boolean> {
+    const { cluster, observation } = this.witness;
+    for (const namespace of [this.model.name, `${this.model.name}-other`]) {
+      if (!observation.secrets.has(`${namespace}/${name}`))
+        await cluster?.createSecret(namespace, name, existingData);
+    }
     return this.#administered();
   }
 

@@ -3,6 +3,7 @@ import { stringAt } from "../../../provider/kubernetes/fields";
 import type { Result, StateResource } from "./executors/executor";
 import type { KeyHistory } from "./holders/key-history";
 import { workloadName } from "./model/declarations";
+import { adoptionInvariants, existingData } from "./model/adopted-secrets";
 import { keyInvariants } from "./model/held-keys";
 import { invariants } from "./model/invariants";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
@@ -112,6 +113,7 @@ export class Witness {
     for (const [invariant, violations] of Object.entries({
       ...keyInvariants,
       ...recoveryInvariants,
+      ...adoptionInvariants,
       ...invariants,
     })) {
       const details = [...violations(run)];
@@ -138,7 +140,7 @@ export class Witness {
   }
 
   async recordAdministration(): Promise<void> {
-    this.#recordChanges(undefined, await this.#observe(undefined, this.observation.secrets));
+    this.#recordChanges(undefined, await this.#observe(undefined, await this.#secrets()));
   }
 
   /** Returns a function that restores the stores and the cluster to their present content; `undefined` if they are real or have Pods. */
@@ -205,7 +207,11 @@ export class Witness {
         handouts.push({ access: spec.access, place: "workload", key });
       } else if (urn.includes(":Secret::")) {
         const data = secrets.get(`${String(outputs["namespace"])}/${String(outputs["name"])}`);
-        if (data === undefined) continue;
+        if (
+          data === undefined ||
+          (data["AWS_ACCESS_KEY_ID"] === existingData.AWS_ACCESS_KEY_ID && !("AWS_ROLE_ARN" in data))
+        )
+          continue;
         const key = this.#key(stack, access, {
           endpoint: data["AWS_ENDPOINT_URL_S3"],
           accessKeyId: data["AWS_ACCESS_KEY_ID"],

@@ -55,6 +55,7 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
             namespace,
             serviceAccountName: serviceAccount,
             restartWorkloads: access.restartWorkloads,
+            ...(access.adoptedSecret && { secretName: access.adoptedSecret, adoptSecret: true }),
           }
         : { parameters, ...role }),
       bucketAccessClassName: hasClass ? "keys" : undefined,

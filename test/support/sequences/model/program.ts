@@ -56,6 +56,8 @@ export interface AccessSpec extends Named, Terms {
   restartWorkloads?: boolean;
   /** The access is a role for this ServiceAccount, which no other access has. */
   serviceAccount?: string | undefined;
+  /** The name of an existing Secret that an app component adopts. */
+  adoptedSecret?: string | undefined;
   /** Moves the Secret of an `AppBucket` or `AppBucketAccess`. */
   usesOtherNamespace?: boolean;
   /** Another bucket that the key can read. */
