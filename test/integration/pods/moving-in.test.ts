@@ -83,4 +83,32 @@ describe("docs/moving-in.md, with real Pods", function () {
     await app.assertMovedFrom(old);
     assert.deepEqual([await secrets(), (await app.secret())["THUMBNAIL_SIZE"]], [uids, "256"]);
   });
+
+  it("moves Pods to a new key with restartWorkloads, and back when the component is removed", async () => {
+    const { store, node, issuer } = cluster();
+    const administrator = administratorOf(store);
+    const key = await administrator.createUser("archiver", await administrator.createBucket("archive"));
+    const app = await RunningApp.create(cluster(), "archive");
+    created.push(app);
+    const stringData = {
+      AWS_ACCESS_KEY_ID: key.accessKeyId,
+      AWS_SECRET_ACCESS_KEY: key.secretAccessKey,
+      AWS_ENDPOINT_URL_S3: node.endpoint,
+      AWS_REGION: "us-east-1",
+      BUCKET_NAME: "archive",
+    };
+    await app.up("");
+    await issuer.send("POST", "/api/v1/namespaces/archive/secrets", {
+      metadata: { name: "photos" },
+      stringData,
+    });
+    const workload = 'deployment("web", { envFrom: [{ secretRef: { name: "photos" } }] });';
+    await app.deploy(workload);
+    await app.up(`${workload}
+      const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+      new cosi.AppBucket("photos", { namespace, driver, existingBucketId: "archive", adoptSecret: true, restartWorkloads: true });`);
+    await app.untilRunning("the new key", (pods) => pods.every((pod) => pod.key !== key.accessKeyId));
+    await app.assertUndisturbed(await app.up(workload));
+    assert.deepEqual([await app.secret(), await app.accounts()], [stringData, []]);
+  });
 });

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { Client } from "pg";
 import ts from "typescript";
 import { startPostgres } from "../../../tools/local/postgres";
-import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { edited, movingIn, movingInPrograms } from "../../support/docs/moving-in";
 import { assertCode } from "../../support/errors";
@@ -48,7 +47,7 @@ describe("docs/moving-in.md, on a simulated engine", function () {
 
     beforeEach(async () => {
       const { server } = stack.store();
-      const administrator = administratorOf(server as LocalStore);
+      const administrator = administratorOf(server);
       const bucket = await administrator.createBucket("shop-photos");
       uploaderKey = (await administrator.createUser("uploader", bucket)).secretAccessKey;
       await stack.store().seed(bucket);
