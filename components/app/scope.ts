@@ -87,6 +87,7 @@ const limits: Readonly<Record<keyof AppBucketArgs | keyof AppBucketAccessArgs, L
   secretLayouts: anySource,
   secretMountPath: anySource,
   secretName: anySource,
+  adoptSecret: anySource,
   secretTemplates: anySource,
   storageClassName: anySource,
   accessMode: setByClass,
