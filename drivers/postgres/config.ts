@@ -1,4 +1,5 @@
 import { dirname, resolve } from "node:path";
+import { certificatesIn } from "../../provider/contracts/credentials/postgres";
 import { clientSslModes, hostFormat, isHost, sslModes } from "../../provider/contracts/postgres-server";
 import {
   type Environment,
@@ -87,8 +88,7 @@ function readServerConfig(env: Environment): ServerConfig {
     readRootCert(env, "PGSSLROOTCERT", sslMode) === "system"
       ? undefined
       : (certificateAuthorities(env, "PGSSLROOTCERT") ?? optional(env, "POSTGRES_DRIVER_CA_BUNDLE"));
-  // The file may also contain a private key, which clients must not receive.
-  const certificates = authorities?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  const caCertificates = certificatesIn(authorities);
   const sslRootCert = readRootCert(env, "POSTGRES_DRIVER_CLIENT_SSLROOTCERT", clientSslMode);
   return {
     host,
@@ -103,7 +103,7 @@ function readServerConfig(env: Environment): ServerConfig {
       host: readHost(env, "POSTGRES_DRIVER_CLIENT_HOST") ?? host,
       port: readPort(env, "POSTGRES_DRIVER_CLIENT_PORT") ?? port,
       sslMode: clientSslMode,
-      ...(certificates.length === 0 ? {} : { caCertificates: `${certificates.join("\n")}\n` }),
+      ...(caCertificates === undefined ? {} : { caCertificates }),
       ...(sslRootCert === undefined ? {} : { sslRootCert }),
     },
   };

@@ -78,7 +78,7 @@ export async function grantAccess(
   const reply = await sendGrant(ctx, inputs, earlierAttempt, lifecycle);
   const { accountId, credentials } = reply;
   try {
-    const granted = await followPostgresAddress(ctx, inputs, usableSecrets(ctx, inputs, reply));
+    const granted = followPostgresAddress(ctx, inputs, usableSecrets(ctx, inputs, reply));
     warnOfMissingValues(ctx, inputs, granted, reply);
     const { name, driver } = inputs;
     warnOfLongId(ctx.log, { kind: "access", name, field: "account_id", id: accountId, driver });

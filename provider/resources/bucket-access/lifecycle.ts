@@ -34,7 +34,7 @@ import { activateAccount, guardReissue } from "./replacement";
 import { errorDetail, withCode } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
-import { followPostgresAddress, postgresAddressDrift } from "./postgres-address";
+import { followPostgresAddress, isAddressOutdated } from "./postgres-address";
 import { isTrustChanged } from "./service-account";
 import { needsRenewal, renew, revokeExpired, revokeSuperseded } from "./renewal";
 import { followStoreAddress, withServiceEndpoint } from "./store-address";
@@ -104,12 +104,13 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   if (await needsReissue(ctx, olds, inputs)) return reissue(ctx, inputs, account);
   // The driver keeps the old role unless the store knows the new issuer.
   if (isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, { revokesFirst: false });
+  const settings = () => withServiceEndpoint(ctx, inputs.driver);
   let current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
     granted:
       "entries" in granted
-        ? await followPostgresAddress(ctx, inputs, granted, olds.driver)
-        : followStoreAddress(granted, olds.driver, await withServiceEndpoint(ctx, inputs.driver)),
+        ? followPostgresAddress(ctx, inputs, granted, olds.driver, await settings())
+        : followStoreAddress(granted, olds.driver, await settings()),
   };
   ctx.objectUsage.use(inputs.objects);
   if (needsRenewal(olds, inputs)) {
@@ -193,8 +194,8 @@ export async function read(
     outputs.keyRejected = true;
     outputs.drift = [...(outputs.drift ?? []), "the store rejects the key"];
   }
-  const moved = await postgresAddressDrift(ctx, props);
-  if (moved.length > 0) outputs.drift = [...(outputs.drift ?? []), ...moved];
+  if (isAddressOutdated(ctx, props))
+    outputs.drift = [...(outputs.drift ?? []), "the server's address, TLS mode or CA has changed"];
   return refreshed(id, outputs, [...inputKeys, "typedParameters"]);
 }
 

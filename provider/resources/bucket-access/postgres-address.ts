@@ -9,13 +9,14 @@ import {
   type PostgresLogin,
 } from "../../contracts/credentials/postgres";
 import type { GrantedCredentials } from "../../contracts/credentials/reader";
+import { postgresSetting, postgresVariables } from "../../driver/postgres-settings";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
-import { errorText } from "../../util/error-text";
 import { nonEmpty, sameValue } from "../../util/values";
 import { adopted } from "./existing-account";
 import type { CheckedInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
+import type { DriverSettings } from "./store-address";
 
 /** `envFrom` also makes a variable of the CA, and Linux starts no process with a variable over 128 KiB. */
 const maxCaBytes = 131_000;
@@ -27,19 +28,24 @@ const clientRootCert = "POSTGRES_DRIVER_CLIENT_SSLROOTCERT";
  * room for a CA over 4 KB.
  *
  * @param before The Driver with which the credentials were stored.
+ * @param after Without the address of its Service, the stored address is kept.
  */
-export async function followPostgresAddress(
+export function followPostgresAddress(
   ctx: RunContext,
   access: CheckedInputs,
   granted: GrantedCredentials,
-  before = access.driver,
-): Promise<GrantedCredentials> {
+  before: DriverSettings = access.driver,
+  after: DriverSettings = access.driver,
+): GrantedCredentials {
   const stored = loginIn(granted);
-  if (stored === undefined) return granted;
+  if (stored === undefined || adopted(access) !== undefined) return granted;
   const warn = (text: string) => {
     ctx.log.warn("access", access.name, text);
   };
-  const client = await Promise.resolve(commandClient(stored, before, access.driver, warn));
+  const earlier = loginIn(ctx.accesses.of(access).replaced?.granted) ?? stored;
+  const client = after.postgres
+    ? typedClient(stored, earlier, after)
+    : commandClient(stored, before, access.driver, warn);
   if (client === undefined) return granted;
   const login = { ...stored, ...client };
   if (!fitsVariable(login.caCertificates)) {
@@ -52,17 +58,10 @@ export async function followPostgresAddress(
   return { entries: { postgres: loginVariables(login) } };
 }
 
-/** For a refresh, which finds the changes that the program does not show, such as a CA that was renewed in its Secret. */
-export async function postgresAddressDrift(ctx: RunContext, access: AccessOutputs): Promise<string[]> {
-  const drift = "the server's address, TLS mode or CA has changed";
+/** For a refresh, which also finds the changes in the shell's variables and files. */
+export function isAddressOutdated(ctx: RunContext, access: AccessOutputs): boolean {
   const { granted } = access;
-  if (granted === null || adopted(access) !== undefined) return [];
-  try {
-    return sameValue(await followPostgresAddress(ctx, access, granted), granted) ? [] : [drift];
-  } catch (error) {
-    ctx.log.warn("access", access.name, `its address and CA could not be checked. ${errorText(error)}`);
-    return access.drift?.filter((earlier) => earlier === drift) ?? [];
-  }
+  return granted !== null && !sameValue(followPostgresAddress(ctx, access, granted), granted);
 }
 
 /** True if the CA file that the program names no longer has the stored certificates. */
@@ -70,7 +69,7 @@ export function isCaFileRenewed(access: AccessOutputs): boolean {
   const { granted, driver } = access;
   const stored = loginIn(granted)?.caCertificates;
   if (stored === undefined || adopted(access) !== undefined) return false;
-  const current = readCertificates(declared(driver, "PGSSLROOTCERT"));
+  const current = readCertificates(postgresSetting(driver, "caFile"));
   return current !== undefined && current !== stored && fitsVariable(current);
 }
 
@@ -81,13 +80,40 @@ function loginIn(granted: GrantedCredentials | null | undefined): PostgresLogin 
   return login && sameValue(granted.entries, { postgres: loginVariables(login) }) ? login : undefined;
 }
 
+/** @param earlier The login that a rotation replaces, or else `stored`. */
+function typedClient(
+  stored: PostgresClient,
+  earlier: PostgresClient,
+  driver: DriverSettings,
+): PostgresClient {
+  const setting = (name: keyof typeof postgresVariables) => nonEmpty(postgresSetting(driver, name));
+  const sslMode = setting("clientSslMode") ?? setting("sslMode") ?? "verify-full";
+  const caFile = setting("caFile") ?? "system";
+  const caCertificates =
+    caFile === "system"
+      ? certificatesIn(setting("caBundle"))
+      : (readCertificates(caFile) ?? stored.caCertificates);
+  // `postgres` has no input for the path that a Driver with `command` gave its clients. It is kept while it works.
+  const keepsRootCert =
+    earlier.sslRootCert === "system"
+      ? sslMode === "verify-full" && caCertificates === undefined
+      : sslMode !== "disable" && (caCertificates !== undefined || earlier.caCertificates === undefined);
+  return {
+    host: setting("clientHost") ?? setting("host") ?? stored.host,
+    port: setting("clientPort") ?? setting("port") ?? (driver.postgres?.service ? stored.port : 5432),
+    sslMode,
+    caCertificates,
+    sslRootCert: declared(driver, clientRootCert) ?? (keepsRootCert ? earlier.sslRootCert : undefined),
+  };
+}
+
 /**
  * The settings of a driver that `command` starts. The administrator's address counts only when the program changes it,
  * because that of a shell may be a tunnel that no Pod can reach.
  */
 function commandClient(
   stored: PostgresClient,
-  before: DriverReference,
+  before: DriverSettings,
   driver: DriverReference,
   warn: (text: string) => void,
 ): PostgresClient | undefined {
@@ -117,12 +143,13 @@ function commandClient(
     sslRootCert: current(clientRootCert) ?? unlessEdited(clientRootCert, stored.sslRootCert),
     caCertificates:
       caFile === "system"
-        ? unlessEdited("PGSSLROOTCERT", stored.caCertificates)
+        ? (certificatesIn(current(postgresVariables.caBundle)) ??
+          unlessEdited("PGSSLROOTCERT", stored.caCertificates))
         : (readCertificates(caFile) ?? stored.caCertificates),
   };
 }
 
-function declared({ environment }: DriverReference, name: string): string | undefined {
+function declared({ environment }: DriverSettings, name: string): string | undefined {
   return nonEmpty(environment?.[name]);
 }
 

@@ -4,7 +4,7 @@ import { s3Variables } from "../../driver/s3-settings";
 import type { RunContext } from "../../run/context";
 import { connect } from "../driver/driver-reference";
 
-type DriverSettings = Pick<DriverReference, "s3" | "postgres" | "environment">;
+export type DriverSettings = Pick<DriverReference, "s3" | "postgres" | "environment">;
 
 /** A setting of the bundled driver, if the program configures it. */
 export function storeSetting(

@@ -10,9 +10,9 @@ const MAX_SECRETS_BYTES = 4096;
 export function postgresCredentials(
   client: ClientConfig,
   database: string,
-  { accountId: user, password }: Grant,
+  { accountId: user, password, role }: Grant,
 ): CredentialDetails {
-  const secrets = new Map(Object.entries(loginVariables({ ...client, database, user, password })));
+  const secrets = new Map(Object.entries(loginVariables({ ...client, database, user, password, role })));
   // pulumi-cosi adds a larger CA itself, from the Driver's settings.
   if (Buffer.byteLength([...secrets].flat().join("")) > MAX_SECRETS_BYTES) secrets.delete(caKey);
   return { secrets };

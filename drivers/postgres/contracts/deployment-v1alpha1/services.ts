@@ -79,7 +79,6 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
         checkAccountParameters("parameters", parameters);
         const grant = await driver.accounts.grant(deploymentId, name, parameters, owner, succession);
         const details = postgresCredentials(driver.client, deploymentId, grant);
-        if (grant.role !== undefined) details.secrets.set("DATABASE_ROLE", grant.role);
         return { accountId: grant.accountId, credentials: new Map([["postgres", details]]) };
       },
     }),
