@@ -1,6 +1,7 @@
 import type { ResourceKind } from "./kind";
 import type { Properties } from "./properties";
 import { parseUrn } from "./urn";
+import { stringAt } from "../kubernetes/fields";
 import type { RunContext } from "../run/context";
 
 /**
@@ -12,14 +13,14 @@ export class NoOpReplacements {
 
   constructor(private readonly ctx: RunContext) {}
 
-  recordCreate(urn: string, id: string): void {
-    this.#created.add(keyOf(urn, id));
+  recordCreate(urn: string, id: string, outputs: Properties): void {
+    this.#created.add(keyOf(urn, id, outputs));
   }
 
   /** Call after a delete. @param outputs Without secret wrappers. */
   warnIfUnchanged(kind: ResourceKind, urn: string, id: string, outputs: Properties): void {
     const subject = kind.describeDeleted(outputs);
-    if (subject === undefined || !this.#created.has(keyOf(urn, id))) return;
+    if (subject === undefined || !this.#created.has(keyOf(urn, id, outputs))) return;
     const next =
       (outputs["rotation"] ?? null) === null
         ? "Set the deleteBeforeReplace option, then replace it again"
@@ -32,6 +33,7 @@ export class NoOpReplacements {
   }
 }
 
-function keyOf(urn: string, id: string): string {
-  return JSON.stringify([urn, id]);
+/** At another Driver, the same name is another bucket or account. */
+function keyOf(urn: string, id: string, outputs: Properties): string {
+  return JSON.stringify([urn, id, stringAt(outputs, "driver", "seed")]);
 }

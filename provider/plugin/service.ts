@@ -194,7 +194,7 @@ export function providerService(
         return new messages.CreateResponse().setProperties(toStruct(outputs));
       }
       const { id, outputs } = await calls.create(ctx, kind, inputs);
-      noOpReplacements.recordCreate(request.getUrn(), id);
+      noOpReplacements.recordCreate(request.getUrn(), id, plainProperties(outputs));
       return new messages.CreateResponse().setId(id).setProperties(toStruct(outputs));
     }),
 
