@@ -65,7 +65,6 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration/kubernetes", "components list-growth objectbucket/storage-class"),
     ...within("integration/objectbucket", "adopted-program class-program contracts endpoints import-claims"),
     ...within("integration/stores", "bench conformance plain-program pulumi settings-program"),
-    "integration/stores/changing-stores",
     ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),
     ...within("integration/workflows", "failed replace rotation-continued rotation-program"),
   ],

@@ -18,8 +18,14 @@ export interface LoadNode extends LocalNode {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-export async function startLoadNode(plane: LocalControlPlane, store: LocalStore): Promise<LoadNode> {
-  const storePort = Number(new URL(store.endpoint).port);
+/** @param otherStores Pods reach these too, at their ports of the node's address. */
+export async function startLoadNode(
+  plane: LocalControlPlane,
+  store: LocalStore,
+  otherStores: readonly LocalStore[] = [],
+): Promise<LoadNode> {
+  const portOf = ({ endpoint }: LocalStore) => Number(new URL(endpoint).port);
+  const storePort = portOf(store);
   const traffic = await Traffic.start();
   let node: LocalNode | undefined;
   const stop = async () => {
@@ -27,7 +33,7 @@ export async function startLoadNode(plane: LocalControlPlane, store: LocalStore)
     traffic.stop();
   };
   try {
-    node = await startNode(plane, [storePort, traffic.port]);
+    node = await startNode(plane, [storePort, ...otherStores.map(portOf), traffic.port]);
     const script = join(node.folder, "application.js");
     await writeFile(script, await bundle(join(__dirname, "application.ts")));
     await node.addImage({

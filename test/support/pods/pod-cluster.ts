@@ -12,7 +12,7 @@ export interface PodCluster {
 }
 
 /** Starts the cluster before the tests of a suite, or skips them. @returns a function that returns it. */
-export function usePodCluster(): () => PodCluster {
+export function usePodCluster(otherStores: () => LocalStore[] = () => []): () => PodCluster {
   const cleanups: (() => unknown)[] = [];
   let cluster: PodCluster;
   before(async function () {
@@ -21,7 +21,7 @@ export function usePodCluster(): () => PodCluster {
     cleanups.unshift(issuer.plane.stop);
     const store = await skipIfUnavailable(this, "minio", issuer.startStore("minio"));
     cleanups.unshift(store.stop);
-    const node = await startLoadNode(issuer.plane, store);
+    const node = await startLoadNode(issuer.plane, store, otherStores());
     cleanups.unshift(node.stop);
     cluster = { issuer, store, node };
   });

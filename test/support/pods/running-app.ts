@@ -28,13 +28,14 @@ export class RunningApp {
     this.traffic = cluster.node.traffic;
   }
 
-  static async create(cluster: PodCluster, namespace: string): Promise<RunningApp> {
+  static async create(cluster: PodCluster, namespace: string, environment = {}): Promise<RunningApp> {
     const temporary = await OwnTemporaryFolder.create();
     const variables = {
       ...quickProgram,
       ...cluster.node.variables,
       ...temporary.variables,
       PULUMI_EXPERIMENTAL: "true",
+      ...environment,
     };
     const stack = await Stack.create({ source: "" }, variables);
     return new RunningApp(cluster, namespace, stack, temporary, await administratorOf(cluster.store).users());
