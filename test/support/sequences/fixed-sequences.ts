@@ -107,6 +107,10 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "a rename with an alias that fails between two children, and its retry": `minio minio
     staging add-claim slot=a access=rw; staging up
     staging rename-access slot=a alias; staging set slot=a setting=tags; staging up-failing-step at=1 of=bucket then=retry`,
+  "a change of Driver whose rollout fails, its revert, and the move to a copy": `minio minio
+    staging declare-drivers; staging add slot=a app; staging add slot=b access=rw; staging up
+    staging change-driver slot=a to=next; staging up-failing-rollout
+    staging change-driver slot=a to=next copy; staging change-driver slot=b to=other copy; staging up`,
   "a retried adoption through a second Driver": `minio minio
     staging add slot=a delete=emptying; staging up; staging readopt slot=a app other-driver; staging up-twice`,
   "the import of a state from before Retain": `minio minio

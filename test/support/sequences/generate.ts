@@ -22,6 +22,7 @@ const variants: readonly (readonly Theme[])[] = [
   ["recovery", "claims"],
   ["holders"],
   ["recovery", "adoption"],
+  ["moves"],
 ];
 export const seedsPerVariant = 36;
 
@@ -163,6 +164,29 @@ function holderSteps(): fc.Arbitrary<Step[]> {
     .map((parts) => parts.flat());
 }
 
+/** One stack whose buckets change their Driver, and that outlives a store or its cluster. */
+function moveSteps(): fc.Arbitrary<Step[]> {
+  const mixture: Mixture = { themes: ["holders", "moves"], avoids: ["c"] };
+  const one = (operation: OperationName, fixed: Step["args"] = {}) =>
+    step(mixture, "staging", operation, fixed);
+  const any = (kind: Operation["kind"]) => anyStep(mixture, "staging", kind);
+  const bucket = { access: "rw", unprotected: "yes", parameter: undefined, class: undefined };
+  const anyRound = [maybe(30, any("admin")), any("edit"), maybe(50, any("edit")), any("command")];
+  return fc
+    .tuple(
+      one("declare-drivers"),
+      one("add", { ...bucket, slot: "a", app: "yes" }),
+      maybe(50, one("add", { ...bucket, slot: "b", bucket: undefined })),
+      maybe(20, one("add-claim", { slot: "c", bucket: undefined })),
+      maybe(50, one("set-rotation", { of: "a" })),
+      one("up-once"),
+      maybe(70, one("start-pods", { of: "a" })),
+      ...Array.from({ length: roundsPerShortSequence }, () => anyRound).flat(),
+      one("destroy-after-loss"),
+    )
+    .map((parts) => parts.flat());
+}
+
 /** Building an arbitrary takes longer than running a short sequence. */
 const arbitraries = new Map<string, fc.Arbitrary<Step[]>>();
 
@@ -204,5 +228,6 @@ export function generateSequence(seed: number): Sequence {
 export function generateShortSequence(seed: number): Sequence {
   const variant = variants[Math.floor(seed / seedsPerVariant) % variants.length] ?? [];
   if (variant.includes("holders")) return sample(seed, fc.constant(["minio", "minio"]), variant, holderSteps);
+  if (variant.includes("moves")) return sample(seed, fc.constant(["minio", "minio"]), variant, moveSteps);
   return sample(seed, fakePairs, variant, shortStepsOf);
 }

@@ -28,8 +28,15 @@ import type { Session } from "./session";
 
 /** A sequence mixes the operations of one theme, or all of them. Fewer operations reach deeper states. */
 export const themes = ["ownership", "replacement", "settings", "keys", "stores"] as const;
-/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others have only `holders`. */
-export type Theme = (typeof themes)[number] | "recovery" | "roles" | "claims" | "holders" | "adoption";
+/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others have only `holders` or `moves`. */
+export type Theme =
+  | (typeof themes)[number]
+  | "recovery"
+  | "roles"
+  | "claims"
+  | "holders"
+  | "adoption"
+  | "moves";
 
 /** The values of each argument. Repeat a value to make it more likely; `undefined` omits the argument. */
 type Choices = Readonly<Record<string, readonly (string | undefined)[]>>;
@@ -242,6 +249,24 @@ export const holderOperations = {
     (session, args) =>
       session.hasFakePods &&
       session.run({ command: "up", skipPreview: true, failsPodLists: true }, args.then),
+  ),
+  /** Follows the error's advice. The store responds again after the command. */
+  "up-without-store": operation(
+    "command",
+    { moves: 8 },
+    { store: ["first", "first", "second"], returns: oneIn(4, "yes") },
+    (session, { store, returns }) =>
+      session.hasFakePods &&
+      session.run({ command: "up", skipPreview: true, unreachable: store, returns: !!returns }),
+  ),
+  /** Ends a sequence, because the fake cluster keeps the objects. */
+  "destroy-after-loss": operation(
+    "command",
+    {},
+    { of: ["first", "second", "cluster", "cluster"], returns: oneIn(4, "yes") },
+    (session, { of, returns }) =>
+      session.hasFakePods &&
+      session.run({ command: "destroy", skipPreview: true, unreachable: of, returns: !!returns }),
   ),
   /** Leaves the program as it is if the update fails. */
   "up-once": operation("command", { holders: 8 }, {}, (session) =>
@@ -516,6 +541,30 @@ export const operations = {
   rotate: accessEdit({ claims: 3, ownership: 2, keys: 4, stores: 5 }, {}, (access) => {
     access.rotations += 1;
   }),
+  "declare-drivers": edit({}, {}, (program) => {
+    program.hasAllDrivers = true;
+  }),
+  /** With `copy`, the resource adopts a bucket of its present name, which the administrator creates if necessary. */
+  "change-driver": operation(
+    "edit",
+    { moves: 50 },
+    { slot, to: ["next", "next", "next", "other", "first", "first"], copy: oneIn(2, "yes") },
+    async (session, args) => {
+      const name = args.copy && session.bucketName(args.slot);
+      const isChanged = session.edit((program) => {
+        const bucket = bucketIn(program, args.slot);
+        if (bucket === undefined || bucket.isClaim || !program.hasAllDrivers) return;
+        bucket.usesNextDriver = args.to === "next" || undefined;
+        bucket.usesOtherDriver = args.to === "other" || undefined;
+        if (name === undefined) return;
+        Object.assign(bucket, { bucket: name, adopts: true, policy: "Retain", parameter: undefined });
+        bucket.settings = bucket.settings.filter((each) => each !== "empty");
+      });
+      if (isChanged && name)
+        await session.createBucket(`${args.to === "next" ? "second" : "first"}/${name}`, {});
+      return isChanged;
+    },
+  ),
   "move-store": operation(
     "edit",
     { stores: 4 },

@@ -135,6 +135,13 @@ export class Session {
       run = await this.#runOnce(command, {}, { PULUMI_COSI_ACCEPT_STORE: override });
       failed.push(run);
     }
+    const [, variable, value = ""] =
+      /(PULUMI_COSI_STORE_GONE|PULUMI_K8S_DELETE_UNREACHABLE)=(\w+)/.exec(run.result.output) ?? [];
+    if (command.unreachable !== undefined && variable !== undefined) {
+      const unreachable = command.returns ? undefined : command.unreachable;
+      run = await this.#runOnce({ ...command, unreachable, confirmsLoss: true }, {}, { [variable]: value });
+      failed.push(run);
+    }
     const { status } = run.result;
     if (status === "killed" || (status === "failed" && (command.wrongShell || then === "retry"))) {
       const rejected = mayRepeat && !hasFault ? { status, after: run.after } : undefined;
@@ -398,12 +405,16 @@ export class Session {
       skipPreview: given.skipPreview === true,
       refresh: given.refresh === true,
       runProgram: given.runProgram === true,
-      program: declarationsOf(program, stores[program.store], name),
+      program: declarationsOf(program, stores, name),
       variables: {
         AWS_EC2_METADATA_DISABLED: "true",
         ...cluster?.variables,
         ...(program.usesShell ? shell.variables : {}),
         SEQUENCES_ROLLOUT: given.failsRollout ? "fails" : "succeeds",
+        ...(given.unreachable && {
+          SEQUENCES_UNREACHABLE:
+            given.unreachable === "cluster" ? "cluster" : stores[given.unreachable].server.endpoint,
+        }),
         ...variables,
       },
       targets:

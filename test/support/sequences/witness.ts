@@ -125,7 +125,11 @@ export class Witness {
     for (const account of after.accounts) {
       // The user now knows about the account and must delete it.
       const isAbandoned = isReported(run, account) && !handouts.some(({ key }) => key.account === account);
-      if (isAbandoned && isConclusive(run) && this.creators.get(account) === stack.name)
+      if (
+        isAbandoned &&
+        (isConclusive(run) || command.confirmsLoss) &&
+        this.creators.get(account) === stack.name
+      )
         this.creators.delete(account);
     }
     const isRefreshed = command.command === "refresh" || command.refresh === true;

@@ -46,8 +46,13 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
       return live && { inputs: {}, outputs: wire({ ...live, __inputs: olds["__inputs"] }) };
     },
     async delete(outputs, id = "") {
-      const client = await clusters.connect({});
-      if (!(await client.delete(kindOf(outputs), (outputs as KubernetesObject).metadata)))
+      const client = await clusters.connect({}).catch((error: unknown) => {
+        if (process.env["PULUMI_K8S_DELETE_UNREACHABLE"] === "true") return undefined;
+        throw new Error("The cluster is unreachable. Set PULUMI_K8S_DELETE_UNREACHABLE=true.", {
+          cause: error,
+        });
+      });
+      if (client && !(await client.delete(kindOf(outputs), (outputs as KubernetesObject).metadata)))
         throw new Error(
           `timed out waiting for the deletion of ${id}: finalizers might be preventing deletion`,
         );

@@ -65,6 +65,16 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; start-pods of=a kind=plain; set-rotation of=a in-use=keep; change-bucket slot=a bucket=logs; up`,
     "succeeded 0",
   ),
+  "revoke waiting keys too after a move to a copy of the same name": staging(
+    `declare-drivers; ${app}; start-pods of=a kind=plain; set-rotation of=a overlap=24 in-use=keep
+    change-trigger of=a; up; change-driver slot=a to=next copy; up`,
+    "succeeded 1, succeeded 0",
+  ),
+  "leave a store that is gone, and revoke the new key after the cluster is deleted": staging(
+    `declare-drivers; ${app}; start-pods of=a kind=annotated; change-driver slot=a to=next copy
+    up-without-store store=first; destroy-after-loss of=cluster`,
+    "failed 1, succeeded 0",
+  ),
   "keep the key when the commit that adds an overlap is reverted": staging(
     `${app}; start-pods of=a kind=annotated; set-rotation of=a overlap=24; change-trigger of=a; up-failing-rollout
     wait hours=25; up`,

@@ -4,6 +4,7 @@ import {
   accessAt,
   bucketIn,
   continues,
+  driverOf,
   placesOf,
   type AccessSpec,
   type Place,
@@ -12,6 +13,7 @@ import {
 import {
   addressOf,
   isFullUpdate,
+  isLeftInGoneStore,
   listedAccounts,
   waitingAccounts,
   type Command,
@@ -66,7 +68,7 @@ export function secretOf(
 /** Relates the keys of a timeline to the programs. It reads none of the causes or times that the package records. */
 export class KeyHistory {
   readonly #records = new Map<Login, KeyRecord>();
-  /** `undefined` after the import of a state that lacks the account. */
+  /** `undefined` after the import of a state that lacks the account, and in a store that is gone. */
   readonly #stackOf = new Map<Login, StackModel | undefined>();
   #start = { startedAt: 0, holdersBefore: [] as Holder[] };
 
@@ -86,6 +88,8 @@ export class KeyHistory {
     const { stack, stateAfter } = run;
     timeline.observe();
     for (const login of timeline.valid) if (!this.#stackOf.has(login)) this.#stackOf.set(login, stack);
+    for (const login of timeline.valid)
+      if (isLeftInGoneStore(run, accountOf(login))) this.#stackOf.set(login, undefined);
     const records = [...this.#records.values()].filter((record) => record.stack === stack);
     for (const record of records) this.#noteRequest(record, run);
     const keys = records.map((record) => ({
@@ -152,7 +156,7 @@ export class KeyHistory {
     const addresses = (program: Program, state: readonly StateResource[]) =>
       [place.slot, access.alsoReads].map((slot) => {
         const bucket = bucketIn(program, slot);
-        return bucket && addressOf(program, bucket, state);
+        return bucket && [driverOf(bucket), addressOf(program, bucket, state)];
       });
     record.bucketChanged ||= stack.inForce.some(
       (each) => !isDeepStrictEqual(addresses(each, stack.state), addresses(stack.program, stateAfter)),

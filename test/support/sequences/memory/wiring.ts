@@ -11,6 +11,7 @@ import type * as supervised from "../../../../provider/driver/process/supervised
 import type * as kubernetesError from "../../../../provider/kubernetes/kubernetes-error";
 import type * as response from "../../../../provider/kubernetes/response";
 import type { ApiRequest } from "../../../../provider/kubernetes/transport";
+import type * as errors from "../../../../provider/util/errors";
 import type { Logger } from "../../../../provider/util/logger";
 import type { Timeline } from "../holders/timeline";
 import type { StoreFront } from "../stores/store-front";
@@ -24,6 +25,7 @@ const { readConfig } = built("drivers/s3/config") as typeof config;
 const { servicesOf } = built("drivers/s3/services") as typeof services;
 const { createDriver } = built("drivers/s3/core/driver") as typeof driver;
 const { KubernetesError } = built("provider/kubernetes/kubernetes-error") as typeof kubernetesError;
+const { CosiError } = built("provider/util/errors/index") as typeof errors;
 const { failureOf } = built("provider/kubernetes/response") as typeof response;
 
 interface SdkRequest {
@@ -94,14 +96,16 @@ export function wireInMemory(
   );
 
   replace(built("provider/kubernetes/transport"), "openTransport", (log: Logger) =>
-    Promise.resolve({
-      server: "the fake API server",
-      send: (request: ApiRequest) => {
-        const reply = send(apiServer, log, request);
-        if (request.method !== "GET") timeline?.observe();
-        return reply;
-      },
-    }),
+    isUnreachable("cluster")
+      ? Promise.reject(new CosiError("KubernetesUnavailable", "The fake API server is down."))
+      : Promise.resolve({
+          server: "the fake API server",
+          send: (request: ApiRequest) => {
+            const reply = send(apiServer, log, request);
+            if (request.method !== "GET") timeline?.observe();
+            return reply;
+          },
+        }),
   );
 
   // The fake stores count their delays in reads, so a pause matters only to Pods.
@@ -121,6 +125,8 @@ export function wireInMemory(
   };
 }
 
+const isUnreachable = (server: string) => process.env["SEQUENCES_UNREACHABLE"] === server;
+
 const silent = { error: () => undefined, info: () => undefined, debug: () => undefined };
 
 /** The services of `cosi-driver-s3` with the given variables. */
@@ -134,6 +140,8 @@ function serve(variables: object): { services: Service[] } {
 /** Sends the clients' requests to the front, unsigned. */
 function redirected(clients: store.Store, front: StoreFront): store.Store {
   const handle = async ({ method, path, query, headers, body = "" }: SdkRequest) => {
+    if (isUnreachable(front.endpoint))
+      throw Object.assign(new Error("The fake store is down."), { code: "ECONNREFUSED" });
     const url = `${path}?${new URLSearchParams(query).toString()}`;
     const reply = await front.answer({ method, url, headers, body });
     return {

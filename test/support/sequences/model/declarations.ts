@@ -1,10 +1,12 @@
 import type { Declaration, Reference } from "../executors/executor";
 import { FakeDatabaseDriver } from "../memory/fake-database-driver";
+import type { Stores } from "../observer";
 import type { TestStore } from "../stores/test-store";
 import {
   accessesOf,
   bucketIn,
   declaredSettings,
+  driverOf,
   hasClaims,
   hasRoles,
   limits,
@@ -20,7 +22,8 @@ import {
 } from "./program";
 
 /** Translates a program to the resources and inputs of the package. */
-export function declarationsOf(program: Program, store: TestStore, stack: string): Declaration[] {
+export function declarationsOf(program: Program, stores: Stores, stack: string): Declaration[] {
+  const store = stores[program.store];
   const reference = (slot: Slot): Reference => ({ $resource: bucketIn(program, slot)?.name ?? "" });
 
   function bucketArgs(bucket: BucketSpec) {
@@ -28,7 +31,7 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
     const declared = declaredSettings(bucket);
     const output = isApp ? "bucketName" : "id";
     return {
-      driver: { $resource: bucket.usesOtherDriver ? "other-driver" : "driver" },
+      driver: { $resource: driverOf(bucket) },
       [adopts ? "existingBucketId" : isApp ? "bucketName" : "name"]:
         shares === undefined ? bucket.bucket : { ...reference(shares), output },
       takeOwnershipFrom: bucket.takesFrom,
@@ -133,11 +136,16 @@ export function declarationsOf(program: Program, store: TestStore, stack: string
   const driver = (name: string, args: object): Declaration => ({
     type: "Driver",
     name,
-    args: { ...args, firstRetryDelayMilliseconds: 1 },
+    args: {
+      ...args,
+      firstRetryDelayMilliseconds: 1,
+      ...(program.hasAllDrivers && { retryBudgetSeconds: 0.01 }),
+    },
   });
   return [
     driver("driver", program.usesShell ? { command } : { s3 }),
-    ...(program.buckets.some(({ usesOtherDriver }) => usesOtherDriver)
+    ...(program.hasAllDrivers ? [driver("next-driver", { s3: s3Input(stores.second) })] : []),
+    ...(program.hasAllDrivers || program.buckets.some(({ usesOtherDriver }) => usesOtherDriver)
       ? [driver("other-driver", program.usesShell ? { s3 } : { command, environment: store.variables })]
       : []),
     ...(program.buckets.some(isWrapped) ? [{ type: "Parent", name: "parent", args: {} }] : []),

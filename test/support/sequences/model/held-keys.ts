@@ -6,8 +6,10 @@ import { accessAt, bucketIn, type RotationSpec } from "./program";
 import {
   isConclusive,
   isFullUpdate,
+  isLeftInGoneStore,
   listedAccounts,
   mayUse,
+  partsOf,
   programsOf,
   waitingAccounts,
   type Address,
@@ -46,6 +48,14 @@ export const keyInvariants: Readonly<Record<string, (run: Run) => Iterable<strin
     }
   },
 
+  *"nothing is left behind in a store that responds"({ command, result, after }) {
+    for (const address of after.accounts) {
+      const [store, account] = partsOf(address);
+      if (isLeftInGoneStore({ result }, account) && (store !== command.unreachable || !command.confirmsLoss))
+        yield `${address} was not revoked`;
+    }
+  },
+
   *"a waiting key has no access to the bucket of a stranger"(run) {
     const waiting = waitingAccounts(run.stack.state);
     for (const [{ accessKeyId, lostBuckets }, rights] of run.before.rights) {
@@ -69,6 +79,7 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
     `access ${accessAt(run.stack.program, key.place)?.name ?? ""}: [AccessInterrupted]`,
   );
   if (key.accessRemoved || isDeletedFirst) {
+    if (run.command.unreachable === "cluster") return undefined;
     const stored = [
       key.grantedTo,
       ...programsOf(run).flatMap((program) => accessAt(program, key.place) ?? []),

@@ -6,6 +6,7 @@ import {
   continues,
   declaredSettings,
   type BucketSpec,
+  hasClaims,
   limits,
   namespaceOf,
   type Mode,
@@ -157,6 +158,13 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       if (bucket?.isApp !== true || !(String(role) in bucket.accesses)) continue;
       const survives = stateAfter.some((each) => each.isComplete && each.outputs["uid"] === outputs["uid"]);
       if (!survives) yield `${urn} was deleted`;
+    }
+    if (
+      result.output.includes("[AccessInterrupted]") &&
+      stack.program.hasAllDrivers &&
+      !programsOf(run).some(hasClaims)
+    ) {
+      yield "a move revokes a key first";
     }
     // A forced replacement reissues the key of the same account.
     if (result.output.includes("[AccessInterrupted]") || command.role !== undefined) return;

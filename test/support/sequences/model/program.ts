@@ -81,7 +81,9 @@ export interface BucketSpec extends Named {
   /** Adopts the bucket of another resource through its output. */
   shares?: Slot | undefined;
   /** Uses a second Driver, which is configured differently for the same store. */
-  usesOtherDriver?: boolean;
+  usesOtherDriver?: boolean | undefined;
+  /** Uses a third Driver, for the second store. */
+  usesNextDriver?: boolean | undefined;
   policy: "Retain" | "Delete";
   protectData: boolean;
   settings: SettingName[];
@@ -95,6 +97,8 @@ export interface Program {
   store: StoreName;
   /** The driver takes its store from the shell's variables instead of the `s3` input. */
   usesShell: boolean;
+  /** Declares all three Drivers, whether or not a bucket uses them. */
+  hasAllDrivers?: boolean;
   /** In declaration order. */
   buckets: BucketSpec[];
   /** An `AppDatabase`. Its terms do not apply. */
@@ -111,6 +115,10 @@ export function logicalName(name: string): string {
 
 export function bucketIn({ buckets }: Program, slot: Slot | undefined): BucketSpec | undefined {
   return buckets.find((bucket) => bucket.slot === slot);
+}
+
+export function driverOf({ usesOtherDriver, usesNextDriver }: BucketSpec): string {
+  return usesNextDriver ? "next-driver" : usesOtherDriver ? "other-driver" : "driver";
 }
 
 /** True if the resource creates its bucket or takes it over. */
@@ -204,7 +212,7 @@ export function isValid(program: Program): boolean {
             other.isApp === bucket.isApp &&
             other.isClaim === bucket.isClaim &&
             namespaceOf("", other) === namespaceOf("", bucket) &&
-            other.usesOtherDriver === bucket.usesOtherDriver,
+            driverOf(other) === driverOf(bucket),
         ),
     ),
   );

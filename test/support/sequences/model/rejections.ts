@@ -6,6 +6,7 @@ import {
   accessesOf,
   continues,
   declaredSettings,
+  driverOf,
   hasClaims,
   logicalName,
   owns,
@@ -39,6 +40,29 @@ const reasons: Readonly<Record<string, Reason>> = {
   "Pods cannot be listed": {
     error: /\[(OldKeyHeld|RevertedKeyInUse|KubernetesUnavailable)\]/,
     applies: ({ command }) => command.failsPodLists === true,
+  },
+
+  "a store is down, and an update needs it or its loss is not confirmed": {
+    error: /UNAVAILABLE/,
+    applies: ({ command: { command, unreachable, confirmsLoss } }) =>
+      unreachable !== undefined && (command === "up" || !confirmsLoss),
+  },
+
+  "the cluster is down, and its loss is not confirmed": {
+    error: /PULUMI_K8S_DELETE_UNREACHABLE=true/,
+    applies: ({ command }) => command.unreachable === "cluster" && !command.confirmsLoss,
+  },
+
+  "a Driver requests the name of a bucket that another Driver created": {
+    error: /\[BucketAlreadyExists\] .*another owner/,
+    applies: (run) =>
+      wanted(run).some(({ bucket, address }) => {
+        const owner = address && recordedOwner(run.before.buckets.get(address));
+        return run.stateAfter.some(
+          ({ urn, outputs: { seed } }) =>
+            typeof seed === "string" && ownerOf({ seed }) === owner && !urn.endsWith(`::${driverOf(bucket)}`),
+        );
+      }),
   },
 
   "Pods hold an old key": {
@@ -259,6 +283,12 @@ const reasons: Readonly<Record<string, Reason>> = {
           (bucket.bucket !== undefined || bucket.parameter === later.parameter);
         return isSameName && !later.adopts && [bucket.policy, later.policy].includes("Retain");
       }),
+  },
+
+  "a resource stops adopting the bucket whose name it requests": {
+    error: /\[BucketNameInUse\] .*because of existingBucketId\./,
+    applies: (run) =>
+      earlier(run).some(({ bucket }) => bucket.adopts && successorOf(run, bucket)?.adopts === false),
   },
 
   "a retained bucket was created with other parameters": {

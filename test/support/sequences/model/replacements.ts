@@ -1,4 +1,4 @@
-import { bucketIn, continues, type BucketSpec } from "./program";
+import { bucketIn, continues, driverOf, type BucketSpec } from "./program";
 import type { Run } from "./world";
 
 /** The declaration that takes an earlier one's place in this run; `undefined` if the resource is deleted. */
@@ -11,7 +11,8 @@ export function successorOf({ stack, command }: Run, earlier: BucketSpec): Bucke
 export function changesIdentity(earlier: BucketSpec, later: BucketSpec): boolean {
   // Removing an explicit name keeps it.
   const isRenamed = later.bucket !== earlier.bucket && (later.bucket !== undefined || later.adopts);
-  const isMoved = !later.usesOtherNamespace !== !earlier.usesOtherNamespace;
+  const isMoved =
+    !later.usesOtherNamespace !== !earlier.usesOtherNamespace || driverOf(later) !== driverOf(earlier);
   return isRenamed || isMoved || later.adopts !== earlier.adopts || later.parameter !== earlier.parameter;
 }
 

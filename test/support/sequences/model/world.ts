@@ -101,6 +101,12 @@ export interface Command extends Pick<Invocation, "stepFault" | "outage"> {
   readonly failsRollout?: boolean | undefined;
   /** The API server answers 503 to every request for Pods. */
   readonly failsPodLists?: boolean | undefined;
+  /** It does not respond during the run. */
+  readonly unreachable?: StoreName | "cluster" | undefined;
+  /** It responds again when the user confirms that it is gone. */
+  readonly returns?: boolean | undefined;
+  /** The run has the variable with which the user confirms that. */
+  readonly confirmsLoss?: boolean | undefined;
   /** Follows the advice of a `WrongStore` error. */
   readonly acceptStore?: boolean | undefined;
 }
@@ -155,6 +161,11 @@ export function isReported({ result }: Pick<Run, "result">, address: Address): b
   return result.output.split("\n").some((line) => line.includes("warning: ") && line.includes(name));
 }
 
+/** True if the run says that it has not revoked the account, because its store is gone. */
+export function isLeftInGoneStore({ result }: Pick<Run, "result">, account: string): boolean {
+  return result.output.split("\n").some((line) => line.includes("[StoreGone]") && line.includes(account));
+}
+
 /** True if the store has another role for the key's ServiceAccount. On MinIO, a session has the rights of both. */
 export function hasSecondRole({ account, role }: Key, { roles }: Pick<Observation, "roles">): boolean {
   return [...roles].some(
@@ -182,7 +193,7 @@ export function programsOf({ stack, command }: Run): Program[] {
 
 /** True if the Driver has left the bucket's store. The administrator who copied the bucket looks after the original. */
 export function hasMoved(run: Run, address: Address): boolean {
-  return programsOf(run).some(({ store }) => store !== partsOf(address)[0]);
+  return programsOf(run).some(({ store, hasAllDrivers }) => !hasAllDrivers && store !== partsOf(address)[0]);
 }
 
 /** The bucket that a declaration stands for; `undefined` if its name is generated and not in the state. */
@@ -194,7 +205,7 @@ export function addressOf(
   const shared = bucketIn(program, bucket.shares);
   if (shared !== undefined) return addressOf(program, shared, state);
   const id = bucket.bucket ?? storedId(bucket, state);
-  return id === undefined ? undefined : `${program.store}/${id}`;
+  return id === undefined ? undefined : `${bucket.usesNextDriver ? "second" : program.store}/${id}`;
 }
 
 function storedId({ name, aliases }: BucketSpec, state: readonly StateResource[]): string | undefined {
