@@ -399,6 +399,30 @@ describe("the plugin's provider protocol", function () {
     );
   });
 
+  it("creates first, and reports no gap, when a bucket and its access move to another Driver", async () => {
+    const other = await obligingDriver().start();
+    const next = await PluginProcess.start(engine);
+    async function move(resource: string, olds: PluginResource, news: Properties): Promise<PluginResource> {
+      const { inputs } = await next.check(resource, news, olds.inputs);
+      const { replaces, deleteBeforeReplace } = await next.diff(resource, olds, inputs);
+      assert.deepEqual([replaces.length, deleteBeforeReplace], [1, false]);
+      return next.make(resource, news);
+    }
+    try {
+      const bucket = await makeBucket({ name: "photos", deletionPolicy: "Retain" });
+      const access = await plugin.make(readers, { bucket: bucket.outputs["reference"] });
+      const { outputs } = await makeDriver({ endpoint: other.endpoint });
+      engine.told.length = 0;
+      const copy = await move(photos, bucket, { driver: outputs["reference"], name: "photos" });
+      await move(readers, access, { bucket: copy.outputs["reference"] });
+      await next.delete(photos, { ...bucket, outputs: { ...bucket.outputs, deletionPolicy: "Delete" } });
+      assert.doesNotMatch(JSON.stringify(engine.told), /AccessInterrupted|nothing was replaced/);
+    } finally {
+      other.stop();
+      await next.kill();
+    }
+  });
+
   it("logs the stack of an unexpected error", async () => {
     await assert.rejects(plugin.read("broken", { id: "a", inputs: {}, outputs: {} }), /not a resource URN/);
     assert.match(JSON.stringify(engine.told), /at parseUrn/);

@@ -65,7 +65,9 @@ export function warnOfEmptyReplacement(
   const { object } = contractTerms(olds.driver);
   // The new inputs of a replaced claim are not available yet.
   const reverts = ctx.formerBuckets.has(name) ? " or reverts an earlier replacement" : "";
-  const returns = isOtherDriver(olds.driver, news.driver) ? ", unless it reverts an earlier move" : "";
+  const returns = isOtherDriver(olds.driver, news.driver)
+    ? ", unless it reverts a move from a Driver that stayed in the program"
+    : "";
   const unless =
     news.objects === undefined ? returns : `, unless the program names an existing ${object}${reverts}`;
   ctx.log.warn(

@@ -68,6 +68,15 @@ for (const [variant, type] of Object.entries(types)) {
       assert.deepEqual(revoked(...moved), all);
     });
 
+    it("reports every key, but no gap, for a move to a bucket of the same ID at another Driver", () => {
+      const moved = replaced("driver", 48, { retiredAccounts, bucketId: "photos" }).map((each) => ({
+        ...each,
+        newState: { inputs: { name: "k3", spec, bucketId: "photos", rotation: { overlapHours: 48 } } },
+      }));
+      assert.deepEqual(revoked(...moved), ["k2", "k0", "k1"]);
+      assert.ok(findingsOf(...moved).every(({ category }) => category !== "workload-disrupted"));
+    });
+
     it("reports waiting keys as orphaned if retainOnDelete skips the delete", () => {
       const findings = findingsOf(access("delete", 48, { retiredAccounts }, { retainOnDelete: true }));
       assert.deepEqual(

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { startLocalPostgres } from "../../../tools/local/postgres";
 import { assertCode } from "../../support/errors";
+import { queryAs, refusedLogin } from "../../support/postgres/query";
 import type {
   Declaration,
   Executor,
@@ -12,7 +14,7 @@ import { TestCluster } from "../../support/sequences/stores/test-cluster";
 import { TestStore } from "../../support/sequences/stores/test-store";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
-describe("moving an application from MinIO to Garage [DATA-015]", function () {
+describe("moving an application to another store [DATA-015]", function () {
   this.timeout(180_000);
   let cluster: TestCluster, minio: TestStore, garage: TestStore, executor: Executor, stack: StackExecutor;
   const stops: (() => Promise<void>)[] = [];
@@ -116,7 +118,7 @@ describe("moving an application from MinIO to Garage [DATA-015]", function () {
     await assertReads(minio, key);
     await up(moved);
     await assertOnlyKeyIn(garage);
-    assert.match(await up(original), /unless it reverts an earlier move/);
+    assert.match(await up(original), /unless it reverts a move/);
     await assertOnlyKeyIn(minio);
   });
 
@@ -175,6 +177,39 @@ describe("moving an application from MinIO to Garage [DATA-015]", function () {
     stack = await executor.createStack("staging");
     assertCode(await failingUp(withCopy(accessToCopy)), "ForeignObject");
     assert.deepEqual(await currentKey(), key);
+  });
+
+  it("moves an AppDatabase to another server, and back to its tables", async () => {
+    const drivers: Declaration[] = [];
+    for (const name of ["old", "new"]) {
+      const { host, port, user, password, stop } = await startLocalPostgres();
+      stops.unshift(stop);
+      const environment = {
+        PGHOST: host,
+        PGPORT: String(port),
+        PGUSER: user,
+        PGPASSWORD: password,
+        PGSSLMODE: "disable",
+      };
+      const args = { contract: "deployment.v1alpha1", command: ["deployment-driver-postgres"], environment };
+      drivers.push({ type: "Driver", name, args });
+    }
+    const program = (name: string, args = {}) => [
+      ...drivers,
+      { type: "Deployment", name: "copy", args: { driver: { $resource: "new" } } },
+      ...app("AppDatabase", { driver: { $resource: name }, ...args }),
+    ];
+    const moved = program("new", { existingDeploymentId: { $resource: "copy", output: "deploymentId" } });
+    const login = async () => (await cluster.secrets()).get("staging/photos") ?? {};
+    await up(program("old"));
+    const old = await login();
+    await failingUp(moved, failingRollout);
+    await queryAs(old, "CREATE TABLE photos AS SELECT 'old' AS server");
+    await up(moved);
+    await assert.rejects(queryAs(old, "SELECT 1"), { code: refusedLogin });
+    await queryAs(await login(), "CREATE TABLE photos AS SELECT 'new' AS server");
+    await up(program("old"));
+    assert.deepEqual(await queryAs(await login(), "TABLE photos"), [{ server: "old" }]);
   });
 
   // It stops MinIO, so it comes last.
