@@ -48,6 +48,12 @@ const reasons: Readonly<Record<string, Reason>> = {
       unreachable !== undefined && (command === "up" || !confirmsLoss),
   },
 
+  "a store is gone after a create or grant whose outcome is unknown": {
+    error: /\[(UnconfirmedCreate|GrantUnconfirmed)\] .*pulumi state delete/s,
+    applies: ({ command, stack }) =>
+      command.unreachable !== undefined && stack.state.some(({ isComplete }) => !isComplete),
+  },
+
   "the cluster is down, and its loss is not confirmed": {
     error: /PULUMI_K8S_DELETE_UNREACHABLE=true/,
     applies: ({ command }) => command.unreachable === "cluster" && !command.confirmsLoss,
