@@ -94,9 +94,9 @@ export function createProvider(ctx: RunContext) {
     let live: KubernetesObject | undefined;
     try {
       live = await writeDataObject(client, secretFormat, content, olds, async (found) => {
+        ctx.state.name ??= inputs.stack;
         const isForeign = !(await isOwnSecret(ctx, found, inputs, olds));
         if (isForeign && inputs.adoptSecret !== true) throw foreignSecretError(found);
-        ctx.state.name ??= inputs.stack;
         if (isForeign) await requireAdoptable(ctx.state, found);
         Object.assign(written, writtenChecksum(olds, inputs, decoded(secretFormat, found)));
         return isForeign || isAdopted(found) ? prepareAdoptedWrite(client, found, content, olds) : undefined;
