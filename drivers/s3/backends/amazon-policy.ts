@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { GetPublicAccessBlockCommand, PutPublicAccessBlockCommand } from "@aws-sdk/client-s3";
 import { allowsEveryone } from "../../../provider/contracts/extension/policy";
 import { warnCaller } from "../../common/calls/call-warnings";
@@ -14,14 +13,12 @@ import { unlessUnset } from "../core/settings/setting-refusal";
 import { isRejection, kindOf, rejectionReason } from "../core/store-error";
 import { TAG, withoutTag } from "../core/tags";
 import { bucketArn } from "./access-policy";
+import { retrying } from "./amazon-retry";
 
 /** The two options of Block Public Access that concern policies. The two for ACLs are never changed. */
 const POLICY_BLOCKS = ["BlockPublicPolicy", "RestrictPublicBuckets"] as const;
 
 type Block = (typeof POLICY_BLOCKS)[number];
-
-/** The pauses after a rejection that a lifted block or a new principal can cause while it propagates. */
-const RETRY_MS = [100, 400, 1500, 3000, 5000];
 
 /**
  * Bucket policies on Amazon S3, where new buckets reject public ones. Only `publicRead` lifts that. The bucket's record
@@ -124,22 +121,6 @@ async function writeBlocks(
     ...Object.fromEntries(blocks.map((block) => [block, isOn])),
   };
   await s3.send(new PutPublicAccessBlockCommand({ Bucket, PublicAccessBlockConfiguration }));
-}
-
-async function retrying(
-  isTemporary: (error: unknown) => boolean,
-  request: () => Promise<void>,
-): Promise<void> {
-  for (const pause of RETRY_MS) {
-    try {
-      await request();
-      return;
-    } catch (error) {
-      if (!isTemporary(error)) throw error;
-    }
-    await sleep(pause);
-  }
-  return request();
 }
 
 function isBlocked(error: unknown): boolean {

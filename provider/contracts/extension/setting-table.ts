@@ -1,5 +1,6 @@
 import type { BucketSettings as WireSettings } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { readRecord, readString } from "../../util/values";
+import { decodeAmazonFilter } from "./amazon-filter";
 import { gainsAllow, normalizedPolicy } from "./policy";
 import type { Settings } from "./settings";
 
@@ -78,8 +79,7 @@ const table = {
     isRiskier: (wanted, stored) => notifiesMore(stored.notifications, wanted.notifications),
     lasting: { effect: "its notifications keep sending object names", empty: "[]" },
     // MinIO returns the ARN with its own region.
-    comparable: ({ notifications }) =>
-      notifications.map((one) => ({ ...one, target: withoutMinioRegion(one.target) })),
+    comparable: ({ notifications }) => notifications.map((one) => ({ ...one, ...scopeOf(one) })),
   },
   maxSize: {
     risk: "none",
@@ -112,14 +112,6 @@ export type FieldWithRisk<Kind extends Risk> = {
 
 /** True if a target gets events about objects that it got none about. Takes the lists of a program or a message. */
 export function notifiesMore(before: readonly unknown[], after: readonly unknown[]): boolean {
-  const scopeOf = (notification: unknown) => {
-    const { target, prefix, suffix } = readRecord(notification);
-    return {
-      target: withoutMinioRegion(readString(target)),
-      prefix: readString(prefix),
-      suffix: readString(suffix),
-    };
-  };
   const earlier = before.map(scopeOf);
   return after
     .map(scopeOf)
@@ -129,6 +121,15 @@ export function notifiesMore(before: readonly unknown[], after: readonly unknown
           (old) => old.target === target && prefix.startsWith(old.prefix) && suffix.endsWith(old.suffix),
         ),
     );
+}
+
+/** The target and filters of a notification, without the differences in how stores spell them. */
+function scopeOf(notification: unknown) {
+  const { target, prefix, suffix } = readRecord(notification);
+  // Ceph's topics have no AWS account ID.
+  const isAtAmazon = /^arn:aws[^:]*:\w+:[^:]+:\d{12}:/.test(readString(target));
+  const filter = (value: unknown) => (isAtAmazon ? decodeAmazonFilter(readString(value)) : readString(value));
+  return { target: withoutMinioRegion(readString(target)), prefix: filter(prefix), suffix: filter(suffix) };
 }
 
 function withoutMinioRegion(arn: string): string {

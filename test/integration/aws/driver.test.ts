@@ -125,6 +125,49 @@ describe("the driver's AWS path, on a fake of AWS that enforces the published po
     assert.deepEqual(await stored(), [undefined, undefined, undefined]);
   });
 
+  describe("a notification", () => {
+    const target = () => `arn:aws:sqs:${aws.store.region}:123456789012:uploads`;
+    const withPrefix = (prefix: string) => ({
+      notifications: [{ target: target(), events: ["s3:ObjectCreated:*"], prefix }],
+    });
+    async function assertNoDrift(state: Properties): Promise<void> {
+      aws.stale.settle();
+      assert.deepEqual((await bucket.read(state)).outputs, state);
+    }
+
+    for (const prefix of ["day=1/new files/", "day%3D1/new+files/"]) {
+      it(`has the prefix ${prefix} encoded once, and no drift if it was stored as declared`, async () => {
+        const state = await create(withPrefix(prefix));
+        const { QueueConfigurations } = await s3().getBucketNotificationConfiguration({ Bucket });
+        const rule = QueueConfigurations?.[0]?.Filter?.Key?.FilterRules?.[0] ?? assert.fail("No filter.");
+        assert.equal(rule.Value, "day%3D1/new+files/");
+        await assertNoDrift(state);
+
+        rule.Value = prefix;
+        await s3().putBucketNotificationConfiguration({
+          Bucket,
+          NotificationConfiguration: { QueueConfigurations },
+        });
+        await assertNoDrift(state);
+      });
+    }
+
+    it("is retried until the permission to send to its target has propagated", async () => {
+      let rejections = 2;
+      aws.intercept = ({ action }, reply) =>
+        action === "s3:PutBucketNotification" && rejections-- > 0
+          ? failure(
+              false,
+              400,
+              "InvalidArgument",
+              "Unable to validate the following destination configurations",
+            )
+          : reply;
+      await create(withPrefix("in/"));
+      assert.equal(rejections, -1);
+    });
+  });
+
   it("applies and removes every setting of a late bucket despite stale reads [DATA-017]", async () => {
     aws.lateRequests = 3;
     const corsRules = [{ allowedMethods: ["GET"], allowedOrigins: ["https://app.example.org"] }];

@@ -1,5 +1,6 @@
 import { isAtAmazon, partitionOf, policyPartition } from "../../aws-partition";
 import type { Backend } from "../../core/backend";
+import { amazonNotifications } from "../amazon-notifications";
 import { amazonPolicy } from "../amazon-policy";
 import type { BackendContext } from "../context";
 import { hostedStore } from "../plain/hosted-stores";
@@ -25,7 +26,12 @@ export function iamBackend(context: BackendContext): Backend {
     isEventuallyConsistent,
     buckets: new (isAmazon ? AmazonBuckets : TaggedBuckets)(store, recent, isEventuallyConsistent),
     intents: isAmazon ? optionalIntents(userIntents(users, driver)) : userIntents(users, driver),
-    ...(isAmazon && { accessors: { policy: amazonPolicy(partitionOf(config.region).name) } }),
+    ...(isAmazon && {
+      accessors: {
+        policy: amazonPolicy(partitionOf(config.region).name),
+        notifications: amazonNotifications,
+      },
+    }),
     users,
     roles: new IamRoles(context, managedPolicies(context)),
     listing: iamListing(store, config.oidc !== undefined, isAmazon ? config.region : undefined),
@@ -39,7 +45,7 @@ export function iamBackend(context: BackendContext): Backend {
           }
         : {
             website: "websites are supported only on Amazon S3 and Garage",
-            notifications: "notifications are supported only on Amazon S3, MinIO and Ceph",
+            notifications: "notifications are supported only on Amazon S3, MinIO, RustFS and Ceph",
           }),
     },
     probeUnsupported: async () =>

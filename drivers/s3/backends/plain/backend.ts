@@ -3,6 +3,7 @@ import { forEveryRight } from "../../../../provider/contracts/extension/key-righ
 import { DriverError } from "../../../common/driver-error";
 import { isAtAmazon, partitionOf } from "../../aws-partition";
 import type { Backend, UserStore } from "../../core/backend";
+import { amazonNotifications } from "../amazon-notifications";
 import { amazonPolicy } from "../amazon-policy";
 import type { BackendContext } from "../context";
 import { listS3Buckets } from "../listed-buckets";
@@ -45,7 +46,9 @@ export function plainBackend(context: BackendContext): Backend {
     recordsAreOptional: true,
     isEventuallyConsistent: hosted.isEventuallyConsistent === true,
     ...(hosted.lifecycleDialect && { lifecycleDialect: hosted.lifecycleDialect }),
-    ...(isAmazon && { accessors: { policy: amazonPolicy(partitionOf(region).name) } }),
+    ...(isAmazon && {
+      accessors: { policy: amazonPolicy(partitionOf(region).name), notifications: amazonNotifications },
+    }),
     getQuota: () => Promise.resolve({}),
     setQuota: () => Promise.reject(new DriverError("invalid-argument", NO_QUOTAS)),
   };

@@ -1,0 +1,23 @@
+// Amazon S3 matches the prefix and suffix of a notification against the URL-encoded object key.
+
+const ENCODED = /^([\w!.*'()/+-]|%[\dA-F]{2})*$/i;
+
+/** The filter as Amazon S3 needs it. A value that is already in that form is not encoded twice. */
+export function encodeAmazonFilter(filter: string): string {
+  if (decoded(filter) !== undefined) return filter;
+  return encodeURIComponent(filter).replaceAll("%2F", "/").replaceAll("%20", "+").replaceAll("~", "%7E");
+}
+
+/** The part of an object key that a filter selects, in whichever form it was declared or stored. */
+export function decodeAmazonFilter(filter: string): string {
+  return decoded(filter) ?? filter;
+}
+
+function decoded(filter: string): string | undefined {
+  try {
+    return ENCODED.test(filter) ? decodeURIComponent(filter.replaceAll("+", " ")) : undefined;
+  } catch {
+    // The escapes are not UTF-8, as in "50%ab".
+    return undefined;
+  }
+}
