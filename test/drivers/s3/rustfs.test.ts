@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { collectWarnings } from "../../../drivers/common/calls/call-warnings";
 import { createLog } from "../../../drivers/common/log";
 import type { StoreConfig } from "../../../drivers/s3/config";
 import { createDriver } from "../../../drivers/s3/core/driver";
@@ -10,7 +11,7 @@ import {
   storeError,
 } from "./support/fake-store";
 import { fakeStoreConfig } from "./support/fake-store-config";
-import { outcomeOf } from "./support/plain-calls";
+import { configure, outcomeOf } from "./support/plain-calls";
 import { SmallStore } from "./support/small-store";
 
 const NONE = new Map<string, string>();
@@ -25,12 +26,19 @@ class FakeRustfs {
   readonly users = new Map<string, string>();
   health = ok('{"status":"ok","service":"rustfs-endpoint"}');
   missingPolicy = internal("policy does not exist");
+  notifications = "<NotificationConfiguration/>";
+  hasTargets = true;
 
   answer(request: StoreRequest, isSigned: boolean): Answer {
     const { pathname, searchParams: query } = new URL(request.url, "http://store");
     if (pathname === "/health") return this.health;
     if (!isSigned) return storeError(403, "AccessDenied", "Signature is required");
     if (request.action !== undefined) return storeError(501, "NotImplemented");
+    if (query.has("notification")) {
+      if (request.body === "") return ok(this.notifications);
+      this.notifications = request.body;
+      return this.hasTargets ? ok() : internal("Failed to add rules: Configuration error: no targets");
+    }
     if (!pathname.startsWith("/minio/admin/v3/")) return this.s3.answer(request);
     const name = query.get("name") ?? query.get("accessKey") ?? query.get("userOrGroup") ?? "";
     const missingUser = `user &apos;${name}&apos; does not exist`;
@@ -40,6 +48,7 @@ class FakeRustfs {
           ? ok(`{"policy":${this.policies.get(name) ?? ""}}`)
           : this.missingPolicy;
       case "add-canned-policy":
+        if (request.body.includes("admin:ChangeMyPassword")) return storeError(400, "InvalidRequest");
         this.policies.set(name, request.body);
         return ok();
       case "remove-canned-policy":
@@ -111,6 +120,38 @@ describe("the minio backend, on a fake of RustFS", () => {
   it("does not take another internal error for a missing account", async () => {
     fake.missingPolicy = internal("iam is not initialized");
     assert.match(await outcomeOf(start().accounts.revoke("photos", "cosi-app")), /^unavailable/);
+  });
+
+  it("undoes notifications that a server without targets stores and rejects, and can still remove them", async function () {
+    this.timeout(30_000);
+    const driver = start();
+    await driver.buckets.create("photos", NONE);
+    const notify = (...names: string[]) =>
+      configure(driver, "photos", {
+        notifications: names.map((name) => ({
+          target: `arn:rustfs:sqs::${name}:webhook`,
+          events: ["s3:ObjectCreated:*"],
+        })),
+      });
+    const warnings: string[] = [];
+    await collectWarnings(warnings, () => notify("first"));
+    assert.match(warnings.join(), /target that does not exist/);
+    const earlier = fake.notifications;
+
+    fake.hasTargets = false;
+    assert.match(await outcomeOf(notify("second")), /^invalid-argument.*create the target in RustFS/);
+    assert.equal(fake.notifications, earlier);
+    await notify();
+    assert.doesNotMatch(fake.notifications, /webhook/);
+  });
+
+  it("warns only about the limits of a key that RustFS does not enforce", async () => {
+    const { buckets, accounts } = start();
+    await buckets.create("photos", NONE);
+    const rights = new Map(Object.entries({ prefix: "a/", allowRetention: "true" }));
+    const warnings: string[] = [];
+    await collectWarnings(warnings, () => accounts.grant("photos", "app", rights));
+    assert.match(warnings.join("\n"), /^on RustFS, an account with a prefix .*$/);
   });
 
   it("offers no encryption without a KMS", async () => {

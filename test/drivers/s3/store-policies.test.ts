@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { collectWarnings } from "../../../drivers/common/calls/call-warnings";
 import { accessPolicy, type Statement } from "../../../drivers/s3/backends/access-policy";
 import { cephPolicy } from "../../../drivers/s3/backends/ceph/policy";
 import { minioPolicy } from "../../../drivers/s3/backends/minio/policy";
@@ -36,8 +35,7 @@ const allows = (...request: Parameters<typeof effects>) =>
 const dialects = {
   IAM: (...permissions: Permission[]) => Promise.resolve(accessPolicy(permissions, "aws")),
   Ceph: (...permissions: Permission[]) => Promise.resolve(cephPolicy(permissions, [])),
-  MinIO: (...permissions: Permission[]) =>
-    collectWarnings([], () => Promise.resolve(minioPolicy(permissions, []))),
+  MinIO: (...permissions: Permission[]) => Promise.resolve(minioPolicy(permissions, [])),
 };
 
 for (const [name, policyOf] of Object.entries(dialects)) {
@@ -139,9 +137,12 @@ describe("the rights that a store grants unless they are denied", () => {
     assert.deepEqual(effects(policy, "DeleteObject", "photos/b"), ["Deny"]);
   });
 
-  it("are denied on MinIO for versions and further keys", async () => {
+  it("are denied on MinIO for versions, further keys and a new secret", async () => {
     const policy = await dialects.MinIO(photos());
     assert.deepEqual(effects(policy, "DeleteObjectVersion", "photos/a"), ["Deny"]);
-    assert.match(policy, /"Deny","Action":\["admin:CreateServiceAccount","admin:CreateUser"\]/);
+    assert.match(
+      policy,
+      /"Deny","Action":\["admin:CreateServiceAccount","admin:CreateUser","admin:ChangeMyPassword"\]/,
+    );
   });
 });

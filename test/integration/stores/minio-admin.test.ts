@@ -4,6 +4,7 @@ import { createServer, request as forward, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { createLog } from "../../../drivers/common/log";
+import { encryptBody } from "../../../drivers/s3/backends/minio/encryption";
 import { readDriverConfig } from "../../../drivers/s3/config";
 import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
@@ -17,14 +18,17 @@ const NONE = new Map<string, string>();
 type Rejection = readonly [status: number, code: string];
 
 /** A fake of the routes of other MinIO servers. It signs the admin requests that it accepts again, for version 3. */
-function fakeFront(store: LocalStore, rejectionOf: (path: string) => Rejection | undefined): Server {
+function fakeFront(
+  store: LocalStore,
+  rejectionOf: (path: string, body: string) => Rejection | undefined,
+): Server {
   const { protocol, hostname, port, host } = new URL(store.endpoint);
   const signer = s3Client(store).config.signer();
   return createServer((message, response) => {
     void buffer(message).then(async (body) => {
       const { method = "", url = "" } = message;
       const { pathname, search, searchParams } = new URL(url, store.endpoint);
-      const [status, Code] = rejectionOf(pathname) ?? [];
+      const [status, Code] = rejectionOf(pathname, String(body)) ?? [];
       if (status !== undefined) {
         response.writeHead(status).end(JSON.stringify({ Code }));
         return;
@@ -47,12 +51,12 @@ describe("the minio backend, on MinIO behind a fake of other servers' routes", f
   this.timeout(120_000);
   let store: LocalStore;
   let front: Server | undefined;
-  let rejectionOf: (path: string) => Rejection | undefined;
+  let rejectionOf: (path: string, body: string) => Rejection | undefined;
   let driver: Driver;
 
   before(async function () {
     store = await startStoreOrSkip(this, "minio");
-    front = fakeFront(store, (path) => rejectionOf(path)).listen(0, "127.0.0.1");
+    front = fakeFront(store, (path, body) => rejectionOf(path, body)).listen(0, "127.0.0.1");
     await once(front, "listening");
   });
   beforeEach(() => {
@@ -90,6 +94,24 @@ describe("the minio backend, on MinIO behind a fake of other servers' routes", f
     await adminClient(store, "minio")("PUT", "set-user-or-group-policy", widened);
     await driver.accounts.revoke("photos", await grant());
     assert.deepEqual(await administratorOf(store).users(), []);
+  });
+
+  it("denies a key a new secret with Silo's action, and without it once MinIO has rejected that", async () => {
+    await s3Client(store).createBucket({ Bucket: "logs" });
+    const hasSiloAction: boolean[] = [];
+    rejectionOf = (_, body) => {
+      if (body.includes("admin:CreateUser")) hasSiloAction.push(body.includes("admin:ChangeMyPassword"));
+      return undefined;
+    };
+    const { key, accountId } = await driver.accounts.grant("logs", "app", NONE);
+    assert.deepEqual(hasSiloAction, [true, false]);
+    const asKey = adminClient({ ...store, accessKeyId: key.id, secretAccessKey: key.secret }, "minio");
+    const user = await encryptBody(
+      key.secret,
+      JSON.stringify({ secretKey: "another-secret", status: "enabled" }),
+    );
+    await assert.rejects(asKey("PUT", "add-user", { accessKey: key.id }, user), /AccessDenied/);
+    await driver.accounts.revoke("logs", accountId);
   });
 
   it("names LDAP if the server creates no users, and leaves no policy behind", async () => {

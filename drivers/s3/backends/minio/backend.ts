@@ -15,13 +15,16 @@ import { userIntents } from "../user-intents";
 import { type MinioApi, isUnknownRoute } from "./api";
 import { encryptBody } from "./encryption";
 import { minioListing } from "./listing";
-import { minioPolicy } from "./policy";
+import { CHANGE_OWN_SECRET, type MinioServer, minioPolicy, warnOfUnenforcedLimits } from "./policy";
 import { MinioRoles } from "./roles";
 
+/** The groups of actions that only some releases know. */
+const NEWER_ACTIONS = [ATTRIBUTE_ACTIONS, [CHANGE_OWN_SECRET]];
+
 /** MinIO, through its admin API. */
-export function minioBackend(context: BackendContext, api: MinioApi): Backend {
+export function minioBackend(context: BackendContext, api: MinioApi, server: MinioServer = "MinIO"): Backend {
   const { driver, store } = context;
-  const users = new MinioUsers(api, store);
+  const users = new MinioUsers(api, store, server);
   return {
     buckets: new MinioBuckets(store),
     intents: userIntents(users, driver),
@@ -79,6 +82,7 @@ class MinioUsers implements UserStore {
   constructor(
     private readonly api: MinioApi,
     private readonly store: Store,
+    private readonly server: MinioServer,
   ) {}
 
   async recordOf(user: string): Promise<Tags | undefined> {
@@ -109,18 +113,21 @@ class MinioUsers implements UserStore {
   }
 
   async setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void> {
-    const put = (omit: readonly string[]) => {
+    warnOfUnenforcedLimits(this.server, permissions);
+    // A rejection is not remembered, because the server can be upgraded while the driver runs.
+    const put = async (omit: readonly string[]): Promise<void> => {
       const policy = minioPolicy(permissions, [recordStatement(record)], omit);
-      return this.api.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
+      try {
+        await this.api.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
+      } catch (error) {
+        // Releases report an unknown action with various codes.
+        const isRejected = (action: string) => !omit.includes(action) && String(error).includes(action);
+        const unknown = NEWER_ACTIONS.find((actions) => actions.some(isRejected));
+        if (unknown === undefined) throw error;
+        await put([...omit, ...unknown]);
+      }
     };
-    try {
-      await put([]);
-    } catch (error) {
-      // Older releases report an unknown action with various codes.
-      if (!(error instanceof Error && ATTRIBUTE_ACTIONS.some((action) => error.message.includes(action))))
-        throw error;
-      await put(ATTRIBUTE_ACTIONS);
-    }
+    await put(this.server === "RustFS" ? [CHANGE_OWN_SECRET] : []);
   }
 
   async issueKey(user: string, access: Access): Promise<AccessKey> {

@@ -11,7 +11,7 @@ import type { BackendContext } from "../context";
 import { decodeRecord } from "../record-text";
 import type { MinioApi } from "./api";
 import { decryptBody } from "./encryption";
-import { minioPolicy } from "./policy";
+import { minioPolicy, warnOfUnenforcedLimits } from "./policy";
 import {
   type Policies,
   type RoleStatement,
@@ -73,6 +73,7 @@ export class MinioRoles implements RoleStore {
   async setPermissions(role: string, permissions: readonly Permission[], record: Tags): Promise<Role> {
     const trust = trustIn(record);
     const { roleArn, rolePolicies } = await this.#providerFor(trust);
+    warnOfUnenforcedLimits("MinIO", permissions);
     const allowed = statementsOf(jsonObject(minioPolicy(permissions, [])));
     const statements = (target: string) => [recordStatement(record), ...restrictTo(trust, allowed, target)];
     await this.#exclusively(async () => {

@@ -5,6 +5,7 @@ import type { AdminApi } from "../admin-api";
 import type { BackendContext } from "../context";
 import { MinioApi } from "./api";
 import { minioBackend } from "./backend";
+import { rustfsNotifications } from "./rustfs-notifications";
 
 /** RustFS reports these permanent conditions as InternalError, with status 500. */
 const KIND_BY_MESSAGE: readonly (readonly [RegExp, ErrorKind])[] = [
@@ -20,12 +21,13 @@ export function rustfsBackend(context: BackendContext, admin: AdminApi): Backend
     const kind = error.name === "NoSuchResource" ? "not-found" : byMessage;
     return kind === undefined ? error : new DriverError(kind, reasonOf(error), { cause: error });
   });
-  const { buckets, intents, users, listing, ...minio } = minioBackend(context, api);
+  const { buckets, intents, users, listing, ...minio } = minioBackend(context, api, "RustFS");
   return {
     buckets,
     intents,
     users,
     listing,
+    accessors: { notifications: rustfsNotifications },
     getQuota: (bucket) => minio.getQuota(bucket),
     setQuota: (bucket, limits) => minio.setQuota(bucket, limits),
     unsupported: {
