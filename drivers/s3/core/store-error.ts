@@ -213,7 +213,8 @@ function isConnectionFailure(error: unknown): boolean {
 
 const ADVICE: Partial<Record<ErrorKind, string>> = {
   unauthenticated: "; check the driver's credentials",
-  "permission-denied": "; check the driver's credentials and allow them this operation",
+  "permission-denied":
+    "; check the driver's credentials: they lack administrator rights, or a policy or lock forbids this request",
   "out-of-range": "; check the driver's region",
 };
 

@@ -114,6 +114,28 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       await assertWorks(grant);
     });
 
+    if (name !== "moto") {
+      it("reports that an application's key lacks administrator rights", async () => {
+        const { accessKeyId, secretAccessKey, accountId } = await seeded("ordinary");
+        const env =
+          name === "garage"
+            ? { S3_DRIVER_ADMIN_TOKEN: secretAccessKey }
+            : { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
+        const limited = await startStoreDriver(store, { env });
+        running.unshift(limited);
+        for (const call of [
+          () => limited.client.create("denied"),
+          () => limited.client.grant("ordinary", "denied"),
+          () => limited.client.revoke("ordinary", accountId),
+        ]) {
+          await assert.rejects(call, {
+            code: status.PERMISSION_DENIED,
+            details: /lack administrator rights/,
+          });
+        }
+      });
+    }
+
     it("creates no account for a missing bucket", async () => {
       const before = await inventory(admin);
       await refusal(client.grant("missing", "nobody"), status.NOT_FOUND);
