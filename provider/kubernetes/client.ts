@@ -239,6 +239,19 @@ export class KubernetesClient {
     return (await this.list(kind, options)).filter((object) => matchingPath(object) !== undefined);
   }
 
+  /** The API versions of the kind's group, such as `apps/v1`. Unlike a CRD, every user may read them by default. */
+  async servedVersions(kind: KubernetesKind): Promise<string[]> {
+    const [group = ""] = kind.apiVersion.split("/");
+    try {
+      const about = { verb: "discover", kind, reference: { name: "*" } };
+      const response = await this.#transport.send({ method: "GET", path: `/apis/${group}`, about });
+      return listAt(response, "versions").flatMap((version) => stringAt(version, "groupVersion") ?? []);
+    } catch (error) {
+      if (error instanceof KubernetesError && error.notFound) return [];
+      throw error;
+    }
+  }
+
   /** Runs a command in a container, without a shell or TTY. */
   exec(pod: ObjectReference, container: string, command: readonly string[]): Promise<ExecStream> {
     const query = new URLSearchParams({ container, stdin: "true", stdout: "true", stderr: "true" });

@@ -114,12 +114,28 @@ export async function requireSource(
   const source = model.source(desired);
   const found = await ifAllowed(client.get(source.kind, source));
   if (found === undefined) {
+    await requireServedVersion(client, model, desired);
     throw new CosiError(
       source.kind === model.bucket?.kind ? "ObjectMissing" : "ClassNotFound",
       `${describe(model.kind, desired.metadata)} needs ${describe(source.kind, source)}, which does not exist. Check the name, and that the controller is installed.`,
     );
   }
   return found ?? undefined;
+}
+
+/** Explains a 404 that is caused by the API version, and not by a missing object. */
+export async function requireServedVersion(
+  client: KubernetesClient,
+  { kind }: ControlledKind,
+  desired: KubernetesObject,
+): Promise<void> {
+  const served = (await ifAllowed(client.servedVersions(kind))) ?? [];
+  if (served.length === 0 || served.includes(kind.apiVersion)) return;
+  throw new CosiError(
+    "UnusableCrd",
+    `${describe(kind, desired.metadata)} needs ${kind.apiVersion}, but the cluster serves only ${served.join(", ")}. ` +
+      "Use a cluster whose controller serves the required version, or an AppBucket with a driver, which needs no CRDs.",
+  );
 }
 
 /** OS1-087, OBC-007: reads outside the namespace are optional. Returns `null` if the user lacks the permission. */

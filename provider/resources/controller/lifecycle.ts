@@ -34,7 +34,7 @@ import { rotatedName } from "../bucket-access/rotation";
 import { withAppKey } from "../app-key";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
-import { requireSource, type ControlledKind, type Observation } from "./kind";
+import { requireServedVersion, requireSource, type ControlledKind, type Observation } from "./kind";
 import { accountOf } from "./account";
 import { Observer } from "./observe";
 import { check, deletionRejected, diff, survivesForcedReplacement } from "./plan";
@@ -359,6 +359,7 @@ class Lifecycle {
     const { client, warnings } = observer;
     const name = describe(model.kind, desired.metadata);
     if (inputs.adopt === true) {
+      await requireServedVersion(client, model, desired);
       throw new CosiError(
         "ObjectMissing",
         `Cannot adopt ${name}: it does not exist. Correct the name or remove adopt.`,

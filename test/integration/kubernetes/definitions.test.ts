@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind, type KubernetesObject } from "../../../provider/kubernetes/object";
@@ -11,6 +12,7 @@ import {
   bucketKind,
   modelName,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { createProvider as claimProvider } from "../../../provider/resources/controller/bucket-claim";
 import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
 import { errorWith } from "../../support/errors";
@@ -18,7 +20,7 @@ import { validatingBindingKind, validatingPolicyKind } from "../../support/fault
 import { untilHeeded } from "../../support/faults/heeded";
 import { Lifecycle, printed } from "../../support/lifecycle";
 import { verdicts } from "./verdicts";
-import { ctx } from "../../support/run";
+import { ctx, inCurrentRun } from "../../support/run";
 import { customResourceDefinitionsProvider as provider } from "../../support/providers";
 
 const owner = "organization/shop/test";
@@ -158,6 +160,28 @@ describe("the custom resource definitions", function () {
     await remove("buckets.objectstorage.k8s.io");
     await createForeign("Bucket", { scope: "Namespaced" });
     await assert.rejects(installed.create(inputs), errorWith("UnusableCrd", /scope is Namespaced.* Cluster/));
+  });
+
+  it("are reported with their version if a claim in controller mode needs another one", async () => {
+    const claim = (adopt: boolean) =>
+      new Lifecycle(inCurrentRun(claimProvider)).create({
+        mode: "controller",
+        kubernetes: inputs["kubernetes"],
+        owner,
+        resource: "Component::photos",
+        namespace: "default",
+        name: "photos",
+        spec: { bucketClassName: "gold", protocols: ["S3"] },
+        adopt,
+      });
+    await assert.rejects(claim(false), errorWith("ClassNotFound", "gold"));
+    for (const kind of ["BucketClass", "BucketClaim"]) {
+      const versions = definitionOf(kind).spec.versions.map((version) => ({ ...version, name: "v1alpha2" }));
+      await createForeign(kind, { versions });
+    }
+    while ((await client.servedVersions(bucketClassKind)).length === 0) await pause(100);
+    for (const adopt of [false, true])
+      await assert.rejects(claim(adopt), errorWith("UnusableCrd", /v1alpha1, but .* only \S+v1alpha2/));
   });
 
   it("are deleted on request, but not while objects of their kinds exist [OS1-004] [CASE-U24]", async () => {
