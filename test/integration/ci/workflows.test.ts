@@ -25,7 +25,7 @@ import { TlsFront } from "../../support/tls-front";
 describe("the workflow templates", function () {
   this.timeout(600_000);
 
-  it("pass the linter, as does the project's own workflow, and the linter rejects an invalid workflow", async () => {
+  it("pass the linter, as do the project's own workflows, and the linter rejects an invalid workflow", async () => {
     const { path: actionlint } = await provideTool("actionlint");
     const files = workflowFiles();
     assert.equal(files.length, 4);
@@ -33,6 +33,7 @@ describe("the workflow templates", function () {
       "-no-color",
       ...files,
       path.join(__dirname, "../../../.github/workflows/test.yml"),
+      path.join(__dirname, "../../../.github/workflows/release.yml"),
     ]);
     const text = fs.readFileSync(files[0] ?? "", "utf8").replace("runs-on", "runs-in");
     assert.throws(() =>

@@ -41,10 +41,12 @@ export interface Tarball {
 /**
  * Packs a package into a folder.
  *
- * @param source A package folder, built by its npm scripts. Defaults to the repository's existing build.
+ * @param source A package folder, built by its npm scripts. Defaults to the repository's existing build, or to the
+ * tarball that `PULUMI_COSI_TEST_TARBALL` names, which npm copies unchanged.
  */
 export async function pack(folder: string, source?: string): Promise<Tarball> {
-  const asItIs = source === undefined ? ["--ignore-scripts"] : [];
+  const asItIs =
+    source === undefined ? [process.env["PULUMI_COSI_TEST_TARBALL"] ?? ".", "--ignore-scripts"] : [];
   const args = ["pack", "--json", ...asItIs, "--pack-destination", folder];
   const printed = await npm(args, source ?? repository);
   // Script output precedes the JSON.
