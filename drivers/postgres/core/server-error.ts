@@ -48,7 +48,9 @@ export function sqlStateOf(error: unknown): string | undefined {
 
 /** @param attempt - for example `create deployment "orders"`. */
 export function toDriverError(error: unknown, attempt: string): DriverError {
-  return new DriverError(kindOf(error), `cannot ${attempt}: ${reasonOf(error)}`, { cause: error });
+  const advice =
+    sqlStateOf(error) === "42501" ? "; the driver's role lacks administrator rights for this" : "";
+  return new DriverError(kindOf(error), `cannot ${attempt}: ${reasonOf(error)}${advice}`, { cause: error });
 }
 
 /** Network and TLS errors have a code. The client's own errors, such as timeouts, have none. */

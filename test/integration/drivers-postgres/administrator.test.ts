@@ -129,7 +129,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       const { client } = await setting.startDriver(await makeRole(attributes));
       const name = admin.name();
       const { details } = await refusal(client.create(name), status.PERMISSION_DENIED);
-      assert.match(details, new RegExp(`"${name}".*42501`));
+      assert.match(details, new RegExp(`"${name}".*42501.*lacks administrator rights`));
       assert.equal(await admin.databases(name), 0);
       assert.deepEqual(await admin.roles(name), []);
     }
