@@ -389,7 +389,11 @@ export class Buckets {
     await guard.requireDeletable(id, tags[TAG.policy], async () => empties && (await this.#hasObjects(id)));
     const user = userIn(tags);
     if (!empties) {
-      await this.#deleteEmpty(id, user, "remove them, or apply the setting emptyOnDelete, and delete again");
+      await this.#deleteEmpty(
+        id,
+        user,
+        "remove them in the store and delete again; unless the bucket has been replaced, you can instead apply the setting emptyOnDelete in an update first",
+      );
       return undefined;
     }
     return this.emptyings.start(id, async (removed) => {

@@ -37,7 +37,7 @@ const defaultHints = (
         create: "Create the missing resource in the store, or correct the parameter that refers to it.",
         grant:
           `Check that the ${object} exists in the store, and check ${advice?.existingId ?? existingId(properties)} if it was adopted. ` +
-          "If this stack created it, recreate it with `pulumi up --replace <URN>`.",
+          `If this stack created it, \`pulumi up --replace <URN of the ${object}>\` creates an empty one.`,
         revoke: "Check whether the account still exists in the store.",
         other: checkLog,
       },

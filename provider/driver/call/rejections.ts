@@ -45,7 +45,8 @@ export function readRejection(
       retained === inheritedPolicy ? "protectData keeps such data" : "The state is older than that record";
     const text =
       `It was not deleted, because ${reason}. ${why}. The resource is removed from the state. To delete the data, ` +
-      'apply the resource again with "Delete" and protectData: false, then remove it.';
+      'delete it in the store. If the stack still has its Driver, you can instead apply the resource again with "Delete" and ' +
+      "protectData: false, then remove it.";
     return { ...failure, reading: { code, done: withCode("RetainedAtStore", text) } };
   }
   if (found === undefined) return undefined;
@@ -62,7 +63,7 @@ export function readRejection(
     scope.wasSkipped = true;
     return { ...failure, reading: { code, done: withCode("OtherOwner", `${reason}. ${gone}`) } };
   }
-  const hint = `${gone} Remove it from the program, or give it another name.`;
+  const hint = `${gone} Remove it from the program and run pulumi up. You can then add it with another name.`;
   // Callers already handle a bucket that is gone. They would mistake that code for a finished revoke.
   const effective = verb === "revoke" || verb === "delete" ? code : status.NOT_FOUND;
   return { ...failure, code: effective, errorCode: "OtherOwner", reading: { code: effective }, hint };

@@ -12,6 +12,7 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
   const { formerStore, expected } = storeScope.getStore() ?? {};
   const accept = formerStore === undefined ? "" : `${acceptStoreVariable}=${expected?.accepted ?? ""} `;
   const target = urn === undefined ? `<URN of the ${object}>` : `'${urn.replaceAll("'", "'\\''")}'`;
+  const rights = object === "bucket" ? "" : ", with its owner and privileges,";
   const alternative =
     existingBucketId === undefined
       ? `To start with an empty ${object}, run \`${accept}pulumi up --replace ${target}\`.`
@@ -19,7 +20,7 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
   return new CosiError(
     "BucketMissing",
     `${object === "bucket" ? "Bucket" : "Deployment"} ${bucketId ?? name} does not exist at driver ${driver.driverName} ` +
-      `and is not recreated. Restore it in the store and run pulumi up. ${alternative}`,
+      `and is not recreated. Restore it in the store${rights} and run pulumi up. ${alternative}`,
   );
 }
 

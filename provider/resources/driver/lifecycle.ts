@@ -97,11 +97,15 @@ async function nameToRecord(
   if (required === undefined || own === undefined) return reported;
   if (!matches) {
     const right = JSON.stringify(required.slice(0, required.length - own.length) + reported);
+    const isBundled = own.endsWith(".pulumi-cosi.dev") || (settings.s3 ?? settings.postgres) !== undefined;
+    const renamed = isBundled
+      ? "If a bundled driver was renamed, restore its name, or it cannot manage the resources that it has created. If it has none"
+      : "If the driver was renamed";
     throw new CosiError(
       "WrongDriver",
       `The driver at ${where} reports the name ${JSON.stringify(reported)}, but ${JSON.stringify(own)} is expected. ` +
         (sharesIds(before, settings.contract)
-          ? `Correct the Driver's endpoint. If the driver was renamed, set driverName to ${right}.`
+          ? `Correct the Driver's endpoint. ${renamed}, set driverName to ${right}.`
           : `Keep this Driver on ${before} for its existing resources, and add a second Driver ` +
             `with ${settings.contract} and driverName ${right}. If it has no resources, change its driverName.`),
     );

@@ -55,15 +55,15 @@ interface DriverCodes {
   LoopbackEndpoint: never;
   /** A certificate or key is unusable, or the TLS handshake failed. Correct the Driver's `tls` input or renew the certificate. */
   DriverTlsFailed: never;
-  /** The server has a different name, contract or protocol than expected. Correct the endpoint or `contract`. If the driver was renamed, set `driverName`. */
+  /** The server has a different name, contract or protocol than expected. Correct the endpoint or `contract`. A bundled driver must keep its name. If another driver was renamed, set `driverName`. */
   WrongDriver: never;
   /** The driver is configured for a different store than the one that holds the resource. Restore its settings. If the store moved, set `PULUMI_COSI_ACCEPT_STORE` as the message shows. */
   WrongStore: never;
   /** A warning: a key was not revoked or data was not deleted, because `PULUMI_COSI_STORE_GONE` confirms that [the store is gone](recovery.md#the-store-is-gone). If it returns, delete them there. */
   StoreGone: never;
-  /** The bucket, database or account was deleted in the store, and another stack has created one with its name. That one is never changed. Remove the resource from the program, or give it another name. */
+  /** The bucket, database or account was deleted in the store, and another stack has created one with its name. That one is never changed. Remove the resource from the program and run `pulumi up`. You can then add it with another name. */
   OtherOwner: never;
-  /** The state says `Delete`, but the store has recorded a later `Retain`, or that the data is older than the resource. The data is retained. To delete it, apply the resource again with `Delete` and `protectData: false`, then remove it. */
+  /** The state says `Delete`, but the store has recorded a later `Retain`, or that the data is older than the resource. The data is retained. Delete it in the store. If the stack still has its Driver, you can instead apply the resource again with `Delete` and `protectData: false`, then remove it. */
   RetainedAtStore: never;
   /** The store could not record that a bucket or database is retained. Its data is retained, but an older state with `Delete` could still delete it. */
   PolicyNotRecorded: never;

@@ -69,7 +69,7 @@ describe("a bucket deleted directly in the store", function () {
     stack.write(program(true));
     const text = await stack.fail(["up", "--yes", "--skip-preview"]);
     assert.match(text, /NOT_FOUND/);
-    assert.match(text, /pulumi up --replace <URN>/);
+    assert.match(text, /pulumi up --replace <URN of the bucket>/);
     stack.write(program(false));
     await stack.up();
     const refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview"]);

@@ -61,6 +61,8 @@ export interface StackExecutor {
   state(): Promise<readonly StateResource[]>;
   /** Returns a function that imports the state that {@link state} last returned. */
   backUp(): () => Promise<void>;
+  /** As `pulumi state delete`, for the end of a URN. Only the simulated engine can. */
+  deleteFromState?(urnEnd: string): void;
   /** Discards the state. */
   remove(): Promise<void>;
 }

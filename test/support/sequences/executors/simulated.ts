@@ -120,6 +120,9 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
           return Promise.resolve();
         };
       },
+      deleteFromState(urnEnd) {
+        stack.state = stack.state.filter(({ urn }) => !urn.endsWith(urnEnd));
+      },
       remove: () => Promise.resolve(),
     });
   }
