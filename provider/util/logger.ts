@@ -4,6 +4,8 @@ import { SecretMask } from "./secrets/secret-mask";
 export class Logger {
   /** Shared by all resources, because a message about one can quote the secrets of another. */
   readonly secrets = new SecretMask();
+  /** Addresses in a Driver's `environment` that the program has not made secret. */
+  readonly plainAddresses = new Set<string>();
   readonly #warned = new Set<string>();
   /** Pulumi shows the standard output of dynamic providers under the stack. */
   #write = (line: string): void => void process.stdout.write(`${line}\n`);

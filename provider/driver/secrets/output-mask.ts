@@ -1,3 +1,4 @@
+import { isAddressKey } from "../../contracts/credentials/masking";
 import { WordMask } from "../../util/secrets/secret-mask";
 import type { ConnectionSettings } from "../settings";
 import type { Credentials } from "../process/credential-source";
@@ -18,8 +19,12 @@ export function outputMask(
   settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3" | "postgres">,
   administrator?: Credentials,
 ): (text: string) => string {
+  const isShown = ([key, value]: [string, string]) => isAddressKey(key) && log.plainAddresses.has(value);
+  const environment = Object.fromEntries(
+    Object.entries(settings.environment ?? {}).filter((entry) => !isShown(entry)),
+  );
   const words = new WordMask();
-  for (const value of givenSecrets(settings, administrator)) {
+  for (const value of givenSecrets({ ...settings, environment }, administrator)) {
     if (value.length >= shortestAnywhere) log.secrets.remember(value);
     else if (!isOrdinary(value)) words.remember(value);
   }

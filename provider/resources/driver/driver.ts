@@ -10,6 +10,7 @@ import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { DriverPodArgs } from "./driver-pod";
 import type { DriverTls } from "./driver-tls";
 import { withoutKubernetesProvider, withProviderCluster } from "./store-provider";
+import { hasPlainAddresses } from "./plain-addresses";
 import type { PostgresServerArgs } from "./postgres-server";
 import type { S3StoreArgs } from "./s3-store";
 import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
@@ -81,7 +82,8 @@ export interface DriverArgs {
   /**
    * Additional environment variables for `command`, `s3` or `postgres`. They are secret in the state and masked in the
    * driver's output and errors: values of 8 or more characters everywhere, and values of 4 to 7 characters as
-   * whole words, except common ones (`true`, `info`, numbers of up to 5 digits).
+   * whole words, except common ones (`true`, `info`, numbers of up to 5 digits). `up` and `preview` of a Node.js
+   * program do not mask addresses, such as `PGHOST`, unless one of them is a secret.
    *
    * @default none
    */
@@ -213,6 +215,7 @@ export class Driver extends DynamicResource {
       ...settings,
       driverName: given.driverName,
       logicalName: name,
+      ...(given.environment && { plainAddresses: hasPlainAddresses(given.environment) }),
     };
     // Only a store takes its cluster from a provider. With `pod`, the option must not be silently ignored.
     const options = store === undefined ? opts : withoutKubernetesProvider(opts);

@@ -1,6 +1,7 @@
 import { hosted } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import { create, read, update } from "./lifecycle";
+import { showAddresses } from "./plain-addresses";
 import { check, diff } from "./plan";
 import type { DriverInputs, DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
@@ -13,7 +14,8 @@ export function createProvider(ctx: RunContext) {
     withTypeValidation<DriverInputs, DriverOutputs>(
       "Driver",
       withCapabilities(ctx, {
-        check(olds, news) {
+        check(olds, { plainAddresses, ...news }: DriverInputs & { plainAddresses?: boolean }) {
+          if (plainAddresses === true) showAddresses(ctx.log, news.environment);
           ctx.settingWriters.hasCheckedDriver = true;
           return Promise.resolve(check(ctx, olds, news));
         },
