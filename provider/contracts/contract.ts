@@ -238,6 +238,8 @@ export interface DriverIdentity {
   readonly protocols?: readonly Protocol[];
   /** The raw `pulumi-cosi-capabilities` trailer, if the driver sent it. */
   readonly capabilities?: string;
+  /** The raw `pulumi-cosi-product` trailer. */
+  readonly product?: string;
 }
 
 /** A contract's rules for driver names. */

@@ -28,6 +28,7 @@ import { warnOfOpenSocket } from "./connect/socket-access";
 import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";
 import { identifyMethod } from "../contracts/registry";
+import { productTrailer } from "../contracts/extension/store-warnings";
 
 /** Minimum deadline of the identity RPC, in milliseconds. */
 const minimumDeadline = 100;
@@ -127,10 +128,12 @@ async function identityOf(
   const rpc = rpcName(identify);
   const body = identify.encode();
   const codes = new AttemptCodes();
-  let extension: Pick<DriverIdentity, "capabilities"> = {};
+  let extension: Pick<DriverIdentity, "capabilities" | "product"> = {};
   const onTrailers = (trailers: Metadata): void => {
     const [value] = trailers.get("pulumi-cosi-capabilities");
     extension = value === undefined ? {} : { capabilities: value.toString() };
+    const [product] = trailers.get(productTrailer);
+    if (product !== undefined) extension = { ...extension, product: product.toString() };
   };
   for (let attempt = 1; ; attempt += 1) {
     // GRPC-050: leave time for a response even if the connection was established at the last moment.

@@ -43,6 +43,8 @@ export class RunContext {
   readonly state = new StackState();
   /** From the state of unchanged Driver resources, by seed. */
   readonly recordedCapabilities = new Map<string, readonly string[] | undefined>();
+  /** The kind of store that each Driver has recorded, by seed. */
+  readonly recordedProducts = new Map<string, string | undefined>();
   /** The seeds of the Drivers that have reported the extension, in this run or an earlier one. */
   readonly extensionDrivers = new Set<string>();
   /** From the drivers themselves, by connection. */

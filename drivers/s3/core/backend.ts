@@ -1,5 +1,6 @@
 import type { S3Client } from "@aws-sdk/client-s3";
 import type { Capability } from "../../../provider/contracts/extension/fields";
+import type { StoreProduct } from "../../../provider/contracts/extension/store-warnings";
 import type { KeyRights } from "../../../provider/contracts/extension/key-rights";
 import type { OidcSettings } from "../../../provider/contracts/extension/roles";
 import type { Listing } from "./listing";
@@ -23,6 +24,8 @@ export interface Backend {
   readonly listing: Listing;
   /** Absent if `bucketOwner` is unsupported. */
   readonly owners?: BucketOwners;
+  /** Selects the warnings about limits that the store does not enforce. */
+  readonly product?: StoreProduct | undefined;
   /** The features that the store lacks, each with the reason shown to users. */
   readonly unsupported: Readonly<Partial<Record<Feature, string>>>;
   /** True if a bucket that the driver created may have no record. `unsupported.records` then tells why. */
@@ -51,8 +54,6 @@ export type Feature =
   | "records"
   | "owner"
   | "transitions"
-  | "policyForKeys"
-  | "privateWebsite"
   | "corsOriginLists"
   | "corsOriginPatterns";
 

@@ -33,6 +33,8 @@ export interface Driver {
     "grant" | "grantRole" | "requireGrantable" | "revoke" | "requireOf" | "setAdditionalBuckets"
   >;
   readonly settings: Pick<Settings, "capabilities" | "get" | "update">;
+  /** See `Backend.product`. */
+  product(): Promise<string | undefined>;
   /** Identifies the AWS account, because all accounts share one address. Undefined for other stores. */
   storeId(): Promise<string | undefined>;
   /** See `StoreProbe.instanceIds`. */
@@ -107,6 +109,7 @@ export function createDriver(
         get: async (...args) => (await connect()).settings.get(...args),
         update: async (...args) => (await connect()).settings.update(...args),
       },
+      product: async () => (await connect()).backend.product,
       storeId: untilSuccess(() => awsAccountId(store, config)),
       async instanceIds() {
         const { backend } = await connect();

@@ -95,6 +95,7 @@ export function guardedBackend(backend: Backend): Backend {
     // Intents belong to creates, and give no access to a bucket.
     intents,
     listing: backend.listing,
+    product: backend.product,
     unsupported: backend.unsupported,
     recordsAreOptional: backend.recordsAreOptional,
     isEventuallyConsistent: backend.isEventuallyConsistent,

@@ -55,6 +55,8 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
       maskSettings(ctx, news);
       const result = await provider.check(olds, news);
       ctx.settingWriters.share(resourceOf(result.inputs ?? news), sharedSettings);
+      if (hasIdlePurge(news) && !hasIdlePurge(olds))
+        warnOfIdlePurge(ctx, result.inputs?.name ?? news.logicalName);
       const failures = [...(result.failures ?? []), ...checkSettings(ctx, olds, news)];
       return {
         ...result,
@@ -114,6 +116,18 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
         olds?.schemaVersion === undefined ? olds : withOverwritten(await refresh(ctx, olds), olds),
       ),
   };
+}
+
+function hasIdlePurge(inputs: Partial<BucketInputs>): boolean {
+  return inputs.settings?.emptyOnDelete === true && !isUnknown(inputs.existingBucketId) && !isOwned(inputs);
+}
+
+function warnOfIdlePurge({ log }: RunContext, name: string): void {
+  log.warn(
+    "bucket",
+    name,
+    "settings.emptyOnDelete has no effect, because an adopted bucket is never deleted.",
+  );
 }
 
 function checkSettings(ctx: RunContext, olds: Partial<BucketInputs>, news: BucketInputs) {
@@ -181,13 +195,7 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
   const { outs } = result;
   if (!outs?.bucketId) throw new Error(`Bucket ${name} has no id after a successful operation.`);
   const { bucketId } = outs;
-  if (settings.emptyOnDelete === true && !appliesTo(outs, "emptyOnDelete")) {
-    ctx.log.warn(
-      "bucket",
-      name,
-      "settings.emptyOnDelete has no effect, because an adopted bucket is never deleted.",
-    );
-  }
+  if (settings.emptyOnDelete === true && !appliesTo(outs, "emptyOnDelete")) warnOfIdlePurge(ctx, name);
 
   const client = (stackOwners?: string[]) =>
     extensionClient(connect(ctx, driver), { ...targetOf(ctx, inputs, bucketId), stackOwners });

@@ -24,6 +24,8 @@ type Outputs = DriverOutputs & {
   __capabilities?: string;
   /** With `s3`: the capabilities that the recording release knew, and that the store lacks. */
   __unsupported?: string;
+  /** The kind of store, if previews warn of its limits. */
+  __product?: string;
 };
 
 /** Records the capabilities from the driver's identity response, so that later previews can validate against them. */
@@ -42,7 +44,8 @@ export function withCapabilities(
     const listed = identity.capabilities ?? "";
     const unsupported = capabilities.filter((name) => !listed.split(",").includes(name)).join();
     const ofBundled = inputs.s3 === undefined ? {} : { __unsupported: unsupported };
-    return { ...result, outs: { ...result.outs, __capabilities: listed, ...ofBundled } };
+    const product = identity.product === undefined ? {} : { __product: identity.product };
+    return { ...result, outs: { ...result.outs, __capabilities: listed, ...ofBundled, ...product } };
   }
   return {
     ...provider,
@@ -52,6 +55,7 @@ export function withCapabilities(
       const result = await provider.diff(id, olds, news);
       const changes = result.changes === true || process.env[recheckVariable] === "1";
       if (olds.__capabilities) ctx.extensionDrivers.add(olds.seed);
+      ctx.recordedProducts.set(olds.seed, olds.__product);
       ctx.recordedCapabilities.set(olds.seed, changes ? undefined : possibleCapabilities(olds));
       return { ...result, changes };
     },

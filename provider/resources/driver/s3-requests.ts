@@ -14,6 +14,7 @@ import { isLoopback } from "../../util/proxy-environment";
 import { quote } from "../../util/quote";
 import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
 import { storeSetting } from "../bucket-access/store-address";
+import { warnOfStoreLimits } from "./store-limits";
 
 /** The inputs of a bucket or an access that its create or grant request is built from. */
 interface RequestInputs {
@@ -50,6 +51,7 @@ export function withS3Validation<Inputs extends RequestInputs, Outputs>(
       if (storeSetting(inputs.driver, "backend") === "s3") rejectNewKey(failures, kind, inputs);
       const hasSecret = kind === "access" && (news.workloadSecret ?? inputs.objects) !== undefined;
       if (hasSecret && handsOutLoopback(inputs) && !handsOutLoopback(olds)) warnOfLoopback(ctx, inputs);
+      warnOfStoreLimits(ctx, kind, olds, inputs);
       return failures.result(result.inputs);
     },
   };

@@ -172,6 +172,12 @@ describe("a store behind a Service, through a real API server and a fake kubelet
       assert.deepEqual([access.warnings, await access.hasChanges()], [[], false]);
       const { out, err } = await inventoryOf("--json");
       assert.ok(out.includes(bucket.id) && out.includes(address()), err);
+      const resources = [
+        { urn: "urn:pulumi:prod::shop::pulumi-nodejs:dynamic/cosi:Driver::store", outputs: driver },
+      ];
+      const input = () => Promise.resolve(JSON.stringify({ deployment: { resources } }));
+      const fromState = await runInventory(["--state", "-"], { input });
+      assert.ok(fromState.out.includes(bucket.id), fromState.err);
 
       await access.destroy();
       assert.deepEqual(access.warnings, []);

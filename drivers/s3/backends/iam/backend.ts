@@ -36,13 +36,11 @@ export function iamBackend(context: BackendContext): Backend {
     roles: new IamRoles(context, managedPolicies(context)),
     listing: iamListing(store, config.oidc !== undefined, isAmazon ? config.region : undefined),
     owners: new IamOwners(users, lock, policyPartition(config), isEventuallyConsistent),
+    product: isAmazon ? "Amazon S3" : undefined,
     unsupported: {
       maxObjects: "the S3 and IAM APIs have no object quota",
       ...(isAmazon
-        ? {
-            maxSize: "Amazon S3 has no quotas",
-            privateWebsite: "an Amazon S3 website serves only public objects",
-          }
+        ? { maxSize: "Amazon S3 has no quotas" }
         : {
             website: "websites are supported only on Amazon S3 and Garage",
             notifications: "notifications are supported only on Amazon S3, MinIO, RustFS and Ceph",

@@ -31,10 +31,10 @@ export function minioBackend(context: BackendContext, api: MinioApi, server: Min
     users,
     roles: new MinioRoles(context, api),
     listing: minioListing(store, api),
+    product: server,
     unsupported: {
       owner: "bucket owners are not supported on MinIO",
       maxObjects: "MinIO has no object quota",
-      policyForKeys: "MinIO applies a bucket policy only to anonymous requests, not to keys",
       website: "MinIO has no website hosting",
       corsRules: "MinIO configures CORS only for the whole server",
       abortIncompleteMultipartUploadDays: "MinIO ignores this lifecycle action",

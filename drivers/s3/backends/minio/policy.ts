@@ -1,3 +1,4 @@
+import { rightsWarnings } from "../../../../provider/contracts/extension/store-warnings";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import type { Permission } from "../../core/backend";
 import { type Statement, accessPolicy, bucketArn } from "../access-policy";
@@ -10,22 +11,7 @@ export const CHANGE_OWN_SECRET = "admin:ChangeMyPassword";
 
 /** Warns about the limits of an access that the server does not enforce. */
 export function warnOfUnenforcedLimits(server: MinioServer, permissions: readonly Permission[]): void {
-  // MinIO accepts the header x-amz-bypass-governance-retention from any key that may set retention.
-  if (server === "MinIO" && permissions.some(({ allowRetention }) => allowRetention)) {
-    warnCaller(
-      "on MinIO, a key with allowRetention can also shorten GOVERNANCE retention, although it cannot delete a version; use the mode COMPLIANCE",
-    );
-  }
-  // Both accept the request header Prefix in the condition s3:prefix, and no policy can tell it from the query.
-  if (
-    permissions.some(
-      ({ prefix, mode, allowBucketListing }) => prefix !== "" && mode !== "wo" && !allowBucketListing,
-    )
-  ) {
-    warnCaller(
-      `on ${server}, an account with a prefix can still list the names of other objects, although it cannot read or change them; use a separate bucket if the names are confidential`,
-    );
-  }
+  warnCaller(...rightsWarnings(server, permissions));
 }
 
 /** The access policy in MinIO's dialect. @param omit - actions that this server rejects. */

@@ -30,6 +30,7 @@ export function rustfsBackend(context: BackendContext, admin: AdminApi): Backend
     accessors: { notifications: rustfsNotifications },
     getQuota: (bucket) => minio.getQuota(bucket),
     setQuota: (bucket, limits) => minio.setQuota(bucket, limits),
+    product: minio.product,
     unsupported: {
       owner: "bucket owners are not supported on RustFS",
       maxObjects: "RustFS has no object quota",

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { capabilitiesTrailer } from "../../../../provider/contracts/extension/fields";
+import { productTrailer } from "../../../../provider/contracts/extension/store-warnings";
 import type { IdentityServer } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { Driver } from "../../core/driver";
 import type { Calls } from "../../../common/calls/calls";
@@ -22,10 +23,10 @@ export function identityServer(driver: Driver, calls: Calls): IdentityServer {
           (names) => names.join(","),
           () => "unknown",
         );
-        trailers.set(
-          capabilitiesTrailer,
-          await Promise.race([listed, sleep(DETECTION_MS, "unknown", { ref: false })]),
-        );
+        const capabilities = await Promise.race([listed, sleep(DETECTION_MS, "unknown", { ref: false })]);
+        trailers.set(capabilitiesTrailer, capabilities);
+        const product = capabilities === "unknown" ? undefined : await driver.product();
+        if (product !== undefined) trailers.set(productTrailer, product);
       },
     }),
   };

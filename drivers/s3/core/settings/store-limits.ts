@@ -1,5 +1,6 @@
 import type { SettingField } from "../../../../provider/contracts/extension/fields";
-import { allowsEveryone, isForEveryone, statementsOf } from "../../../../provider/contracts/extension/policy";
+import { allowsEveryone } from "../../../../provider/contracts/extension/policy";
+import { policyWarnings, websiteWarnings } from "../../../../provider/contracts/extension/store-warnings";
 import type { Backend, Feature } from "../backend";
 import type { StoreSettings } from "./accessors";
 import { type Rule, filterOf, sameRules } from "./lifecycle-rules";
@@ -41,26 +42,9 @@ export async function settingWarnings(
   wanted: StoreSettings,
   previous: StoreSettings,
 ): Promise<string[]> {
-  const { policyForKeys, privateWebsite } = backend.unsupported;
-  if (
-    field === "website" &&
-    privateWebsite !== undefined &&
-    wanted.website &&
-    !previous.website &&
-    !allowsEveryone(wanted.policy)
-  )
-    return [`${privateWebsite}. Add publicRead: true, unless another policy publishes them.`];
-  if (field === "policy" && policyForKeys !== undefined) {
-    const statements = statementsOf(wanted.policy);
-    const ignored = [
-      statements.some(({ Effect }) => Effect === "Deny") && "Its Deny statements do not restrict any key.",
-      statements.some((statement) => statement["Effect"] !== "Deny" && !isForEveryone(statement)) &&
-        "Its statements for named principals allow nothing.",
-    ].filter(Boolean);
-    return ignored.length === 0
-      ? []
-      : [`${policyForKeys}. ${ignored.join(" ")} Set a key's permissions on its access.`];
-  }
+  if (field === "website" && wanted.website && !previous.website)
+    return websiteWarnings(backend.product, allowsEveryone(wanted.policy));
+  if (field === "policy") return policyWarnings(backend.product, wanted.policy);
   const { rules } = previous.lifecycleRules;
   const changesExpiry =
     field === "lifecycleRules" &&
