@@ -57,5 +57,6 @@ export type {
   BucketEncryption,
   BucketWebsite,
 } from "./provider/contracts/extension/settings";
+export type { DatabaseSettings } from "./provider/contracts/extension/database-settings";
 export type { BucketSecretOptions, SecretKeyOptions } from "./provider/resources/bucket-access/secret-data";
 export type { SecretLayout } from "./provider/resources/bucket-access/secret-layouts";

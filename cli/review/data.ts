@@ -1,3 +1,4 @@
+import { dropsTables } from "./databases";
 import {
   deletedUrns,
   retainingOption,
@@ -63,8 +64,9 @@ function dataFinding(
     hiddenOrValue(knownProperties(before), `${input}.emptyOnDelete`),
   );
   const emptied = (setting ?? parameter === "true") === true ? " with all its objects" : "";
+  const dropped = dropsTables(knownProperties(before)) === true ? " with all its tables" : "";
   const replaced = step.op === "replace" ? " and replaced" : "";
-  const what = `${subject} ${verb} deleted${emptied}${replaced}${uncertainty(outcome)}`;
+  const what = `${subject} ${verb} deleted${emptied}${dropped}${replaced}${uncertainty(outcome)}`;
   return [finding("data-loss", what)];
 }
 

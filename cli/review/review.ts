@@ -1,6 +1,7 @@
 import { normalizeSteps, operatorFindings } from "./controller";
 import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
+import { databaseFindings } from "./databases";
 import { declaredUrn, describeUrn } from "./declared";
 import { categories, type Finding, type ReportedFinding } from "./finding";
 import { otherProviderFindings } from "./other-providers";
@@ -33,6 +34,7 @@ export function review(planned: readonly PlannedStep[]): Review {
     ...workloadFindings(steps),
     ...otherProviderFindings(steps),
     ...protectionFindings(steps),
+    ...databaseFindings(steps),
     ...operatorFindings(steps),
     ...transferFindings(steps),
     ...wideningFindings(steps),

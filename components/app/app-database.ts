@@ -2,6 +2,10 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { Deployment } from "../../provider/resources/deployment/deployment";
+import {
+  databaseSettingNames,
+  type DatabaseSettings,
+} from "../../provider/contracts/extension/database-settings";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
@@ -15,14 +19,20 @@ import { createScope, requireArguments, type AppScope } from "./scope";
 import { secretTarget } from "./secret-target";
 
 /** Arguments of {@link AppDatabase}. */
-export interface AppDatabaseArgs extends AppLoginArgs {
+export interface AppDatabaseArgs extends AppLoginArgs, DatabaseSettings {
   /** Namespace of the workload. It must exist. A change keeps the database and the password. */
   namespace: pulumi.Input<string>;
   /** `deployment-driver-postgres`, or a driver that also accepts `mode: admin` and returns `DATABASE_URL`. */
   driver: Driver;
   /**
-   * Whether deleting the component deletes the database. The bundled driver deletes a database that has tables only if
-   * it was created with `parameters: { onDelete: "drop" }`.
+   * Name of the database on the server. A name that differs from the existing database is rejected.
+   *
+   * @default generated from the component's name, and then kept
+   */
+  databaseName?: pulumi.Input<string>;
+  /**
+   * Whether deleting the component deletes the database. The bundled driver deletes a database that has tables only
+   * with `dropOnDelete`.
    *
    * @default "Retain"
    */
@@ -40,7 +50,8 @@ export interface AppDatabaseArgs extends AppLoginArgs {
    */
   existingDeploymentId?: pulumi.Input<string>;
   /**
-   * Driver-specific parameters of the database. A change replaces it with an empty one.
+   * Driver-specific parameters of the database. A change replaces it with an empty one, except for `extensions`,
+   * `connectionLimit` and `onDelete` of the bundled driver.
    *
    * @default the driver's defaults
    */
@@ -117,6 +128,8 @@ export interface AppLoginArgs extends ClusterArgs, SecretKeysArgs {
   clusterUid?: pulumi.Input<string>;
 }
 
+const inPlace = ["deletionPolicy", "protectData", ...databaseSettingNames] as const;
+
 /**
  * A database, a role for it, and a Secret that a workload reads with `envFrom`.
  *
@@ -142,9 +155,9 @@ export class AppDatabase extends AppLogin {
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppDatabase", args);
     const given = withoutNulls(args);
-    const { driver, existingDeploymentId } = given;
+    const { driver, databaseName, existingDeploymentId } = given;
     const place = { namespace: given.namespace, cluster: select(given, ["kubeconfig", "context"]) };
-    const scope = createScope(named, place, opts, ["deletionPolicy", "protectData"]);
+    const scope = createScope(named, place, opts, inPlace);
     const declareLogin = databaseLogin(scope, given);
     const __secretTarget = secretTarget(scope);
     const deployment = new Deployment(
@@ -152,10 +165,11 @@ export class AppDatabase extends AppLogin {
       {
         driver,
         __secretTarget,
+        ...(databaseName === undefined ? {} : { name: direct(databaseName) }),
         ...(existingDeploymentId === undefined ? {} : { existingDeploymentId: direct(existingDeploymentId) }),
-        ...select(given, ["deletionPolicy", "protectData", "parameters"]),
+        ...select(given, [...inPlace, "parameters"]),
       },
-      { parent: this, ...ignoreChangesFor(scope, sameNames("deletionPolicy", "protectData")) },
+      { parent: this, ...ignoreChangesFor(scope, sameNames(...inPlace)) },
     );
     this.#source = { scope, deployment, defaults: select(given, ["caBundle"]) };
     // The tables of an `admin` account belong to a shared role, so its successor can alter them.

@@ -1,6 +1,8 @@
 import { dirname, resolve } from "node:path";
 import { certificatesIn } from "../../provider/contracts/credentials/postgres";
 import { clientSslModes, hostFormat, isHost, sslModes } from "../../provider/contracts/postgres-server";
+import { postgresDriverName } from "../../provider/contracts/driver-name";
+import { isExtensionName } from "../../provider/contracts/extension/database-settings";
 import {
   type Environment,
   certificateAuthorities,
@@ -28,6 +30,8 @@ export interface ServerConfig {
   readonly sslMode: SslMode;
   /** Trusted CAs as PEM. Undefined means Node's defaults. */
   readonly certificateAuthorities: string | undefined;
+  /** The untrusted extensions that the administrator may install. @default none */
+  readonly allowedExtensions?: readonly string[];
   readonly client: ClientConfig;
 }
 
@@ -52,14 +56,13 @@ export interface Config {
 /** The specification requires this spelling. */
 const ENDPOINT_VARIABLE = "Deployment_ENDPOINT";
 
-const DEFAULT_DRIVER_NAME = "postgres.pulumi-cosi.dev";
 const DEFAULT_PORT = 5432;
 
 /** Reads and validates the variables listed in README.md. @throws ConfigError */
 export function readConfig(env: Environment): Config {
   return {
     socket: readSocketConfig(env, ENDPOINT_VARIABLE, "POSTGRES_DRIVER_SOCKET_MODE"),
-    driverName: driverName(env, "POSTGRES_DRIVER_NAME", DEFAULT_DRIVER_NAME),
+    driverName: driverName(env, "POSTGRES_DRIVER_NAME", postgresDriverName),
     logLevel: choice(env, "POSTGRES_DRIVER_LOG_LEVEL", LOG_LEVELS, "info"),
     server: readServerConfig(env),
   };
@@ -99,6 +102,7 @@ function readServerConfig(env: Environment): ServerConfig {
     maintenanceDatabase: optional(env, "PGDATABASE") ?? "postgres",
     sslMode,
     certificateAuthorities: authorities,
+    ...readAllowedExtensions(env, "POSTGRES_DRIVER_ALLOWED_EXTENSIONS"),
     client: {
       host: readHost(env, "POSTGRES_DRIVER_CLIENT_HOST") ?? host,
       port: readPort(env, "POSTGRES_DRIVER_CLIENT_PORT") ?? port,
@@ -132,6 +136,14 @@ function readForwarding(env: Environment): Pick<ServerConfig, "forwarding"> {
   return {
     forwarding: { socket: resolve(folder, socket), cluster: optional(env, "POSTGRES_DRIVER_CLUSTER") },
   };
+}
+
+function readAllowedExtensions(env: Environment, name: string): Pick<ServerConfig, "allowedExtensions"> {
+  const text = optional(env, name);
+  if (text === undefined) return {};
+  const allowedExtensions = text.split(",").map((extension) => extension.trim());
+  if (allowedExtensions.every(isExtensionName)) return { allowedExtensions };
+  throw new ConfigError(name, `"${text}" is not a comma-separated list of extension names`);
 }
 
 function readPort(env: Environment, name: string): number | undefined {

@@ -5,6 +5,7 @@ import { deletionPolicyService } from "../common/deletion-policy-service";
 import { createLog } from "../common/log";
 import { runDriver } from "../common/run-driver";
 import { readConfig } from "./config";
+import { deploymentSettingsService } from "./contracts/deployment-settings";
 import { deploymentV1alpha1 } from "./contracts/deployment-v1alpha1/services";
 import { createDriver } from "./core/driver";
 import { toDriverError } from "./core/server-error";
@@ -31,7 +32,11 @@ runDriver(program, () => {
   const calls = new Calls(log, toDriverError, new StoreGuard(driver.probe));
   return {
     socket: config.socket,
-    services: [...deploymentV1alpha1(driver, calls), deletionPolicyService(driver.deployments, calls)],
+    services: [
+      ...deploymentV1alpha1(driver, calls),
+      deletionPolicyService(driver.deployments, calls),
+      deploymentSettingsService(driver.deployments, calls),
+    ],
     calls,
     log,
     about: { driver: driver.name, server: `${config.server.host}:${config.server.port}` },

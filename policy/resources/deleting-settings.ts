@@ -18,7 +18,8 @@ export function deletingSettings(
   minDays: number,
 ): Problem[] | undefined {
   const parameterMaps = fields.bucketPolicy?.filter((path) => path.endsWith(".bucketPolicy")).map(parentPath);
-  if (parameterMaps === undefined) return undefined;
+  if (parameterMaps === undefined)
+    return fields.dropOnDelete?.flatMap((path) => inDatabase(properties, path));
   // A claim's settings are unknown until its class has been read. They are checked in the update.
   const settings = (fields.settings ?? []).filter(
     (path) => component === undefined || read(properties, path).is !== "unknown",
@@ -30,6 +31,11 @@ export function deletingSettings(
       inDocument(properties, `${map}.bucketLifecycle`, minDays),
     ),
   ];
+}
+
+function inDatabase(properties: Properties, path: string): Problem[] {
+  if (read(properties, path).is === "unknown") return [unknownValue(path, "drop tables")];
+  return valueAt(properties, path) === true ? [[`${path} is true`, "Set it to false"]] : [];
 }
 
 function inSettings(properties: Properties, settings: string, minDays: number): Problem[] {
@@ -91,6 +97,6 @@ function expiresEarly(rule: unknown, minDays: number): boolean {
   });
 }
 
-function unknownValue(path: string): Problem {
-  return [`${path} is not known yet and may delete objects`, "Use a value that the preview knows"];
+function unknownValue(path: string, risk = "delete objects"): Problem {
+  return [`${path} is not known yet and may ${risk}`, "Use a value that the preview knows"];
 }

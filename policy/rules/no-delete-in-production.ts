@@ -34,7 +34,7 @@ const defaults: Required<NoDeleteInProductionConfig> = {
   minExpirationDays: 30,
 };
 
-/** Forbids the deletion policy `Delete`, `settings.emptyOnDelete` and short expiry in production stacks. */
+/** Forbids the deletion policy `Delete`, `settings.emptyOnDelete`, `dropOnDelete` and short expiry in production stacks. */
 export const noDeleteInProduction = resourcePolicy<Required<NoDeleteInProductionConfig>>({
   name: "cosi-no-delete-in-production",
   description: "Buckets, deployments and classes in production stacks must retain their data.",

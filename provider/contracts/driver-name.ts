@@ -45,3 +45,6 @@ export const anyNaming: DriverNaming = {
 
 /** The name of `cosi-driver-s3`, unless `S3_DRIVER_NAME` changes it. */
 export const bundledDriverName = "s3.pulumi-cosi.dev";
+
+/** The name of `deployment-driver-postgres`, unless `POSTGRES_DRIVER_NAME` changes it. */
+export const postgresDriverName = "postgres.pulumi-cosi.dev";

@@ -78,6 +78,7 @@ export interface Fields {
   readonly targetDriver?: readonly string[];
   readonly className?: readonly string[];
   readonly settings?: readonly string[];
+  readonly dropOnDelete?: readonly string[];
   readonly additionalBuckets?: readonly string[];
   /** The parameters of a grant. */
   readonly accessParameters?: readonly string[];

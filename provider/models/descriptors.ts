@@ -48,7 +48,12 @@ const coreResources: ModelDescriptor["resources"] = {
   Deployment: {
     node: { role: "bucket", kind: "deployment" },
     manages: "data",
-    fields: { driver, deletionPolicy: ["deletionPolicy"], existing: ["existingDeploymentId"] },
+    fields: {
+      driver,
+      deletionPolicy: ["deletionPolicy"],
+      existing: ["existingDeploymentId"],
+      dropOnDelete: ["dropOnDelete"],
+    },
   },
   DeploymentAccess: {
     node: { role: "access", kind: "account" },

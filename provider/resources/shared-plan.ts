@@ -11,7 +11,7 @@ import type { CheckFailures } from "../pulumi/check-failures";
 import { describeDriver } from "../driver/settings";
 import type { OwnershipIndex } from "../run/ownership";
 import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
-import { describeResource, isAppBucketUrn } from "../util/type-token";
+import { describeResource, nameInputOf } from "../util/type-token";
 import { computedName } from "../contracts/fields/naming";
 import type { RevokeNotFound } from "../run/revoke-policies";
 
@@ -133,10 +133,8 @@ export function duplicateNameProblem(
     ? `the driver at ${describeDriver(driver)}`
     : `driver ${driver.driverName}`;
   // Other claims derive their bucket names from UIDs, which cannot collide.
-  const input =
-    objects?.model === objectBucketModel || (kind === "bucket" && isAppBucketUrn(parent))
-      ? "bucketName"
-      : "name";
+  const ownInput = kind === contractTerms(driver).object ? nameInputOf(parent) : "name";
+  const input = objects?.model === objectBucketModel ? "bucketName" : ownInput;
   return (
     `${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${other}. Give one of them another ` +
     `${input}. After a rename, change the new resource.`

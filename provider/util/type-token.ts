@@ -55,3 +55,9 @@ export function childUrn(parent: string, type: string, name: string): string {
 export function isOwnComponentUrn(urn: string): boolean {
   return /(^|\$)cosi:[^$]+$/.test(splitUrn(belowStack(urn))[0]);
 }
+
+/** The input with which a program names the bucket or deployment that has this parent. */
+export function nameInputOf(parent: unknown): string {
+  if (isAppDatabaseUrn(parent)) return "databaseName";
+  return isAppBucketUrn(parent) ? "bucketName" : "name";
+}

@@ -161,7 +161,7 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
   it("rejects a replacement that would delete the data, and review reports a removal", async () => {
     stack.write(program('deletionPolicy: "Delete"'));
     await stack.up();
-    stack.write(program('deletionPolicy: "Delete", parameters: { onDelete: "drop" }'));
+    stack.write(program('deletionPolicy: "Delete", parameters: { locale: "C" }'));
     assertCode(await stack.fail(["preview"]), "DataProtected", "protectData");
     stack.write("");
     assert.deepEqual(await review(), [

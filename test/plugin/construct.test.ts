@@ -118,6 +118,19 @@ describe("the plugin's components", function () {
     assert.deepEqual(access.dependenciesOf("roleName"), [own.urn]);
   });
 
+  it("passes the name and the settings of an AppDatabase to its database", async () => {
+    const driver = output({ value: { ...reference, contract: "deployment.v1alpha1" } });
+    const settings = { extensions: ["vector"], connectionLimit: 20, dropOnDelete: true };
+    await construct("index:AppDatabase", "carts", {
+      namespace: "shop",
+      driver,
+      databaseName: "shop",
+      ...settings,
+    });
+    const { name, extensions, connectionLimit, dropOnDelete } = monitor.of("Deployment", "carts").inputs;
+    assert.deepEqual({ name, extensions, connectionLimit, dropOnDelete }, { name: "shop", ...settings });
+  });
+
   it("makes the Secret depend on its namespace, but not the bucket or the component", async () => {
     const other = "urn:pulumi:test::shop::random:index:Id::other";
     for (const [name, namespace] of [

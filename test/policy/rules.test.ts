@@ -701,6 +701,11 @@ describe("bucket settings in production", () => {
       config,
     );
   const lifecycle = (rule: object) => JSON.stringify({ Rules: [{ Status: "Enabled", Filter: {}, ...rule }] });
+  const database = (dropOnDelete: unknown): Given => ({
+    type: "pulumi-nodejs:dynamic/cosi:Deployment",
+    stack: "prod",
+    props: { dropOnDelete },
+  });
   const oneDay = lifecycle({ Expiration: { Days: 1 } });
   const withParameter = (bucketLifecycle: unknown, settings = {}): Given => ({
     ...withSettings(settings),
@@ -709,6 +714,9 @@ describe("bucket settings in production", () => {
   verdicts(noDeleteInProduction, {
     refused: {
       emptyOnDelete: [withSettings({ emptyOnDelete: true }), /settings\.emptyOnDelete/],
+      dropOnDelete: [database(true), /dropOnDelete is true/],
+      "an unknown dropOnDelete": [database(unknownText), /may drop tables/],
+      "dropOnDelete in another language": [{ ...database(true), type: "cosi:index:Deployment" }],
       "a short expiry": [expiring({ expirationDays: 29 }), /lifecycleRules\.1\.expirationDays is below 30/],
       "a short expiry of versions": [expiring({ noncurrentVersionExpirationDays: 1 })],
       "a short expiry in the parameters": [withParameter(oneDay), /parameters\.bucketLifecycle can expire/],
@@ -732,6 +740,7 @@ describe("bucket settings in production", () => {
       "unknown settings": [withSettings(unknownObject), /settings is not known yet/],
     },
     passed: {
+      "dropOnDelete turned off": database(false),
       "the minimum expiry": expiring({ expirationDays: 30 }),
       "a configured minimum": expiring({ expirationDays: 7 }, { minExpirationDays: 7 }),
       "a disabled rule": expiring({ expirationDays: 1, enabled: false }),

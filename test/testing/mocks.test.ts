@@ -373,6 +373,13 @@ describe("pulumi-cosi/testing", function () {
     });
   });
 
+  it("puts the databaseName of an AppDatabase into its Secret, which the settings do not change", async () => {
+    const named = await secretsOf(() => appDatabase({ databaseName: "shop" }));
+    assert.equal(named["orders"]?.["PGDATABASE"], "shop");
+    const settings = { extensions: ["vector"], connectionLimit: 20, dropOnDelete: true };
+    assert.deepEqual(await secretsOf(() => appDatabase(settings)), await secretsOf(appDatabase));
+  });
+
   it("changes the Pod annotations of an AppDatabase only with a rotation", async () => {
     const annotations: unknown[] = [];
     for (const trigger of [1, 1, 2]) {

@@ -55,6 +55,11 @@ export class OwnerGuard {
     return this.expected?.keepsObjects === true;
   }
 
+  /** True for a create that a program asks for, and not one that a delete repeats from the state. */
+  get isDeclared(): boolean {
+    return this.expected?.policy !== undefined;
+  }
+
   /** The value for the record of a bucket that the call creates. `Delete` is not stored. */
   get policy(): string | undefined {
     return storedPolicy(this.expected?.policy);

@@ -1,3 +1,4 @@
+import { isExtensionName, maxConnectionLimit } from "../../../provider/contracts/extension/database-settings";
 import {
   OutOfRange,
   type Parameters,
@@ -8,14 +9,12 @@ import {
 } from "../../common/parameters";
 import { quote } from "../../common/text";
 
-const MAX_CONNECTIONS = 10_000;
-
 export const connectionLimit: Rule = (value) => {
   if (!/^-?\d{1,20}$/.test(value)) return `${quote(value)} is not a whole number`;
   const number = Number(value);
-  return number >= 1 && number <= MAX_CONNECTIONS
+  return number >= 1 && number <= maxConnectionLimit
     ? undefined
-    : new OutOfRange(`${value} is not from 1 to ${MAX_CONNECTIONS}`);
+    : new OutOfRange(`${value} is not from 1 to ${maxConnectionLimit}`);
 };
 
 /** A name that the server validates. The pattern makes it safe to echo. */
@@ -27,7 +26,7 @@ const word =
       : `${quote(value)} is not the name of ${what}`;
 
 const extensionList: Rule = (value) =>
-  /^[A-Za-z0-9_-]{1,63}(,[A-Za-z0-9_-]{1,63})*$/.test(value)
+  value.split(",").every(isExtensionName)
     ? undefined
     : `${quote(value)} is not a comma-separated list of extension names`;
 
@@ -66,4 +65,14 @@ export function deploymentSettings(parameters: Parameters): DeploymentSettings {
     icuLocale: value("icuLocale"),
     extensions: [...new Set(value("extensions")?.split(",") ?? [])],
   };
+}
+
+/** Replaces the keys with their values in `from`, and removes those that it lacks. */
+export function withParameters(
+  parameters: Parameters,
+  from: Parameters,
+  keys: readonly string[],
+): Parameters {
+  const kept = [...parameters].filter(([key]) => !keys.includes(key));
+  return new Map([...kept, ...[...from].filter(([key]) => keys.includes(key))]);
 }

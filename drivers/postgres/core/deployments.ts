@@ -1,8 +1,10 @@
+import { mutableParameters } from "../../../provider/contracts/extension/database-settings";
 import { currentOrigin } from "../../common/calls/origin";
 import { OwnerGuard } from "../../common/calls/owner-guard";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
 import { quote } from "../../common/text";
+import { updateExisting } from "../../common/update-existing";
 import { administratorOf, joinRoles } from "./administrator";
 import {
   accountsOf,
@@ -14,19 +16,20 @@ import {
   type Found,
 } from "./catalog";
 import { changing } from "./changes";
-import { deploymentSettings, type DeploymentSettings } from "./deployment-parameters";
-import { extensionStatements, requireExtensions, type Extension } from "./extensions";
+import { deploymentSettings, withParameters, type DeploymentSettings } from "./deployment-parameters";
+import { installExtensions, requireExtensions, type Extension } from "./extensions";
 import { dropIdleHeirs, type RoleRef } from "./heirs";
 import { checkDatabaseName, requireNameInEncoding } from "./names";
 import { describePrepared, preparedIn, rollBackPrepared } from "./prepared";
 import { databasePrivileges, schemaPrivileges } from "./privileges";
 import { reassignToRest, releaseElsewhere, releaseHere } from "./reassign";
-import { formatRecord, requireSame, requireSameOwner, type DeploymentRecord } from "./record";
+import { requireSame, requireSameOwner, writeDeploymentRecord, type DeploymentRecord } from "./record";
 import { retryWhileInUse } from "./retries";
 import { allOf, deploymentRoles, type DeploymentRoles } from "./role-names";
 import type { Server } from "./server";
-import { kindOf, reasonOf, sqlStateOf } from "./server-error";
+import { kindOf, reasonOf, sqlStateOf, toDriverError } from "./server-error";
 import type { Session } from "./session";
+import { setConnectionLimit, type Settings } from "./settings";
 import { identifier, identifiers, literal, sql } from "./sql";
 
 export type DeploymentStatus =
@@ -56,6 +59,7 @@ export class Deployments {
   constructor(
     private readonly server: Server,
     private readonly driver: string,
+    private readonly settings: Settings,
   ) {}
 
   rolesOf(deployment: string): DeploymentRoles {
@@ -88,7 +92,7 @@ export class Deployments {
    * Deletes a deployment. Idempotent.
    *
    * @throws DriverError `failed-precondition`, without changing anything, if the database is foreign, has accounts, or
-   * has data and was not created with `onDelete` = `drop`.
+   * has data that the record or the caller wants to keep.
    */
   async delete(id: string): Promise<void> {
     await changing(this.server, this.driver, { verb: "delete", deployment: id }, async (session) => {
@@ -100,13 +104,14 @@ export class Deployments {
       await this.#requireNotRenamed(session, id);
       if (database !== undefined) {
         const settings = deploymentSettings(role?.record?.parameters ?? new Map());
-        const deletesData = async () => settings.dropsTables && !database.broken && (await this.#hasData(id));
+        const dropsTables = settings.dropsTables && !OwnerGuard.current().keepsObjects;
+        const deletesData = async () => dropsTables && !database.broken && (await this.#hasData(id));
         await OwnerGuard.current().requireDeletable(id, role?.record?.policy, deletesData);
         await this.#requireUnused(session, id);
         // A database that never allowed connections is empty and cannot be inspected.
         const neverOpened = role?.record?.complete === false && !database.open;
-        if (!settings.dropsTables && !database.broken && !neverOpened) await this.#requireEmpty(session, id);
-        if (settings.dropsTables) await rollBackPrepared(this.server, await preparedIn(session, id));
+        if (!dropsTables && !database.broken && !neverOpened) await this.#requireEmpty(session, id);
+        if (dropsTables) await rollBackPrepared(this.server, await preparedIn(session, id));
         await this.#drop(session, id);
       }
       await this.#dropRoles(session, id);
@@ -118,8 +123,20 @@ export class Deployments {
     await changing(this.server, this.driver, { verb: "update", deployment: id }, async (session) => {
       const { role } = await this.find(session, id);
       if (role?.record !== undefined && this.#isManaged(id, role))
-        await this.#write(session, { ...role.record, policy });
+        await writeDeploymentRecord(session, { ...role.record, policy });
     });
+  }
+
+  readSettings(id: string, keys: readonly string[]): Promise<Parameters> {
+    return this.server.connected(this.server.maintenanceDatabase, async (session) =>
+      this.settings.read(session, await this.requireReady(session, id), keys),
+    );
+  }
+
+  async updateSettings(id: string, wanted: Parameters, keys: readonly string[]): Promise<void> {
+    await changing(this.server, this.driver, { verb: "update", deployment: id }, async (session) =>
+      this.settings.write(session, await this.requireReady(session, id), wanted, keys),
+    );
   }
 
   /** @throws DriverError `not-found` if the driver has no deployment of that id. */
@@ -137,7 +154,7 @@ export class Deployments {
   }
 
   /** @throws DriverError unless the deployment exists, is complete and belongs to this driver. */
-  async requireReady(session: Session, id: string): Promise<void> {
+  async requireReady(session: Session, id: string): Promise<DeploymentRecord> {
     const { role, database } = await this.find(session, id);
     if (database === undefined) throw notFound();
     if (!database.ours || !this.#isManaged(id, role)) {
@@ -149,6 +166,7 @@ export class Deployments {
         "a create or delete of the database was interrupted; repeat that first",
       );
     }
+    return role.record;
   }
 
   async isUsable(session: Session, id: string): Promise<boolean> {
@@ -181,14 +199,18 @@ export class Deployments {
         `the required role ${quote(this.rolesOf(name).owner)} exists and was not created by this driver`,
       );
     }
+    // A stack that returns to its own database may have changed the settings since.
+    const isOwn = record.owner !== undefined && role?.record?.owner === record.owner;
+    const mutable = isOwn && OwnerGuard.current().isDeclared ? mutableParameters : [];
     if (role?.record !== undefined) {
+      const parameters = withParameters(role.record.parameters, record.parameters, mutable);
       const exists = database?.ours === true || !role.record.complete;
-      (exists ? requireSame : requireSameOwner)(role.record, record);
+      (exists ? requireSame : requireSameOwner)({ ...role.record, parameters }, record);
     }
     if (database?.broken === true && database.ours) {
       await this.#drop(session, name);
       database = undefined;
-      await this.#write(session, record);
+      await writeDeploymentRecord(session, record);
     } else if (role?.record?.complete === true && database === undefined) {
       // The database was dropped outside the driver. Start again.
       await this.#dropRoles(session, name);
@@ -202,17 +224,26 @@ export class Deployments {
       );
     }
     if (database !== undefined && role?.record?.complete === true) {
-      const recorded = role.record.policy;
+      const existing = role.record;
+      const updated = await updateExisting("the database", "change its settings", toDriverError, () =>
+        this.settings.write(session, existing, record.parameters, mutable),
+      );
+      const recorded = existing.policy;
       const hasData = async () => recorded !== undefined && (await this.#hasData(name));
       const policy = await OwnerGuard.current().policyOfExisting(recorded, hasData);
-      if (policy !== recorded) await this.#write(session, { ...role.record, policy });
+      if (policy !== recorded) await writeDeploymentRecord(session, { ...updated, policy });
       return;
     }
     try {
       await requireNameInEncoding(session, "name", name, settings.encoding);
-      const extensions = await requireExtensions(session, settings.extensions);
+      const extensions = await requireExtensions(
+        session,
+        settings.extensions,
+        this.settings.allowedExtensions,
+      );
       if (role === undefined) await this.#createRoles(session, record);
       if (database === undefined) await this.#createDatabase(session, name, settings);
+      else await setConnectionLimit(session, name, settings.connectionLimit);
       await this.#open(session, name);
       await this.#complete(record, extensions);
     } catch (error) {
@@ -231,7 +262,7 @@ export class Deployments {
       ];
       await session.query(statements.join("; "));
       await joinRoles(session, allOf(roles));
-      await this.#write(session, record);
+      await writeDeploymentRecord(session, record);
     });
   }
 
@@ -271,19 +302,11 @@ export class Deployments {
     const roles = this.rolesOf(deployment);
     await this.server.connected(deployment, (session) =>
       session.transaction(async () => {
-        const statements = [
-          ...schemaPrivileges(roles, await administratorOf(session)),
-          ...extensionStatements(extensions, roles.admin),
-        ];
-        await session.query(statements.join("; "));
-        await this.#write(session, { ...record, complete: true });
+        await session.query(schemaPrivileges(roles, await administratorOf(session)).join("; "));
+        await installExtensions(session, extensions, roles.admin);
+        await writeDeploymentRecord(session, { ...record, complete: true });
       }),
     );
-  }
-
-  async #write(session: Session, record: DeploymentRecord): Promise<void> {
-    const { owner } = this.rolesOf(record.deployment);
-    await session.query(sql`COMMENT ON ROLE ${identifier(owner)} IS ${literal(formatRecord(record))}`);
   }
 
   /** @throws DriverError `unavailable` if the rollback fails, so that the caller retries. */
@@ -327,8 +350,8 @@ export class Deployments {
     throw new DriverError(
       "failed-precondition",
       `it holds tables, views, sequences or large objects, such as ${contents.join(", ")}; ` +
-        "drop them first, as the administrator or with a login that pulumi up grants again; " +
-        'only a database that was created with the parameter onDelete "drop" is deleted with its data',
+        "if its resource was renamed, revert the rename, run pulumi up, and then rename it with an alias; " +
+        "to delete the data, first apply dropOnDelete with pulumi up --refresh, or drop them as the administrator",
     );
   }
 
@@ -339,7 +362,7 @@ export class Deployments {
     throw new DriverError(
       "failed-precondition",
       `it holds ${describePrepared(prepared)}, which may contain data; ` +
-        'COMMIT PREPARED or ROLLBACK PREPARED them first, or create the database with the parameter onDelete "drop"',
+        "COMMIT PREPARED or ROLLBACK PREPARED them first, or apply dropOnDelete",
     );
   }
 

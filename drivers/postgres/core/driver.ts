@@ -4,6 +4,7 @@ import type { ClientConfig, ServerConfig } from "../config";
 import { Accounts } from "./accounts";
 import { Deployments } from "./deployments";
 import { Server } from "./server";
+import { Settings } from "./settings";
 import { storeProbe } from "./store-probe";
 
 /** The driver's operations, independent of the wire protocol. */
@@ -20,7 +21,7 @@ export function createDriver(name: string, config: ServerConfig, log: Log): Driv
   const server = new Server(config, log);
   // Driver names are case-insensitive.
   const identity = name.toLowerCase();
-  const deployments = new Deployments(server, identity);
+  const deployments = new Deployments(server, identity, new Settings(server, config.allowedExtensions ?? []));
   return {
     name,
     client: config.client,

@@ -1,5 +1,6 @@
 import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
+import { kindOf, reasonOf } from "./server-error";
 import { type Session, textIn } from "./session";
 import { identifier, sql } from "./sql";
 
@@ -7,48 +8,74 @@ export interface Extension {
   readonly name: string;
   /** The extension specifies its own schema. */
   readonly hasSchema: boolean;
+  readonly isTrusted: boolean;
 }
 
 /**
- * @throws DriverError `out-of-range` for a missing extension, or an untrusted one, which could reach outside its
- * database.
+ * The extensions to install, each after those that it requires.
+ *
+ * @param allowed - the untrusted extensions that may be installed. They could reach outside their database.
+ * @throws DriverError `out-of-range` for an extension that is missing or not allowed.
  */
 export async function requireExtensions(
   session: Session,
   names: readonly string[],
+  allowed: readonly string[],
+  installed: readonly string[] = [],
 ): Promise<readonly Extension[]> {
   if (names.length === 0) return [];
   const rows = await session.query(
-    `SELECT v.name::text, v.trusted, v.schema IS NOT NULL AS "hasSchema" FROM pg_available_extension_versions v
-      JOIN pg_available_extensions e ON e.name = v.name AND e.default_version = v.version
-      WHERE v.name::text = ANY ($1::text[])`,
-    [names],
+    `SELECT v.name::text, v.trusted, v.schema IS NOT NULL AS "hasSchema", array_to_string(v.requires, ',') AS requires
+      FROM pg_available_extension_versions v
+      JOIN pg_available_extensions e ON e.name = v.name AND e.default_version = v.version`,
   );
-  return names.map((name) => {
+  const seen = new Set(installed);
+  const withRequired = (name: string): Extension[] => {
+    if (seen.has(name)) return [];
+    seen.add(name);
     const row = rows.find((candidate) => textIn(candidate, "name") === name);
-    const wrong =
-      row === undefined
-        ? "the server does not have the extension"
-        : row["trusted"] === true
-          ? undefined
-          : "the extension is not trusted, so only a superuser may install it";
-    if (wrong !== undefined) {
-      throw new DriverError("out-of-range", `parameters: key "extensions": ${quote(name)}: ${wrong}`);
+    if (row === undefined) throw unavailable(name, "the server does not have the extension");
+    const isTrusted = row["trusted"] === true;
+    if (!isTrusted && !allowed.includes(name)) {
+      throw unavailable(
+        name,
+        "the extension is not trusted, so it needs the rights of a superuser; to let the administrator install it, " +
+          "add it to POSTGRES_DRIVER_ALLOWED_EXTENSIONS",
+      );
     }
-    return { name, hasSchema: row?.["hasSchema"] === true };
-  });
+    const required = textIn(row, "requires").split(",").filter(Boolean);
+    return [...required.flatMap(withRequired), { name, isTrusted, hasSchema: row["hasSchema"] === true }];
+  };
+  return names.flatMap(withRequired);
 }
 
-/** Statements that install the extensions as the deployment's admin role. */
-export function extensionStatements(extensions: readonly Extension[], admin: string): readonly string[] {
-  if (extensions.length === 0) return [];
-  return [
-    sql`SET LOCAL ROLE ${identifier(admin)}`,
-    ...extensions.map(({ name, hasSchema }) =>
-      hasSchema
-        ? sql`CREATE EXTENSION IF NOT EXISTS ${identifier(name)} CASCADE`
-        : sql`CREATE EXTENSION IF NOT EXISTS ${identifier(name)} SCHEMA public CASCADE`,
-    ),
-    sql`SET LOCAL ROLE NONE`,
-  ];
+export async function installedExtensions(session: Session): Promise<string[]> {
+  const rows = await session.query("SELECT extname::text AS name FROM pg_extension ORDER BY 1");
+  return rows.map((row) => textIn(row, "name"));
+}
+
+/** Installs trusted extensions as the deployment's admin role, and others as the administrator. Needs a transaction. */
+export async function installExtensions(
+  session: Session,
+  extensions: readonly Extension[],
+  admin: string,
+): Promise<void> {
+  for (const { name, hasSchema, isTrusted } of extensions) {
+    const create =
+      sql`CREATE EXTENSION IF NOT EXISTS ${identifier(name)}` + (hasSchema ? "" : " SCHEMA public");
+    const asAdmin = [sql`SET LOCAL ROLE ${identifier(admin)}`, create, "SET LOCAL ROLE NONE"];
+    try {
+      await session.query(isTrusted ? asAdmin.join("; ") : create);
+    } catch (error) {
+      if (kindOf(error) !== "permission-denied") throw error;
+      throw unavailable(
+        name,
+        `${reasonOf(error)}; have a superuser run CREATE EXTENSION in the existing database before you declare it`,
+      );
+    }
+  }
+}
+
+function unavailable(name: string, reason: string): DriverError {
+  return new DriverError("out-of-range", `extensions: ${quote(name)}: ${reason}`);
 }

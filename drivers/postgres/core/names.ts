@@ -1,3 +1,4 @@
+import { isSystemDatabase } from "../../../provider/contracts/extension/database-settings";
 import { DriverError } from "../../common/driver-error";
 import type { Session } from "./session";
 
@@ -7,15 +8,13 @@ const MAX_NAME_BYTES = 63;
 /** Length limit of names in requests (requirements, "Decided values"). */
 const MAX_NAME_CHARACTERS = 63;
 
-const DATABASES: readonly string[] = ["postgres", "template0", "template1"];
-
 /** Invalid as role names, even when quoted. */
 const RESERVED_ROLES: readonly string[] = ["public", "none"];
 
 /** @throws DriverError `invalid-argument` */
 export function checkDatabaseName(field: string, name: string, maintenanceDatabase: string): void {
   checkName(field, name);
-  if (DATABASES.includes(name) || name === maintenanceDatabase || name.startsWith("pg_")) {
+  if (isSystemDatabase(name) || name === maintenanceDatabase) {
     throw new DriverError("invalid-argument", `${field} is reserved for a system database`);
   }
 }

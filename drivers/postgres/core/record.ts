@@ -1,6 +1,9 @@
 import { originClause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
+import { deploymentRoles } from "./role-names";
+import type { Session } from "./session";
+import { identifier, literal, sql } from "./sql";
 
 /**
  * Stored as a JSON comment on the owner role. Never rename the keys of a record. Accounts can read comments but cannot
@@ -48,6 +51,11 @@ export interface HeirRecord {
 export function formatRecord(record: DeploymentRecord | AccountRecord | HeirRecord): string {
   if (record.kind === "heir") return JSON.stringify(record);
   return JSON.stringify({ ...record, parameters: Object.fromEntries(record.parameters) });
+}
+
+export async function writeDeploymentRecord(session: Session, record: DeploymentRecord): Promise<void> {
+  const { owner } = deploymentRoles(record.driver, record.deployment);
+  await session.query(sql`COMMENT ON ROLE ${identifier(owner)} IS ${literal(formatRecord(record))}`);
 }
 
 export function parseDeploymentRecord(comment: string): DeploymentRecord | undefined {

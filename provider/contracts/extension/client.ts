@@ -1,11 +1,14 @@
 import {
   DeletionPolicyServiceService as policyService,
+  DeploymentSettingsServiceService as deploymentService,
   ExtensionServiceService as service,
   type GetBucketSettingsRequest,
+  type GetDeploymentSettingsRequest,
   type RecordDeletionPolicyRequest,
   type TakeBucketOwnershipRequest,
   type UpdateBucketAccessRequest,
   type UpdateBucketSettingsRequest,
+  type UpdateDeploymentSettingsRequest,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import type { Caller, CallTarget } from "../contract";
 import { method, type GeneratedMethod } from "../generated-method";
@@ -19,6 +22,10 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     getBucketSettings: (request: GetBucketSettingsRequest) => call(service.getBucketSettings, request),
     updateBucketSettings: (request: UpdateBucketSettingsRequest) =>
       call(service.updateBucketSettings, request),
+    getDeploymentSettings: (request: GetDeploymentSettingsRequest) =>
+      call(deploymentService.getDeploymentSettings, request),
+    updateDeploymentSettings: (request: UpdateDeploymentSettingsRequest) =>
+      call(deploymentService.updateDeploymentSettings, request),
     takeBucketOwnership: (request: TakeBucketOwnershipRequest) => call(service.takeBucketOwnership, request),
     recordDeletionPolicy: (request: RecordDeletionPolicyRequest) =>
       call(policyService.recordDeletionPolicy, request),

@@ -5,6 +5,7 @@ import type {
   DeleteBucketRequest,
   IssuedCredential,
 } from "../../contracts/contract";
+import { effectiveParameters } from "../../contracts/extension/database-settings";
 import { withoutOverridden } from "../../contracts/extension/declared";
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
@@ -101,7 +102,7 @@ async function sendCreate(
   secrets?: Secrets,
   retrying?: Retrying,
 ): Promise<CreatedBucket> {
-  const { name, parameters = {}, driver, objects } = inputs;
+  const { name, driver, objects } = inputs;
   const terms = select(inputs, ["protocol", "anonymousAccess", "accessMode"]);
   const target = {
     ...targetOf(ctx, inputs, name, retrying),
@@ -111,7 +112,7 @@ async function sendCreate(
   const lock = inputs.settings?.objectLock && { objectLock: "true" };
   const request = {
     name,
-    parameters: { ...withoutOverridden(parameters, inputs.settings), ...lock },
+    parameters: { ...withoutOverridden(effectiveParameters(inputs), inputs.settings), ...lock },
     ...terms,
     secrets,
   };

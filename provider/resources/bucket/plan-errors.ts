@@ -1,7 +1,7 @@
 import { declaredFields } from "../../contracts/extension/declared";
 import type { SettingField } from "../../contracts/extension/fields";
 import { propertyName, contractTerms } from "../../contracts/registry";
-import { isAppBucketUrn } from "../../util/type-token";
+import { isAppDatabaseUrn, nameInputOf } from "../../util/type-token";
 import { modelNamed } from "../model-registry";
 import type { BucketOutputs, CheckedInputs, StoredBucket } from "./state";
 import { policyInput } from "./retention";
@@ -23,6 +23,8 @@ export function nameInUseMessage(olds: StoredBucket, replaces: readonly string[]
   const problem = `${replacement(olds, replaces)}. It is retained, so its name is not available.`;
   if (objects !== undefined)
     return `${problem} Revert the change, ${modelNamed(objects.model).advice.nameTaken}.`;
+  if (isAppDatabaseUrn(olds.parent))
+    return `${problem} Revert the change. For a new database, declare a second AppDatabase.`;
   const { object } = contractTerms(driver);
   const existingId = propertyName(driver, "existingBucketId");
   const fix =
@@ -75,7 +77,7 @@ export function adoptionSteps(bucket: CheckedInputs, field: SettingField): strin
   const { objects, parent, nameComputed, deletionPolicy, settings } = bucket;
   if (objects !== undefined)
     return `Keep the claim, move its setting ${field} to a cosi.Bucket with that existingBucketId, and run pulumi up.`;
-  const name = isAppBucketUrn(parent) ? "bucketName" : "name";
+  const name = nameInputOf(parent);
   const adopt = nameComputed === true ? "Add existingBucketId" : `Replace ${name} with existingBucketId`;
   const retain = deletionPolicy === "Delete" ? ', and set deletionPolicy to "Retain"' : "";
   // An adoption removes neither a setting nor a Deny statement.

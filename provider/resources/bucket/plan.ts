@@ -22,10 +22,10 @@ import {
   keepParent,
   duplicateNameProblem,
   warnOfPlainId,
-  parametersChanged,
   revokeNotFoundProblem,
   sameInputs,
 } from "../shared-plan";
+import { fixedParametersChanged, formerName, formerNamesAfter } from "../deployment/identity";
 import { isOtherDriver, keepIdentity, referenceOutput } from "../driver/driver-reference";
 import { CheckFailures, choiceProblem } from "../../pulumi/check-failures";
 import { withSecretParameters } from "../../pulumi/secret-input";
@@ -38,7 +38,7 @@ import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
 import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
 import { warnOfClassPolicy, warnOfSharedId } from "./retention";
-import { describeResource, isAppBucketUrn } from "../../util/type-token";
+import { describeResource, nameInputOf } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { decideDeletion, deletesData, storedFacts } from "../../util/deletion-decision";
@@ -109,10 +109,15 @@ export function check(
   if (inputs.existingBucketId !== undefined && news.name !== undefined && objects === undefined) {
     failures.add("name", `cannot be combined with ${existingId}. Remove one of them.`);
   }
-  const nameInput = isAppBucketUrn(news.parent) ? "bucketName" : "name";
+  const nameInput = nameInputOf(news.parent);
   failures.validate(nameInput, news.name, (value) => nameProblem(value, inputs.driver));
+  const former = keepFormerNames(ctx, olds, news, inputs);
   inputs.name =
-    inputs.existingBucketId ?? requestedName(olds, inputs) ?? olds.name ?? computeBucketName(inputs);
+    inputs.existingBucketId ??
+    requestedName(olds, inputs) ??
+    olds.name ??
+    former ??
+    computeBucketName(inputs);
   keepOriginOfName(olds, inputs, news.name);
   if (nameIsSecret === true && olds.name !== inputs.name) {
     const property = news.name === undefined ? existingId : nameInput;
@@ -123,7 +128,7 @@ export function check(
   inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, inputs.name], olds.name !== undefined);
   const stored =
     olds.name === undefined ? undefined : { driver: inputs.driver, logicalName: inputs.logicalName, ...olds };
-  const nextName = objects === undefined ? (news.name ?? computeBucketName(news)) : undefined;
+  const nextName = objects === undefined ? (news.name ?? former ?? computeBucketName(news)) : undefined;
   ctx.records.declareBucket(news, stored, news.deletionPolicy ?? "Retain", nextName);
   if (olds.name === undefined) validateReplacement(ctx, failures, news, inputs);
   else warnOfClassPolicy(ctx, olds.name, news, inputs);
@@ -151,6 +156,19 @@ export function check(
   ctx.buckets.register(select(inputs, inputKeys));
   const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(checked));
+}
+
+/** Carries `__formerNames` through updates and replacements. @returns The name that a replacement returns to. */
+function keepFormerNames(
+  ctx: RunContext,
+  olds: Partial<BucketInputs>,
+  news: BucketInputs,
+  inputs: BucketInputs,
+): string | undefined {
+  const replaced = olds.name === undefined ? ctx.records.ofProgram(news).stored : undefined;
+  const names = replaced === undefined ? olds.__formerNames : formerNamesAfter(replaced, inputs);
+  if (names !== undefined) inputs.__formerNames = names;
+  return formerName(replaced ?? olds, inputs);
 }
 
 /** The requested name. A bucket that is named after its claim keeps its name when the claim is recreated. */
@@ -301,7 +319,7 @@ function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
   }
   // After an unconfirmed create, the bucket could have either set of parameters.
   const isPlain = news.parametersChange === undefined || olds.bucketId === null;
-  if (parametersChanged(olds, news) && isPlain) replaces.push("parameters");
+  if (fixedParametersChanged(olds, news) && isPlain) replaces.push("parameters");
   if (!isUnknown(news.protocol) && !sameValue(olds.protocol, news.protocol)) replaces.push("protocol");
   if (!isUnknown(news.accessMode) && (olds.accessMode ?? "rw") !== (news.accessMode ?? "rw")) {
     replaces.push("accessMode");
@@ -332,7 +350,7 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
   if (news.objects === undefined) warnIfIdentityUnknown(ctx, olds, news);
   if (olds.adopted && news.deletionPolicy === "Delete")
     throw new CosiError("AdoptedBucket", adoptedMessage(olds));
-  if (parametersChanged(olds, news) && (news.parametersChange !== "resend" || olds.adopted)) {
+  if (fixedParametersChanged(olds, news) && (news.parametersChange !== "resend" || olds.adopted)) {
     throw new CosiError("ImmutableParameters", parametersMessage(olds));
   }
   if (isChecked) {

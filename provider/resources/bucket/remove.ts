@@ -11,7 +11,7 @@ import { declaredUrn } from "../../run/resource-records";
 import { decideDeletion, deletesData, storedFacts } from "../../util/deletion-decision";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
-import { describeResource, isAppBucketUrn } from "../../util/type-token";
+import { describeResource, isAppBucketUrn, nameInputOf } from "../../util/type-token";
 import { servesStoreOf } from "../driver/store-record";
 import { modelNamed } from "../model-registry";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
@@ -103,7 +103,7 @@ function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs): boolean {
   const { name, driver, parent } = outputs;
   const successor = outputs.nameComputed === true ? ctx.records.revertedSuccessor(outputs) : undefined;
   if (successor === undefined || outputs.nothingMade === true) return false;
-  const input = isAppBucketUrn(parent) ? "bucketName" : "name";
+  const input = nameInputOf(parent);
   const text =
     `A failed update replaced it with ${successor}, which stays in use because removing ${input} keeps the name. ` +
     `It was retained. To return to it, set ${input}: "${name}".`;

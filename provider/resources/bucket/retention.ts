@@ -2,6 +2,7 @@ import { type BucketInputs, type CheckedInputs, type CreateOutcome, type StoredB
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { isUnknown } from "../../util/values";
 import { isOtherDriver } from "../driver/driver-reference";
+import { formerName } from "../deployment/identity";
 import { modelNamed } from "../model-registry";
 import type { RunContext } from "../../run/context";
 import { describeResource } from "../../util/type-token";
@@ -63,6 +64,12 @@ export function warnOfEmptyReplacement(
   if (existing !== undefined) return;
   const { name, bucketId } = olds;
   const { object } = contractTerms(olds.driver);
+  const former = formerName(olds, news);
+  if (former !== undefined && former === ctx.records.ofState(olds).nextName) {
+    const text = `the replacement returns workloads to the earlier ${object} ${former}. Data written since stays in ${bucketId}, which is retained.`;
+    ctx.log.warn(object, name, text);
+    return;
+  }
   // The new inputs of a replaced claim are not available yet.
   const reverts = ctx.formerBuckets.has(name) ? " or reverts an earlier replacement" : "";
   const returns = isOtherDriver(olds.driver, news.driver)

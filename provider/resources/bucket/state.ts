@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import type { AccessMode, AnonymousAccess, BucketInfo, Protocol } from "../../contracts/contract";
 import { contractTerms, contractOf } from "../../contracts/registry";
 import { addressOutput } from "../../contracts/credentials/masking";
@@ -18,6 +19,8 @@ import {
   type BucketAccountOutputs,
 } from "../../lifecycle/bucket-account";
 import type { RunContext } from "../../run/context";
+import { fixedParameters } from "../deployment/identity";
+import { databaseSettingNames, type DatabaseSettings } from "../../contracts/extension/database-settings";
 import type { SettingField } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
 import { withCode } from "../../util/errors";
@@ -30,7 +33,7 @@ export type ParametersChange = "resend" | "refuse";
 
 export const deletionPolicies: readonly string[] = ["Retain", "Delete"] satisfies DeletionPolicy[];
 
-export interface BucketInputs {
+export interface BucketInputs extends pulumi.UnwrappedObject<DatabaseSettings> {
   driver: DriverReference;
   logicalName: string;
   parent?: string;
@@ -38,6 +41,8 @@ export interface BucketInputs {
   name?: string;
   /** The name was generated. Absent in old state. */
   nameComputed?: boolean;
+  /** Added by check: the retained databases that the resource had, by a digest of the inputs that identify them. */
+  __formerNames?: Record<string, string>;
   parameters?: Record<string, string>;
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;
@@ -103,6 +108,8 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   __store?: string;
   /** Present while `settings` is not fully applied: the fields that this resource may have written. */
   __managedSettings?: SettingField[];
+  /** The parameters of a database that the next update writes, after a failure or drift. */
+  __pendingParameters?: string[];
   /** The values that the store had before this resource first wrote them, as JSON. */
   __overwrittenSettings?: string;
   schemaVersion: typeof stateFormat;
@@ -114,10 +121,12 @@ export const inputKeys = [
   "parent",
   "name",
   "nameComputed",
+  "__formerNames",
   "parameters",
   "secretParameters",
   "parametersChange",
   "settings",
+  ...databaseSettingNames,
   "protocol",
   "anonymousAccess",
   "accessMode",
@@ -166,8 +175,8 @@ export function ownedBucket(
   }: CreateInputs & Pick<BucketOutputs, "name" | "__store"> & Pick<BucketInputs, "deletionPolicy">,
   bucketId: string | null,
 ): OwnedObject {
-  const { driver, parameters = {}, protocol, accessMode = "rw", anonymousAccess = "private" } = inputs;
-  const terms = [parameters, protocol, accessMode, anonymousAccess];
+  const { driver, protocol, accessMode = "rw", anonymousAccess = "private" } = inputs;
+  const terms = [fixedParameters(inputs), protocol, accessMode, anonymousAccess];
   return {
     driver,
     store: inputs.__store,

@@ -1,6 +1,8 @@
 import { storeScope } from "../../driver/call/store-scope";
+import { dropsOnDelete } from "../../contracts/extension/database-settings";
 import { emptiesOnDelete } from "../../contracts/extension/declared";
 import { isSameLocation } from "../../contracts/metadata";
+import { contractTerms } from "../../contracts/registry";
 import { hasAccount } from "../../lifecycle/bucket-account";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
@@ -84,8 +86,12 @@ function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undef
     policy: bucketId === null || isTransfer ? news && (news.deletionPolicy ?? "Retain") : undefined,
     // The revert of a transfer in place is an update, which deletes nothing.
     protectData: (bucketId === null || news === undefined) && (news ?? olds)?.protectData !== false,
-    ...(olds !== undefined && news === undefined && { keepsObjects: !emptiesOnDelete(olds) }),
+    ...(olds !== undefined && news === undefined && { keepsObjects: !deletesContents(olds) }),
   };
+}
+
+function deletesContents(olds: BucketOutputs): boolean {
+  return contractTerms(olds.driver).object === "bucket" ? emptiesOnDelete(olds) : dropsOnDelete(olds);
 }
 
 /** An adopted bucket cannot prove a move. If the update writes nothing to it, it follows its Driver's new settings. */

@@ -15,7 +15,8 @@ const appBucketAdvice: InputAdvice = {
 const appDatabaseAdvice: InputAdvice = {
   policyInput: "deletionPolicy",
   existingId: "existingDeploymentId",
-  nameTaken: "adopt the database with existingDeploymentId instead",
+  nameTaken:
+    "choose another databaseName, or adopt a database of this driver with existingDeploymentId instead",
 };
 
 /** The advice for a child of an app component, which has other inputs than the core resources. */

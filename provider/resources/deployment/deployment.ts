@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { DeletionPolicy } from "../bucket/state";
 import type { BucketInfo } from "../../contracts/contract";
+import type { DatabaseSettings } from "../../contracts/extension/database-settings";
 import { recordOutputs } from "../driver/record-input";
 import type { Driver } from "../driver/driver";
 import {
@@ -18,7 +19,7 @@ import type { BucketObjects } from "../../lifecycle/model";
 import { withCode } from "../../util/errors";
 
 /** The inputs of a {@link Deployment}. */
-export interface DeploymentArgs {
+export interface DeploymentArgs extends DatabaseSettings {
   /** A driver with the contract `deployment.v1alpha1` or `database.v1alpha1`. */
   driver: Driver;
   /**
@@ -37,7 +38,7 @@ export interface DeploymentArgs {
   deploymentName?: pulumi.Input<string>;
   /**
    * Driver-specific parameters, at most 4096 bytes in total unless the Driver has `largeFields`. Changing them
-   * replaces the deployment.
+   * replaces the deployment, except for `extensions`, `connectionLimit` and `onDelete` of the bundled driver.
    *
    * @default the driver's defaults
    */
@@ -158,6 +159,7 @@ export class Deployment extends DynamicResource {
       parameters,
       driver: driver.reference(),
       secretParameters: isSecretInput(parameters),
+      nameIsSecret: isSecretInput(args.name ?? deploymentName),
       origin: originInput(name, undefined),
       logicalName: name,
       parent: parentUrn(opts),

@@ -8,13 +8,13 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { bucketOperations } from "../bucket/provider";
 import { withSecretTarget } from "../secret-target";
+import { withDatabaseName } from "./database-name";
+import { withDatabaseSettings } from "./settings";
 
 /** The bucket provider with a deployment's property names. */
 export function createProvider(ctx: RunContext) {
-  const operations = withSecretTarget(
-    ctx,
-    withBucketRecord(ctx, bucketOperations(ctx, deploymentV1alpha1.terms)),
-  );
+  const configurable = withDatabaseSettings(ctx, bucketOperations(ctx, deploymentV1alpha1.terms));
+  const operations = withSecretTarget(ctx, withBucketRecord(ctx, withDatabaseName(configurable)));
   return hosted(ctx, withTypeValidation("Deployment", renamed(operations, deploymentProperties)));
 }
 

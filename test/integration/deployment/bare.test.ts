@@ -201,7 +201,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
     });
 
     it("rejects a change that would delete a database until protectData is false in the state [DEP-018]", async () => {
-      const changed = `onDelete: "drop", connectionLimit: "7"`;
+      const changed = `onDelete: "drop", locale: "C"`;
       stack.write(program({ parameters: changed }));
       const refused = await stack.fail(["preview"], unusable);
       assertCode(

@@ -1,0 +1,81 @@
+import type { Parameters } from "../../common/parameters";
+import { deploymentSettings, withParameters } from "./deployment-parameters";
+import { installedExtensions, installExtensions, requireExtensions } from "./extensions";
+import { writeDeploymentRecord, type DeploymentRecord } from "./record";
+import { deploymentRoles } from "./role-names";
+import type { Server } from "./server";
+import type { Session } from "./session";
+import { identifier, sql } from "./sql";
+
+/** `datconnlimit` of a database without a limit. */
+const UNLIMITED = -1;
+
+/** Reads and changes the mutable parameters of existing databases. Sessions are in the maintenance database. */
+export class Settings {
+  constructor(
+    private readonly server: Server,
+    readonly allowedExtensions: readonly string[],
+  ) {}
+
+  /** The values in force, which may differ from the record. */
+  async read(session: Session, record: DeploymentRecord, keys: readonly string[]): Promise<Parameters> {
+    const values = new Map([["onDelete", record.parameters.get("onDelete") ?? "refuse-tables"]]);
+    const limit = await limitOf(session, record.deployment);
+    if (limit !== Infinity) values.set("connectionLimit", String(limit));
+    if (keys.includes("extensions"))
+      values.set("extensions", (await this.server.connected(record.deployment, installedExtensions)).join());
+    return withParameters(new Map(), values, keys);
+  }
+
+  /** Applies and records the keys. One that `wanted` lacks returns to its default, but no extension is dropped. */
+  async write(
+    session: Session,
+    existing: DeploymentRecord,
+    wanted: Parameters,
+    keys: readonly string[],
+  ): Promise<DeploymentRecord> {
+    const { deployment, driver } = existing;
+    const { dropsTables, connectionLimit, extensions } = deploymentSettings(wanted);
+    // The installation needs a free connection, and its failure must not leave the tables unprotected.
+    const order = ["extensions", "connectionLimit"];
+    if ((connectionLimit ?? Infinity) > (await limitOf(session, deployment))) order.reverse();
+    let record = existing;
+    for (const key of dropsTables ? [...order, "onDelete"] : ["onDelete", ...order]) {
+      // A limit that was never declared is the administrator's.
+      if (!keys.includes(key) || !(wanted.has(key) || record.parameters.has(key))) continue;
+      if (key === "extensions" && extensions.length > 0)
+        await this.#install(deployment, extensions, deploymentRoles(driver, deployment).admin);
+      const next = { ...record, parameters: withParameters(record.parameters, wanted, [key]) };
+      await session.transaction(async () => {
+        if (key === "connectionLimit") await setConnectionLimit(session, deployment, connectionLimit);
+        await writeDeploymentRecord(session, next);
+      });
+      record = next;
+    }
+    return record;
+  }
+
+  #install(database: string, names: readonly string[], admin: string): Promise<void> {
+    return this.server.connected(database, async (inside) => {
+      const installed = await installedExtensions(inside);
+      const missing = await requireExtensions(inside, names, this.allowedExtensions, installed);
+      await inside.transaction(() => installExtensions(inside, missing, admin));
+    });
+  }
+}
+
+export async function setConnectionLimit(
+  session: Session,
+  database: string,
+  limit = UNLIMITED,
+): Promise<void> {
+  await session.query(sql`ALTER DATABASE ${identifier(database)} CONNECTION LIMIT ${limit}`);
+}
+
+async function limitOf(session: Session, database: string): Promise<number> {
+  const [row] = await session.query("SELECT datconnlimit FROM pg_database WHERE datname::text = $1::text", [
+    database,
+  ]);
+  const limit = Number(row?.["datconnlimit"]);
+  return limit === UNLIMITED ? Infinity : limit;
+}

@@ -1,0 +1,58 @@
+import assert from "node:assert/strict";
+import { driver, findingsOf, languages, step, unknownText } from "./steps";
+
+const stored = { name: "orders-1", deletionPolicy: "Retain", driver: { ...driver, seed: "s1" } };
+const dropping = { parameters: { onDelete: "drop" } };
+
+describe("the review of a database", () => {
+  const lowered = ["protection-lowered"];
+  const updates: readonly (readonly [title: string, previous: object, next: object, categories: string[]])[] =
+    [
+      ["an extension and a limit", {}, { extensions: ["vector"], connectionLimit: 5 }, []],
+      ["dropOnDelete", {}, { dropOnDelete: true }, lowered],
+      ["an unknown dropOnDelete", {}, { dropOnDelete: unknownText }, lowered],
+      ["the parameter onDelete", {}, dropping, lowered],
+      ["a parameter that is no longer overridden", { ...dropping, dropOnDelete: false }, dropping, lowered],
+      ["the retry of a failed update", { ...dropping, __pendingParameters: ["onDelete"] }, dropping, lowered],
+      ["a change from the parameter to the input", dropping, { dropOnDelete: true }, []],
+      ["an overridden parameter", {}, { ...dropping, dropOnDelete: false }, []],
+    ];
+  for (const [title, previous, next, expected] of updates) {
+    it(`reports ${expected[0] ?? "nothing"} for ${title}`, () => {
+      for (const typeOf of Object.values(languages)) {
+        const update = step(
+          "update",
+          typeOf("Deployment"),
+          "orders",
+          { ...stored, ...previous },
+          { ...stored, ...next },
+        );
+        assert.deepEqual(
+          findingsOf(update).map(({ category }) => category),
+          expected,
+        );
+      }
+    });
+  }
+
+  const type = languages.TypeScript("Deployment");
+  const urn = `urn:pulumi:prod::shop::cosi:index:AppDatabase$${type}::orders`;
+
+  it("counts the move to another database as a disruption, but not the adoption of the same one", () => {
+    const replace = (next: object) =>
+      findingsOf({ ...step("replace", type, "orders", stored, { ...stored, ...next }), urn }).map(
+        ({ category, object }) => `${category} ${object}`,
+      );
+    assert.deepEqual(replace({ name: "orders-2" }), [
+      "orphaned-data orders-1",
+      "workload-disrupted orders-1",
+    ]);
+    assert.deepEqual(replace({ existingDeploymentId: "orders-1" }), []);
+  });
+
+  it("says that a deletion drops the tables", () => {
+    const before = { ...stored, deletionPolicy: "Delete", dropOnDelete: true };
+    const [finding] = findingsOf({ ...step("delete", type, "orders", before), urn });
+    assert.equal(finding?.what, "database orders-1 is deleted with all its tables");
+  });
+});

@@ -1,0 +1,114 @@
+import assert from "node:assert/strict";
+import { startLocalPostgres } from "../../../../tools/local/postgres";
+import type { Postgres } from "../../../../tools/local/postgres-access";
+import { query, queryAs, type DatabaseEnvironment } from "../../postgres/query";
+import type { Declaration, Executor, Invocation, Result, StackExecutor } from "../executors/executor";
+import { simulatedExecutor } from "../executors/simulated";
+import { TestCluster } from "../stores/test-cluster";
+
+/** An `AppDatabase` for {@link DatabaseStack}. */
+export function appDatabase(args: object = {}, name = "orders", options: object = {}): Declaration {
+  const common = { namespace: "staging", driver: { $resource: "postgres" } };
+  return { type: "AppDatabase", name, args: { ...common, ...args }, options };
+}
+
+/** A stack of the simulated engine, on a real PostgreSQL server and API server. */
+export class DatabaseStack {
+  /** The Driver's variables. By default, its administrator has only CREATEDB and CREATEROLE. */
+  environment: Record<string, string> = {};
+  postgres!: Postgres;
+  #cluster!: TestCluster;
+  #executor!: Executor;
+  #stack!: StackExecutor;
+
+  /** Gives each test of a suite an empty stack. */
+  static use(): DatabaseStack {
+    const stack = new DatabaseStack();
+    const stops: (() => Promise<void>)[] = [];
+    before(async () => {
+      stack.postgres = await startLocalPostgres();
+      stops.unshift(() => stack.postgres.stop());
+      stack.#cluster = await TestCluster.start();
+      stops.unshift(() => stack.#cluster.issuer.plane.stop());
+      stack.#executor = await simulatedExecutor();
+      stops.unshift(() => stack.#executor.stop());
+      await query(
+        stack.postgres,
+        "CREATE ROLE limited LOGIN CREATEDB CREATEROLE PASSWORD 'limited-password'",
+      );
+    });
+    beforeEach(() => stack.reset());
+    after(async () => {
+      for (const stop of stops) await stop();
+    });
+    return stack;
+  }
+
+  /** Starts another stack. The databases stay. */
+  async reset(): Promise<void> {
+    await this.#cluster.clear();
+    this.#stack = await this.#executor.createStack("staging");
+    this.environment = { ...this.postgres.environment, PGUSER: "limited", PGPASSWORD: "limited-password" };
+  }
+
+  run(program: readonly Declaration[], options: Partial<Invocation> = {}): Promise<Result> {
+    const args = {
+      contract: "deployment.v1alpha1",
+      command: ["deployment-driver-postgres"],
+      environment: this.environment,
+      firstRetryDelayMilliseconds: 1,
+    };
+    return this.#stack.run({
+      command: "up",
+      program: [{ type: "Driver", name: "postgres", args }, ...program],
+      variables: this.#cluster.variables,
+      ...options,
+    });
+  }
+
+  async succeed(...args: Parameters<DatabaseStack["run"]>): Promise<string> {
+    const { status, output } = await this.run(...args);
+    assert.equal(status, "succeeded", output);
+    return output;
+  }
+
+  async fail(...args: Parameters<DatabaseStack["run"]>): Promise<string> {
+    const { status, output } = await this.run(...args);
+    assert.equal(status, "failed", output);
+    return output;
+  }
+
+  /** Returns a function that imports the present state. */
+  backUp(): () => Promise<void> {
+    return this.#stack.backUp();
+  }
+
+  async secret(name = "orders"): Promise<DatabaseEnvironment> {
+    return (
+      (await this.#cluster.secrets()).get(`staging/${name}`) ?? assert.fail(`There is no Secret ${name}.`)
+    );
+  }
+
+  /** Writes a row as the application. @returns The name of its database. */
+  async fill(): Promise<string> {
+    const secret = await this.secret();
+    await queryAs(secret, "CREATE TABLE items AS SELECT 'tea' AS item");
+    return String(secret["PGDATABASE"]);
+  }
+
+  /** The settings that the application sees. Fails unless it also sees the row of {@link fill}. */
+  async settings(): Promise<{ limit: number; extensions: string[] }> {
+    const [row] = await queryAs(
+      await this.secret(),
+      `SELECT datconnlimit AS limit,
+        ARRAY(SELECT extname::text FROM pg_extension WHERE extname <> 'plpgsql' ORDER BY 1) AS extensions
+        FROM items, pg_database WHERE datname = current_database()`,
+    );
+    assert.ok(row);
+    return row as { limit: number; extensions: string[] };
+  }
+
+  async exists(database: string): Promise<boolean> {
+    return (await query(this.postgres, `SELECT 1 FROM pg_database WHERE datname = '${database}'`)).length > 0;
+  }
+}
