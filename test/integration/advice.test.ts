@@ -203,7 +203,7 @@ describe("following an error's advice, with a simulated engine", function () {
       await app.deploy(purged);
       const before = await app.secret();
       app.cluster = rebuiltCluster ??= await startCluster();
-      await app.cluster.clear();
+      await rebuiltCluster.clear();
       const edited = { ...purged, secretLabels: { team: "web" } };
       const clusterUid = await app.fails(edited, "ClusterChanged", /clusterUid: "([^"]+)" on the component/);
       await app.up({ ...edited, clusterUid });

@@ -20,7 +20,7 @@ export class AppStack {
     readonly engine: StackExecutor,
     private readonly namespace: string,
     public server: Server,
-    public cluster: Cluster,
+    public cluster: Pick<Cluster, "variables" | "secrets">,
   ) {}
 
   async up(args: Arguments, options: Options = {}): Promise<string> {

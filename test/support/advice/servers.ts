@@ -3,6 +3,7 @@ import { startLocalPostgres } from "../../../tools/local/postgres";
 import { PostgresContents, query, queryAs } from "../postgres/query";
 import { s3Request } from "../sequences/stores/s3-request";
 import { startLocalStore } from "../../../tools/local/store";
+import type { LocalStore } from "../../../tools/local/store-access";
 import { TestStore } from "../sequences/stores/test-store";
 
 export type Secret = Readonly<Record<string, string>>;
@@ -42,8 +43,7 @@ export interface Kind {
 }
 
 class Minio extends TestStore {
-  static async withoutRoles(): Promise<TestStore> {
-    const server = await startLocalStore("minio");
+  static withoutRoles(server: LocalStore): TestStore {
     return new Minio("minio", server, server, undefined, undefined);
   }
 }
@@ -62,6 +62,22 @@ export async function request(secret: Secret, method: string, target: string): P
   return body;
 }
 
+export function minioServer(server: LocalStore): Server {
+  const store = Minio.withoutRoles(server);
+  return {
+    variables: store.variables,
+    ids: () => store.buckets(),
+    accounts: () => store.accounts(),
+    async lose(id) {
+      await store.deleteBucket(id);
+      return () => store.createBucket(id).then(() => s3Request(store.server, "PUT", `/${id}/orders`, "", {}));
+    },
+    delete: (id) => store.deleteBucket(id),
+    deleteAccount: (name) => store.deleteAccount(name),
+    stop: () => store.server.stop(),
+  };
+}
+
 export const bucket: Kind = {
   type: "AppBucket",
   driver: { command: ["cosi-driver-s3"] },
@@ -70,22 +86,7 @@ export const bucket: Kind = {
   purged: { deletionPolicy: "Delete", settings: { emptyOnDelete: true } },
   replacing: { bucketName: "replacement" },
   keys: { id: "BUCKET_NAME", account: "AWS_ACCESS_KEY_ID" },
-  async start() {
-    const store = await Minio.withoutRoles();
-    return {
-      variables: store.variables,
-      ids: () => store.buckets(),
-      accounts: () => store.accounts(),
-      async lose(id) {
-        await store.deleteBucket(id);
-        return () =>
-          store.createBucket(id).then(() => s3Request(store.server, "PUT", `/${id}/orders`, "", {}));
-      },
-      delete: (id) => store.deleteBucket(id),
-      deleteAccount: (name) => store.deleteAccount(name),
-      stop: () => store.server.stop(),
-    };
-  },
+  start: async () => minioServer(await startLocalStore("minio")),
   write: (secret) => request(secret, "PUT", "/orders"),
   hasData: async (secret) => (await request(secret, "GET", "?list-type=2")).includes("<Key>orders<"),
 };
