@@ -85,6 +85,8 @@ async function findObstacle(inside: Session, { name, record }: Login): Promise<s
   );
   const [row = {}] = await inside.query(
     `SELECT pg_has_role(r.oid, $2::name, 'USAGE') AS member,
+      r.oid < (SELECT oid FROM pg_roles WHERE rolname = $2::name) AND NOT EXISTS (SELECT FROM pg_stat_user_tables
+        WHERE relid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')) AS recreated,
       (SELECT min(format('%I on %s', polname, polrelid::regclass)) FROM pg_policy WHERE strpos(
         concat(pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid)), quote_literal(rolname)) > 0) AS policy,
       (SELECT min(datname::text) FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
@@ -93,7 +95,8 @@ async function findObstacle(inside: Session, { name, record }: Login): Promise<s
     [name, group],
   );
   const [policy, database] = [textIn(row, "policy"), textIn(row, "database")];
-  if (row["member"] !== true)
+  // A lost database is recreated empty, with new roles that the old login has never had.
+  if (row["member"] !== true && row["recreated"] !== true)
     return `it no longer inherits from the role ${identifier(group).text}; restore that, and restrict it with policies`;
   if (policy !== "")
     return `the condition of policy ${policy} contains its name; name it in the policy's TO clause instead`;
