@@ -131,6 +131,19 @@ describe("the plugin's components", function () {
     assert.deepEqual({ name, extensions, connectionLimit, dropOnDelete }, { name: "shop", ...settings });
   });
 
+  it("passes adoptSecret to the Secret of every App component", async () => {
+    const adopting = async (type: string, inputs: object) => {
+      const name = `adopting-${type.toLowerCase()}`;
+      const { urn } = await construct(`index:${type}`, name, { ...inputs, adoptSecret: true });
+      assert.equal(monitor.of("Secret", name).inputs["adoptSecret"], true, type);
+      return urn;
+    };
+    const postgres = output({ value: { ...reference, contract: "deployment.v1alpha1" } });
+    await adopting("AppBucketAccess", { bucket: await adopting("AppBucket", app) });
+    const database = await adopting("AppDatabase", { namespace: "shop", driver: postgres });
+    await adopting("AppDatabaseAccess", { database, accessMode: "ro" });
+  });
+
   it("makes the Secret depend on its namespace, but not the bucket or the component", async () => {
     const other = "urn:pulumi:test::shop::random:index:Id::other";
     for (const [name, namespace] of [

@@ -6,6 +6,7 @@ import { administratorOf } from "../../../tools/local/stores/administrator";
 import { adminClient } from "../../../tools/local/stores/clients";
 import { edited, movingIn, movingInPrograms } from "../../support/docs/moving-in";
 import { runProgram } from "../../support/end-to-end/installed-package";
+import { quickProgram } from "../../support/end-to-end/program";
 import { usePodCluster } from "../../support/pods/pod-cluster";
 import { RunningApp } from "../../support/pods/running-app";
 
@@ -34,6 +35,7 @@ describe("docs/moving-in.md, with real Pods", function () {
     const { folder: cwd, environment } = app.stack;
     const env = {
       ...environment.env,
+      ...quickProgram,
       KUBECONFIG: issuer.plane.kubeconfig,
       STORE_ACCESS_KEY_ID: store.accessKeyId,
       STORE_SECRET_ACCESS_KEY: store.secretAccessKey,

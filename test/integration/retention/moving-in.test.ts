@@ -122,6 +122,43 @@ describe("docs/moving-in.md, on a simulated engine", function () {
       });
     }
 
+    it("the printed input returns a claim to its bucket", async () => {
+      const declared = (kind: string, name: string, args: object) => ({
+        type: `objectstorage.${kind}`,
+        name,
+        args,
+      });
+      const claim = (source: object) => [
+        declared("BucketClaim", "claim", { namespace, protocols: ["S3"], ...source }),
+        declared("BucketAccessClass", "keys", { driver, authenticationType: "Key" }),
+        declared("BucketAccess", "access", {
+          namespace,
+          bucketClaim: { $resource: "claim" },
+          bucketAccessClass: { $resource: "keys" },
+          credentialsSecretName: "photos",
+          extraKeys: ["aws-environment"],
+        }),
+      ];
+      await stack.up([
+        declared("BucketClass", "gold", { driver }),
+        ...claim({ bucketClass: { $resource: "gold" } }),
+      ]);
+      const { BUCKET_NAME: bucket = "" } = await secret();
+      await stack.store().seed(bucket);
+      const [, existingBucketId] =
+        /set existingBucketId of a static Bucket to "(.*?)"/.exec(await destroy()) ?? [];
+      await stack.up([
+        declared("BucketClass", "gold", { driver }),
+        declared("Bucket", "static", {
+          bucketClass: { $resource: "gold" },
+          protocols: ["S3"],
+          existingBucketId,
+        }),
+        ...claim({ existingBucket: { $resource: "static" } }),
+      ]);
+      await assertReadsData(bucket);
+    });
+
     it("the printed input returns to a database, whose component adopts a Secret", async () => {
       const server = await startPostgres();
       const args = {
