@@ -206,7 +206,9 @@ function adoptionAdvice(
 ): string {
   if (objects !== undefined) return "";
   if (!nameAsId && servesExtension(ctx, driver))
-    return "To own an adopted bucket, also set takeOwnershipFrom.";
+    return contractTerms(driver).object === "bucket"
+      ? "To own an adopted bucket, also set takeOwnershipFrom."
+      : "";
   if (isAppBucketUrn(parent) || isAppDatabaseUrn(parent)) return "";
   if (isUnique) return "If an interrupted update created it, set nameAsId to true.";
   return nameAsId

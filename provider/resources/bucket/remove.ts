@@ -11,7 +11,7 @@ import { declaredUrn } from "../../run/resource-records";
 import { decideDeletion, deletesData, storedFacts } from "../../util/deletion-decision";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
-import { describeResource, isAppBucketUrn, nameInputOf } from "../../util/type-token";
+import { describeResource, nameInputOf } from "../../util/type-token";
 import { servesStoreOf } from "../driver/store-record";
 import { modelNamed } from "../model-registry";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
@@ -86,7 +86,7 @@ function adoptingInput(
   if (objects !== undefined) return `${modelNamed(objects.model).advice.existingId} to ${id}`;
   const input = `${propertyName(driver, "existingBucketId")}: ${id}`;
   if (nameComputed === true || existingBucketId !== undefined) return input;
-  return `${input} instead of ${isAppBucketUrn(parent) ? "bucketName" : "name"}`;
+  return `${input} instead of ${nameInputOf(parent)}`;
 }
 
 function retentionReason(

@@ -166,9 +166,9 @@ describe("docs/moving-in.md, on a simulated engine", function () {
         contract: "deployment.v1alpha1",
         environment: server.environment,
       };
-      const program = (type: string, inputs: object) => [
+      const program = (inputs: object) => [
         { type: "Driver", name: "postgres", args },
-        { type, name: "orders", args: { driver: { $resource: "postgres" }, ...inputs } },
+        { type: "AppDatabase", name: "orders", args: { driver: { $resource: "postgres" }, ...inputs } },
       ];
       async function query(text: string): Promise<unknown[]> {
         const client = new Client((await secret("orders"))["DATABASE_URL"]);
@@ -179,18 +179,16 @@ describe("docs/moving-in.md, on a simulated engine", function () {
         const original = { DATABASE_URL: "postgres://earlier", POOL_SIZE: "5" };
         await stack.cluster().createSecret(namespace, "orders", original);
         const inputs = { namespace, adoptSecret: true };
-        await stack.up(program("AppDatabase", inputs));
+        const named = program({ ...inputs, databaseName: "orders" });
+        await stack.up(named);
         await query("CREATE TABLE orders AS SELECT 7 AS id");
-        const name = (await secret("orders"))["PGDATABASE"];
         const output = await destroy();
         assert.deepEqual(await secret("orders"), original);
-        assertCode(
-          await stack.failingUp(program("Deployment", { name })),
-          "BucketAlreadyExists",
-          released,
-          "existingDeploymentId",
-        );
-        await stack.up(program("AppDatabase", { ...inputs, ...advisedInput(output) }));
+        assert.match(output, /"orders" instead of databaseName\./);
+        const taken = await stack.failingUp(named);
+        assertCode(taken, "BucketAlreadyExists", released, "existingDeploymentId");
+        assert.doesNotMatch(taken, /takeOwnershipFrom/);
+        await stack.up(program({ ...inputs, ...advisedInput(output) }));
         assert.deepEqual(await query("SELECT id FROM orders"), [{ id: 7 }]);
       } finally {
         await server.stop();
