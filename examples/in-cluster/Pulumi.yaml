@@ -1,3 +1,3 @@
 name: in-cluster
 runtime: nodejs
-description: A store without an outside address, a bucket and an application, in one update
+description: MinIO and PostgreSQL without outside addresses, a bucket, a database and an application, in one update

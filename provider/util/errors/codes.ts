@@ -33,7 +33,7 @@ interface DriverCodes {
   DriverCallFailed: never;
   /** The driver is not running, listens elsewhere, or its socket is not accessible. Check the endpoint. For a slow start, raise `connectTimeoutSeconds`. */
   DriverUnreachable: never;
-  /** A driver configured with `command` or `s3` could not be started or exited. Read its output in the message and correct its settings or credentials. */
+  /** A driver configured with `command`, `s3` or `postgres` could not be started or exited. Read its output in the message and correct its settings or credentials. */
   DriverStartFailed: never;
   /** No Pod that matches `pod.selector` became ready within `connectTimeoutSeconds`. Check the namespace, the selector and the Pod's events. */
   DriverPodNotReady: never;
@@ -43,13 +43,13 @@ interface DriverCodes {
   RelayMissing: never;
   /** The kubeconfig points at a different cluster than the one recorded for the driver's Pod or the store's Service. Correct it. After a move, set `pod.clusterUid` or `s3.service.clusterUid` and run `pulumi up`. */
   WrongDriverCluster: never;
-  /** The Service of `s3.service` does not exist, has no ready Pod, or its Pod rejects connections. Check the name, the Pod's events and the Driver's `dependsOn`. For a slow start, raise `connectTimeoutSeconds`. */
+  /** The Service of a Driver's `service` does not exist, has no ready Pod, or its Pod rejects connections. Check the name, the Pod's events and the Driver's `dependsOn`. For a slow start, raise `connectTimeoutSeconds`. */
   ServiceNotReady: never;
-  /** The Service of `s3.service` lacks the port, or selects no Pods. Correct the input that the message names. */
+  /** The Service of a Driver's `service` lacks the port, or selects no Pods. Correct the input that the message names. */
   ServiceMismatch: never;
   /** The user may not reach the store's Service or read its Secret. Bind the Role in `rbac/store-access.yaml` in the store's namespace. */
   StoreForbidden: never;
-  /** The Secret of `s3.credentialsFromSecret` does not exist or lacks a key. Correct the Secret or the input. */
+  /** The Secret of a Driver's `credentialsFromSecret` does not exist or lacks a key. Correct the Secret or the input. */
   StoreSecretInvalid: never;
   /** A warning: a workload's Secret has a loopback address, which in a Pod is the Pod itself. Use `s3.service` for a store in the cluster, or set `s3.clientEndpoint`. */
   LoopbackEndpoint: never;

@@ -144,8 +144,10 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
     assert.equal(await admin.obstacle(login), "28000");
 
     await admin.query("GRANT SET ON PARAMETER temp_file_limit TO manager");
-    for (const options of [{}, { replace: "DeploymentAccess::orders" }]) {
-      assert.match(await run(driver, { trigger: 2, ...options }), /setting temp_file_limit/);
+    assert.match(await run(driver, { trigger: 2 }), /setting temp_file_limit/);
+    // The first returns to the original name, and the second keeps it.
+    for (let count = 0; count < 2; count++) {
+      await run(driver, { trigger: 2, replace: "DeploymentAccess::orders" });
       const { login: next } = await secret();
       assert.deepEqual(await admin.queryAs(next, "SHOW temp_file_limit"), [{ temp_file_limit: "1MB" }]);
       assert.deepEqual(await contents.logins(), [next.user]);

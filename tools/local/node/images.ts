@@ -70,7 +70,7 @@ async function writeLayer(folder: string, files: Readonly<Record<string, string>
 }
 
 /** The loader and the shared libraries of a program, by their path in an image. */
-async function librariesOf(program: string): Promise<Record<string, string>> {
+export async function librariesOf(program: string): Promise<Record<string, string>> {
   // ldd fails for a static program.
   const { stdout } = await run("ldd", [program]).catch(() => ({ stdout: "" }));
   const found = [...stdout.matchAll(/^\s*(?:(\S+) => )?(\/\S+) \(/gm)];
