@@ -196,7 +196,7 @@ export class Accounts {
             isAdmin &&
             home !== undefined &&
             (await isNamedInDumps(inside, role.oid)) &&
-            (await loginsOf(inside, this.driver, deployment)).length > 1;
+            (await loginsOf(inside, this.driver, deployment)).filter(isAdminLogin).length > 1;
           await releaseHere(inside, session, removal, async () => {
             if (home === undefined) await reassignToRest(inside, removal);
             else if (isAdmin) await this.#reassignToAdmins(inside, role, deployment);
@@ -254,6 +254,10 @@ async function findPredecessor(
     logins.find(({ record }) => record.account === replaces) ??
     logins.find(({ record }) => (record.lineage ?? record.account) === lineage && record.owner === owner)
   );
+}
+
+function isAdminLogin({ record }: Login): boolean {
+  return accountSettings(record.parameters).mode === "admin";
 }
 
 function limitOf({ connectionLimit }: AccountSettings): string {
