@@ -87,7 +87,10 @@ async function revokeEntry(permit: RevokePermit, ctx: RunContext, outputs: Acces
     deletesObjects: isFinalDeletion(ctx, outputs),
   }).catch((error: unknown) => {
     // Pulumi keeps the state of a failed delete as it was, so a revert would find nothing to repair.
-    if (outcomeIsUnknown(error)) {
+    // An account with a successor is never used again, and the advice would end the successor's key.
+    const { current } = ctx.accesses.of(outputs);
+    const hasSuccessor = current?.credentials !== undefined && current.name !== outputs.name;
+    if (outcomeIsUnknown(error) && !hasSuccessor) {
       const text =
         "The key may already be revoked. If you keep this access, run " +
         "`pulumi up --replace <URN of the access>` with PULUMI_COSI_POD_WAIT_SECONDS=0 to get a working key.";

@@ -60,7 +60,7 @@ describe("moving an application to another store [DATA-015]", function () {
       const variables = { ...cluster.variables, ...options.variables };
       const { status, output } = await stack.run({ command: "up", program, ...options, variables });
       assert.equal(status, expected, output);
-      assert.doesNotMatch(output, /AccessInterrupted|does not own/);
+      assert.doesNotMatch(output, /AccessInterrupted|does not own|may already be revoked/);
       return output;
     };
   const [up, failingUp] = [run("succeeded"), run("failed")];
