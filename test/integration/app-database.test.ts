@@ -9,6 +9,7 @@ import { fieldAt } from "../../provider/kubernetes/fields";
 import { podKind, secretKind } from "../../provider/kubernetes/object";
 import { withoutNodes } from "../../tools/demo/without-nodes";
 import { startLocalPostgres } from "../../tools/local/postgres";
+import type { PostgresAccess } from "../../tools/local/postgres-access";
 import { provideTool } from "../../tools/toolchain/toolchain";
 import { reviewOf } from "../support/ci/review";
 import { Page } from "../support/docs/page";
@@ -16,19 +17,32 @@ import { Cluster } from "../support/end-to-end/cluster";
 import { quickProgram } from "../support/end-to-end/program";
 import { assertCode } from "../support/errors";
 import { languageVariables } from "../support/languages/project";
-import { PostgresContents } from "../support/postgres/query";
+import { PostgresContents, query } from "../support/postgres/query";
 import { Stack } from "../support/stack";
 import { skipIfUnavailable } from "../support/stores/start-or-skip";
 import { plainPack, violationsIn, writePolicyPack } from "./policy/policy-pack";
 
 const deploymentKind = { apiVersion: "apps/v1", kind: "Deployment", plural: "deployments" };
 
-/** The first program of the manual, with more arguments. */
+/** The first program of the manual, for the test's server and with more arguments. */
 function program(args = "", options = ""): string {
-  const [documented = ""] = new Page("docs/deployments.md").blocks("ts");
-  const declaration = "driver: postgres });";
-  assert.ok(documented.includes(declaration));
-  return withoutNodes + documented.replace(declaration, `driver: postgres, ${args} }, { ${options} });`);
+  const [documented = ""] = new Page("docs/app-database.md").blocks("ts");
+  const [host, declaration] = ['host: "db.example.com"', 'extensions: ["vector"] });'];
+  assert.ok(documented.includes(host) && documented.includes(declaration));
+  return (
+    withoutNodes +
+    documented
+      .replace(host, 'host: "127.0.0.1", port: Number(process.env.PGPORT), sslMode: "disable"')
+      .replace(declaration, `extensions: ["vector"], ${args} }, { ${options} });`)
+  );
+}
+
+/** As on a managed server, the extension is untrusted, but the administrator may install it. */
+async function addFakeVector(server: PostgresAccess): Promise<void> {
+  const [row] = await query(server, "SELECT setting FROM pg_config WHERE name = 'SHAREDIR'");
+  const folder = path.join(String(fieldAt(row, "setting")), "extension");
+  fs.writeFileSync(path.join(folder, "vector.control"), "default_version = '1'\nsuperuser = false\n");
+  fs.writeFileSync(path.join(folder, "vector--1.sql"), "CREATE DOMAIN vector AS text;");
 }
 
 describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", function () {
@@ -47,8 +61,13 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
     cleanup.unshift(() => postgres.stop());
     cluster = await Cluster.start({ controllerManager: false });
     cleanup.unshift(() => cluster.stop());
+    await addFakeVector(postgres);
+    const [user, password] = ["limited", "own-password"];
+    await query(postgres, `CREATE ROLE ${user} LOGIN CREATEDB CREATEROLE PASSWORD '${password}'`);
+    const administrator = { DB_USER: user, DB_PASSWORD: password, PGUSER: user, PGPASSWORD: password };
+    await cluster.createNamespace("bi");
     contents = await PostgresContents.of(postgres);
-    variables = { ...cluster.variables, ...postgres.environment, ...quickProgram };
+    variables = { ...cluster.variables, ...postgres.environment, ...administrator, ...quickProgram };
     stack = await Stack.create({ source: program() }, variables);
     cleanup.unshift(() => stack.remove());
   });
@@ -63,9 +82,14 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
     return (await promisify(execFile)(psqlPath, args, { env })).stdout.trim();
   }
 
-  async function secret(name: string) {
-    const env = decoded(secretFormat, await cluster.get(secretKind, name, "shop"));
+  async function secret(name: string, namespace = "shop") {
+    const env = decoded(secretFormat, await cluster.get(secretKind, name, namespace));
     return { env, url: env["DATABASE_URL"] ?? assert.fail("the Secret has no DATABASE_URL") };
+  }
+
+  async function assertOnlyCurrentLogins(): Promise<void> {
+    const users = [await secret("orders"), await secret("reports", "bi")].map(({ env }) => env["PGUSER"]);
+    assert.deepEqual(await contents.logins(), users);
   }
 
   async function observe() {
@@ -112,6 +136,15 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
     await stack.succeed(["preview", "--expect-no-changes"]);
   });
 
+  it("has the declared name and extension, and a reader in another namespace", async () => {
+    const { url } = await secret("reports", "bi");
+    assert.equal(
+      await psql(url, "SELECT current_database(), item, '[1]'::vector FROM orders"),
+      "orders|tea|[1]",
+    );
+    await assert.rejects(psql(url, "DELETE FROM orders"), /permission denied/);
+  });
+
   it("is checked by the policy pack", async () => {
     const config = {
       "cosi-no-delete-in-production": { productionStacks: ["test"] },
@@ -125,13 +158,19 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
     stack.write(program('deletionPolicy: "Delete"'));
     assert.deepEqual(violationsIn(await stack.run(["preview", "--policy-pack", pack])), [
       "advisory cosi-credentials-in-named-namespaces pulumi-nodejs:dynamic/cosi/kubernetes:Secret: orders",
+      "advisory cosi-credentials-in-named-namespaces pulumi-nodejs:dynamic/cosi/kubernetes:Secret: reports",
       "advisory cosi-no-delete-in-production pulumi-nodejs:dynamic/cosi:Deployment: orders",
     ]);
   });
 
   it("shows a rotation in review, without a disrupted workload", async () => {
-    stack.write(program("rotation: { trigger: 2, waitSeconds: 0 }"));
-    assert.deepEqual(await review(), [["credential-rotated", "AppDatabase orders", "shop/orders"]]);
+    stack.write(
+      program("rotation: { trigger: 2, waitSeconds: 0 }").replace('"ro"', '"ro", rotation: { trigger: 2 }'),
+    );
+    assert.deepEqual(await review(), [
+      ["credential-rotated", "AppDatabase orders", "shop/orders"],
+      ["credential-rotated", "AppDatabaseAccess reports", "bi/reports"],
+    ]);
   });
 
   it("keeps the old password if the rollout fails", async () => {
@@ -152,7 +191,7 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
     assert.equal(now.uid, first.uid);
     assert.notDeepEqual(now.template, first.template);
     await assert.rejects(psql(first.env, "SELECT 1"), /password authentication failed/);
-    assert.deepEqual(await contents.logins(), [now.env["PGUSER"]]);
+    await assertOnlyCurrentLogins();
     await psql(now.env, "ALTER TABLE orders ADD amount int DEFAULT 1; CREATE INDEX ON orders (item)");
     await psql(now.url, "INSERT INTO orders (item) VALUES ('milk'); DROP SCHEMA billing CASCADE");
     assert.equal(await psql(now.url, "SELECT * FROM orders ORDER BY id"), "1|tea|1\n2|milk|1");
@@ -167,6 +206,7 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
     assert.deepEqual(await review(), [
       ["data-loss", "AppDatabase orders", undefined],
       ["credential-revoked", "AppDatabase orders", "shop/orders"],
+      ["credential-revoked", "AppDatabaseAccess reports", "bi/reports"],
     ]);
   });
 
@@ -189,16 +229,18 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
         odd: app({ existingDeploymentId: "${named.deploymentId}" }),
         adopted: app({ existingDeploymentId: first.env["PGDATABASE"], secretName: "shared" }),
         carts: app({}),
+        reader: { type: "cosi:AppDatabaseAccess", properties: { database: "${adopted}", accessMode: "ro" } },
       },
     };
     fs.writeFileSync(path.join(other.folder, "Pulumi.yaml"), JSON.stringify(project));
     await other.up();
     assert.equal(await psql((await secret("odd")).url, "SELECT current_database()"), odd);
     assert.equal(await psql((await secret("shared")).url, "SELECT count(*) FROM orders"), "2");
+    assert.equal(await psql((await secret("reader")).url, "SELECT count(*) FROM orders"), "2");
     const carts = (await secret("carts")).env["PGDATABASE"];
     await other.destroy();
     assert.deepEqual(await contents.databases(), [odd, carts, first.env["PGDATABASE"]]);
-    assert.deepEqual(await contents.logins(), [(await secret("orders")).env["PGUSER"]]);
+    await assertOnlyCurrentLogins();
     assert.deepEqual(
       await cluster.client
         .list(secretKind, { namespace: "shop" })

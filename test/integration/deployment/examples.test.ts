@@ -159,8 +159,8 @@ describe("the example of a bucket and a database, on real backends and a real AP
 
   it("can be previewed with the remaining snippets of the documentation page", async () => {
     const page = new Page("docs/deployments.md");
-    // Skip the snippet that must precede the first component, and the program of AppDatabase.
-    const parts = page.programParts().filter((part) => !/install\(|AppDatabase/.test(part));
+    // Skip the snippet that must precede the first component.
+    const parts = page.programParts().filter((part) => !part.includes("install("));
     const other = await Stack.create({ source: afterExample(example, parts) }, quickProgram);
     try {
       await setEndpoint(other, store);
