@@ -4,10 +4,10 @@ import { isRecord, secretOutput } from "../../util/values";
 
 /** Matches driver keys such as `bucketName` and Secret keys such as `AWS_ENDPOINT_URL_S3`. */
 const addressKey =
-  /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername|bucket|bucketprefix|^prefix|pathstyle|rolearn|roleid|audience|expiryts)$/;
+  /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername|bucket|bucketprefix|^prefix|pathstyle|rolearn|roleid|^databaserole|audience|expiryts)$/;
 
 /** Matches the last word of keys such as `PGHOST`, `dbPort` and `sslmode`. */
-const locationWord = /^(?:pg)?(?:host|hostname|hostaddr|port|database|dbname|sslmode)$/;
+const locationWord = /^(?:pg)?(?:host|hostname|hostaddr|port|database|dbname|sslmode|sslrootcert)$/;
 
 /** Splits `dbPort`, `DB_PORT` and `db.port` alike. */
 const wordBoundary = /[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])/;

@@ -13,6 +13,8 @@ describe("isAddressKey", () => {
       "PGPORT",
       "PGDATABASE",
       "PGSSLMODE",
+      "PGSSLROOTCERT",
+      "DATABASE_ROLE",
       "DB_HOST",
       "dbPort",
       "db.hostname",

@@ -32,7 +32,7 @@ interface KnownSecret {
 
 /** Keys of encrypted values that are only names or addresses. */
 const openKeys =
-  /(?:endpoint|endpoint_url|region|^bucket|bucket_?name|^bucket_name_\w+|^bucket_prefix|account_?id|user_?name|pguser|host|port|database|sslmode|protocol|expiry|expiryts|role_?arn|roleid|audience|token_file|endpoint_url_sts)$/i;
+  /(?:endpoint|endpoint_url|region|^bucket|bucket_?name|^bucket_name_\w+|^bucket_prefix|account_?id|user_?name|pguser|host|port|database|^database_role|sslmode|protocol|expiry|expiryts|role_?arn|roleid|audience|token_file|endpoint_url_sts)$/i;
 /** An account ID of the S3 driver. It is public, although MinIO also uses it as the access key ID. */
 const accountId = /^cosi-[\w.-]+-[0-9a-f]{20}$/;
 const openTexts = /^(?:https?:\/\/[^@]*|unix:\/\/.*|dns:\/\/.*|\/.*|[\d-]+T[\d:.]+Z|\d+)$/s;
