@@ -100,7 +100,9 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
   async function review(): Promise<unknown[]> {
     const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps", "--show-sames"]);
     const { findings } = JSON.parse((await reviewOf(["-", "--json"], preview)).out) as Review;
-    return findings.map(({ category, declaredAs, secret }) => [category, declaredAs, secret]);
+    return findings
+      .map(({ category, declaredAs, secret }) => [category, declaredAs, secret])
+      .sort((a, b) => (a.join() < b.join() ? -1 : 1));
   }
 
   /** A Pod that no rollout replaces. There is no kubelet, so the test writes its status. */
@@ -204,9 +206,9 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
     assertCode(await stack.fail(["preview"]), "DataProtected", "protectData");
     stack.write("");
     assert.deepEqual(await review(), [
-      ["data-loss", "AppDatabase orders", undefined],
       ["credential-revoked", "AppDatabase orders", "shop/orders"],
       ["credential-revoked", "AppDatabaseAccess reports", "bi/reports"],
+      ["data-loss", "AppDatabase orders", undefined],
     ]);
   });
 
