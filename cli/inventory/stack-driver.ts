@@ -26,7 +26,11 @@ export function selectDriver(
   shell: Environment,
 ): StackDriver | undefined {
   const given = cluster.service ?? cluster.credentialsFromSecret ?? optional(shell, s3Variables.endpoint);
-  if (name === undefined && (given !== undefined || drivers.length === 0)) return undefined;
+  // The variables select Amazon S3 with a region alone.
+  const isAmazon =
+    optional(shell, s3Variables.region) !== undefined &&
+    drivers.some(({ properties: { s3 } }) => !isHidden(s3) && !hasAddress(s3));
+  if (name === undefined && (given !== undefined || isAmazon || drivers.length === 0)) return undefined;
   const matches = drivers.filter(({ path }) => name === undefined || `/${path}`.endsWith(`/${name}`));
   const choices = drivers.map(({ path }) => path).join(", ") || "none";
   const [first] = matches;
@@ -52,8 +56,11 @@ export function publicInputs({
 
 /** All AWS accounts share an address, so there the source of the credentials identifies the store. */
 function storeOf({ properties: { s3, clusterUid } }: StoredDriver): string {
-  const hasAddress = isRecord(s3) && Boolean(s3["service"] ?? s3["endpoint"]);
-  return canonical([hasAddress ? s3Location(s3) : s3, clusterUid]);
+  return canonical([hasAddress(s3) ? s3Location(s3) : s3, clusterUid]);
+}
+
+function hasAddress(s3: unknown): s3 is Record<string, unknown> {
+  return isRecord(s3) && Boolean(s3["service"] ?? s3["endpoint"]);
 }
 
 function settingsOf({ path, properties }: StoredDriver): StackDriver {
