@@ -119,7 +119,7 @@ describe("the iam backend, on a fake store", () => {
       deny(action);
       assert.match(
         await failure(grant()),
-        new RegExp(`^permission-denied.*${action} at ${store.endpoint}.*allow`),
+        new RegExp(`^permission-denied.*${action} at ${store.endpoint}.*administrator rights`),
       );
       assert.equal(small.users.size, 0);
     });
