@@ -53,7 +53,8 @@ export function accountOf(
     driver: { reference: access.driver, differsFrom: (other) => isOtherDriver(access.driver, other) },
     buckets: bucketsOf(access),
     component: objects === undefined ? access.parent : undefined,
-    secrets: objects
+    // An access for a ServiceAccount can have no Secret.
+    secrets: objects?.secretName
       ? [{ kubernetes: objects.kubernetes, namespace: objects.access.namespace, name: objects.secretName }]
       : [],
     credentials: accountId === null || granted === null ? undefined : { login: loginOf(granted), areIn, key },
