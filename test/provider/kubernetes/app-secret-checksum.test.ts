@@ -23,7 +23,7 @@ describe("the checksum and the address that an app's Secret plans", () => {
   /** Checks the Secret after an edit of its access. The key stands for its own hash. */
   async function plan(edit: Properties, key: string, olds: Properties = released): Promise<Properties> {
     beginRun();
-    await access.plan({ ...program, ...edit });
+    await access.plan({ ...program, workloadSecret: location, ...edit });
     return (await secret.check(olds, { ...released, data: { key }, __checksum: key })).inputs;
   }
 
@@ -35,7 +35,6 @@ describe("the checksum and the address that an app's Secret plans", () => {
       parent: `urn:pulumi:dev::shop::${resource}`,
       bucketName: "a",
       bucketId: "a",
-      workloadSecret: location,
     };
     await access.up(program);
   });
