@@ -9,7 +9,7 @@ export type DatabaseSnapshot = readonly { readonly database: string; readonly sq
 export class DatabaseServer {
   private constructor(
     readonly server: LocalPostgres,
-    private readonly contents: PostgresContents,
+    readonly contents: PostgresContents,
     /** The texts that differ for each server and that a state can contain. */
     readonly identity: Readonly<Record<string, string>>,
   ) {}

@@ -94,8 +94,14 @@ function describeStack(fixtures: Fixtures, name: StackName, { previewOnly }: { p
         sandbox = await Sandbox.restore(Checkout.current, fixture);
         const twoDaysAgo = new Date(Date.now() - 48 * 3_600_000);
         await sandbox.importState(withOverlapsSince(sandbox.stateOf(fixture), twoDaysAgo));
+        const { contents } = sandbox.databases;
+        const formerLogins = await contents.logins();
         await sandbox.stack.up();
-        const remaining = accountsIn(await sandbox.inventory());
+        // A role that cannot log in keeps the name of a revoked login, so that its dumps restore.
+        const logins = await contents.logins();
+        const remaining = accountsIn(await sandbox.inventory()).filter(
+          (account) => logins.includes(account) || !formerLogins.includes(account),
+        );
         assert.deepEqual(
           accountsIn(expected.afterUp)
             .filter((account) => !remaining.includes(account))
