@@ -1,4 +1,5 @@
 // The Secret of an AppBucket. It has no owning object, so annotations prove that it belongs to the stack.
+import { setTimeout as pause } from "node:timers/promises";
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { hasNewIdentifier, replacedProviderAdvice } from "../../kubernetes/cluster-move";
@@ -280,6 +281,8 @@ async function rewrite(
     if (!(await isOwnSecret(ctx, found, removed))) throw foreignSecretError(found);
     return isAdopted(found) ? prepareAdoptedWrite(client, found, marked, former) : undefined;
   });
+  // Times have whole seconds, and a Pod that starts in the second of this write counts as holding the removed key.
+  if (restartDrift(written).length > 0) await pause(1000);
   await finishRestart(ctx.log, client, marked, written);
 }
 
