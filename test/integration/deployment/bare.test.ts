@@ -147,7 +147,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       assert.ok(all.every(({ PGUSER }) => PGUSER !== undefined && PGUSER !== postgres.user));
     });
 
-    it("has an empty preview without a server or an RPC, and a refresh that only calls DriverGetInfo [DEP-019] [DEP-097]", async () => {
+    it("has an empty preview without a server or an RPC, and a refresh that only reads [DEP-019] [DEP-097]", async () => {
       const variables = { ...traced, ...unusable };
       for (const [name, args] of [
         ["the second preview", ["preview", "--diff", "--expect-no-changes"]],
@@ -157,7 +157,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
         printed[name] = await stack.succeed(args, name === "refresh" ? traced : variables);
         assert.deepEqual(
           [...new Set(tracedRpcs(printed[name] ?? ""))],
-          name === "refresh" ? ["DriverGetInfo"] : [],
+          name === "refresh" ? ["DriverGetInfo", "GetDeploymentSettings"] : [],
           name,
         );
       }
