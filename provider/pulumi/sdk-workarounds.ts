@@ -224,7 +224,7 @@ const PRIVATE_FUNCTIONS = [
 ] as const satisfies readonly (keyof PrivateFunctions)[];
 
 /** The version of `@pulumi/pulumi` in the lock file. */
-const LAST_TESTED_SDK = "3.279.0";
+const LAST_TESTED_SDK = "3.280.0";
 
 /** Checked on use, so that TypeScript programs, which need none of the functions, work without them. */
 function sdk(): PrivateFunctions {
