@@ -190,7 +190,7 @@ function explain(
     case "reissue":
       return [
         "OldKeyHeld",
-        `because it already has an account, and a new grant can end the key that these workloads use: ` +
+        `because granting the same account again can end the key that these workloads use: ` +
           `${workloadsOf(facts)}. Instead of --replace, change rotation.trigger. If the state is older than ` +
           `${secretOf(facts)}, import the newer one. To reissue the key anyway, repeat the command with ` +
           `${waitVariable}=0, then restart the workloads.`,

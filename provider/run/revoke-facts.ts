@@ -11,7 +11,7 @@ import { CosiError } from "../util/errors";
 import { decideRevoke, type Holders, type RevokeCause, type RevokeFacts } from "../util/revoke-decision";
 import { belowStack } from "../util/type-token";
 import { isTriggered, overlapOf, type RotationSchedule, type WaitingKey } from "../util/waiting-key";
-import type { Account, WorkloadSecret } from "./access-records";
+import type { AccessRecord, Account, WorkloadSecret } from "./access-records";
 import type { RunContext } from "./context";
 
 export const waitVariable = "PULUMI_COSI_POD_WAIT_SECONDS";
@@ -166,7 +166,7 @@ export function gatherRevertFacts(
 
 /** Compares the stored entries, so that a retry finds the same cause (DATA-016). */
 function causeOf({ step, account, key, successor }: OldKey, listed: WaitingKey | undefined): RevokeCause {
-  if (successor === undefined) return "removal";
+  if (successor === undefined) return isForced(account.record) ? "reissue" : "removal";
   if (step !== "create" && listed !== undefined) return listed.cause ?? "routine";
   // A copy can have the ID of its original, but the new Driver could not revoke a waiting key in the old store.
   if (successor.driver && account.driver?.differsFrom(successor.driver.reference)) return "move";
@@ -181,6 +181,11 @@ function causeOf({ step, account, key, successor }: OldKey, listed: WaitingKey |
   const earlier = [account, account.record.replaced?.account ?? account];
   const hasLeaked = earlier.some(({ rotation }) => isTriggered(rotation, successor.rotation));
   return hasLeaked ? "trigger" : (key.cause ?? "routine");
+}
+
+/** `--replace` skips `diff`, and deletes a claim's access before it grants the same account again. */
+function isForced({ declaredAs, current, replaced, revokedFirst }: AccessRecord): boolean {
+  return declaredAs !== undefined && (current ?? replaced ?? revokedFirst) === undefined;
 }
 
 function limits(rotation: RotationSchedule | undefined, waited: number) {

@@ -10,7 +10,7 @@ export type RevokeCause =
   | "move"
   /** Its access is removed, swapped for another, destroyed, or deleted before its replacement. */
   | "removal"
-  /** A grant for the same account would invalidate it before any Pod has the new key. */
+  /** A grant for the same account, or its forced replacement, would end it before any Pod has the new key. */
   | "reissue"
   /** It was never handed out, has expired, or no longer works. */
   | "unusable";

@@ -685,6 +685,21 @@ describe("controller mode with a stand-in controller", function () {
     assert.match(lines.join(), /AccessInterrupted/);
   });
 
+  it("keeps a key that a Pod uses under --replace, until the Pod has finished [DATA-015]", async () => {
+    await create(claims, claim());
+    const program = access({ workloadSecret: { kubernetes: { kubeconfig }, namespace, name: "app" } });
+    const state = await create(accesses, program);
+    const key = await env.key(namespace, "creds");
+    await env.client.create(secretKind, { metadata: { namespace, name: "app" }, stringData: { ...key } });
+    const job = await startJob();
+    await accesses.check({}, program);
+    await assert.rejects(accesses.delete(state), errorWith("OldKeyHeld", `${namespace}/job`, "--replace"));
+    await assertWorks(key);
+    await env.client.patchStatus(podKind, job, { phase: "Succeeded" });
+    await accesses.delete(state);
+    await assertDenied(key);
+  });
+
   it("keeps a scheduled rotation's old key until its Pod has finished [DATA-015]", async () => {
     await create(claims, claim());
     const workloadSecret = { kubernetes: { kubeconfig }, namespace, name: "app" };

@@ -99,6 +99,10 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; start-pods of=a kind=plain; change-limit slot=a limit=prefix; up-replace slot=a role=main`,
     "failed 0",
   ),
+  "keep the held key of a claim's access under --replace": staging(
+    "add-claim slot=a access=rw; up; start-pods of=a kind=plain; up-replace slot=a role=main",
+    "failed 0",
+  ),
   "reissue no held key from a state that is older than a rotation and an alias": staging(
     `${app}; start-pods of=a kind=annotated; change-trigger of=a; up; rename slot=a alias; import-state age=1`,
     "succeeded 0, failed 0, failed 0, failed 0",
