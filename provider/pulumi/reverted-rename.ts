@@ -6,7 +6,15 @@ import { describe, type KubernetesKind, type ObjectReference } from "../kubernet
 import type { RunContext } from "../run/context";
 import { aliasInError } from "../util/alias-option";
 import { CosiError } from "../util/errors";
-import { belowStack, childUrn, isOwnComponentUrn, isOwnDynamicType, splitUrn } from "../util/type-token";
+import {
+  belowStack,
+  childUrn,
+  isAppBucketUrn,
+  isAppDatabaseUrn,
+  isOwnComponentUrn,
+  isOwnDynamicType,
+  splitUrn,
+} from "../util/type-token";
 import { readRecord } from "../util/values";
 import type { Aliased } from "./aliased";
 import { decodeState } from "./state-properties";
@@ -49,13 +57,16 @@ export async function rejectRevertedRename(
   );
 }
 
-/** Call for a resource without a state. After the return to a later name, it would get a new, empty bucket. */
+/**
+ * Call for a resource without a state. After the return to a later name, it would get a new, empty bucket. An app
+ * component would also lose its key, and the Secret that still has its first name.
+ */
 export async function rejectMissingAlias(
   ctx: RunContext,
   { urn, aliases, namesNewData }: Aliased,
 ): Promise<void> {
   for (const alias of aliases) ctx.state.aliases.add(alias);
-  if (!namesNewData) return;
+  if (!namesNewData && !isAppBucketUrn(urn) && !isAppDatabaseUrn(urn)) return;
   const renames = await renamesIn(ctx);
   // This may be an ordinary create. If it is not, `rejectDeletionByRevert` keeps the data.
   if (renames === undefined) warnOfSkippedCheck(ctx, urn);
@@ -65,7 +76,7 @@ export async function rejectMissingAlias(
   if (renamed === undefined) return;
   throw new CosiError(
     "DataProtected",
-    `${explain(renamed, urn)} To start without its data, remove the existing aliases instead.`,
+    `${explain(renamed, urn)} To start without its ${namesNewData ? "data" : "Secret"}, remove the existing aliases instead.`,
   );
 }
 

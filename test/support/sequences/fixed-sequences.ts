@@ -92,6 +92,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
     staging rename slot=a alias; staging wrap slot=b alias; staging up
     staging rename slot=a alias; staging rotate slot=a; staging up-failing-rollout
     staging rename slot=b alias; staging rotate slot=a; staging up-failing-rollout`,
+  "a failed second rename of an AppBucket with a bucketName, and its revert": `minio minio
+    staging add slot=a app bucket=photos; staging up; staging rename slot=a alias; staging up
+    staging rename slot=a alias; staging up-failing-rollout`,
   "a claim's move that fails before and after its new binding, and the reverts": `minio minio
     staging add-claim slot=a access=rw; staging up
     staging move-claim slot=a; staging up-in-outage at=2 then=revert
