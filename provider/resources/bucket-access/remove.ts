@@ -10,7 +10,7 @@ import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
 import type { Observations } from "../../run/revoke-facts";
 import { errorText } from "../../util/error-text";
-import { CosiError, errorDetail, withCode } from "../../util/errors";
+import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
 import { deleteAtDriver } from "../bucket/calls";
 import { accessLifecycle } from "../model-registry";
@@ -172,13 +172,13 @@ export async function revokeLost(ctx: RunContext, inputs: CheckedInputs, account
   try {
     await revokeUnusableKey({ shared }, (permit) => revoke(permit, ctx, inputs, { accountId }));
   } catch (error) {
+    const text =
+      `The state lacks the credentials of account ${accountId}, and it could not be revoked: ${errorDetail(error)} ` +
+      "Alternatively, delete the account in the store and run pulumi up.";
     throw failedAccess(
       inputs,
       { accountId, granted: null },
-      withCode(
-        "GrantUnconfirmed",
-        `An interrupted run lost the credentials of account ${accountId}, and it could not be revoked: ${errorDetail(error)}`,
-      ),
+      withCode("GrantUnconfirmed", withDiagnosticsLast(text, error)),
       error,
     );
   }

@@ -141,6 +141,27 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
     assert.ok(!(await isMarked(about)), "the new account is none that a revoke was sent for");
   });
 
+  it("grants one valid key once a lost account that cannot be revoked is deleted in the store [GRPC-055]", async () => {
+    const { news } = await granted();
+    beginRun();
+    driver.answer("revoke", { code: status.FAILED_PRECONDITION, message: "it belongs to another bucket" });
+    const error = await failedResource(access.create(news));
+    assertCode(
+      error,
+      "GrantUnconfirmed",
+      /another bucket.*delete the account in the store and run pulumi up/,
+    );
+    driver.accounts.clear();
+    beginRun();
+    // This driver reports a deleted account as NOT_FOUND.
+    const update = (more = {}) => access.update(wire(error.properties), { ...news, ...more });
+    await assert.rejects(update(), errorWith("RevokeNotFound", 'set revokeNotFound to "ignore"'));
+    beginRun();
+    const outputs = await update({ revokeNotFound: "ignore" });
+    assert.deepEqual([...driver.accounts.keys()], [outputs["accountId"]]);
+    assert.equal(outputs["accessKeyId"], "AK-2");
+  });
+
   it("forgets an account that was revoked before a failed grant, so it is not revoked twice [GRPC-055]", async () => {
     const denied = { code: status.PERMISSION_DENIED, message: "no" };
     const { news, outputs, about } = await granted();
