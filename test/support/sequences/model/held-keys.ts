@@ -70,7 +70,10 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   const { at, holders } = key;
   const { overlapHours, whenInUse, waitSeconds = defaultWaitSeconds } = rotationOf(run, key);
   if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
-  if (key.isReissued && !run.result.output.includes("[AccessInterrupted]")) {
+  // After an import, a claim revokes the account whose key the state lacks, and then grants it again.
+  const isGrantedAgain =
+    run.stack.hasImported && run.after.accounts.has(`${run.stack.program.store}/${accountOf(key.login)}`);
+  if ((key.isReissued || isGrantedAgain) && !run.result.output.includes("[AccessInterrupted]")) {
     if (holders.length > 0 && whenInUse !== "revoke") return `under ${names(holders)}`;
     return objectionToSilence(run, holders);
   }

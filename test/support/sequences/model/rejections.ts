@@ -16,7 +16,15 @@ import {
 } from "./program";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import { fieldOf, isSupported } from "./settings";
-import { addressOf, declarationsFor, programsOf, type Address, type Run } from "./world";
+import {
+  addressOf,
+  declarationsFor,
+  listedAccounts,
+  partsOf,
+  programsOf,
+  type Address,
+  type Run,
+} from "./world";
 
 interface Declared {
   readonly bucket: BucketSpec;
@@ -180,6 +188,34 @@ const reasons: Readonly<Record<string, Reason>> = {
     applies: ({ stack }) => stack.hasImported && hasClaims(stack.program),
   },
 
+  "the imported state lacks the account of a claim's access, and the claim moves to another bucket": {
+    error: /\[(GrantUnconfirmed|DriverCallFailed)\] .*the account belongs to bucket /,
+    applies: ({ stack }) => stack.hasImported && hasClaims(stack.program),
+  },
+
+  "the imported state is older than a rotation of a claim's access, and no update has repaired it": {
+    error: /timed out waiting for the deletion .*finalizers|\[ObjectTerminating\] BucketAccess /,
+    applies: ({ stack, before }) =>
+      stack.hasImported &&
+      hasClaims(stack.program) &&
+      [...before.accounts].some((account) => !listedAccounts(stack.state).includes(partsOf(account)[1])),
+  },
+
+  "a revert keeps an explicit name that another resource requests again": {
+    error: /\[DuplicateName\] (bucketName|name) /,
+    applies: (run) =>
+      wanted(run).some(
+        ({ bucket }) =>
+          bucket.bucket === undefined &&
+          earlier(run).some(
+            (each) =>
+              continues(bucket, each.bucket) &&
+              each.bucket.bucket !== undefined &&
+              run.stack.program.buckets.some((other) => other.bucket === each.bucket.bucket),
+          ),
+      ),
+  },
+
   "the imported state has an account that was revoked since": {
     error: /\[DriverCallFailed\] .*no such account/,
     applies: ({ stack, before }) =>
@@ -201,7 +237,8 @@ const reasons: Readonly<Record<string, Reason>> = {
       wanted(run).some(({ bucket: { takesFrom }, address }) => {
         if (takesFrom === undefined || address === undefined) return false;
         const owner = recordedOwner(run.before.buckets.get(address)) ?? "none";
-        return takesFrom !== owner && run.creators.get(address) !== run.stack.name;
+        const isOwn = run.creators.get(address) === run.stack.name && !hasOtherOwner(run, address, ["seed"]);
+        return takesFrom !== owner && !isOwn;
       }),
   },
 
