@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withCode } from "../../provider/util/errors";
 import { isRecord } from "../../provider/util/values";
+import { isDefaultCaFolder } from "../secrets/database-keys";
 import type { TokenVolume, TokenVolumeMount } from "../secrets/token-volume";
 import type { AppComponent, CaVolume, CaVolumeMount } from "./app-workload";
 
@@ -47,7 +48,7 @@ export function podInputs(components: readonly AppComponent[], options: PodInput
       .all(annotations)
       .apply((maps) => Object.fromEntries(maps.flatMap((map) => Object.entries(map ?? {})))),
     volumes: pulumi.all(sources.map(({ volumes }) => volumes ?? [])).apply(flatten),
-    volumeMounts: pulumi.all(sources.map(({ volumeMounts }) => volumeMounts ?? [])).apply(lastPerPath),
+    volumeMounts: pulumi.all(sources.map(({ volumeMounts }) => volumeMounts ?? [])).apply(withOneCaFolder),
   };
 }
 
@@ -55,9 +56,10 @@ function flatten<T>(lists: T[][]): T[] {
   return lists.flat();
 }
 
-/** The logins of one database have the same CA folder, and Kubernetes rejects a repeated path. */
-function lastPerPath<Mount extends { mountPath: string }>(lists: Mount[][]): Mount[] {
-  return [...new Map(lists.flat().map((mount) => [mount.mountPath, mount])).values()];
+/** Kubernetes rejects a repeated path. Any other repetition is left to it, because dropping one would hide its files. */
+function withOneCaFolder<Mount extends { mountPath: string }>(lists: Mount[][]): Mount[] {
+  const keyOf = (mount: Mount) => (isDefaultCaFolder(mount.mountPath) ? mount.mountPath : mount);
+  return [...new Map(lists.flat().map((mount) => [keyOf(mount), mount])).values()];
 }
 
 function componentsProblem(components: unknown): string | undefined {

@@ -81,6 +81,11 @@ function rootCertOf(login: PostgresLogin, options: SecretOptions): string | unde
   return sslMode.startsWith("verify-") ? posix.join(folder, caKey) : undefined;
 }
 
+/** True for the default CA folder, which the logins of one database share. */
+export function isDefaultCaFolder(path: string): boolean {
+  return path.startsWith("/var/run/secrets/pulumi-cosi/postgres-");
+}
+
 /** An existing key of that name wins. */
 function withJdbcUrl(data: Data): Data {
   const login = readPostgresLogin(data);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
+import { databaseKeys } from "../../../components/secrets/database-keys";
 import { valueWithoutDependencies as valueOf } from "../../../provider/pulumi/sdk-workarounds";
 import { setMocks } from "../../../testing";
 
@@ -43,6 +44,24 @@ describe("podInputs", () => {
       assert.equal(await pulumi.isSecret(pulumi.output(merged)), false);
     });
     await pulumi.runtime.disconnect();
+  });
+
+  it("mounts the CA of a database's logins once, and drops no other mount", async () => {
+    const at = (name: string, mountPath: string) =>
+      ({ envFrom: [], podAnnotations: {}, volumeMounts: [{ name, mountPath }] }) as never;
+    const login = { PGHOST: "db", PGPORT: "5432", PGDATABASE: "orders", PGUSER: "u", PGPASSWORD: "p" };
+    const postgres = { ...login, PGSSLMODE: "verify-full", DATABASE_URL: "postgresql://db/orders" };
+    const { caFolder } = databaseKeys({ caBundle: "pem" }, { postgres });
+    const { volumeMounts } = cosi.podInputs([
+      at("orders", caFolder),
+      at("reports", caFolder),
+      at("photos", "/etc/keys"),
+      at("logs", "/etc/keys"),
+    ]);
+    assert.deepEqual(
+      (await valueOf(volumeMounts))?.map(({ name }) => name),
+      ["reports", "photos", "logs"],
+    );
   });
 
   it("rejects anything but a list of components and the option annotations", () => {
