@@ -130,8 +130,10 @@ async function settle(
   for (let isFirst = true; ; isFirst = false) {
     const facts = await gather();
     const decision = decideRevoke(facts);
-    if (decision.action !== "wait") return [decision, facts];
     const elapsed = Date.now() - start;
+    if (decision.action === "revoke" && !isFirst)
+      ctx.log.info(`Revoking the old key of access ${access} after ${wholeSeconds(elapsed)}.`);
+    if (decision.action !== "wait") return [decision, facts];
     const [what, detail] = {
       leaving: ["Pods to exit", workloadsOf(facts, "leaving")],
       catchUp: ["Pods to restart or reload the Secret", workloadsOf(facts, "staying")],

@@ -69,7 +69,8 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<v
     if (decision.reason === "shared") return releaseUnusedObjects(ctx, outputs);
     await lifecycleOf(ctx, outputs)?.requireOwn();
     const { accountId = "" } = outputs.existingAccount ?? {};
-    ctx.log.warn("access", outputs.name, `the adopted account ${accountId} was retained`);
+    const text = `the adopted account ${accountId} was retained. Delete it in the store once nothing uses its key.`;
+    ctx.log.warn("access", outputs.name, text);
   }
   await revokeOrphans(ctx, outputs, true);
   await releaseObjects(ctx, outputs, outputs);

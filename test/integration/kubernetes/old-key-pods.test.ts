@@ -173,6 +173,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
       assert.match(lines.join(), new RegExp(`${namespace}/web`));
       await api.client.patchStatus(podKind, pod, { phase: "Succeeded" });
       await done;
+      assert.match(lines.at(-1) ?? "", /^Revoking the old key of access photos after/);
       assert.deepEqual(driver.liveKeys(), [currentKey()]);
       assert.doesNotMatch(lines.join(), /warning/);
     });
