@@ -15,9 +15,9 @@ import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
 import { announceRetain } from "./retain-notice-resource";
 import { sharedSettingsInput } from "./shared-settings";
-import { isRecord } from "../../util/values";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { BucketSettings } from "../../contracts/extension/settings";
+import { hasPlainEndpoint } from "../driver/plain-addresses";
 import { recordOutputs } from "../driver/record-input";
 import { originInput } from "../../pulumi/origin";
 
@@ -228,14 +228,4 @@ export class Bucket extends DynamicResource {
   declaredName(): string | undefined {
     return this.#name;
   }
-}
-
-/** Records that the address in a Driver's `s3` is not secret. Providers receive plain values and cannot tell. */
-async function hasPlainEndpoint({ s3 }: pulumi.Inputs): Promise<true | undefined> {
-  if (s3 === undefined) return undefined;
-  const part = (input: unknown, key: string): unknown =>
-    isRecord(input) && Object.getPrototypeOf(input) === Object.prototype ? input[key] : input;
-  const service = ["namespace", "name", "clusterDomain"].map((key) => part(part(s3, "service"), key));
-  const secrets = await Promise.all([part(s3, "endpoint"), ...service].map(isSecretInput));
-  return secrets.includes(true) ? undefined : true;
 }

@@ -37,7 +37,7 @@ import {
   type KnownBucket,
 } from "./state";
 import { storeScope } from "../../driver/call/store-scope";
-import { describeStore } from "./store-name";
+import { dataNoun, describeStore } from "./store-name";
 import { targetOf, type Retrying } from "./target";
 import { isAppBucketUrn, isAppDatabaseUrn } from "../../util/type-token";
 import { servesExtension } from "../driver/capabilities";
@@ -317,7 +317,9 @@ export async function deleteAtDriver(
       throw error;
     }
   }
-  ctx.log.info(`Deleted ${object} ${request.bucketId} at ${describeStore({ driver, plainEndpoint })}.`);
+  ctx.log.info(
+    `Deleted ${dataNoun(driver)} ${request.bucketId} at ${describeStore({ driver, plainEndpoint })}.`,
+  );
 }
 
 /** Store credentials that are passed to the driver with a call. */

@@ -22,7 +22,7 @@ import { recordPolicy } from "./recorded-policy";
 import { policyInput, warnOfRetainInProgram } from "./retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "./settings";
 import { ownedBucket, type BucketOutputs } from "./state";
-import { describeStore } from "./store-name";
+import { dataNoun, describeStore } from "./store-name";
 
 /** Deletes or retains the bucket, then releases the Kubernetes objects. */
 export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<void> {
@@ -73,7 +73,7 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<v
   if (decision.action !== "retain" || decision.reason === "inUse" || bucketId === null) return;
   const why = retentionReason(decision.reason, policyInput(outputs));
   ctx.log.info(
-    `Retained ${contractTerms(driver).object} ${bucketId} at ${describeStore(outputs)}: ${why}. ` +
+    `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs)}: ${why}. ` +
       `To use it again, set ${adoptingInput(outputs, bucketId)}.`,
   );
 }

@@ -1,6 +1,13 @@
+import { contractTerms } from "../../contracts/registry";
 import { storeScope } from "../../driver/call/store-scope";
 import type { DriverReference } from "../../driver/reference";
 import { isRecord } from "../../util/values";
+import { isBundledPostgresDriver } from "../deployment/identity";
+
+/** What users call the resource's data. Beside Kubernetes, "deployment" would read as a workload. */
+export function dataNoun(driver: DriverReference): string {
+  return isBundledPostgresDriver(driver) ? "database" : contractTerms(driver).object;
+}
 
 /** Names the store of the current operation: its driver, and its address unless that may be a secret. */
 export function describeStore({

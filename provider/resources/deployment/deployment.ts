@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { DeletionPolicy } from "../bucket/state";
 import type { BucketInfo } from "../../contracts/contract";
 import type { DatabaseSettings } from "../../contracts/extension/database-settings";
+import { hasPlainEndpoint } from "../driver/plain-addresses";
 import { recordOutputs } from "../driver/record-input";
 import type { Driver } from "../driver/driver";
 import {
@@ -158,6 +159,7 @@ export class Deployment extends DynamicResource {
       name: args.name ?? deploymentName,
       parameters,
       driver: driver.reference(),
+      plainEndpoint: hasPlainEndpoint(driver.reference()),
       secretParameters: isSecretInput(parameters),
       nameIsSecret: isSecretInput(args.name ?? deploymentName),
       origin: originInput(name, undefined),

@@ -1,9 +1,9 @@
-// A Driver's `environment` is always secret in the state, so only the program knows whether its addresses are.
+// Providers receive plain values, so only the program knows whether a Driver's addresses are secret.
 import * as pulumi from "@pulumi/pulumi";
 import { isAddressKey } from "../../contracts/credentials/masking";
 import { isSecretInput } from "../../pulumi/secret-input";
 import type { Logger } from "../../util/logger";
-import { readRecord } from "../../util/values";
+import { isRecord, readRecord } from "../../util/values";
 
 /** A user, path or query could hold a credential. */
 const bareAddress = /^(https?:\/\/)?[\w.-]+(:\d+)?\/?$/;
@@ -19,6 +19,17 @@ export async function hasPlainAddresses(environment: unknown): Promise<true | un
   const resolved: unknown = await Promise.resolve(environment);
   const addresses = pulumi.Output.isInstance(resolved) ? [resolved] : addressesIn(resolved);
   return addresses.length === 0 || (await isSecretInput(addresses)) ? undefined : true;
+}
+
+/** In the program: true if the address in a Driver's `s3` or `postgres` is not secret. */
+export async function hasPlainEndpoint({ s3, postgres }: pulumi.Inputs): Promise<true | undefined> {
+  const store: unknown = s3 ?? postgres;
+  if (store === undefined) return undefined;
+  const part = (input: unknown, key: string): unknown =>
+    isRecord(input) && Object.getPrototypeOf(input) === Object.prototype ? input[key] : input;
+  const service = ["namespace", "name", "clusterDomain"].map((key) => part(part(store, "service"), key));
+  const address = ["endpoint", "host", "port"].map((key) => part(store, key));
+  return (await isSecretInput([...address, ...service])) ? undefined : true;
 }
 
 /** In the provider: keeps the addresses readable in the messages of this run. */

@@ -84,7 +84,8 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
   }
 
   async function destroy(variables = {}): Promise<void> {
-    await run({}, { command: "destroy", variables });
+    const output = await run({}, { command: "destroy", variables });
+    assert.match(output, /Deleted database orders-\w+ at (127\.0\.0\.1|db\.\S+\.svc):\d+/);
     assert.deepEqual([await contents.databases(), await contents.roles()], [[], []]);
   }
 
