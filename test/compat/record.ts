@@ -47,6 +47,11 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     // A bucket that has data when it is taken gets the policy `Inherited`. Fixtures hold no objects.
     const object = { Bucket: "unowned", Key: "data" };
     await sandbox.store.s3.putObject({ ...object, Body: "data" });
+    const client = await sandbox.cluster.client();
+    await client.create(secretKind, {
+      metadata: { namespace: "shop", name: "legacy" },
+      stringData: { AWS_ACCESS_KEY_ID: "TESTLEGACYKEY", THUMBNAIL_SIZE: "256" },
+    });
     await sandbox.stack.up({ UPDATE: "1" });
     await sandbox.store.s3.deleteObject(object);
     await sandbox.stack.up();

@@ -1,4 +1,4 @@
-// AppBucket and AppDatabase with a driver, and the Deployments that use them.
+// The App components with a driver, and the Deployments that use them.
 // Recorded in two updates: the second replaces keys that have an overlap, and removes a retained bucket.
 const { env } = require("node:process");
 const k8s = require("@pulumi/kubernetes");
@@ -111,6 +111,50 @@ function recordedPolicies() {
   if (isFirstUpdate) new cosi.Bucket("released", { driver, name: "released" });
 }
 
+// Any valid certificate. Its key was discarded.
+const caBundle = `-----BEGIN CERTIFICATE-----
+MIIBNDCB56ADAgECAhR5phIlHx/Mf79d0N+u1SLE+gNVWDAFBgMrZXAwDzENMAsG
+A1UEAwwEdGVzdDAgFw0yNjEyMzAwODEwMThaGA8yMTI2MTIwNjA4MTAxOFowDzEN
+MAsGA1UEAwwEdGVzdDAqMAUGAytlcAMhAKyhj7AUg8J6CafC8nWD9R0c3AqbRj4T
+jF8+bOjHfyb/o1MwUTAdBgNVHQ4EFgQUSY3dCDnMmcHGN/YcklL6TKHxuaMwHwYD
+VR0jBBgwFoAUSY3dCDnMmcHGN/YcklL6TKHxuaMwDwYDVR0TAQH/BAUwAwEB/zAF
+BgMrZXADQQBFh6RV6xKdUdPRJahAOBnASIqlOHNHnbsRXKcfR70sByBZOhQeq7Zb
+EvZonRjexOtcUoNKWJ8ajCU473+3E6wE
+-----END CERTIFICATE-----
+`;
+
+function typedPostgres() {
+  const server = new cosi.Driver("server", {
+    postgres: {
+      host: env.PGHOST,
+      port: Number(env.PGPORT),
+      sslMode: "disable",
+      credentialsFromEnv: "DB",
+      clientHost: "pooler.example.com",
+      clientPort: 6432,
+      clientSslMode: "verify-full",
+    },
+  });
+  const invoices = new cosi.AppDatabase("invoices", {
+    ...app,
+    driver: server,
+    databaseName: "invoices",
+    extensions: ["pgcrypto"],
+    connectionLimit: isFirstUpdate ? 20 : 30,
+    dropOnDelete: true,
+    caBundle,
+  });
+  deploy("invoices", invoices);
+  const rotation = { trigger: isFirstUpdate ? "first" : "second" };
+  new cosi.AppDatabaseAccess("analyst", { database: invoices, accessMode: "ro" });
+  new cosi.AppDatabaseAccess("importer", { database: invoices, namespace: "stores", rotation });
+}
+
+function adoptedSecret() {
+  const rotation = { everyDays: 36_500, whenInUse: "keep", waitSeconds: 60 };
+  new cosi.AppBucket("legacy", { ...app, adoptSecret: true, restartWorkloads: true, rotation });
+}
+
 function notifications() {
   const notification = { target: env.NOTIFICATION_TARGET, events: ["s3:ObjectCreated:*"], suffix: ".png" };
   new cosi.Bucket("events", {
@@ -127,4 +171,6 @@ existingBuckets();
 plainS3();
 waitingKeys();
 recordedPolicies();
+typedPostgres();
+adoptedSecret();
 notifications();

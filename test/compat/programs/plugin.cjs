@@ -17,7 +17,7 @@ create("BucketAccess", { bucket: create("Bucket", { driver, deletionPolicy }) })
 const outputs = { envFrom: undefined, podAnnotations: undefined };
 const photos = construct("index:AppBucket", "photos", { namespace, driver, deletionPolicy, ...outputs });
 construct("index:AppBucketAccess", "viewer", { bucket: photos, accessMode: "ro" });
-construct("index:AppDatabase", "orders", {
+const orders = construct("index:AppDatabase", "orders", {
   namespace,
   driver: create(
     "Driver",
@@ -25,7 +25,9 @@ construct("index:AppDatabase", "orders", {
     "postgres",
   ),
   deletionPolicy,
+  connectionLimit: 20,
 });
+construct("index:AppDatabaseAccess", "reports", { database: orders, accessMode: "ro" });
 
 // No controller runs, so nothing becomes ready and nothing collects garbage.
 const annotations = { "pulumi.com/skipAwait": "true", "pulumi.com/deletionPropagationPolicy": "background" };

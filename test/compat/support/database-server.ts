@@ -18,7 +18,11 @@ export class DatabaseServer {
     const server = await startLocalPostgres({ settings: { log_statement: "ddl", log_line_prefix: "[%d] " } });
     const sql = "SELECT system_identifier::text AS id FROM pg_control_system()";
     const [{ id }] = (await query(server, sql)) as [{ id: string }];
-    const identity = { databaseAddress: `${server.host}:${server.port}`, databaseId: id };
+    const identity = {
+      databaseAddress: `${server.host}:${server.port}`,
+      databasePort: `"port":${server.port}`,
+      databaseId: id,
+    };
     return new DatabaseServer(server, await PostgresContents.of(server), identity);
   }
 
@@ -26,6 +30,8 @@ export class DatabaseServer {
   get environment(): Record<string, string> {
     return {
       ...this.server.environment,
+      DB_USER: this.server.user,
+      DB_PASSWORD: this.server.password,
       POSTGRES_DRIVER_CLIENT_HOST: "db.example.com",
       POSTGRES_DRIVER_CLIENT_PORT: "5432",
     };
