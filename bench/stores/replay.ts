@@ -62,8 +62,8 @@ export function replayer(
       const text = await response.text();
       const operation = request.action ?? `${request.method} ${url.pathname}`;
       const isAbsent = response.status === 404 && /^(get|head|list)/i.test(operation);
-      // SeaweedFS 4.18 rejects the driver's first policy; a simpler one follows in the recording.
-      if (!response.ok && !isAbsent && !text.includes("not a valid action")) {
+      // SeaweedFS 4.18 and MinIO reject the driver's first policy; a simpler one follows in the recording.
+      if (!response.ok && !isAbsent && !/not a valid action|unsupported admin action/.test(text)) {
         throw new Error(`Replaying ${operation} failed with status ${response.status}: ${text}`);
       }
       if (!url.pathname.startsWith("/v2/Create")) continue;
