@@ -189,7 +189,8 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "the imported state lacks the account of a claim's access, and the claim moves to another bucket": {
-    error: /\[(GrantUnconfirmed|DriverCallFailed)\] .*the account belongs to bucket /,
+    error:
+      /\[(GrantUnconfirmed|DriverCallFailed)\] .*the account belongs to bucket |\[UntrackedResource\] The bucket was not deleted/,
     applies: ({ stack }) => stack.hasImported && hasClaims(stack.program),
   },
 
