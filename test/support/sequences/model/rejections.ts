@@ -16,15 +16,7 @@ import {
 } from "./program";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import { fieldOf, isSupported } from "./settings";
-import {
-  addressOf,
-  declarationsFor,
-  listedAccounts,
-  partsOf,
-  programsOf,
-  type Address,
-  type Run,
-} from "./world";
+import { addressOf, declarationsFor, partsOf, programsOf, type Address, type Run } from "./world";
 
 interface Declared {
   readonly bucket: BucketSpec;
@@ -189,17 +181,18 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "the imported state lacks the account of a claim's access, and the claim moves to another bucket": {
-    error:
-      /\[(GrantUnconfirmed|DriverCallFailed)\] .*the account belongs to bucket |\[UntrackedResource\] The bucket was not deleted/,
-    applies: ({ stack }) => stack.hasImported && hasClaims(stack.program),
+    error: /\[(GrantUnconfirmed|DriverCallFailed)\] .*the account belongs to bucket /,
+    applies: (run) => forgottenAccounts(run).some((account) => run.result.output.includes(account)),
+  },
+
+  "the imported state lacks an access whose claim is deleted": {
+    error: /\[UntrackedResource\] The bucket was not deleted: .*whose account was not revoked/,
+    applies: (run) => forgottenAccounts(run).length > 0,
   },
 
   "the imported state is older than a rotation of a claim's access, and no update has repaired it": {
     error: /timed out waiting for the deletion .*finalizers|\[ObjectTerminating\] BucketAccess /,
-    applies: ({ stack, before }) =>
-      stack.hasImported &&
-      hasClaims(stack.program) &&
-      [...before.accounts].some((account) => !listedAccounts(stack.state).includes(partsOf(account)[1])),
+    applies: (run) => forgottenAccounts(run).length > 0,
   },
 
   "a revert keeps an explicit name that another resource requests again": {
@@ -373,6 +366,12 @@ const reasons: Readonly<Record<string, Reason>> = {
 
 export function hasReasonToFail(run: Run): boolean {
   return Object.values(reasons).some(({ error, applies }) => error.test(run.result.output) && applies(run));
+}
+
+/** The accounts of claims that no stack knows, because an older state was imported. */
+function forgottenAccounts({ stack, before, creators }: Run): string[] {
+  const unknown = stack.hasImported ? [...before.accounts].filter((account) => !creators.has(account)) : [];
+  return unknown.map((account) => partsOf(account)[1]).filter((name) => name.startsWith("cosi-ba-"));
 }
 
 /** True if the bucket's record names none of the stack's Drivers (`seed`) or CRD resources (`stackId`). */
