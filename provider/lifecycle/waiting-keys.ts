@@ -16,13 +16,16 @@ export interface Revoker<Key extends WaitingKey> {
 }
 
 /** Says what happens to each waiting key. @returns True if an update has to decide about one. */
-export function announceWaitingKeys(ctx: RunContext, { label, rotation, waitingKeys }: Account): boolean {
+export function announceWaitingKeys(ctx: RunContext, account: Account): boolean {
+  const { label, rotation, credentials, waitingKeys } = account;
+  // After a failed grant, the Secret still has the listed key.
+  const isCancelled = rotation?.overlapHours === 0 && credentials !== undefined;
   const ends = waitingKeys.map((key) => {
     // The Secret has masked the access key ID, which many stores also use as the account's id.
     ctx.log.secrets.forget(key.accountId);
     const end = overlapEnd(key, rotation);
     const until = Number.isFinite(end) ? new Date(end).toISOString() : "its overlap ends";
-    const condition = rotation?.overlapHours === 0 ? "" : ", unless it is kept for Pods that still use it";
+    const condition = isCancelled ? "" : ", unless it is kept for Pods that still use it";
     const text =
       Date.now() < end
         ? `stays valid until ${until}. The first update after that revokes it${condition}.`
@@ -57,11 +60,12 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
       successor,
       startedAt: Date.now(),
     });
+    const { secrets = [], overwrittenAt } = facts;
+    if (overwrittenAt !== undefined) record.overwrittenAt.set(key.name, overwrittenAt);
     // Listing a key is harmless if the delete revokes it after all.
     const assumed =
       facts.holders === "unknown" ? { leaving: [], upcoming: [], staying: [{}] } : facts.holders;
     if (decideRevoke({ ...facts, holders: assumed }).action !== "keep") continue;
-    const { secrets = [], overwrittenAt } = facts;
     const listed: Key = {
       secrets: secrets.map((secret) => pick(secret, ["namespace", "name"])),
       ...(overwrittenAt !== undefined && { overwrittenAt: new Date(overwrittenAt).toISOString() }),

@@ -99,6 +99,8 @@ export interface AccessRecord {
   revokedFirst?: string;
   /** Must pass before anything of that account is deleted. `diff` sets it, because it cannot make calls itself. */
   precondition?: () => Promise<void>;
+  /** By name, when its waiting keys left the Secret. The Secret shows that only until it gets the next key. */
+  readonly overwrittenAt: Map<string, number>;
   /** The names of the accounts that this run has revoked, as a state entry or as a waiting key. */
   readonly revoked: Map<string, "entry" | "waiting">;
 }
@@ -256,7 +258,7 @@ export class AccessRecords {
 }
 
 function newRecord(): AccessRecord {
-  return { revoked: new Map() };
+  return { overwrittenAt: new Map(), revoked: new Map() };
 }
 
 /** An access to a bucket and one to a database can have the same logical name. */

@@ -104,7 +104,7 @@ export async function gatherRevokeFacts(
       // A former Secret never got a newer key.
       const until = Math.min(
         one === found ? (overwrittenAt ?? Infinity) : Infinity,
-        timeOf(key.overwrittenAt),
+        timeOf(key.overwrittenAt, account.record.overwrittenAt.get(key.name)),
       );
       for (const pod of await listSecretUsers(client, one.namespace, [one.name])) {
         const group = mayHold(pod, key, until) && groupOf(pod, old, one, until);

@@ -40,6 +40,11 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     wait hours=25; up; wait hours=13; up; restart-pods; up`,
     "succeeded 1, succeeded 1, succeeded 0",
   ),
+  "revoke a waiting key in the next rotation, if its holder has restarted since": staging(
+    `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain
+    wait hours=25; up; restart-pods; wait hours=25; up; wait hours=25; up`,
+    "succeeded 1, succeeded 1, succeeded 1",
+  ),
   "revoke every waiting key after a new trigger": staging(
     `${app}; start-pods of=a kind=job; change-mode slot=a mode=ro; up
     start-pods of=a kind=slow-reloader; change-trigger of=a; up`,
