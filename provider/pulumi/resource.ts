@@ -6,9 +6,9 @@ import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
 import { programInputs } from "./program-inputs";
 import { checkInstallation } from "./project-installation";
-import { registerWithoutTraces, requirePrivateFields } from "./sdk-workarounds";
+import { registerWithoutTraces, requirePrivateFields, typeToken } from "./sdk-workarounds";
 import { completeMockedOutputs } from "./test-mocks";
-import { dynamicPrefix } from "../util/type-token";
+import { dynamicPrefix, isAppAccessType } from "../util/type-token";
 import { withCode } from "../util/errors";
 
 /**
@@ -52,7 +52,8 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     let constructed: ((resource: pulumi.Resource) => void) | undefined;
     const namesNewData = generatesDataName(type, props);
     const holdsData = namesNewData || type === "Bucket" || type === "Deployment";
-    const aliased = (holdsData || ("owner" in props && "resource" in props)) && {
+    const isOfAccess = opts?.parent !== undefined && isAppAccessType(typeToken(opts.parent));
+    const aliased = (holdsData || isOfAccess || ("owner" in props && "resource" in props)) && {
       aliased: new Promise<pulumi.Resource>((resolve) => (constructed = resolve)).then((resource) =>
         aliasedInput(resource, namesNewData),
       ),

@@ -9,6 +9,7 @@ import { CosiError } from "../util/errors";
 import {
   belowStack,
   childUrn,
+  isAppAccessUrn,
   isAppBucketUrn,
   isAppDatabaseUrn,
   isOwnComponentUrn,
@@ -66,7 +67,8 @@ export async function rejectMissingAlias(
   { urn, aliases, namesNewData }: Aliased,
 ): Promise<void> {
   for (const alias of aliases) ctx.state.aliases.add(alias);
-  if (!namesNewData && !isAppBucketUrn(urn) && !isAppDatabaseUrn(urn)) return;
+  if (!namesNewData && ![isAppBucketUrn, isAppAccessUrn, isAppDatabaseUrn].some((isApp) => isApp(urn)))
+    return;
   const renames = await renamesIn(ctx);
   // This may be an ordinary create. If it is not, `rejectDeletionByRevert` keeps the data.
   if (renames === undefined) warnOfSkippedCheck(ctx, urn);

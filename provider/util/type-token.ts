@@ -40,6 +40,11 @@ export function isAppDatabaseUrn(urn: unknown): urn is string {
   return typeof urn === "string" && /(^|\$|::)cosi:index:AppDatabase(Access)?::/.test(urn);
 }
 
+/** True for the type token of an `AppBucketAccess` or an `AppDatabaseAccess`. */
+export function isAppAccessType(type: string): boolean {
+  return /^cosi:index:App(Bucket|Database)Access$/.test(type);
+}
+
 /** A URN without its stack and project. */
 export function belowStack(urn: string): string {
   return urn.replace(/^urn:pulumi:[^:]*::[^:]*::(pulumi:pulumi:Stack\$)?/, "");

@@ -100,6 +100,21 @@ describe("following an error's advice, with a simulated engine", function () {
       });
     }
 
+    it("DataProtected: keeps the Secret and the key of named data after a reverted rename", async () => {
+      const named = { [kind.nameInput]: "named" };
+      await app.deploy(named, { name: "a" });
+      const secrets = await cluster.secrets();
+      await app.up(named, { name: "b", aliases: ["a"] });
+      await app.up(named, { name: "c", aliases: ["b"] });
+      await app.fails(named, "DataProtected", /add aliases: \[{ name: "c" }\]/, {
+        name: "b",
+        aliases: ["a"],
+      });
+      await app.up(named, { name: "b", aliases: ["a", "c"] });
+      await app.assertApplication("has its data");
+      assert.deepEqual(await cluster.secrets(), secrets);
+    });
+
     it("BucketMissing: starts empty with --replace", async () => {
       await server.delete(await app.deploy(purged));
       const replace = await app.fails(purged, "BucketMissing", replaceCommand, refresh);

@@ -29,6 +29,7 @@ export interface Kind {
   readonly driver: object;
   /** The end of the URN of the bucket or database. */
   readonly dataUrn: string;
+  readonly nameInput: string;
   readonly existingId: string;
   /** The arguments that delete the data with the component. */
   readonly purged: object;
@@ -82,6 +83,7 @@ export const bucket: Kind = {
   type: "AppBucket",
   driver: { command: ["cosi-driver-s3"] },
   dataUrn: ":Bucket::shop",
+  nameInput: "bucketName",
   existingId: "existingBucketId",
   purged: { deletionPolicy: "Delete", settings: { emptyOnDelete: true } },
   replacing: { bucketName: "replacement" },
@@ -95,6 +97,7 @@ export const database: Kind = {
   type: "AppDatabase",
   driver: { command: ["deployment-driver-postgres"], contract: "deployment.v1alpha1" },
   dataUrn: ":Deployment::shop",
+  nameInput: "databaseName",
   existingId: "existingDeploymentId",
   purged: { deletionPolicy: "Delete", parameters: { onDelete: "drop" } },
   replacing: { parameters: { locale: "C" } },
