@@ -66,7 +66,7 @@ export function warnOfEmptyReplacement(
   const { object } = contractTerms(olds.driver);
   const former = formerName(olds, news);
   if (former !== undefined && former === ctx.records.ofState(olds).nextName) {
-    const text = `the replacement returns workloads to the earlier ${object} ${former}. Data written since stays in ${bucketId}, which is retained.`;
+    const text = `the replacement returns workloads to the earlier ${object} ${former}, unless that was deleted. Data written since stays in ${bucketId}, which is retained.`;
     ctx.log.warn(object, name, text);
     return;
   }

@@ -41,7 +41,7 @@ export interface BucketInputs extends pulumi.UnwrappedObject<DatabaseSettings> {
   name?: string;
   /** The name was generated. Absent in old state. */
   nameComputed?: boolean;
-  /** Added by check: the retained databases that the resource had, by a digest of the inputs that identify them. */
+  /** Added by check: the buckets that the resource had, by a digest of the inputs that identify them. */
   __formerNames?: Record<string, string>;
   parameters?: Record<string, string>;
   /** The program marked a parameter as secret. */

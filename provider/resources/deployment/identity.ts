@@ -1,10 +1,9 @@
-// Which inputs identify a database, and which database a replacement returns to.
+// Which inputs identify a bucket or database, and which one a replacement returns to.
 import { basename } from "node:path";
 import { postgresDriverName } from "../../contracts/driver-name";
 import { mutableParameters } from "../../contracts/extension/database-settings";
 import { contractTerms } from "../../contracts/registry";
 import type { DriverReference } from "../../driver/reference";
-import { deletesData, storedFacts } from "../../util/deletion-decision";
 import { split } from "../../util/select";
 import { containsUnknown, digest, isRecord, sameValue } from "../../util/values";
 import type { BucketInputs, BucketOutputs } from "../bucket/state";
@@ -19,7 +18,7 @@ export function isBundledPostgresDriver(driver: DriverReference): boolean {
   );
 }
 
-type Identity = Pick<BucketInputs, "driver" | "parameters">;
+type Identity = Pick<BucketInputs, "driver" | "parameters" | "protocol" | "accessMode">;
 
 /** The parameters whose change needs a new bucket or deployment. */
 export function fixedParameters(
@@ -40,8 +39,8 @@ export function fixedParametersChanged(olds: BucketOutputs, news: Identity): boo
 }
 
 /**
- * The retained database that the resource had with these inputs. Generating its name again could miss it, because the
- * parameters may have changed in place since its create.
+ * The bucket that the resource had with these inputs. Generating its name again could miss it, because the
+ * resource may have been renamed since its create, or its parameters changed in place.
  */
 export function formerName(stored: Partial<BucketInputs> | undefined, news: Identity): string | undefined {
   return stored?.__formerNames?.[keyOf(news)];
@@ -49,15 +48,15 @@ export function formerName(stored: Partial<BucketInputs> | undefined, news: Iden
 
 /** The value of `__formerNames` for the replacement of `stored`. */
 export function formerNamesAfter(stored: BucketInputs, news: BucketInputs): BucketInputs["__formerNames"] {
-  const { driver, name, nameComputed, objects } = stored;
-  if (!isBundledPostgresDriver(driver) || objects !== undefined) return undefined;
+  const { name, nameComputed, objects } = stored;
+  if (objects !== undefined) return undefined;
   const names = { ...stored.__formerNames };
-  if (name !== undefined && nameComputed === true && !deletesData(storedFacts(stored)))
-    names[keyOf(stored)] = name;
+  // Under `Delete` too: if the update fails before the delete, its revert must keep the bucket.
+  if (name !== undefined && nameComputed === true) names[keyOf(stored)] = name;
   if (news.existingBucketId === undefined) Reflect.deleteProperty(names, keyOf(news));
   return Object.keys(names).length === 0 ? undefined : names;
 }
 
 function keyOf(inputs: Identity): string {
-  return digest([inputs.driver.seed, fixedParameters(inputs)]);
+  return digest([inputs.driver.seed, fixedParameters(inputs), inputs.protocol, inputs.accessMode]);
 }
