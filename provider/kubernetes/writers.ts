@@ -19,6 +19,7 @@ export interface ObjectWrite {
 /** Detects two components that write the same object. Deleting either would delete the object of both. */
 export class ObjectWriters {
   readonly #writers = new Map<string, string>();
+  readonly #newNames = new Set<string>();
 
   constructor(private readonly clusters: ClusterPool) {}
 
@@ -51,6 +52,15 @@ export class ObjectWriters {
   /** True if the component is the object's registered writer. */
   writes({ resource, ...object }: ObjectWrite): boolean {
     return this.writerOf(object) === resource;
+  }
+
+  /** Records that the state has another name for this object of the component. */
+  recordNewName({ resource, kind, name }: ObjectWrite): void {
+    this.#newNames.add(digest([resource, groupKind(kind), name]));
+  }
+
+  isNewName({ resource, kind, name }: ObjectWrite): boolean {
+    return this.#newNames.has(digest([resource, groupKind(kind), name]));
   }
 
   /** Looks up the writer that `check` registered. */

@@ -21,8 +21,12 @@ export interface Model {
   readonly crds: readonly CustomResourceDefinition[];
   /** All finalizers that this package sets in the model. */
   readonly finalizers: readonly string[];
-  /** True if the program gives a claim the name that this bucket has, so that a replacement would request it again. */
-  requestsName?(ctx: RunContext, objects: BucketObjects): boolean;
+  /**
+   * True if the program gives a claim the name that this bucket has, so that a replacement would request it again.
+   *
+   * @param resource The URN of the bucket's component, below the stack.
+   */
+  requestsName?(ctx: RunContext, objects: BucketObjects, resource: string): boolean;
   bucket(ctx: RunContext, objects: BucketObjects, request: CreateRequest): BucketHooks;
   access?(ctx: RunContext, objects: AccessObjects): AccessHooks;
   secret?(ctx: RunContext, objects: SecretObjects): SecretHooks;

@@ -26,11 +26,13 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
     },
     crds,
     finalizers: Object.values(api.finalizers),
-    // The guard of a chosen name is checked before the claim.
-    requestsName: (ctx, { kubernetes, claim, bucket: { name } }) =>
+    // The guard of a chosen name is checked before the claim. If the name is new to it, a failed change is being
+    // reverted, and the bucket is already released.
+    requestsName: (ctx, { kubernetes, claim, bucket: { name } }, resource) =>
       api.nameInput !== undefined &&
       claim !== null &&
-      ctx.objectWriters.writerOf({ kubernetes, kind: kinds.bucket, name }) !== undefined,
+      ctx.objectWriters.writerOf({ kubernetes, kind: kinds.bucket, name }) !== undefined &&
+      !ctx.objectWriters.isNewName({ resource, kind: kinds.bucket, name }),
     bucket: (ctx, objects, request) => new ClaimedBucketHooks(ctx, api, objects, request),
     access: (ctx, objects) => new ClaimedAccessHooks(ctx, api, objects),
     secret: (ctx, objects) => claimedSecretHooks(ctx, api, objects),

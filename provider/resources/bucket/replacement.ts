@@ -4,6 +4,7 @@ import type { RunContext } from "../../run/context";
 import { gatherFacts } from "../../run/deletion-facts";
 import { decideDeletion, deletesData, mayLoseData, storedFacts } from "../../util/deletion-decision";
 import { CosiError } from "../../util/errors";
+import { belowStack } from "../../util/type-token";
 import { isBundledS3Driver } from "../driver/capabilities";
 import { modelNamed } from "../model-registry";
 import { byOption, dataProtectedMessage, lateRetainMessage, nameInUseMessage } from "./plan-errors";
@@ -117,8 +118,12 @@ export function validateReplacement(
 }
 
 /** True if a change to a claim replaces its bucket although `bucketName` stays the same. */
-function claimRequestsName(ctx: RunContext, { objects }: StoredBucket, replaces: readonly string[]): boolean {
+function claimRequestsName(
+  ctx: RunContext,
+  { objects, parent = "" }: StoredBucket,
+  replaces: readonly string[],
+): boolean {
   if (objects === undefined || replaces.some((cause) => ["driver", "replaceWith", byOption].includes(cause)))
     return false;
-  return modelNamed(objects.model).requestsName?.(ctx, objects) === true;
+  return modelNamed(objects.model).requestsName?.(ctx, objects, belowStack(parent)) === true;
 }

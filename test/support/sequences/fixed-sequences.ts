@@ -95,6 +95,17 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "a failed second rename of an AppBucket with a bucketName, and its revert": `minio minio
     staging add slot=a app bucket=photos; staging up; staging rename slot=a alias; staging up
     staging rename slot=a alias; staging up-failing-rollout`,
+  "a failed second rename of an AppBucketAccess, and its revert": `minio minio
+    staging add slot=a app; staging toggle-access slot=a role=second mode=ro; staging up
+    staging rename-access slot=a role=second alias; staging up
+    staging rename-access slot=a role=second alias; staging rotate slot=a; staging up-failing-rollout`,
+  "a claim's change to a bucketName that is taken, and its revert": `minio minio
+    staging add-claim slot=a bucket=logs access=rw; staging admin-create bucket=photos; staging up
+    staging change-bucket slot=a bucket=photos; staging up`,
+  "a renamed bucket's failed move to another Driver, and its revert": `minio minio
+    staging declare-drivers; staging add slot=b access=rw unprotected delete=emptying; staging up
+    staging rename slot=b alias; staging up
+    staging change-driver slot=b to=next; staging up-failing-step at=1 of=access then=revert`,
   "a claim's move that fails before and after its new binding, and the reverts": `minio minio
     staging add-claim slot=a access=rw; staging up
     staging move-claim slot=a; staging up-in-outage at=2 then=revert
