@@ -2,7 +2,7 @@
 import type { Holder } from "../holders/fake-application";
 import type { KeyEvents, OldKey } from "../holders/key-history";
 import { accountOf, type Ending } from "../holders/timeline";
-import { accessAt, bucketIn, type RotationSpec } from "./program";
+import { accessAt, bucketIn, logicalName, type AccessSpec, type RotationSpec } from "./program";
 import {
   isConclusive,
   isFullUpdate,
@@ -87,6 +87,10 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
       key.grantedTo,
       ...programsOf(run).flatMap((program) => accessAt(program, key.place) ?? []),
     ];
+    // A known limit: an earlier run deleted the Secret, and with it the record of its cluster.
+    const hasSecret = ({ name }: AccessSpec) =>
+      run.stack.state.some(({ urn }) => urn.endsWith(`:Secret::${logicalName(name)}`));
+    if (!stored.some(hasSecret)) return undefined;
     const limit = Math.min(...stored.map(({ rotation }) => rotation?.waitSeconds ?? defaultWaitSeconds));
     return leaving.length > 0 && at < startedAt + limit * 1000
       ? `without waiting for ${names(leaving)}`
@@ -118,7 +122,9 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | 
   if (run.stack.hasImported) return undefined;
   if (events.startedAt < key.lastPublished + (overlapHours ?? key.longestOverlapHours) * hourMs)
     return isJustReplaced ? objectionToSilence(run, staying) : undefined;
-  if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
+  // After a failed grant, the state lists the key that the Secret still has. The retry treats it as the first run would.
+  const wasInSecret = key.lastPublished >= events.startedAt;
+  if (overlapHours === 0 && !wasInSecret && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
     return "despite overlapHours: 0";
   const isLeaked = (accessAt(run.stack.program, key.place)?.rotations ?? 0) > key.grantedTo.rotations;
   // A known limit: a waiting key is checked before the update can start or repair a rollout.

@@ -12,6 +12,7 @@ import {
   type Mode,
   type Slot,
   type Terms,
+  withReverseAliases,
   type Program,
 } from "./program";
 import { hasReasonToFail } from "./rejections";
@@ -315,17 +316,15 @@ function possibleDeclarations(run: Run, address: Address): BucketSpec[] {
 }
 
 /** The rights that a program can stand for. A key from a class keeps its terms, which every update must warn about. */
-function declaredRights(run: Run, program: Program, { access: name, key }: Handout): object[] {
-  // An alias renames an access in the state even if the run fails before it changes the key.
-  const renamed = (isFullUpdate(run) ? [] : [run.stack.program, ...run.stack.inForce])
-    .flatMap(({ buckets }) => buckets.flatMap(accessesOf))
-    .filter((access) => access.name === name);
+function declaredRights(run: Run, declared: Program, { access: name, key }: Handout): object[] {
+  // An alias renames a resource in the state even if the run fails before it changes the key.
+  const program = withReverseAliases(
+    declared,
+    isFullUpdate(run) ? [] : [run.stack.program, ...run.stack.inForce],
+  );
   return program.buckets.flatMap((bucket) =>
     accessesOf(bucket)
-      .filter(
-        (access) =>
-          continues(access, { name, aliases: [] }) || renamed.some((later) => continues(later, access)),
-      )
+      .filter((access) => continues(access, { name, aliases: [] }))
       .flatMap(({ hasClass, alsoReads, ...terms }) => {
         const isWarned = !isFullUpdate(run) || /warning: .*class/.test(run.result.output);
         const possible = (hasClass || bucket.isClaim) && isWarned ? [key.grantedAs ?? terms, terms] : [terms];

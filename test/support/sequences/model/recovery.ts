@@ -1,4 +1,4 @@
-import { continues, declaredSettings } from "./program";
+import { accessesOf, continues, declaredSettings, logicalName, type Program } from "./program";
 import { hazardsOf } from "./settings";
 import {
   declarationsFor,
@@ -23,7 +23,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     }
     const isComplete = result.status === "succeeded";
     for (const path of reverts.before.secrets.keys()) {
-      if (!after.secrets.has(path) && (isComplete || before.secrets.has(path)))
+      if (!after.secrets.has(path) && (before.secrets.has(path) || (isComplete && !hasLostName(run, path))))
         yield `the Secret ${path} is gone`;
     }
     if (!isComplete) return;
@@ -99,6 +99,17 @@ function mustBeAdopted(run: Run, address: Address): boolean {
         (bucket.isClaim === true || bucket.aliases.length > 0) &&
         stack.inForce.some(({ buckets }) => !buckets.some((later) => continues(later, bucket))),
     )
+  );
+}
+
+/** A known limit: the failed update removed a renamed app component, so no state has the first name of its Secret. */
+function hasLostName({ stack: { program, inForce } }: Run, path: string): boolean {
+  const appsOf = ({ buckets }: Program) =>
+    buckets.filter(({ isApp }) => isApp).flatMap((bucket) => [bucket, ...accessesOf(bucket)]);
+  return appsOf(program).some(
+    (app) =>
+      app.aliases.some((alias) => path.endsWith(`/${logicalName(alias)}`)) &&
+      inForce.some((each) => !appsOf(each).some((later) => continues(later, app))),
   );
 }
 

@@ -137,7 +137,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   "a claim and a core resource, or claims with different stack ids, request the same name": {
     error: /\[BucketAlreadyExists\] .*another owner/,
     applies: (run) =>
-      wanted(run).some(
+      [...wanted(run), ...keptNames(run)].some(
         ({ bucket, address }) =>
           !bucket.adopts && hasOtherOwner(run, address, [bucket.isClaim ? "stackId" : "seed"]),
       ),
@@ -198,15 +198,8 @@ const reasons: Readonly<Record<string, Reason>> = {
   "a revert keeps an explicit name that another resource requests again": {
     error: /\[DuplicateName\] (bucketName|name) /,
     applies: (run) =>
-      wanted(run).some(
-        ({ bucket }) =>
-          bucket.bucket === undefined &&
-          earlier(run).some(
-            (each) =>
-              continues(bucket, each.bucket) &&
-              each.bucket.bucket !== undefined &&
-              run.stack.program.buckets.some((other) => other.bucket === each.bucket.bucket),
-          ),
+      keptNames(run).some(({ bucket }) =>
+        run.stack.program.buckets.some((other) => other.bucket === bucket.bucket),
       ),
   },
 
@@ -265,6 +258,12 @@ const reasons: Readonly<Record<string, Reason>> = {
   "the imported state is older than the Driver that wrote a Secret": {
     error: /\[ForeignObject\]/,
     applies: (run) => run.stack.hasImported && wanted(run).some(({ bucket }) => bucket.usesOtherDriver),
+  },
+
+  "the imported state is older than the Driver of the database": {
+    error: /\[ForeignObject\] Secret \S+\/(database|reader) .*with another state or Driver/,
+    applies: ({ stack: { hasImported, inForce, program } }) =>
+      hasImported && program.database !== undefined && inForce[0]?.database === undefined,
   },
 
   "the store cannot limit a key": {
@@ -411,6 +410,15 @@ function isLocked({ before }: Run, { bucket, address }: Declared): boolean {
 function isKept(run: Run, bucket: BucketSpec): boolean {
   const later = successorOf(run, bucket);
   return later !== undefined && !changesIdentity(bucket, later) && !isForced(run, later);
+}
+
+/** The earlier declarations whose explicit name the program has removed. Their resources keep that name. */
+function keptNames(run: Run): Declared[] {
+  return earlier(run).filter(
+    ({ bucket }) =>
+      bucket.bucket !== undefined &&
+      wanted(run).some(({ bucket: later }) => later.bucket === undefined && later.slot === bucket.slot),
+  );
 }
 
 function earlier({ stack }: Run): Declared[] {
