@@ -150,6 +150,22 @@ function typedPostgres() {
   new cosi.AppDatabaseAccess("importer", { database: invoices, namespace: "stores", rotation });
 }
 
+function services() {
+  const [minio, database] = ["minio", "postgres"].map((name) => ({ namespace: "kube-public", name }));
+  const store = new cosi.Driver("cluster-store", {
+    s3: {
+      service: { ...minio, port: "api" },
+      credentialsFromSecret: { ...minio, accessKeyIdKey: "username", secretAccessKeyKey: "password" },
+    },
+  });
+  const server = new cosi.Driver("cluster-server", {
+    postgres: { service: { ...database, port: 5432 }, credentialsFromSecret: database, sslMode: "disable" },
+  });
+  const media = new cosi.AppBucket("media", { ...app, driver: store });
+  const catalog = new cosi.AppDatabase("catalog", { ...app, driver: server });
+  deploy("catalog", cosi.podInputs([media, catalog]));
+}
+
 function adoptedSecret() {
   const rotation = { everyDays: 36_500, whenInUse: "keep", waitSeconds: 60 };
   new cosi.AppBucket("legacy", { ...app, adoptSecret: true, restartWorkloads: true, rotation });
@@ -172,5 +188,6 @@ plainS3();
 waitingKeys();
 recordedPolicies();
 typedPostgres();
+services();
 adoptedSecret();
 notifications();

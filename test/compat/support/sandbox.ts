@@ -5,11 +5,13 @@ import type { StoreName } from "../../../tools/local/store";
 import { FakeRookProvisioner } from "../../support/controller/fake-rook-provisioner";
 import { StandInController } from "../../support/controller/stand-in-controller";
 import { StandInOperator } from "../../support/controller/stand-in-operator";
+import type { FakeKubelet } from "../../support/fake-kubelet";
 import { startStoreDriver } from "../../support/stores/store-driver";
 import type { Checkout } from "./checkout";
 import { Cluster, type ClusterSnapshot } from "./cluster";
 import { DatabaseServer, type DatabaseSnapshot } from "./database-server";
 import { ObjectStore, type StoreSnapshot } from "./object-store";
+import { startServices } from "./services";
 import { withOverlapsSince } from "./waiting-keys";
 
 /** The output of `pulumi stack export --show-secrets`. */
@@ -41,12 +43,16 @@ export class Sandbox {
     readonly cluster: Cluster,
     readonly store: ObjectStore,
     readonly databases: DatabaseServer,
+    private readonly kubelet: FakeKubelet | undefined,
   ) {}
 
   readonly #startedAt = new Date();
   #stopController: (() => Promise<void>) | undefined;
 
-  /** If the program reads `TOKEN_ISSUER`, the store trusts the ServiceAccount tokens of the cluster. */
+  /**
+   * If the program reads `TOKEN_ISSUER`, the store trusts the ServiceAccount tokens of the cluster. If a Driver has a
+   * `service`, the servers are also behind Services.
+   */
   static async start(checkout: Checkout, program: string, storeName?: StoreName): Promise<Sandbox> {
     const hasRoles = program.includes("env.TOKEN_ISSUER");
     const starting = Cluster.start(hasRoles);
@@ -57,6 +63,9 @@ export class Sandbox {
         : ObjectStore.start(storeName),
       DatabaseServer.start(),
     ]);
+    const kubelet = program.includes("service: {")
+      ? await startServices(cluster, store, databases)
+      : undefined;
     const stack = await Stack.create(
       { source: "" },
       {
@@ -80,7 +89,7 @@ export class Sandbox {
     }
     fs.mkdirSync(file("plugins"));
     fs.symlinkSync(checkout.bin("pulumi-resource-cosi"), file("plugins/pulumi-resource-cosi"));
-    return new Sandbox(program, stack, cluster, store, databases);
+    return new Sandbox(program, stack, cluster, store, databases, kubelet);
   }
 
   static async restore(checkout: Checkout, snapshot: StackSnapshot): Promise<Sandbox> {
@@ -167,6 +176,7 @@ export class Sandbox {
 
   async stop(): Promise<void> {
     await this.#stopController?.();
+    await this.kubelet?.stop();
     await Promise.all([this.stack.remove(), this.cluster.stop(), this.store.stop(), this.databases.stop()]);
   }
 }
