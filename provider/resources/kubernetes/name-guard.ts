@@ -145,7 +145,7 @@ export function createProvider(ctx: RunContext) {
       failures.validate("name", news.name, objectNameProblem);
       const problem = ctx.objectWriters.problemOf({ ...news, resource: given.resource });
       if (problem !== undefined) failures.add("", problem, "DuplicateName");
-      if ((olds.name ?? news.name) !== news.name) ctx.objectWriters.recordNewName(news);
+      if ((stringAt(olds, "name") ?? news.name) !== news.name) ctx.objectWriters.recordNewName(news);
       if (!sameValue(olds.warnings ?? [], news.warnings)) {
         const warnings = Array.isArray(news.warnings) ? news.warnings : [];
         for (const text of warnings) {
