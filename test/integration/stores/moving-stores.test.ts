@@ -118,7 +118,7 @@ describe("moving an application to another store [DATA-015]", function () {
     await assertReads(minio, key);
     await up(moved);
     await assertOnlyKeyIn(garage);
-    assert.match(await up(original), /unless it reverts a move/);
+    assert.match(await up(original), /returns workloads to the earlier bucket photos-/);
     await assertOnlyKeyIn(minio);
   });
 
