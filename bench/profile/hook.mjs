@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { setInterval } from "node:timers";
 
 const folder = process.env["BENCH_PROFILES"];
-// Stopping the profiler takes a tenth of a second.
-const everyMs = 10_000;
+// Stopping the profiler takes a tenth of a second, and a plugin loses the time since its last profile.
+const everyMs = 2000;
 
 /** @param {string} role @param {string} into */
 const start = (role, into) => {
