@@ -12,6 +12,8 @@ export function minioRecords(store: LocalStore): StoreRecords {
   const call = adminClient(store, "minio");
   return {
     ...bucketTags(store),
+    readInstance: async () =>
+      (JSON.parse(await call("GET", "info")) as { deploymentID: string }).deploymentID,
     readUser: async (name) => ({
       tags: [],
       policies: { [name]: await call("GET", "info-canned-policy", { name }) },
@@ -102,6 +104,10 @@ export function garageRecords(store: LocalStore, admin: AdminAccess): StoreRecor
   return {
     readTags: () => Promise.resolve([]),
     writeTags: () => Promise.resolve(),
+    async readInstance() {
+      const { nodes } = await garageCall<{ nodes: [{ id: string }] }>(admin, "GetClusterStatus");
+      return nodes[0].id.slice(0, 16);
+    },
     async readUser(name) {
       const { buckets } = await key((each) => each === name);
       const policies = buckets.map(({ globalAliases: [alias = ""], localAliases, permissions }) => [

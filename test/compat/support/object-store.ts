@@ -52,6 +52,8 @@ export interface StoreSnapshot {
 export interface StoreRecords {
   readTags(bucket: string): Promise<Tag[]>;
   writeTags(bucket: string, tags: Tag[]): Promise<void>;
+  /** The ID that the driver records to tell two servers at one address apart. */
+  readInstance?(): Promise<string>;
   readUser(name: string): Promise<User>;
   /** The user gets new access keys. */
   createUser(name: string, user: User): Promise<void>;
@@ -75,6 +77,7 @@ export class ObjectStore {
   readonly #records: StoreRecords;
   #builtInUsers: readonly string[] = [];
   #plainKey: Record<string, string> = {};
+  #instance: string | undefined;
 
   private constructor(
     private readonly name: StoreName,
@@ -107,6 +110,7 @@ export class ObjectStore {
       };
     }
     store.#builtInUsers = await store.#users();
+    store.#instance = await store.#records.readInstance?.();
     return store;
   }
 
@@ -132,6 +136,7 @@ export class ObjectStore {
     const principal = createHash("sha256").update(accessKeyId).digest("hex").slice(0, 8);
     return {
       endpoint,
+      ...(this.#instance === undefined ? {} : { instance: this.#instance }),
       ...(this.issuer === undefined ? {} : { issuer: this.issuer }),
       ...(admin === undefined
         ? { accessKeyId, secretAccessKey, principal }
