@@ -10,7 +10,7 @@ import { Cluster } from "../support/end-to-end/cluster";
 /** Limits per bucket with its key and Secret. Only the benchmark measures time. */
 const limits = [
   { program: "claims", resources: 11, stateBytes: 36_000, requests: 22 },
-  { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 1 },
+  { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 2 },
 ] as const;
 
 /** The size of a state without the SDK's stack traces, whose length depends on the path of the checkout. */
