@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { fieldAt } from "../../provider/kubernetes/fields";
 import { Fixtures } from "./support/fixtures";
 import { waitingKeys } from "./support/waiting-keys";
 
@@ -121,5 +122,35 @@ describe("the fixtures of release 0.4.0", () => {
       apps.store.buckets[bucket]?.find(({ Key }) => Key === "cosi-deletion-policy")?.Value;
     assert.deepEqual(["backups", "released", "unowned"].map(policyOf), ["Retain", "Released", "Inherited"]);
     assert.ok(apps.databases.some(({ sql }) => sql.includes('"policy":"Retain"')));
+  });
+});
+
+describe("the fixtures of release 0.5.0", () => {
+  const apps = new Fixtures("0.5.0").read("apps");
+  const outputs = (end: string) =>
+    apps.state.deployment.resources.find(({ urn }) => urn.endsWith(end))?.outputs;
+
+  it("include Drivers with a Service and an administrator's Secret", () => {
+    for (const [name, input] of [
+      ["cluster-store", "s3"],
+      ["cluster-server", "postgres"],
+    ] as const) {
+      const driver = outputs(`:Driver::${name}`);
+      assert.equal(fieldAt(driver, input, "service", "namespace"), "kube-public");
+      assert.equal(fieldAt(driver, input, "credentialsFromSecret", "namespace"), "kube-public");
+    }
+  });
+
+  it("include a database's settings and its further logins", () => {
+    assert.ok(apps.databases.some(({ sql }) => sql.includes("CONNECTION LIMIT 30")));
+    assert.ok(outputs("cosi:index:AppDatabaseAccess::analyst")?.["roleName"]);
+  });
+
+  it("include an adopted Secret, which a destroy keeps", () => {
+    assert.equal(outputs(":Secret::legacy")?.["adopted"], true);
+    assert.deepEqual(
+      apps.expected.afterDestroy.filter((line) => line.startsWith("/registry/secrets/")),
+      ["/registry/secrets/shop/legacy"],
+    );
   });
 });

@@ -21,6 +21,7 @@ const previewed: Readonly<Record<string, readonly StackName[]>> = {
   "0.1.0": ["complete", "interrupted"],
   "0.2.0": ["minio", "garage", "ceph", "interrupted"],
   "0.4.0": ["complete", "minio", "garage", "ceph", "interrupted"],
+  "0.5.0": ["complete", "minio", "garage", "ceph", "interrupted"],
 };
 
 /** Declares the tests of `npm test` for one file's stacks of every release. */
