@@ -8,8 +8,15 @@ const written = ["bucketclaims", "buckets", "bucketaccesses", "secrets"];
 /** Resources that the API server requests itself. */
 const background = ["leases", "endpointslices", "endpoints", "services", "ipaddresses", "flowschemas"];
 
-/** Reads request counts from the server's metrics, excluding watches and background requests. */
-export async function requestsSoFar(api: ApiReader): Promise<Requests> {
+/**
+ * Reads request counts from the server's metrics, excluding background requests.
+ *
+ * @param omitted The verbs that do not count, as the metrics name them.
+ */
+export async function requestsSoFar(
+  api: ApiReader,
+  omitted: readonly string[] = ["WATCH"],
+): Promise<Requests> {
   const counts: Record<string, number> = { other: 0 };
   for (const name of written) counts[name] = 0;
   for (const line of (await api.text("/metrics")).split("\n")) {
@@ -17,7 +24,7 @@ export async function requestsSoFar(api: ApiReader): Promise<Requests> {
     if (match === null) continue;
     const labels = match[1] ?? "";
     const resource = /resource="([^"]*)"/.exec(labels)?.[1] ?? "";
-    if (labels.includes('verb="WATCH"') || background.includes(resource)) continue;
+    if (omitted.some((verb) => labels.includes(`verb="${verb}"`)) || background.includes(resource)) continue;
     const key = written.includes(resource) ? resource : "other";
     counts[key] = (counts[key] ?? 0) + Number(match[2]);
   }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { requestsBetween, requestsSoFar } from "../../bench/measure/api-requests";
 import { measureScenario } from "../../bench/measure/scenario";
 import { createStack } from "../../bench/measure/stack";
 import { runStep, type Parts } from "../../bench/measure/step";
@@ -9,8 +10,9 @@ import { Cluster } from "../support/end-to-end/cluster";
 
 /** Limits per bucket with its key and Secret. Only the benchmark measures time. */
 const limits = [
-  { program: "claims", resources: 11, stateBytes: 36_000, requests: 22 },
-  { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 2 },
+  { program: "claims", resources: 11, stateBytes: 36_000, requests: 22, secretWrites: 2 },
+  // The second request reads the Secret before the grant, so that no key in use is ended.
+  { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 2, secretWrites: 1 },
 ] as const;
 
 /** The size of a state without the SDK's stack traces, whose length depends on the path of the checkout. */
@@ -43,7 +45,10 @@ describe("the cost of a bucket with its key and Secret", function () {
       try {
         await runStep(stack, parts, "up", { BENCH_SIZE: "1" });
         const before = await stack.state();
+        const writesSoFar = () => requestsSoFar(parts.api, ["GET", "LIST", "WATCH"]);
+        const formerWrites = await writesSoFar();
         await runStep(stack, parts, "up", { BENCH_SIZE: "2" });
+        assert.equal(requestsBetween(formerWrites, await writesSoFar())["secrets"], most.secretWrites);
         const { resources, text } = await stack.state();
         const added = resources.length - before.resources.length;
         assert.ok(added <= most.resources, `${added} resources`);
