@@ -4,10 +4,13 @@ import * as path from "node:path";
 const root = path.dirname(import.meta.dirname);
 
 /** The folders of provider/, lowest first. */
-const layers = "util contracts kubernetes driver run pulumi lifecycle models resources plugin".split(" ");
+const layers =
+  "util contracts kubernetes driver run deletion keys pulumi lifecycle models resources plugin".split(" ");
 
 const provider = (...modules) => modules.map((module) => `provider/${module}`);
-const basics = provider("util", "contracts");
+/** These modules of higher folders count as `util`, so that any code can use them without loading a client. */
+const pure = provider("deletion/decision", "keys/decision", "keys/waiting-key");
+const basics = [...provider("util", "contracts"), ...pure];
 const descriptors = provider("models/descriptor", "models/descriptors");
 const sharedModelCode = provider("models/descriptor", "models/claimed", "models/cosi-proposals");
 
@@ -64,7 +67,8 @@ function allowedImports(file, typeOnly) {
     return Object.entries(consumers).flatMap(([folder, allowed]) => (isWithin(file, folder) ? allowed : []));
   }
   if (!layers.includes(layer)) return [];
-  const lower = provider(...layers.slice(0, layers.indexOf(layer)));
+  if (pure.includes(file.replace(/\.ts$/, ""))) return [...provider("util"), ...pure];
+  const lower = [...provider(...layers.slice(0, layers.indexOf(layer))), ...pure];
   const isModel = layer === "models" && rest.length > 0;
   return [...lower, ...(isModel ? [`provider/models/${model}`, ...sharedModelCode] : provider(layer))];
 }

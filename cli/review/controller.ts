@@ -1,5 +1,5 @@
 import { resourceTypes } from "../../provider/models/descriptors";
-import { decideDeletion, observedPolicy } from "../../provider/util/deletion-decision";
+import { decideDeletion, observedPolicy } from "../../provider/deletion/decision";
 import { takeoverRisk } from "../../provider/util/takeover-risk";
 import { canonical } from "../../provider/util/values";
 import type { Finding } from "./finding";

@@ -4,7 +4,7 @@ import {
   observedPolicy,
   storedFacts,
   type DeletionFacts,
-} from "../../provider/util/deletion-decision";
+} from "../../provider/deletion/decision";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isUnknown, knownProperties } from "./values";
 

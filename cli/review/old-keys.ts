@@ -1,12 +1,12 @@
 // Gathers the facts about old keys that a preview shows, and passes them to the providers' decision.
-import { decideRevoke, type RevokeCause, type RevokeDecision } from "../../provider/util/revoke-decision";
+import { decideRevoke, type RevokeCause, type RevokeDecision } from "../../provider/keys/decision";
 import {
   isTriggered,
   overlapOf,
   waitingKeysOf,
   type RotationSchedule,
   type WaitingKey,
-} from "../../provider/util/waiting-key";
+} from "../../provider/keys/waiting-key";
 import type { PlannedState, PlannedStep } from "./preview";
 import { hasNoAccount, hasNoKeys } from "./resources";
 import { hiddenOrValue, isHidden, readable, readableText } from "./values";

@@ -1,5 +1,5 @@
 import { resourceTypes } from "../../provider/models/descriptors";
-import { decideDeletion, mayLoseData, observedPolicy } from "../../provider/util/deletion-decision";
+import { decideDeletion, mayLoseData, observedPolicy } from "../../provider/deletion/decision";
 import type { InspectedResource } from "./inspected-resource";
 import { presentPaths, textAt } from "./properties";
 

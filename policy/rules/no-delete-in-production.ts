@@ -1,4 +1,4 @@
-import { deletesData, observedPolicy } from "../../provider/util/deletion-decision";
+import { deletesData, observedPolicy } from "../../provider/deletion/decision";
 import { matchesAny } from "../globs";
 import { deletingSettings } from "../resources/deleting-settings";
 import { deletionPolicies, describePolicy, mayDelete } from "../resources/deletion";

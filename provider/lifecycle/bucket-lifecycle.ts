@@ -12,7 +12,7 @@ import type {
   FailedDelete,
 } from "./model";
 import { deleteSentAnnotation, recordPending, rollbackFailure } from "./pending-operation";
-import { deletesData } from "../util/deletion-decision";
+import { deletesData } from "../deletion/decision";
 
 /**
  * Updates the Kubernetes objects of a bucket around its RPCs, for every API model.

@@ -2,7 +2,7 @@ import { isRecord } from "../util/values";
 import type { KubernetesObject } from "../kubernetes/object";
 import type { CreateRequest } from "./model";
 import type { RunContext } from "../run/context";
-import { decideDeletion, observedPolicy, type DeletionFacts } from "../util/deletion-decision";
+import { decideDeletion, observedPolicy, type DeletionFacts } from "../deletion/decision";
 
 /**
  * Compares a bucket's policy in the state with the policy field of its Kubernetes object. An administrator can protect a

@@ -5,7 +5,7 @@ import { RejectedError } from "../kubernetes/kubernetes-error";
 import type { KubernetesTarget } from "../kubernetes/target";
 import type { RunContext } from "../run/context";
 import type { AccessHooks, BucketHooks, SecretHooks } from "./hooks";
-import type { DeletionFacts, ObservedPolicy } from "../util/deletion-decision";
+import type { DeletionFacts, ObservedPolicy } from "../deletion/decision";
 
 /** An API model: one set of Kubernetes kinds. */
 export interface Model {

@@ -2,7 +2,7 @@
 import { addressOutput } from "../contracts/credentials/masking";
 import type { DriverReference } from "../driver/reference";
 import { fieldAt, stringAt } from "../kubernetes/fields";
-import { requireRestartRights } from "../kubernetes/restart";
+import { requireRestartRights } from "../keys/restart";
 import type { CompleteProvider } from "../pulumi/hosted";
 import type { AccessRecord, KeyAddress } from "../run/access-records";
 import type { RunContext } from "../run/context";

@@ -5,7 +5,7 @@ import { stringAt } from "../kubernetes/fields";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { belowStack, describeResource } from "../util/type-token";
 import { canonical, containsUnknown } from "../util/values";
-import type { RotationSchedule, WaitingKey } from "../util/waiting-key";
+import type { RotationSchedule, WaitingKey } from "../keys/waiting-key";
 import type { CurrentClass } from "./current-classes";
 import type { PlannedRotation, RecordedRotation, ReplacedAccount, StoredAccess } from "./rotations";
 

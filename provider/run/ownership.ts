@@ -1,7 +1,7 @@
 import { isSameLocation } from "../contracts/metadata";
 import { isSameDriver, fingerprint, maybeSameDriver, type DriverFingerprint } from "./driver-fingerprint";
 import type { DriverReference } from "../driver/reference";
-import type { DeletionPolicy } from "../util/deletion-decision";
+import type { DeletionPolicy } from "../deletion/decision";
 import { containsUnknown, digest } from "../util/values";
 import type { Drivers } from "./drivers";
 

@@ -1,7 +1,7 @@
 import { traitsOf } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import type { KubernetesTarget } from "../kubernetes/target";
-import { observedPolicy, type ObservedPolicy } from "../util/deletion-decision";
+import { observedPolicy, type ObservedPolicy } from "../deletion/decision";
 import { belowStack, childUrn, describeResource, dynamicPrefix, isOwnComponentUrn } from "../util/type-token";
 import { digest, isUnknown } from "../util/values";
 

@@ -1,6 +1,6 @@
 import type { GrantedCredentials } from "../contracts/credentials/reader";
 import type { ExpectedStore } from "../contracts/metadata";
-import type { RotationSchedule } from "../util/waiting-key";
+import type { RotationSchedule } from "../keys/waiting-key";
 import type { Account } from "./access-records";
 
 /** A schedule and its progress. The timestamp is stored separately, because a saved plan cannot predict it. */

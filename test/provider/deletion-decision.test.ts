@@ -4,7 +4,7 @@ import {
   mayLoseData,
   type DeletionDecision,
   type DeletionFacts,
-} from "../../provider/util/deletion-decision";
+} from "../../provider/deletion/decision";
 import { readFile } from "../support/docs/page";
 
 const policies = ["Retain", "Delete", "unknown"] as const;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { decideRevoke, type RevokeFacts } from "../../provider/util/revoke-decision";
+import { decideRevoke, type RevokeFacts } from "../../provider/keys/decision";
 
 const none = { leaving: [], upcoming: [], staying: [] };
 const leaving = { ...none, leaving: ["web"] };

@@ -24,7 +24,7 @@ import type { Kinds } from "./kinds";
 import { readBucket, readClass, readContent } from "./records";
 import { protocolBlocks } from "./specs";
 import { writeStatus, type StatusChange } from "./status";
-import { decideDeletion, deletesData, type ObservedPolicy } from "../../util/deletion-decision";
+import { decideDeletion, deletesData, type ObservedPolicy } from "../../deletion/decision";
 
 /** Updates the BucketContent and Bucket around driver calls. */
 export class ContentHooks implements BucketHooks {

@@ -43,8 +43,8 @@ import { writeStatus } from "./status";
 import { warnIfClassChanged } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { gatherFacts } from "../../run/deletion-facts";
-import { decideDeletion } from "../../util/deletion-decision";
+import { gatherFacts } from "../../deletion/facts";
+import { decideDeletion } from "../../deletion/decision";
 
 /**
  * Adds the Bucket's finalizer, stores a copy of its class, and creates the BucketContent. It is created before the

@@ -46,7 +46,7 @@ import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, readStatus, usersOf, type BucketRecord } from "./records";
 import type { AccessPhase } from "./specs";
 import { setPhase } from "./status";
-import { deletesData } from "../../util/deletion-decision";
+import { deletesData } from "../../deletion/decision";
 
 /** Updates the BucketAccessRequest, BucketAccess and Bucket around grants and revokes. */
 export class RequestedAccessHooks implements AccessHooks {

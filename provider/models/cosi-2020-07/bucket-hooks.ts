@@ -39,7 +39,7 @@ import { fieldsOf, writeContext } from "./protocol-data";
 import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, usersOf, type BucketRecord } from "./records";
 import { setPhase } from "./status";
-import { deletesData } from "../../util/deletion-decision";
+import { deletesData } from "../../deletion/decision";
 
 /** The plan for a Bucket that is missing, retained, or still bound. */
 const notReleased: DeletePlan = { backend: false, skipsRelease: true };

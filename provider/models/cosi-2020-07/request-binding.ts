@@ -37,8 +37,8 @@ import { setPhase } from "./status";
 import { warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { gatherFacts } from "../../run/deletion-facts";
-import { decideDeletion, mayLoseData } from "../../util/deletion-decision";
+import { gatherFacts } from "../../deletion/facts";
+import { decideDeletion, mayLoseData } from "../../deletion/decision";
 
 /**
  * Adds the BucketRequest's finalizer, stores a copy of its class, and creates the Bucket object. It is created

@@ -24,7 +24,7 @@ import {
   objectBucketKind,
 } from "./kinds";
 import { requireNoPendingDelete, writeFailure, writeLastError, writePhase, writeReleased } from "./status";
-import { deletesData } from "../../util/deletion-decision";
+import { deletesData } from "../../deletion/decision";
 
 /** Records the progress of a bucket on its ObjectBucketClaim. */
 export class ClaimBucketHooks implements BucketHooks {

@@ -8,7 +8,7 @@ import { hiddenInputs, toProviderNames, toStateNames, toDeploymentNames } from "
 import { createProvider } from "../../resources/bucket/provider";
 import { inputKeys } from "../../resources/bucket/state";
 import { createProvider as createDeploymentProvider } from "../../resources/deployment/provider";
-import { deletesData, storedFacts } from "../../util/deletion-decision";
+import { deletesData, storedFacts } from "../../deletion/decision";
 
 interface KindOptions {
   /** The output for the backend id, such as `bucketId`. */

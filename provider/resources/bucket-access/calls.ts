@@ -8,10 +8,11 @@ import { hasCode, isAlreadyExists, outcomeIsUnknown, provesNothingCreated } from
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccessObjects } from "../../lifecycle/model";
-import { revokeUnusableKey, type RevokePermit } from "../../lifecycle/revoke";
+import { revokeUnusableKey, type RevokePermit } from "../../keys/revoke";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
-import { isUsedByAnotherResource, requireRevoked } from "../../run/deletion";
+import { isUsedByAnotherResource } from "../../deletion/in-use";
+import { requireRevoked } from "../../keys/not-found";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../util/errors";
 import { describeResource } from "../../util/type-token";

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
-import { warnOfGap } from "../../lifecycle/revoke";
+import { warnOfGap } from "../../keys/revoke";
 import type { RunContext } from "../../run/context";
 import type { ReplacedAccount } from "../../run/rotations";
 import { select } from "../../util/select";

@@ -4,7 +4,7 @@ import type { CredentialEntries } from "../../contracts/credentials/reader";
 import type { DriverReference } from "../../driver/reference";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { LiveClass } from "../../run/current-classes";
-import type { RevokeNotFound } from "../../run/deletion";
+import type { RevokeNotFound } from "../../run/revoke-policies";
 import type { Rotation } from "../../run/rotations";
 import type { WorkloadSecret } from "../../run/access-records";
 import { secretOptionNames, type SecretOptions } from "./secret-data";

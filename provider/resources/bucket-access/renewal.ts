@@ -5,7 +5,7 @@ import { computedName } from "../../contracts/fields/naming";
 import { FailedResourceError } from "../../pulumi/failed";
 import { firstAccountOf } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
-import { isUsedByAnotherResource } from "../../run/deletion";
+import { isUsedByAnotherResource } from "../../deletion/in-use";
 import { errorDetail, withCode } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
 import { nonEmpty, readString } from "../../util/values";

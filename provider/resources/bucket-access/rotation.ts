@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { maximumNameLength } from "../../contracts/fields/naming";
 import type { PlannedRotation, RecordedRotation } from "../../run/rotations";
 import { firstAccountOf, type AccessIdentity } from "../../run/access-records";
-import { isTriggered, type RotationSchedule } from "../../util/waiting-key";
+import { isTriggered, type RotationSchedule } from "../../keys/waiting-key";
 import { isUnknown, digest } from "../../util/values";
 
 export const dayInMilliseconds = 86_400_000;

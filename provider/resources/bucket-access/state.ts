@@ -17,7 +17,7 @@ import { canonical, containsUnknown, secretOutput, digest } from "../../util/val
 import { select } from "../../util/select";
 import { stateFormat } from "../../pulumi/state-format";
 import { objectsOutput } from "../../lifecycle/objects";
-import type { WaitingKey } from "../../util/waiting-key";
+import type { WaitingKey } from "../../keys/waiting-key";
 import type { OwnedObject } from "../../run/ownership";
 import { keyPrefixOf } from "./enforced-rights";
 import { adopted, maskExisting } from "./existing-account";

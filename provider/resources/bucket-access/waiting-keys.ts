@@ -6,7 +6,7 @@ import {
   inheritWaitingKeys,
   updateWaitingKeys,
   type Revoker,
-} from "../../lifecycle/waiting-keys";
+} from "../../keys/waiting-list";
 import { withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import { maskParameters } from "../../pulumi/secret-input";

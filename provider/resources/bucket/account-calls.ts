@@ -1,4 +1,4 @@
-import { requireRevoked } from "../../run/deletion";
+import { requireRevoked } from "../../keys/not-found";
 import type { GrantedAccess, IssuedCredential } from "../../contracts/contract";
 import { outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { ownerOf, requestOf } from "../../contracts/metadata";

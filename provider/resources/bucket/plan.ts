@@ -41,7 +41,7 @@ import { warnOfClassPolicy, warnOfSharedId } from "./retention";
 import { describeResource, nameInputOf } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
-import { decideDeletion, deletesData, storedFacts } from "../../util/deletion-decision";
+import { decideDeletion, deletesData, storedFacts } from "../../deletion/decision";
 
 /** Validates the inputs, adds defaults and keeps stored values that must not change. */
 export function check(

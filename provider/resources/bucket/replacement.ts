@@ -1,8 +1,8 @@
 import { hasAccount } from "../../lifecycle/bucket-account";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
-import { gatherFacts } from "../../run/deletion-facts";
-import { decideDeletion, deletesData, mayLoseData, storedFacts } from "../../util/deletion-decision";
+import { gatherFacts } from "../../deletion/facts";
+import { decideDeletion, deletesData, mayLoseData, storedFacts } from "../../deletion/decision";
 import { CosiError } from "../../util/errors";
 import { belowStack } from "../../util/type-token";
 import { isBundledS3Driver } from "../driver/capabilities";

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { DynamicResource } from "../../pulumi/resource";
-import { decideDeletion, observedPolicy } from "../../util/deletion-decision";
+import { decideDeletion, observedPolicy } from "../../deletion/decision";
 import { derive } from "../../pulumi/derive";
 
 interface DeclaredPolicy {

@@ -6,7 +6,7 @@ import { formerName } from "../deployment/identity";
 import { modelNamed } from "../model-registry";
 import type { RunContext } from "../../run/context";
 import { describeResource } from "../../util/type-token";
-import { deletesData, storedFacts } from "../../util/deletion-decision";
+import { deletesData, storedFacts } from "../../deletion/decision";
 
 /** The name of the policy input on the resource that the user declared. */
 export function policyInput({ objects }: Pick<BucketInputs, "objects">): string {

@@ -11,7 +11,7 @@ import { containsUnknown, digest } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import type { BucketObjects } from "../../lifecycle/model";
 import { objectsOutput } from "../../lifecycle/objects";
-import type { RevokeNotFound } from "../../run/deletion";
+import type { RevokeNotFound } from "../../run/revoke-policies";
 import type { OwnedObject } from "../../run/ownership";
 import {
   accountOutputs,
@@ -24,7 +24,7 @@ import { databaseSettingNames, type DatabaseSettings } from "../../contracts/ext
 import type { SettingField } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
 import { withCode } from "../../util/errors";
-import { storedFacts, type DeletionPolicy, type StoredProperties } from "../../util/deletion-decision";
+import { storedFacts, type DeletionPolicy, type StoredProperties } from "../../deletion/decision";
 
 export type { DeletionPolicy };
 

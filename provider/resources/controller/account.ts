@@ -1,7 +1,7 @@
 import { pathOf } from "../../kubernetes/object";
 import type { Account } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
-import { waitingKeysOf } from "../../util/waiting-key";
+import { waitingKeysOf } from "../../keys/waiting-key";
 import type { ControlledInputs, ControlledOutputs, WaitingObject } from "./state";
 
 /** One generation of an access, for the decision about its keys. */

@@ -9,7 +9,7 @@ import {
 } from "../../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { observedPolicy } from "../../util/deletion-decision";
+import { observedPolicy } from "../../deletion/decision";
 import { CosiError } from "../../util/errors";
 import { nonEmpty } from "../../util/values";
 import { storeBucketName } from "../bucket-access/store-bucket-name";

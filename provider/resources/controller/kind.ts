@@ -7,7 +7,7 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import type { RunContext } from "../../run/context";
-import type { ObservedPolicy } from "../../util/deletion-decision";
+import type { ObservedPolicy } from "../../deletion/decision";
 import { CosiError } from "../../util/errors";
 import type { ControlledInputs, ControlledOutputs, Provisioned } from "./state";
 import type { Warnings } from "./warnings";

@@ -16,16 +16,16 @@ import { stateFormat } from "../../pulumi/state-format";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
-import { revokeKey, revokeUnusableKey, type RevokePermit } from "../../lifecycle/revoke";
+import { revokeKey, revokeUnusableKey, type RevokePermit } from "../../keys/revoke";
 import {
   deleteStep,
   inheritWaitingKeys,
   revokeWaitingKeys,
   updateWaitingKeys,
   type Revoker,
-} from "../../lifecycle/waiting-keys";
-import { gatherFacts } from "../../run/deletion-facts";
-import { controllerPolicy, decideDeletion } from "../../util/deletion-decision";
+} from "../../keys/waiting-list";
+import { gatherFacts } from "../../deletion/facts";
+import { controllerPolicy, decideDeletion } from "../../deletion/decision";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
 import { split } from "../../util/select";

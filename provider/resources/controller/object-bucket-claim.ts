@@ -6,7 +6,7 @@ import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "../..
 import { cephUserKey, readClaim, readObjectBucket } from "../../models/objectbucket/records";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { observedPolicy } from "../../util/deletion-decision";
+import { observedPolicy } from "../../deletion/decision";
 import { CosiError } from "../../util/errors";
 import { takeoverRisk } from "../../util/takeover-risk";
 import { isUnknown, sameValue } from "../../util/values";

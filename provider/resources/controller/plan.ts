@@ -10,13 +10,13 @@ import { keepTarget } from "../../kubernetes/target";
 import { bucketClaimKind } from "../../models/objectstorage-v1alpha1/kinds";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
-import { gatherFacts } from "../../run/deletion-facts";
+import { gatherFacts } from "../../deletion/facts";
 import {
   decideDeletion,
   observedPolicy,
   type DeletionDecision,
   type ObservedPolicy,
-} from "../../util/deletion-decision";
+} from "../../deletion/decision";
 import { CosiError, withCode } from "../../util/errors";
 import { isAppBucketUrn } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
@@ -24,8 +24,8 @@ import { planRotation, rotationProblem } from "../bucket-access/rotation";
 import { warnOfEditedClass } from "./class-drift";
 import { bucketOf, requireSource, type ControlledKind } from "./kind";
 import { accountOf } from "./account";
-import { announceWaitingKeys } from "../../lifecycle/waiting-keys";
-import { warnOfGap } from "../../lifecycle/revoke";
+import { announceWaitingKeys } from "../../keys/waiting-list";
+import { warnOfGap } from "../../keys/revoke";
 import { retainIncomplete } from "./object-bucket-conflicts";
 import { inputKeys, type ControlledInputs, type ControlledOutputs } from "./state";
 import { Warnings } from "./warnings";

@@ -1,6 +1,6 @@
 import type { Credentials } from "../../contracts/credentials/credentials";
 import type { KubernetesTarget } from "../../kubernetes/target";
-import type { RotationSchedule, WaitingKey } from "../../util/waiting-key";
+import type { RotationSchedule, WaitingKey } from "../../keys/waiting-key";
 import type { WorkloadSecret } from "../../run/access-records";
 
 /** Inputs of a claim or access that the cluster's controller provisions. */

@@ -2,8 +2,8 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
 import { secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { requireRestartRights, restartSecretUsers } from "../../kubernetes/restart";
-import { listSecretUsers } from "../../kubernetes/secret-users";
+import { requireRestartRights, restartSecretUsers } from "../../keys/restart";
+import { listSecretUsers } from "../../keys/secret-users";
 import type { Logger } from "../../util/logger";
 import { sameValue } from "../../util/values";
 import { managedPart } from "./adopted-secret";

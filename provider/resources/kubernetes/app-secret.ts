@@ -19,7 +19,7 @@ import {
   type WrittenMetadata,
 } from "../../lifecycle/data-object";
 import { objectProvider, partialFailure } from "../../lifecycle/object-provider";
-import { requireNoReadersSince } from "../../lifecycle/revoke";
+import { requireNoReadersSince } from "../../keys/revoke";
 import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";

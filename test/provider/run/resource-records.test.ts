@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ResourceRecords } from "../../../provider/run/resource-records";
-import { deletesData } from "../../../provider/util/deletion-decision";
+import { deletesData } from "../../../provider/deletion/decision";
 import { driverReference } from "../../support/settings";
 
 describe("the policy of a claim that is renamed with an alias and replaced by force", () => {

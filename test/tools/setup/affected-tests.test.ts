@@ -17,7 +17,7 @@ describe("the tests that a change affects", function () {
   });
 
   for (const [title, changed, selected, leftOut] of [
-    ["an imported module", "provider/util/deletion-decision.ts", "cases/removal", "tools/setup/lock"],
+    ["an imported module", "provider/deletion/decision.ts", "cases/removal", "tools/setup/lock"],
     ["a test", "test/cases/many.test.ts", "cases/many", "cases/removal"],
     [
       "a driver that tests start",

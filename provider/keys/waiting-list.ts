@@ -2,11 +2,11 @@
 // new entry lists the keys that stay valid, and its later updates and its delete revoke them.
 import type { Account } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { gatherRevokeFacts, type Observations, type OldKey } from "../run/revoke-facts";
+import { gatherRevokeFacts, type Observations, type OldKey } from "./facts";
 import { withCode } from "../util/errors";
-import { decideRevoke } from "../util/revoke-decision";
+import { decideRevoke } from "./decision";
 import { pick } from "../util/select";
-import { overlapEnd, type WaitingKey } from "../util/waiting-key";
+import { overlapEnd, type WaitingKey } from "./waiting-key";
 import { revokeKey, workloadsOf, type RevokePermit } from "./revoke";
 
 /** How a mode revokes a waiting key. */

@@ -1,6 +1,6 @@
 // The stored form of a waiting key, which the providers and the commands read.
-import type { RevokeFacts, WhenInUse } from "./revoke-decision";
-import { isUnknown, sameValue } from "./values";
+import type { RevokeFacts, WhenInUse } from "./decision";
+import { isUnknown, sameValue } from "../util/values";
 
 /** When to rotate the credentials of an access, and what happens to the old ones. */
 export interface RotationSchedule {

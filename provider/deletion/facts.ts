@@ -1,7 +1,7 @@
 // The only place that gathers the facts for `decideDeletion` from the state, the program and the cluster.
-import { storedFacts, type DeletionFacts, type StoredProperties } from "../util/deletion-decision";
-import type { RunContext } from "./context";
-import type { BucketIdentity, ClaimIdentity } from "./resource-records";
+import { storedFacts, type DeletionFacts, type StoredProperties } from "./decision";
+import type { RunContext } from "../run/context";
+import type { BucketIdentity, ClaimIdentity } from "../run/resource-records";
 
 /** A resource in the state whose deletion can delete data. */
 export interface DeletionSubject {

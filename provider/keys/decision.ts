@@ -1,4 +1,4 @@
-// The only place that decides whether a key is revoked. run/revoke-facts.ts gathers the facts, and lifecycle/revoke.ts acts.
+// The only place that decides whether a key is revoked. facts.ts gathers the facts, and revoke.ts acts.
 
 /** Why a key is due to be revoked. */
 export type RevokeCause =

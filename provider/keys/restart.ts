@@ -2,13 +2,20 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { CosiError, withCode } from "../util/errors";
 import type { Logger } from "../util/logger";
-import type { KubernetesClient } from "./client";
-import { stringAt } from "./fields";
-import { KubernetesError, RejectedError } from "./kubernetes-error";
-import { checksumAnnotation } from "./names";
-import { describe, pathOf, podKind, secretKind, type KubernetesKind, type KubernetesObject } from "./object";
+import type { KubernetesClient } from "../kubernetes/client";
+import { stringAt } from "../kubernetes/fields";
+import { KubernetesError, RejectedError } from "../kubernetes/kubernetes-error";
+import { checksumAnnotation } from "../kubernetes/names";
+import {
+  describe,
+  pathOf,
+  podKind,
+  secretKind,
+  type KubernetesKind,
+  type KubernetesObject,
+} from "../kubernetes/object";
 import { listSecretUsers } from "./secret-users";
-import { replicaSetKind, rollingKinds } from "./workloads";
+import { replicaSetKind, rollingKinds } from "../kubernetes/workloads";
 
 interface SecretReference {
   readonly namespace: string;

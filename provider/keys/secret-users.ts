@@ -1,7 +1,7 @@
-import type { KubernetesClient } from "./client";
-import { fieldAt, listAt } from "./fields";
-import { podKind, type KubernetesObject } from "./object";
-import { workloadReader, type Workload } from "./workloads";
+import type { KubernetesClient } from "../kubernetes/client";
+import { fieldAt, listAt } from "../kubernetes/fields";
+import { podKind, type KubernetesObject } from "../kubernetes/object";
+import { workloadReader, type Workload } from "../kubernetes/workloads";
 
 /** A Pod that reads a Secret and has not finished. Times are in milliseconds since the epoch. */
 export interface SecretUser {

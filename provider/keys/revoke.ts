@@ -13,9 +13,9 @@ import {
   type GatheredFacts,
   type Observations,
   type OldKey,
-} from "../run/revoke-facts";
+} from "./facts";
 import { errorDetail, withCode, type ErrorCode } from "../util/errors";
-import { decideRevoke, type Holders, type RevokeDecision } from "../util/revoke-decision";
+import { decideRevoke, type Holders, type RevokeDecision } from "./decision";
 
 const pollMs = 1000;
 const maxNamedWorkloads = 20;
