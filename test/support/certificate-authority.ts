@@ -60,7 +60,7 @@ export class CertificateAuthority {
     );
     const signature = sign("sha256", content, this.#keys.privateKey);
     const certificate = sequence(content, algorithm, tlv(0x03, Buffer.concat([Buffer.from([0]), signature])));
-    const lines = certificate.toString("base64").replace(/.{64}/g, "$&\n");
+    const lines = certificate.toString("base64").replace(/.{64}(?=.)/g, "$&\n");
     return `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`;
   }
 }
