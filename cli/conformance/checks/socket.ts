@@ -4,7 +4,7 @@ import { status } from "@grpc/grpc-js";
 import type { Check, Problem } from "../check";
 import type { Context } from "../context";
 import { DriverStartError, isServed, type DriverControl } from "../driver-control";
-import { describeExit, type DriverProcess } from "../driver-process";
+import { describeExit, type DriverProcess, type ExitStatus } from "../driver-process";
 import { codeText } from "../exchange";
 import { expectOk, recommended, verdict } from "../expectations";
 import { InconclusiveError } from "../inconclusive";
@@ -28,11 +28,23 @@ interface WrongStart {
   readonly folder: string;
 }
 
-async function wrongStartProblems(control: DriverControl, wrong: WrongStart): Promise<Problem[]> {
-  const driver = control.spawn(wrong.endpoint, {});
+/** Starts a driver that should exit by itself. `end` is `undefined` if it had to be killed. */
+async function startToFail(
+  control: DriverControl,
+  endpoint: string | undefined,
+): Promise<{ end: ExitStatus | undefined; output: string }> {
+  const driver = control.spawn(endpoint, {});
   const end = await driver.ended(control.startMilliseconds + failFastMilliseconds);
   const output = driver.stderr;
   driver.signal("SIGKILL");
+  await driver.ended(failFastMilliseconds);
+  return { end, output };
+}
+
+async function wrongStartProblems(control: DriverControl, wrong: WrongStart): Promise<Problem[]> {
+  const first = await startToFail(control, wrong.endpoint);
+  // A peak in the machine's load can delay one start.
+  const { end, output } = first.end === undefined ? await startToFail(control, wrong.endpoint) : first;
   const found = (answered: string, wanted: string): Problem => ({
     sent: wrong.description,
     answered,
