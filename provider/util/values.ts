@@ -1,9 +1,13 @@
-import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "node:crypto";
 
+// Constants of Pulumi's protocol. The drivers load this file, and the SDK would double their start-up time.
+const unknownValue = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
+const specialSigKey = "4dabf18193072939515e22adb298388d";
+const specialSecretSig = "1b47061264138c4ac30d75fd1eb44270";
+
 /** True for Pulumi's unknown value, which only `check` and `diff` receive. */
-export function isUnknown(value: unknown): value is typeof pulumi.runtime.unknownValue {
-  return value === pulumi.runtime.unknownValue;
+export function isUnknown(value: unknown): value is typeof unknownValue {
+  return value === unknownValue;
 }
 
 /** True if the value is unknown or holds an unknown one at any depth. */
@@ -80,13 +84,13 @@ export function canonical(value: unknown): string {
  */
 export function secretOutput<T>(value: T): T {
   if (value === null) return value;
-  const marked: unknown = { [pulumi.runtime.specialSigKey]: pulumi.runtime.specialSecretSig, value };
+  const marked: unknown = { [specialSigKey]: specialSecretSig, value };
   return marked as T;
 }
 
 /** True for a wrapper created by {@link secretOutput}. */
 export function isSecretOutput(value: unknown): value is { readonly value?: unknown } {
-  return isRecord(value) && value[pulumi.runtime.specialSigKey] === pulumi.runtime.specialSecretSig;
+  return isRecord(value) && value[specialSigKey] === specialSecretSig;
 }
 
 /** True if the value, or a part of it, is marked as secret. */

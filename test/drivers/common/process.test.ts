@@ -253,6 +253,19 @@ for (const each of drivers) {
       assert.match(driver.stderr, /"rpc":"DriverCreate\w+".*"code":"PERMISSION_DENIED"/);
     });
 
+    it("loads no package of Pulumi, which would double its start-up time", async () => {
+      const listModules = join(folders.workFolder, "list-modules.cjs");
+      const script = `process.on("exit", () => require("node:fs").writeFileSync("modules", Object.keys(require.cache).join("\\n")));`;
+      fs.writeFileSync(listModules, script);
+      const { driver, client } = await start({ NODE_OPTIONS: `--require "${listModules}"` });
+      await refusal(client.create("orders"), status.PERMISSION_DENIED);
+      client.close();
+      await driver.stop();
+      const modules = fs.readFileSync(join(folders.workFolder, "modules"), "utf8");
+      assert.match(modules, /node_modules\/@grpc\//);
+      assert.equal(/^.*node_modules\/@pulumi\/.*$/m.exec(modules)?.[0], undefined);
+    });
+
     for (const hasHome of [true, false]) {
       it(`writes no file ${hasHome ? "in" : "and does not need"} a home, and logs to stderr ${ids.files}`, async () => {
         const { workFolder } = folders;
