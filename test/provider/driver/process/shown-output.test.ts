@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
+import { mock } from "node:test";
 import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../../provider/driver/connection";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
+import { createRunFolder } from "../../../../tools/local/run-folder";
 import { assertCode } from "../../../support/errors";
 import { printed } from "../../../support/lifecycle";
 import { quickSettings } from "../../../support/settings";
@@ -126,6 +128,9 @@ const talking = `
 
 describe("the error for a started driver that keeps running", function () {
   this.timeout(120_000);
+  afterEach(() => {
+    mock.timers.reset();
+  });
   afterEach(closeConnections);
 
   const environment = { PASSWORD: "hunter2", TLS: "true" };
@@ -192,15 +197,25 @@ describe("the error for a started driver that keeps running", function () {
   });
 
   it("includes its last output, masked, if it creates no socket in time [GRPC-062] [GRPC-087] [GRPC-115]", async () => {
-    const script = 'echo "cannot reach the store with $PASSWORD, again" >&2; echo more; exec sleep 60';
+    const script =
+      'echo "cannot reach the store with $PASSWORD, again" >&2; echo more; : >"$0"; exec sleep 600';
+    const folder = await createRunFolder("output");
+    const marker = `${folder.path}/printed`;
+    // The second passes only after the driver has printed, however long it takes to start.
+    mock.timers.enable({ apis: ["Date"], now: Date.now() });
+    const error = errorOf(started(["sh", "-c", script, marker], { connectTimeoutSeconds: 1 }).identity());
+    await eventually("the driver has printed", () => fs.existsSync(marker));
+    mock.timers.tick(1000);
+    await folder.remove();
     assertCode(
-      await errorOf(started(["sh", "-c", script], { connectTimeoutSeconds: 1 }).identity()),
+      await error,
       "DriverUnreachable",
       "no socket",
       "within 1 s",
       /is running.*\nLast output:\ncannot reach the store with \[secret\], again\nDriverGetInfo: /,
       "command or environment",
     );
+    mock.timers.reset();
     const mute = await errorOf(started(["sleep", "60"], { connectTimeoutSeconds: 1 }).identity());
     assertCode(mute, "DriverUnreachable", "no socket", "within 1 s", "is running", "printed nothing");
   });
