@@ -3,6 +3,7 @@ import { cliExecutor } from "../../test/support/sequences/executors/cli";
 import { simulatedExecutor } from "../../test/support/sequences/executors/simulated";
 import { generateShortSequence } from "../../test/support/sequences/generate";
 import { failureText, shrink } from "../../test/support/sequences/shrink";
+import { fixedTestText } from "./fixed-test";
 import type { SoakOptions } from "./options";
 import type { SoakReport } from "./report";
 
@@ -38,9 +39,11 @@ export async function soakSearch({ seed, searches, engine, log }: SoakOptions): 
       const replay = await real.run(found.sequence, engine === "cli" ? cliExecutor : simulated);
       const ending = replay.failure ? `FAILED: ${replay.failure.invariant}` : "ok";
       log(`seed ${each} on real stores: ${ending}`);
-      if (replay.failure !== undefined) failures.push(`seed ${each}:\n${failureText(replay, engine)}`);
+      const test = fixedTestText(found.sequence, found.failure ? "searchSequences" : "fixedSequences");
+      if (replay.failure !== undefined)
+        failures.push(`seed ${each}:\n${failureText(replay, engine)}\n\n${test}`);
       else if (found.failure !== undefined)
-        failures.push(`seed ${each}, only on fake stores:\n${failureText(found, "memory")}`);
+        failures.push(`seed ${each}, only on fake stores:\n${failureText(found, "memory")}\n\n${test}`);
     }
   } finally {
     await Promise.all([inMemory.stop(), simulated.stop()]);

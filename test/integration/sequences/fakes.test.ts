@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { endings, SequenceBench, type Outcome } from "../../support/sequences/bench";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
-import { recoverySequences } from "../../support/sequences/fixed-sequences";
+import { recoverySequences, searchSequences } from "../../support/sequences/fixed-sequences";
 import { generateShortSequence, seedsPerVariant } from "../../support/sequences/generate";
 import { holderSequences } from "../../support/sequences/holders/fixed-sequences";
 import { operations } from "../../support/sequences/operations";
@@ -13,6 +13,8 @@ import { failureText } from "../../support/sequences/shrink";
 const seeds = [seedsPerVariant, 12, 12, 24, 10, 12].flatMap((length, variant) =>
   Array.from({ length }, (_, index) => variant * seedsPerVariant + index),
 );
+
+const sequences = { ...recoverySequences, ...searchSequences };
 
 describe("sequences with failures and older states, on fake stores", function () {
   this.timeout(180_000);
@@ -39,7 +41,7 @@ describe("sequences with failures and older states, on fake stores", function ()
     });
   }
 
-  for (const [name, text] of Object.entries(recoverySequences)) {
+  for (const [name, text] of Object.entries(sequences)) {
     it(`keep data, keys and Secrets safe after ${name}`, async () => {
       const sequence = parseSequence(text);
       const outcome = await bench.run(sequence, executor);
@@ -65,7 +67,7 @@ describe("sequences with failures and older states, on fake stores", function ()
 
   it("perform every recovery operation, and each kind of fault stops a run", function () {
     // With --grep, only some of them have run.
-    if (outcomes.length < seeds.length + Object.keys({ ...recoverySequences, ...holderSequences }).length)
+    if (outcomes.length < seeds.length + Object.keys({ ...sequences, ...holderSequences }).length)
       this.skip();
     const performed = outcomes.flatMap(({ sequence }) => sequence.steps.map(({ operation }) => operation));
     const missing = Object.entries(operations).filter(

@@ -187,3 +187,6 @@ export const recoverySequences: Readonly<Record<string, string>> = {
     staging add slot=a setting=expire-tmp delete; staging up
     staging set slot=a setting=expire-all; staging up-twice`,
 };
+
+/** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
+export const searchSequences: Readonly<Record<string, string>> = {};

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { soakArguments } from "../../../tools/soak/arguments";
+import { fixedTestText } from "../../../tools/soak/fixed-test";
 import { allPoints, pickPoints } from "../../../tools/soak/random-points";
 import { reportText } from "../../../tools/soak/report";
 import { parsePoint } from "../../support/kills/point";
+import { parseSequence } from "../../support/sequences/sequence";
 
 const parts = ["kills", "replies"];
 const models = ["claims", "requests"];
@@ -21,6 +24,11 @@ describe("the soak command line", () => {
     const args = ["--seed", "7", "--point", "up/3/all", "--point", "up/4/cli"];
     const given = soakArguments(args, parts, models);
     assert.deepEqual([given.seed, given.only, given.parts], [7, ["up/3/all", "up/4/cli"], ["kills"]]);
+  });
+
+  it("takes a new seed for each search", () => {
+    const seeds = [1, 2, 3].map(() => soakArguments(["--part", "search"], ["search"], models).seed);
+    assert.ok(new Set(seeds).size > 1, seeds.join());
   });
 
   it("runs sequences with the CLI for 30 minutes, or only the given one", () => {
@@ -81,6 +89,15 @@ describe("random soak points", () => {
 });
 
 describe("the soak report", () => {
+  it("prints a failed sequence as an entry for a table of fixed tests", () => {
+    const sequence = parseSequence("minio minio; staging add slot=a app; staging up");
+    const text = fixedTestText(sequence, "searchSequences");
+    const [, table = "", file = "", entry = ""] = /to (\w+) in (\S+):\n(.*),$/.exec(text) ?? [];
+    assert.ok(readFileSync(file, "utf8").includes(`export const ${table}:`), text);
+    const entries = JSON.parse(`{${entry}}`) as Record<string, string>;
+    assert.deepEqual(Object.values(entries).map(parseSequence), [sequence]);
+  });
+
   it("lists the seed, the cases run and how to reproduce each failure", () => {
     const failures = ["up/3/all: before rpc create\nagain: …"];
     assert.equal(
