@@ -4,7 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { version as sdkVersion } from "@pulumi/pulumi/version";
 import { errorText } from "../provider/util/error-text";
-import { Cluster } from "../test/support/end-to-end/cluster";
+import { Cluster } from "../test/support/kubernetes/cluster";
 import { benchArguments, usage, type BenchArguments } from "./arguments";
 import { measureScenario, type Sample } from "./measure/scenario";
 import type { Parts } from "./measure/step";

@@ -13,8 +13,8 @@ describe("the test tiers", () => {
 
   it("assign a file by the most specific entry", () => {
     assert.equal(tierOf("test/provider/new.test.ts"), "test:unit");
-    assert.equal(tierOf("test/integration/kills-new.test.ts"), "test");
-    assert.equal(tierOf("test/integration/kills/new.test.ts"), "test:full");
-    assert.equal(tierOf("test/integration/kills/basic.test.ts"), "test");
+    assert.equal(tierOf("test/integration/recovery/kills-new.test.ts"), "test");
+    assert.equal(tierOf("test/integration/recovery/kills/new.test.ts"), "test:full");
+    assert.equal(tierOf("test/integration/recovery/kills/basic.test.ts"), "test");
   });
 });

@@ -13,60 +13,57 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // They need curl and tar.
     "tools/toolchain",
     // With the Pulumi CLI. The lifecycles of the other models that are not frozen are `program` or `lifecycle` in their folders.
-    ...within("integration", "app-bucket/program app-bucket/service-account end-to-end/quickstart"),
-    ...within("integration", "kills/basic plugin/replace-with policy/policy published/install review/review"),
+    ...within("integration/apps/app-bucket", "program service-account"),
+    ...within("integration", "cli/review/review examples/quickstart packaging/install recovery/kills/basic"),
+    ...within("integration/programs", "languages/yaml plugin/replace-with policy-pack/policy"),
   ],
   "test:full": [
     // They need Go.
-    "integration/controller/real-operator",
-    "integration/independent/caller",
-    "integration/independent/driver-s3",
-    "integration/languages/sdks",
+    "integration/models/controller-mode/real-operator",
+    ...within("integration/drivers/third-party", "cosi-client cosi-driver"),
     // It needs the other S3 clients.
-    "integration/applications/others",
+    "integration/apps/clients/others",
     // They need Azurite or a node.
-    ...within("integration", "azure pods"),
+    ...within("integration", "drivers/third-party/azure apps/pods"),
     // Exhaustive fault matrices and conformance runs.
-    ...within(
-      "integration",
-      "drivers-s3/accounts faults/absent-server faults/api-faults objectbucket/killed",
-    ),
-    ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),
+    ...within("integration/drivers", "postgres/conformance postgres/crashes s3/accounts s3/conformance"),
+    ...within("integration/kubernetes/faults", "api-faults unavailable-server"),
+    "integration/models/objectbucket/killed",
     // It starts many driver processes.
-    "conformance/driver-process",
+    "cli/conformance/driver-process",
     // The slow tests of the frozen models.
-    ...within("integration/cosi-2020-02", "calls examples interrupted program"),
-    ...within(
-      "integration/cosi-2020-07",
-      "calls examples failures interrupted many program races resource-name",
-    ),
-    ...within("integration/drivers-s3", "cosi-2020-02 cosi-2020-07"),
+    ...within("integration/drivers/s3", "cosi-2020-02 cosi-2020-07"),
+    ...within("integration/models/cosi-2020-02", "calls examples interrupted program"),
+    ...within("integration/models/cosi-2020-07", "calls examples failures interrupted many program"),
+    ...within("integration/models/cosi-2020-07", "races resource-name"),
     // They start their own API servers.
-    ...within("integration/kubernetes", "definitions cosi-2020-02/definitions cosi-2020-07/definitions"),
-    "integration/objectbucket/own-definitions",
+    ...within("integration/models", "cosi-2020-02/crds cosi-2020-07/crds objectstorage/crds"),
+    "integration/models/objectbucket/crd-installation",
     // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
     "integration/stores/interruptions",
     // Each test starts a store, and one waits a minute for it.
     "integration/stores/settings-servers",
     // They run the Pulumi CLI or a package manager many times.
     "compat/integration/other-stacks",
-    ...within("cases/integration", "interrupt upgrade wrong-endpoint"),
-    ...within("integration", "bench ci demo end-to-end graph kills plugin policy previews published"),
-    ...within(
-      "integration",
-      "pulumi-environment resource-options review root-project soak story two-proposals",
-    ),
-    ...within("integration", "controller/program retention/late-retain retention/programs sequences/cli"),
-    "integration/retention/reverts",
-    ...within("integration/deployment", "bare by-hand examples static"),
-    "integration/driver-pod/example",
-    "integration/examples/models",
-    ...within("integration/driver-config", "guarded-program rejected-create two-stores"),
-    ...within("integration/kubernetes", "components list-growth objectbucket/storage-class"),
-    ...within("integration/objectbucket", "adopted-program class-program contracts endpoints import-claims"),
+    ...within("integration", "cli packaging programs sequences/cli"),
+    ...within("integration/deletion", "delete delete-non-empty forced-replacement late-retain"),
+    ...within("integration/deletion", "policy-changes replace retained-buckets reverts"),
+    ...within("integration/drivers/configuration", "changed-contract connections guarded-program"),
+    ...within("integration/drivers/configuration", "rejected-create two-stores wrong-endpoint"),
+    "integration/drivers/in-cluster/example",
+    ...within("integration/examples", "models recipes task-pages without-cluster"),
+    ...within("integration/kubernetes", "explicit-provider list-growth newer-provider"),
+    ...within("integration/models", "both-2020-models controller-mode/program"),
+    ...within("integration/models/deployment", "classes-by-name drift examples static without-cluster"),
+    ...within("integration/models/objectbucket", "adopted-program class-program contracts endpoints"),
+    "integration/models/objectbucket/storage-class",
+    ...within("integration/models/objectstorage", "components create many named-claims"),
+    ...within("integration/recovery", "failed-create failing-claims failing-driver interrupt kills state"),
+    ...within("integration/recovery/drift", "deleted-access deleted-bucket edited-objects"),
+    ...within("integration/recovery/drift", "foreign-objects lost-objects"),
+    ...within("integration/rotation", "access-changes continue-on-error program"),
     ...within("integration/stores", "bench conformance plain-program pulumi settings-program"),
-    ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),
-    ...within("integration/workflows", "failed replace rotation-continued rotation-program"),
+    ...within("integration/tools", "bench demo pulumi-environment root-project soak"),
   ],
 };
 

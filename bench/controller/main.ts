@@ -3,7 +3,7 @@ import { errorText } from "../../provider/util/error-text";
 import {
   startControllerEnvironment,
   type ControllerEnvironment,
-} from "../../test/support/controller/environment";
+} from "../../test/support/models/controller-mode/environment";
 import { ApiProxy } from "../../test/support/faults/api-proxy";
 import { SecretWatch } from "../measure/secret-watch";
 import { precompiledStack, withoutCheckpoints } from "../measure/stack";

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import ts from "typescript";
-import { languageVariables } from "../../test/support/languages/project";
+import { languageVariables } from "../../test/support/programs/languages/project";
 import { Stack } from "../../tools/local/stack";
 import { sourceOf, type ProgramName } from "../programs";
 import { yamlProgram } from "../programs/yaml";

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
 import { serviceKind } from "../../provider/driver/service/target";
-import { Cluster } from "../../test/support/end-to-end/cluster";
+import { Cluster } from "../../test/support/kubernetes/cluster";
 import { FakeKubelet } from "../../test/support/fake-kubelet";
 import { startLocalStore } from "../../tools/local/store";
 import { measure } from "../measure/command";

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../index";
 import { stringAt } from "../../provider/kubernetes/fields";
 import { withMocks } from "../../testing/mocks";
-import { everyComponent, type Maker } from "../support/components/every-component";
+import { everyComponent, type Maker } from "../support/programs/components/every-component";
 
 const namespace = "shop";
 const endpoint = "unix:///run/cosi/cosi.sock";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../index";
-import { everyComponent, type Maker } from "../support/components/every-component";
+import { everyComponent, type Maker } from "../support/programs/components/every-component";
 import { requireTable } from "../support/docs/table";
 import { run } from "./objectstorage/mocks";
 

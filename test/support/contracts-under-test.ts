@@ -5,7 +5,7 @@ import { FakeDriver } from "./fake-driver";
 import { Lifecycle, type Properties } from "./lifecycle";
 import { driverReference, quickSettings } from "./settings";
 import { StrictDriver } from "./strict-driver";
-import { toUser, underCoreNames } from "./under-core-names";
+import { toUser, underCoreNames } from "./bucket-property-names";
 import {
   bucketAccessProvider as accessProvider,
   bucketProvider,

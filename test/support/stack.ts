@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Stack as LocalStack, type CommandResult } from "../../tools/local/stack";
-import { SecretWatch } from "./end-to-end/secret-watch";
+import { SecretWatch } from "./secret-leaks/secret-watch";
 
 export type { CommandResult, ExportedResource, PreviewStep } from "../../tools/local/stack";
 

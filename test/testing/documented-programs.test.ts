@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import ts from "typescript";
 import { Page } from "../support/docs/page";
-import { runProgram } from "../support/end-to-end/installed-package";
+import { runProgram } from "../support/packaging/installed-package";
 
 /** Runs a program as a user's unit test does, and returns the types of its resources. */
 async function runMocked(program: string, preview: boolean) {

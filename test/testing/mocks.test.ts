@@ -9,7 +9,7 @@ import { dynamicPrefix } from "../../provider/util/type-token";
 import { plainProperties, readRecord } from "../../provider/util/values";
 import { setMocks, type OwnMocks } from "../../testing";
 import { resourceMocks } from "../../testing/resource-mocks";
-import { everyComponent } from "../support/components/every-component";
+import { everyComponent } from "../support/programs/components/every-component";
 import { errorWith } from "../support/errors";
 
 const { objectstorage, objectbucket, deployment, cosi20200708: july, cosi20200227: february } = cosi;

@@ -8,7 +8,7 @@ const folderUrl = "s3://$BUCKET_NAME/${BUCKET_PREFIX}";
 
 const pythonFolderUrl = `folder = f"s3://{os.environ['BUCKET_NAME']}/{os.getenv('BUCKET_PREFIX', '')}"`;
 
-/** The clients of docs/applications.md and of test/integration/applications. */
+/** The clients of docs/applications.md and of test/integration/apps/clients. */
 export const applications: readonly Application[] = [
   {
     name: "awscli",

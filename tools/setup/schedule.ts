@@ -40,7 +40,7 @@ function kindOf(file: string, graph: ImportGraph): Kind {
   const loaded = closureOf(file, (each) => graph.get(each));
   const isListed = exceptions.test.some((entry) => file === `test/${entry}.test.ts`);
   // Many of these load the helpers for Pulumi without running it.
-  if (loaded.has("test/integration/kubernetes/cluster.ts") && !isListed) return "sharedServer";
+  if (loaded.has("test/support/kubernetes/shared-cluster.ts") && !isListed) return "sharedServer";
   if (loaded.has("tools/toolchain/pulumi-environment.ts")) return "pulumi";
   return file.startsWith("test/integration/stores/") ? "stores" : "integration";
 }

@@ -1,7 +1,7 @@
-import { KillHarness, type Outcome } from "../../test/support/kills/harness";
-import { parsePoint } from "../../test/support/kills/point";
-import type { Subject } from "../../test/support/kills/subject";
-import { subjectNamed } from "../../test/support/kills/subjects";
+import { KillHarness, type Outcome } from "../../test/support/recovery/kills/harness";
+import { parsePoint } from "../../test/support/recovery/kills/point";
+import type { Subject } from "../../test/support/recovery/kills/subject";
+import { subjectNamed } from "../../test/support/recovery/kills/subjects";
 import { onShutdown } from "../setup/shutdown.mjs";
 import type { SoakOptions } from "./options";
 import { allPoints, pickPoints } from "./random-points";

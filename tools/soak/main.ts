@@ -5,7 +5,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { errorText } from "../../provider/util/error-text";
-import { subjects } from "../../test/support/kills/subjects";
+import { subjects } from "../../test/support/recovery/kills/subjects";
 import { soakArguments, usage, type SoakArguments } from "./arguments";
 import { parts } from "./parts";
 import { reportText, type SoakReport } from "./report";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
-import type { Reference } from "../../test/support/kills/harness";
-import { pointText, victims } from "../../test/support/kills/point";
+import type { Reference } from "../../test/support/recovery/kills/harness";
+import { pointText, victims } from "../../test/support/recovery/kills/point";
 
 /** All kill points of a command: each step of its uninterrupted run, combined with each process to kill. */
 export function allPoints(command: string, { passages }: Reference): string[] {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
-import { ReplyBench } from "../../test/support/replies/reply-bench";
-import { caseArbitrary } from "../../test/support/replies/reply-case";
+import { ReplyBench } from "../../test/support/drivers/responses/response-harness";
+import { caseArbitrary } from "../../test/support/drivers/responses/response-case";
 import type { SoakReport } from "./report";
 
 /** Cases that are drawn from one seed. */

@@ -1,4 +1,4 @@
-import { SequenceBench, type Outcome } from "../../test/support/sequences/bench";
+import { SequenceBench, type Outcome } from "../../test/support/sequences/harness";
 import { cliExecutor } from "../../test/support/sequences/executors/cli";
 import { simulatedExecutor } from "../../test/support/sequences/executors/simulated";
 import { generateShortSequence } from "../../test/support/sequences/generate";

@@ -1,4 +1,4 @@
-import { SequenceBench, type Outcome } from "../../test/support/sequences/bench";
+import { SequenceBench, type Outcome } from "../../test/support/sequences/harness";
 import { cliExecutor } from "../../test/support/sequences/executors/cli";
 import type { Executor } from "../../test/support/sequences/executors/executor";
 import { simulatedExecutor } from "../../test/support/sequences/executors/simulated";

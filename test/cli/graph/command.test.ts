@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { fixture } from "./fixtures";
-import { stateOf } from "./hand-made";
+import { stateOf } from "./synthetic-state";
 import { graph } from "./terminal";
 
 const state = stateOf([{ name: "photos", namespace: "shop" }]);

@@ -5,7 +5,7 @@ import { computeLayout, widthOf, type Area, type Direction } from "../../../cli/
 import { renderMermaid } from "../../../cli/graph/mermaid";
 import { renderSvg } from "../../../cli/graph/svg";
 import { fixture, fixtures, graphOf } from "./fixtures";
-import { canary, stateOf, type HandMadeClaim } from "./hand-made";
+import { canary, stateOf, type HandMadeClaim } from "./synthetic-state";
 import { readXml } from "./xml";
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Node, StackGraph } from "../../../cli/graph/stack-graph";
 import { expected } from "./expected";
 import { edgesOf, fixture, graphOf, stepsOf, told } from "./fixtures";
-import { stateOf } from "./hand-made";
+import { stateOf } from "./synthetic-state";
 
 function named(graph: StackGraph, name: string): Node {
   return graph.nodes.find((node) => told(node) === name) ?? assert.fail(`there is no ${name}`);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { reviewOf } from "../../support/ci/review";
+import { reviewOf } from "../../support/cli/review";
 import { component, driver, findingsOf, languages, step, unknownText } from "./steps";
 
 const [bucket, access] = [languages.TypeScript("Bucket"), languages.TypeScript("BucketAccess")];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { reviewOf } from "../../support/ci/review";
+import { reviewOf } from "../../support/cli/review";
 import { Page } from "../../support/docs/page";
 import { component, languages, step } from "./steps";
 

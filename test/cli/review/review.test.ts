@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { renderMarkdown } from "../../../cli/review/markdown";
 import { PreviewError, readPreview } from "../../../cli/review/preview";
 import { review } from "../../../cli/review/review";
-import { reviewOf } from "../../support/ci/review";
+import { reviewOf } from "../../support/cli/review";
 import {
   driver,
   findingsOf,

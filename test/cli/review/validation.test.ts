@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { PreviewError, readPreview } from "../../../cli/review/preview";
 import { isUnknownType } from "../../../cli/review/resources";
-import { reviewOf } from "../../support/ci/review";
+import { reviewOf } from "../../support/cli/review";
 import { findingsOf, found, languages, step } from "./steps";
 
 const repository = path.join(__dirname, "..", "..", "..");

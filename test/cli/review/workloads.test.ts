@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { reviewOf } from "../../support/ci/review";
+import { reviewOf } from "../../support/cli/review";
 import { component, driver, findingsOf, languages, step, withStates } from "./steps";
 
 const deleteFirst = ["delete-replaced", "replace", "create-replacement"];

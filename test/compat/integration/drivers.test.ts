@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { refusal } from "../../drivers/common/calls";
-import { query } from "../../support/postgres/query";
+import { refusal } from "../../drivers/common/support/calls";
+import { query } from "../../support/drivers/postgres-query";
 import { Checkout } from "../support/checkout";
 import { DatabaseServer } from "../support/database-server";
 import {

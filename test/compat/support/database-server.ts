@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { startLocalPostgres, type LocalPostgres } from "../../../tools/local/postgres";
-import { PostgresContents, query } from "../../support/postgres/query";
+import { PostgresContents, query } from "../../support/drivers/postgres-query";
 
 /** The DDL statements that a server has run, in order. The embedded server comes without pg_dumpall. */
 export type DatabaseSnapshot = readonly { readonly database: string; readonly sql: string }[];

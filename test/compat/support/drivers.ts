@@ -5,7 +5,7 @@ import * as cosi from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import * as deployment from "../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import { startProcess } from "../../../tools/local/managed-process";
 import { createRunFolder } from "../../../tools/local/run-folder";
-import { promised, type Params } from "../../drivers/common/calls";
+import { promised, type Params } from "../../drivers/common/support/calls";
 import { ControllerClient } from "../../drivers/s3/support/controller-client";
 import { HandlersClient } from "../../drivers/s3/support/handlers-client";
 import type { Checkout } from "./checkout";

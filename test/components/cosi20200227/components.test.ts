@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { isUnknown } from "@pulumi/pulumi/output";
 import * as cosi20200227 from "../../../components/cosi20200227";
-import { fieldManagerOf } from "../../support/components/field-manager";
+import { fieldManagerOf } from "../../support/programs/components/field-manager";
 import {
   brownfield,
   credentials,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as deployment from "../../../components/deployment";
-import { fieldManagerOf } from "../../support/components/field-manager";
+import { fieldManagerOf } from "../../support/programs/components/field-manager";
 import type { Registered } from "../objectstorage/mocks";
 import { errorWith } from "../../support/errors";
 import { custom, dynamic, postgres, program, runs, specOf, uids } from "./mocks";

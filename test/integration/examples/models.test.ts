@@ -6,16 +6,16 @@ import {
   objectBucketKind,
   storageClassKind,
 } from "../../../provider/models/objectbucket/kinds";
-import { JulyObjects } from "../../support/cosi-2020-07/example-objects";
+import { JulyObjects } from "../../support/models/cosi-2020-07/example-objects";
 import { afterExample, Page } from "../../support/docs/page";
-import { februaryKinds, proposalKinds } from "../../support/end-to-end/cluster";
-import { diagnostics, tracedRpcs } from "../../support/end-to-end/output";
+import { februaryKinds, proposalKinds } from "../../support/kubernetes/cluster";
+import { diagnostics, tracedRpcs } from "../../support/programs/output";
 import { ExampleServers } from "../../support/examples/example-servers";
 import { ExampleObjects } from "../../support/examples/objects";
 import { ExampleWorkload } from "../../support/examples/workload";
 import type { Stack } from "../../support/stack";
-import { assertInOrder } from "../../support/workflows/in-order";
-import { Timeline } from "../../support/workflows/timeline";
+import { assertInOrder } from "../../support/models/in-order";
+import { Timeline } from "../../support/models/timeline";
 
 type Values = Readonly<Record<string, string>>;
 

@@ -3,7 +3,7 @@ import { KubernetesClient } from "../../../provider/kubernetes/client";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { changeMetadata } from "../../../provider/kubernetes/metadata";
 import { configMapKind, namespaceKind, secretKind } from "../../../provider/kubernetes/object";
-import { asNobody, cluster, newNamespace, type Cluster } from "./cluster";
+import { asNobody, cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
 import { openTransport } from "../../../provider/kubernetes/transport";
 import { errorWith } from "../../support/errors";
 import { ctx } from "../../support/run";

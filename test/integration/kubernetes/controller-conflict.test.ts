@@ -14,15 +14,15 @@ import {
 import { bucketClaimKind, controllerDeployment } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { driverName } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";
-import { ClaimWorld } from "../../support/faults/claim-world";
+import { ClaimWorld } from "../../support/models/objectstorage/world";
 import { assertEnded, SmallStack } from "../../support/faults/small-stack";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { claimProgram } from "../../support/objectbucket/claim-program";
-import { installObjectBuckets } from "../../support/objectbucket/claim-workflow";
-import { obcOf, obOf, rookClaim } from "../../support/objectbucket/rook-claim";
+import { claimProgram } from "../../support/models/objectbucket/claim-program";
+import { installObjectBuckets } from "../../support/models/objectbucket/workflow";
+import { obcOf, obOf, rookClaim } from "../../support/models/objectbucket/rook-claim";
 import { beginRun } from "../../support/run";
-import { asNobody, newNamespace, stackId } from "./cluster";
-import { owner } from "./objects";
+import { asNobody, newNamespace, stackId } from "../../support/kubernetes/shared-cluster";
+import { owner } from "../../support/models/objectstorage/objects";
 import { bucketAccessProvider, nameGuardProvider as guardProvider } from "../../support/providers";
 
 describe("detection of controllers that would act on the same claims", function () {

@@ -7,8 +7,8 @@ import {
 } from "../../../provider/kubernetes/dry-run";
 import { KubernetesError, RejectedError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { untilHeeded } from "../../support/faults/heeded";
-import { asNobody, cluster, newNamespace, type Cluster } from "./cluster";
+import { untilHeeded } from "../../support/faults/policy-propagation";
+import { asNobody, cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
 import { openTransport } from "../../../provider/kubernetes/transport";
 import { ctx } from "../../support/run";
 

@@ -5,9 +5,9 @@ import { createProvider as guardProvider } from "../../../provider/resources/kub
 import { errorWith } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, inCurrentRun } from "../../support/run";
-import { cluster } from "./cluster";
-import { july, kinds } from "./cosi-2020-07/july";
-import { owner } from "./objects";
+import { cluster } from "../../support/kubernetes/shared-cluster";
+import { july, kinds } from "../../support/models/cosi-2020-07/crds";
+import { owner } from "../../support/models/objectstorage/objects";
 
 describe("renaming an installation", function () {
   this.timeout(120_000);

@@ -14,12 +14,12 @@ import {
 import { errorWith } from "../../support/errors";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { Lifecycle } from "../../support/lifecycle";
-import { claimProgram } from "../../support/objectbucket/claim-program";
-import { installObjectBuckets } from "../../support/objectbucket/claim-workflow";
+import { claimProgram } from "../../support/models/objectbucket/claim-program";
+import { installObjectBuckets } from "../../support/models/objectbucket/workflow";
 import { claimProvider } from "../../support/providers";
 import { ctx } from "../../support/run";
-import { cluster, newNamespace, stackId, type Cluster } from "./cluster";
-import { createOwned, installDefinitions, owner } from "./objects";
+import { cluster, newNamespace, stackId, type Cluster } from "../../support/kubernetes/shared-cluster";
+import { createOwned, installDefinitions, owner } from "../../support/models/objectstorage/objects";
 
 describe("the lists that safety checks read", function () {
   this.timeout(240_000);

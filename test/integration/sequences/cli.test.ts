@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { endings, SequenceBench } from "../../support/sequences/bench";
+import { endings, SequenceBench } from "../../support/sequences/harness";
 import { cliExecutor } from "../../support/sequences/executors/cli";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { endings, SequenceBench, type Outcome } from "../../support/sequences/bench";
+import { endings, SequenceBench, type Outcome } from "../../support/sequences/harness";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { recoverySequences, searchSequences } from "../../support/sequences/fixed-sequences";

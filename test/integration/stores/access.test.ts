@@ -18,7 +18,7 @@ import { driverReference } from "../../support/settings";
 import { allowed, assertDenied, assertWorks, inventory } from "../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type Grant, type StoreDriver } from "../../support/stores/store-driver";
-import { TlsFront } from "../../support/tls-front";
+import { TlsFront } from "../../support/tls-proxy";
 
 for (const name of STORE_NAMES) {
   describe(`BucketAccess with verifyCredentials on ${name}`, function () {

@@ -6,7 +6,7 @@ import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf, type Administrator } from "../../../tools/local/stores/administrator";
 import { iamClient, s3Client } from "../../../tools/local/stores/clients";
 import { refusal, type DriverClient } from "../../drivers/s3/support/driver-client";
-import { FakeAws } from "../../support/aws/fake-aws";
+import { FakeAws } from "../../support/stores/aws/fake-aws";
 import {
   allowed,
   assertDenied,

@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { STORE_NAMES } from "../../../tools/local/store";
 import { administratorOf, type Administrator } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
-import { isServiceError } from "../../drivers/common/calls";
+import { isServiceError } from "../../drivers/common/support/calls";
 import type { StoreRequest } from "../../drivers/s3/support/fake-store";
 import type { Fate } from "../../drivers/s3/support/fault-proxy";
 import { assertDenied, assertWorks, inventory } from "../../support/stores/probes";

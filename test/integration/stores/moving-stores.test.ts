@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { startLocalPostgres } from "../../../tools/local/postgres";
 import { assertCode } from "../../support/errors";
-import { queryAs, refusedLogin } from "../../support/postgres/query";
+import { queryAs, refusedLogin } from "../../support/drivers/postgres-query";
 import type {
   Declaration,
   Executor,

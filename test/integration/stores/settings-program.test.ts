@@ -5,12 +5,12 @@ import { readPreview } from "../../../cli/review/preview";
 import { review } from "../../../cli/review/review";
 import { s3Client } from "../../../tools/local/stores/clients";
 import type { FaultProxy } from "../../drivers/s3/support/fault-proxy";
-import { OwnTemporaryFolder } from "../../support/end-to-end/leftovers";
+import { OwnTemporaryFolder } from "../../support/programs/leftovers";
 import { assertCode } from "../../support/errors";
 import { linkPlugin } from "../../support/linked-plugin";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver } from "../../support/stores/store-driver";
-import { Workflow } from "../../support/workflows/workflow";
+import { Workflow } from "../../support/models/objectstorage/workflow";
 
 const program = (endpoint: string, namespace: string, days: number) => `
 import * as pulumi from "@pulumi/pulumi";

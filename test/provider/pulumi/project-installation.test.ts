@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { packageTarball, packageVersion } from "../../../provider/util/package-info";
-import { runProgram } from "../../support/end-to-end/installed-package";
+import { runProgram } from "../../support/packaging/installed-package";
 import { temporaryFolder } from "../../tools/fixtures/temporary-folder";
 
 const repository = path.join(__dirname, "..", "..", "..");

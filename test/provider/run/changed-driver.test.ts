@@ -5,7 +5,7 @@ import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { bucketAccessProvider, bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { StoringDriver } from "../../support/workflows/storing-driver";
+import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
 
 describe("a change between Drivers that do not report their store [DATA-015]", () => {
   const [buckets, accesses] = [new Lifecycle(bucketProvider), new Lifecycle(bucketAccessProvider)];

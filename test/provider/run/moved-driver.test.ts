@@ -3,7 +3,7 @@ import { answers, s3Secrets } from "../../support/cosi-v1alpha1";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { quickSettings } from "../../support/settings";
-import { StoringDriver } from "../../support/workflows/storing-driver";
+import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
 import {
   bucketAccessProvider as accessProvider,
   bucketProvider,

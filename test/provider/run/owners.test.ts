@@ -4,7 +4,7 @@ import { ownerMetadata } from "../../../provider/contracts/metadata";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { StoringDriver } from "../../support/workflows/storing-driver";
+import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const lost = { code: status.UNAVAILABLE, message: "lost" };

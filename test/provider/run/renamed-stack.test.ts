@@ -5,7 +5,7 @@ import { assertCode } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { StoringDriver } from "../../support/workflows/storing-driver";
+import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
 import { describeResource, describeRecorded } from "../../../provider/util/type-token";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 

@@ -3,9 +3,9 @@ import { setEndpoint, storeCredentials } from "../../../tools/local/example-stor
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
-import { Cluster } from "../end-to-end/cluster";
-import { quickProgram } from "../end-to-end/program";
-import { s3DriverEnvironment } from "../end-to-end/s3-driver-environment";
+import { Cluster } from "../kubernetes/cluster";
+import { quickProgram } from "../programs/program";
+import { s3DriverEnvironment } from "../drivers/s3-driver-environment";
 import { Stack } from "../stack";
 import type { ExampleObjects } from "./objects";
 

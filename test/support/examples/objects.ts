@@ -6,7 +6,7 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
-import type { Cluster } from "../end-to-end/cluster";
+import type { Cluster } from "../kubernetes/cluster";
 
 /** Reads an API model's objects from a cluster for the example tests. */
 export class ExampleObjects {

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { Cluster } from "../../integration/kubernetes/cluster";
+import type { Cluster } from "../kubernetes/shared-cluster";
 import { ApiProxy } from "./api-proxy";
 
 /** A fault proxy for the shared test cluster, with a folder for its kubeconfig. */

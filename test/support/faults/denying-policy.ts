@@ -3,7 +3,7 @@ import { requireCreatable } from "../../../provider/kubernetes/dry-run";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 import { validatingBindingKind, validatingPolicyKind } from "./admission-kinds";
-import { untilHeeded } from "./heeded";
+import { untilHeeded } from "./policy-propagation";
 
 /** The policy's denial message. */
 export const deniedText = "not in production";

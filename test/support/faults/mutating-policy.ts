@@ -1,7 +1,7 @@
 import type { KubernetesKind } from "../../../provider/kubernetes/object";
-import type { Cluster } from "../../integration/kubernetes/cluster";
+import type { Cluster } from "../kubernetes/shared-cluster";
 import { mutatingKinds } from "./admission-kinds";
-import { untilHeeded } from "./heeded";
+import { untilHeeded } from "./policy-propagation";
 
 /** A field that a policy removes from objects of one kind. */
 export interface TakenOff {

@@ -1,6 +1,6 @@
 import type { KubernetesKind } from "../../../provider/kubernetes/object";
-import type { Cluster } from "../../integration/kubernetes/cluster";
-import { createOwned } from "../../integration/kubernetes/objects";
+import type { Cluster } from "../kubernetes/shared-cluster";
+import { createOwned } from "../models/objectstorage/objects";
 import type { Properties } from "../lifecycle";
 import type { ProgramResource } from "./small-stack";
 

@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { requireCreatable } from "../../../provider/kubernetes/dry-run";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
-import { untilHeeded } from "./heeded";
+import { untilHeeded } from "./policy-propagation";
 
 const quotaKind: KubernetesKind = { apiVersion: "v1", kind: "ResourceQuota", plural: "resourcequotas" };
 

@@ -6,10 +6,10 @@ import * as objectstorage from "../../../provider/models/objectstorage-v1alpha1/
 import { crdsOf } from "../../../provider/resources/model-registry";
 import { contractsUnderTest } from "../contracts-under-test";
 import { provisioner } from "../cosi-2020-02";
-import { StoringHandler } from "../cosi-2020-02/storing-handler";
-import { StoringController } from "../cosi-2020-07/storing-controller";
+import { StoringHandler } from "../models/cosi-2020-02/storing-handler";
+import { StoringController } from "../models/cosi-2020-07/storing-controller";
 import { FakeDriver } from "../fake-driver";
-import { StoringDriver } from "../workflows/storing-driver";
+import { StoringDriver } from "../models/objectstorage/storing-driver";
 
 /** The CRDs that {@link program} installs. */
 export const definitions = [

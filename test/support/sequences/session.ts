@@ -33,7 +33,7 @@ import {
   type StackName,
 } from "./model/world";
 import { recordedOwner, type Documents, type TestStore } from "./stores/test-store";
-import type { Witness } from "./witness";
+import type { Witness } from "./invariant-checker";
 
 /** What follows a failed command. A retry that fails too is followed by a revert. */
 export type Reaction = "revert" | "retry" | "edit";

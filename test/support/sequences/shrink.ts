@@ -1,4 +1,4 @@
-import type { Outcome } from "./bench";
+import type { Outcome } from "./harness";
 import { operations } from "./operations";
 import { sequenceText, type Sequence, type Step } from "./sequence";
 

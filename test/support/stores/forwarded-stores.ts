@@ -7,7 +7,7 @@ import { administratorOf } from "../../../tools/local/stores/administrator";
 import { adminClient, s3Client } from "../../../tools/local/stores/clients";
 import { garageCall } from "../../../tools/local/stores/garage";
 import type { Properties } from "../lifecycle";
-import { PostgresContents, query, queryAs, type DatabaseEnvironment } from "../postgres/query";
+import { PostgresContents, query, queryAs, type DatabaseEnvironment } from "../drivers/postgres-query";
 import { assertWorks, keyOf } from "./probes";
 
 /** A local port that can lead to another server later, as that of `kubectl port-forward` does. */

@@ -17,39 +17,54 @@ describe("the tests that a change affects", function () {
   });
 
   for (const [title, changed, selected, leftOut] of [
-    ["an imported module", "provider/deletion/decision.ts", "cases/removal", "tools/setup/lock"],
-    ["a test", "test/cases/many.test.ts", "cases/many", "cases/removal"],
+    [
+      "an imported module",
+      "provider/deletion/decision.ts",
+      "provider/resources/deletion-failures",
+      "tools/setup/lock",
+    ],
+    [
+      "a test",
+      "test/provider/resources/many-buckets.test.ts",
+      "provider/resources/many-buckets",
+      "provider/resources/deletion-failures",
+    ],
     [
       "a driver that tests start",
       "drivers/postgres/main.ts",
-      "integration/drivers-postgres/rights",
+      "integration/drivers/postgres/rights",
       "integration/stores/driver",
     ],
     [
       "a module that is loaded by name",
       "provider/models/objectbucket/model.ts",
-      "integration/objectbucket/delete",
+      "integration/models/objectbucket/delete",
       "tools/setup/lock",
     ],
     [
       "a component that a program uses",
       "components/app/scope.ts",
-      "integration/app-bucket/program",
+      "integration/apps/app-bucket/program",
       "tools/setup/lock",
     ],
     [
       "a store's backend",
       "drivers/s3/backends/minio/role-policies.ts",
       "integration/stores/roles",
-      "integration/drivers-s3/emptying",
+      "integration/drivers/s3/emptying",
     ],
-    ["a command", "cli/review/review.ts", "integration/review/review", "conformance/gaps"],
-    ["a fixture program", "test/tools/fixtures/in-lock.ts", "tools/setup/lock", "cases/removal"],
+    ["a command", "cli/review/review.ts", "integration/cli/review/review", "cli/conformance/gaps"],
+    [
+      "a fixture program",
+      "test/tools/fixtures/in-lock.ts",
+      "tools/setup/lock",
+      "provider/resources/deletion-failures",
+    ],
     [
       "a data file",
       "test/support/faults/writes/deployment-static.txt",
-      "integration/faults/api-faults",
-      "cases/removal",
+      "integration/kubernetes/faults/api-faults",
+      "provider/resources/deletion-failures",
     ],
     ["a page", "docs/graph.md", "docs/pages", "tools/setup/lock"],
   ] as const) {

@@ -35,12 +35,15 @@ describe("the schedule of a test run", function () {
 
   it("starts four shared API servers, and gives a file that runs Pulumi its own process", () => {
     const shares = (file: string) =>
-      closureOf(file, (each) => graph.get(each)).has("test/integration/kubernetes/cluster.ts");
+      closureOf(file, (each) => graph.get(each)).has("test/support/kubernetes/shared-cluster.ts");
     const batches = schedule().filter(
       ({ files, isUnit }) => !isUnit && files.length > 1 && files.some(shares),
     );
     assert.equal(batches.length, 4);
-    for (const file of ["test/integration/review/review.test.ts", "test/integration/languages/yaml.test.ts"])
+    for (const file of [
+      "test/integration/cli/review/review.test.ts",
+      "test/integration/programs/languages/yaml.test.ts",
+    ])
       assert.deepEqual(schedule().find(({ files }) => files.includes(file))?.files, [file]);
   });
 

@@ -4,7 +4,7 @@ import { soakArguments } from "../../../tools/soak/arguments";
 import { fixedTestText } from "../../../tools/soak/fixed-test";
 import { allPoints, pickPoints } from "../../../tools/soak/random-points";
 import { reportText } from "../../../tools/soak/report";
-import { parsePoint } from "../../support/kills/point";
+import { parsePoint } from "../../support/recovery/kills/point";
 import { parseSequence } from "../../support/sequences/sequence";
 
 const parts = ["kills", "replies"];

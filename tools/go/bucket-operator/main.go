@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// request and response match test/support/controller/fake-rook-provisioner.ts.
+// request and response match test/support/models/controller-mode/fake-rook-provisioner.ts.
 type request struct {
 	BucketName       string            `json:"bucketName"`
 	UserID           string            `json:"userId"`

@@ -11,7 +11,7 @@ import {
   ProvisionerClient,
 } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import { ownerMetadata } from "../../../../provider/contracts/metadata";
-import { type Params, promised, within } from "../../common/calls";
+import { type Params, promised, within } from "../../common/support/calls";
 
 /** A plain gRPC client without product logic. */
 export class DriverClient {

@@ -1,4 +1,4 @@
-import { DriverProcess, type StartOptions, untilAnswers } from "../../common/driver-process";
+import { DriverProcess, type StartOptions, untilAnswers } from "../../common/support/driver-process";
 import { DriverClient } from "./driver-client";
 
 /** A running driver and its client. */

@@ -9,7 +9,7 @@ import {
   IdentityClient,
   ProvisionerClient,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { isServiceError, type Params, promised, refusal, within } from "../../common/calls";
+import { isServiceError, type Params, promised, refusal, within } from "../../common/support/calls";
 
 export { type Params, refusal };
 

@@ -2,11 +2,11 @@ import {
   DriverProcess as AnyDriverProcess,
   type StartOptions,
   untilAnswers,
-} from "../../common/driver-process";
+} from "../../common/support/driver-process";
 import { DriverClient } from "./driver-client";
 
-export { type Folders, makeFolders } from "../../common/folders";
-export { type StartOptions, underUmask } from "../../common/driver-process";
+export { type Folders, makeFolders } from "../../common/support/folders";
+export { type StartOptions, underUmask } from "../../common/support/driver-process";
 
 /** Runs the driver as users do, in a separate process with only the given environment. */
 export class DriverProcess extends AnyDriverProcess {

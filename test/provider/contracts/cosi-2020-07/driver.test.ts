@@ -19,7 +19,7 @@ import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../../support/lifecycle";
 import { message } from "../../../support/protobuf";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
-import { TcpFront } from "../../../support/tcp-front";
+import { TcpFront } from "../../../support/tcp-proxy";
 import {
   bucketAccessProvider as accessProvider,
   bucketProvider,

@@ -13,7 +13,7 @@ import { forEachContract } from "../../../support/contracts-under-test";
 import { answers, driverName, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
-import { framed, HttpFront, type HttpAnswer } from "../../../support/http-front";
+import { framed, HttpFront, type HttpAnswer } from "../../../support/http-proxy";
 import { eventually } from "../../../support/stub-driver";
 import { ctx } from "../../../support/run";
 import { useFakeClock } from "../../../support/fake-clock";

@@ -17,7 +17,7 @@ import { driverName, obligingDriver } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
-import { TlsFront } from "../../../support/tls-front";
+import { TlsFront } from "../../../support/tls-proxy";
 import { ctx } from "../../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };

@@ -8,7 +8,7 @@ import {
   objectBucketBindingProvider as bindingProvider,
 } from "../../../support/providers";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
-import { claimProgram, type ClaimPlace } from "../../../support/objectbucket/claim-program";
+import { claimProgram, type ClaimPlace } from "../../../support/models/objectbucket/claim-program";
 import { beginRun } from "../../../support/run";
 
 const place: ClaimPlace = { namespace: "shop", target: {}, endpoint: "unix:///run/cosi/cosi.sock" };

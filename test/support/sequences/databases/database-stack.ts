@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { startLocalPostgres } from "../../../../tools/local/postgres";
 import type { Postgres } from "../../../../tools/local/postgres-access";
-import { query, queryAs, type DatabaseEnvironment } from "../../postgres/query";
+import { query, queryAs, type DatabaseEnvironment } from "../../drivers/postgres-query";
 import type { Declaration, Executor, Invocation, Result, StackExecutor } from "../executors/executor";
 import { simulatedExecutor } from "../executors/simulated";
 import { TestCluster } from "../stores/test-cluster";

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { openLedger } from "../../../../tools/local/process-ledger";
 import { Stack } from "../../../../tools/local/stack";
-import { OwnTemporaryFolder } from "../../end-to-end/leftovers";
+import { OwnTemporaryFolder } from "../../programs/leftovers";
 import { wire } from "../../lifecycle";
 import type { Executor, Invocation, Result, StackExecutor, StateResource } from "./executor";
 import { faultVariables } from "./faults";

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { audience } from "../../stores/token-issuer";
 import type { Login } from "../stores/test-store";
 import { elements } from "../stores/xml";
-import type { StoreReply, StoreRequest } from "../stores/store-front";
+import type { StoreReply, StoreRequest } from "../stores/store-proxy";
 
 interface Bucket {
   /** True for an object under retention. */

@@ -1,5 +1,5 @@
 import type { S3Response } from "../stores/s3-request";
-import { StoreFront } from "../stores/store-front";
+import { StoreFront } from "../stores/store-proxy";
 import { TestStore, type Backend, type Login } from "../stores/test-store";
 import { FakeMinio, fakeProvider } from "./fake-minio";
 

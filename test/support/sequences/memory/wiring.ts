@@ -14,7 +14,7 @@ import type { ApiRequest } from "../../../../provider/kubernetes/transport";
 import type * as errors from "../../../../provider/util/errors";
 import type { Logger } from "../../../../provider/util/logger";
 import type { Timeline } from "../holders/timeline";
-import type { StoreFront } from "../stores/store-front";
+import type { StoreFront } from "../stores/store-proxy";
 import type { TestStore } from "../stores/test-store";
 import { built, load } from "./built";
 import type { FakeApiServer } from "./fake-api-server";

@@ -7,7 +7,7 @@ import { garageCall } from "../../../../tools/local/stores/garage";
 import { audience, openSession, type TokenIssuer } from "../../stores/token-issuer";
 import { startWebhook } from "../../stores/webhook";
 import { s3Request, type S3Response } from "./s3-request";
-import { forwardTo, StoreFront } from "./store-front";
+import { forwardTo, StoreFront } from "./store-proxy";
 import { elements } from "./xml";
 
 /** `plain` is MinIO without bucket tags, which the driver manages with the S3 API alone. */

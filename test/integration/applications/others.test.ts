@@ -1,7 +1,0 @@
-import { applications } from "../../../tools/applications/table";
-import { describeApplications, isBasic } from "../../support/applications/suite";
-
-describeApplications(
-  "seaweedfs",
-  applications.filter((application) => !isBasic(application)),
-);

@@ -1,0 +1,226 @@
+import assert from "node:assert/strict";
+import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { fieldAt } from "../../../../provider/kubernetes/fields";
+import { namespaceKind, podKind, secretKind } from "../../../../provider/kubernetes/object";
+import { withoutNodes } from "../../../../tools/demo/without-nodes";
+import { startLocalStore } from "../../../../tools/local/store";
+import { driverEnvironment, type LocalStore } from "../../../../tools/local/store-access";
+import { administratorOf } from "../../../../tools/local/stores/administrator";
+import { Cluster } from "../../../support/kubernetes/cluster";
+import { quickProgram } from "../../../support/programs/program";
+import { Stack } from "../../../support/stack";
+import { assertDenied, assertWorks, inventory } from "../../../support/stores/probes";
+
+const deploymentKind = { apiVersion: "apps/v1", kind: "Deployment", plural: "deployments" };
+
+/** @param replicas A negative number makes the rollout fail. */
+const program = (declaration: string, replicas = 1) => `${withoutNodes}
+import * as k8s from "@pulumi/kubernetes";
+import * as cosi from "pulumi-cosi";
+const [driver, namespace] = [new cosi.Driver("store", { command: ["cosi-driver-s3"] }), "shop"];
+${declaration}
+new k8s.apps.v1.Deployment("web", {
+  metadata: { namespace, name: "web" },
+  spec: {
+    replicas: ${replicas},
+    selector: { matchLabels: { app: "web" } },
+    template: {
+      metadata: { labels: { app: "web" }, annotations },
+      spec: { containers: [{ name: "web", image: "web", envFrom }] },
+    },
+  },
+});
+`;
+
+const appBucket = (args: string) =>
+  `const { endpoint, region, envFrom, podAnnotations: annotations } = new cosi.AppBucket("photos", { namespace, driver, ${args} });`;
+
+describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function () {
+  this.timeout(600_000);
+  const cleanup: (() => unknown)[] = [];
+  let cluster: Cluster;
+  let store: LocalStore;
+
+  before(async () => {
+    store = await startLocalStore("seaweedfs");
+    cleanup.unshift(() => store.stop());
+    cluster = await Cluster.start({ controllerManager: false });
+    cleanup.unshift(() => cluster.stop());
+    await cluster.client.create(namespaceKind, { metadata: { name: "shop" } });
+  });
+  after(async () => {
+    for (const stop of cleanup) await stop();
+  });
+
+  async function createStack(): Promise<Stack> {
+    const variables = { ...cluster.variables, ...driverEnvironment(store), ...quickProgram };
+    const stack = await Stack.create(
+      { source: "" },
+      { ...variables, PULUMI_SKIP_CHECKPOINTS: "true", PULUMI_EXPERIMENTAL: "true" },
+    );
+    cleanup.unshift(() => stack.remove());
+    return stack;
+  }
+
+  async function observe() {
+    const data = decoded(secretFormat, await cluster.get(secretKind, "photos", "shop"));
+    const read = (variable: string) => data[variable] ?? assert.fail(`the Secret has no ${variable}`);
+    const { metadata, spec } = await cluster.get(deploymentKind, "web", "shop");
+    const key = {
+      bucket: read("BUCKET_NAME"),
+      endpoint: read("AWS_ENDPOINT_URL_S3"),
+      region: read("AWS_REGION"),
+      accessKeyId: read("AWS_ACCESS_KEY_ID"),
+      secretAccessKey: read("AWS_SECRET_ACCESS_KEY"),
+    };
+    return { key, uid: metadata.uid, template: fieldAt(spec, "template") };
+  }
+
+  const upFails = (stack: Stack) => stack.fail(["up", "--yes", "--skip-preview"]);
+  const contents = () => inventory(administratorOf(store));
+
+  describe("of an AppBucket", () => {
+    const deleting = 'deletionPolicy: "Delete", protectData: false';
+    const original = `${deleting}, bucketName: "first"`;
+    let stack: Stack;
+    let running: Awaited<ReturnType<typeof observe>>;
+
+    before(async () => {
+      await administratorOf(store).createBucket("taken");
+      stack = await createStack();
+      stack.write(program(appBucket(original)));
+      await stack.up();
+      running = await observe();
+    });
+
+    async function assertRolledOut(): Promise<void> {
+      const now = await observe();
+      assert.equal(now.uid, running.uid);
+      assert.notDeepEqual(now.template, running.template);
+      await assertWorks(now.key);
+      await assertDenied({ ...running.key, bucket: now.key.bucket });
+      running = now;
+    }
+
+    for (const [title, args, error] of [
+      ["the new bucket's name is taken", `${deleting}, bucketName: "taken"`, /BucketAlreadyExists/],
+      [
+        "a parameter of the key is mistyped",
+        `${original}, accessParameters: { acessMode: "ro" }`,
+        /acessMode/,
+      ],
+    ] as const) {
+      it(`changes nothing if ${title}`, async () => {
+        const before = await contents();
+        stack.write(program(appBucket(args)));
+        assert.match(await upFails(stack), error);
+        assert.deepEqual([await observe(), await contents()], [running, before]);
+        await assertWorks(running.key);
+      });
+    }
+
+    it("rejects a --replace that would reissue the key of a running Pod", async () => {
+      const app = { name: "job", image: "job" };
+      const { metadata } = await cluster.client.create(podKind, {
+        metadata: { namespace: "shop", name: "job" },
+        spec: { containers: [{ ...app, envFrom: [{ secretRef: { name: "photos" } }] }] },
+      });
+      const state = { running: { startedAt: fieldAt(metadata, "creationTimestamp") } };
+      const containerStatuses = [{ ...app, imageID: "", ready: true, restartCount: 0, state }];
+      await cluster.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses });
+      stack.write(program(appBucket(original)));
+      const output = await stack
+        .fail(["up", "--yes", "--skip-preview", "--replace", "**:BucketAccess::photos"])
+        .finally(() => cluster.client.delete(podKind, metadata));
+      assert.match(output, /OldKeyHeld.*Pod shop\/job.*rotation\.trigger/);
+      await assertWorks(running.key);
+    });
+
+    it("keeps the running key through a failed rollout of new rights and a failed revert", async () => {
+      const { users } = await contents();
+      for (const args of [`${original}, prefix: "a/", allowDelete: false`, original]) {
+        stack.write(program(appBucket(args), -1));
+        assert.match(await upFails(stack), /replicas/);
+        await assertWorks(running.key);
+      }
+      stack.write(program(appBucket(original)));
+      await stack.up();
+      await assertRolledOut();
+      assert.equal((await contents()).users.length, users.length);
+    });
+
+    it("moves to a new bucket, and deletes the old one only after the rollout", async () => {
+      const renamed = appBucket(`${deleting}, bucketName: "second"`);
+      stack.write(program(renamed, -1));
+      await upFails(stack);
+      await assertWorks(running.key);
+      stack.write(program(renamed));
+      await stack.up();
+      await assertRolledOut();
+      assert.deepEqual((await contents()).buckets, ["second", "taken"]);
+    });
+
+    it("keeps the key and the Pods when the bucket is pinned", async () => {
+      stack.write(program(appBucket('existingBucketId: "second"')));
+      await stack.up();
+      assert.deepEqual(await observe(), running);
+      await assertWorks(running.key);
+    });
+
+    it("applies the saved plan of a rotation, and keeps the old key for overlapHours, with an empty preview, until destroy revokes both", async () => {
+      stack.write(
+        program(appBucket('existingBucketId: "second", rotation: { trigger: 1, overlapHours: 24 }')) +
+          'export const address = require("@pulumi/pulumi").concat(region, " at ", endpoint);',
+      );
+      const preview = await stack.succeed(["preview", "--diff", "--save-plan", "plan.json"]);
+      assert.match(
+        await stack.succeed(["up", "--yes", "--skip-preview", "--plan", "plan.json"]),
+        /OldKeyValid/,
+      );
+      const rotated = await observe();
+      assert.notDeepEqual(rotated.template, running.template);
+      // A chart renders nothing in a preview unless these are known.
+      const checksum = fieldAt(rotated.template, "metadata", "annotations", "checksum.pulumi-cosi/photos");
+      for (const value of [String(checksum), `${rotated.key.region} at ${rotated.key.endpoint}`])
+        assert.ok(preview.includes(value), preview);
+      const keys = [running.key, rotated.key];
+      for (const key of keys) await assertWorks(key);
+      assert.match(await stack.succeed(["preview", "--refresh", "--expect-no-changes"]), /stays valid until/);
+      await stack.succeed(["refresh", "--yes", "--skip-preview"]);
+      assert.match(await stack.succeed(["stack", "export"]), /"retiredAccounts": \[/);
+      await stack.destroy();
+      for (const key of keys) await assertDenied(key);
+    });
+  });
+
+  it("changes the class of a rotating access, announces the gap, and revokes a waiting key too", async () => {
+    const claimed = (className: string, trigger: number) =>
+      program(`
+const { BucketClass, BucketAccessClass, BucketClaim, BucketAccess } = cosi.objectstorage;
+const bucketClass = new BucketClass("standard", { driver, deletionPolicy: "Delete" });
+const [a, b] = ["a", "b"].map((name) => new BucketAccessClass(name, { driver, authenticationType: "Key" }));
+const { secretName, checksum } = new BucketAccess("photos", {
+  namespace,
+  bucketClaim: new BucketClaim("photos", { namespace, bucketClass, protocols: ["S3"] }),
+  bucketAccessClass: ${className},
+  credentialsSecretName: "photos",
+  extraKeys: ["aws-environment"],
+  rotation: { trigger: ${trigger}, overlapHours: 1 },
+});
+const [envFrom, annotations] = [[{ secretRef: { name: secretName } }], { checksum: checksum.apply(String) }];`);
+    const stack = await createStack();
+    const keys = [];
+    for (const trigger of [1, 2]) {
+      stack.write(claimed("a", trigger));
+      await stack.up();
+      keys.push((await observe()).key);
+    }
+    for (const key of keys) await assertWorks(key);
+    stack.write(claimed("b", 2));
+    assert.match(await stack.succeed(["preview"]), /AccessInterrupted/);
+    await stack.up();
+    await assertWorks((await observe()).key);
+    for (const key of keys) await assertDenied(key);
+    await stack.destroy();
+  });
+});

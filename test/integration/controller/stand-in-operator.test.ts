@@ -1,3 +1,0 @@
-import { describeOperator } from "../../support/controller/operator-suite";
-
-describeOperator("stand-in");

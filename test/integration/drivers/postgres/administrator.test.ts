@@ -1,0 +1,300 @@
+import { status } from "@grpc/grpc-js";
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Client } from "pg";
+import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
+import { refusal } from "../../../drivers/common/support/calls";
+import { lockNumber } from "../../../drivers/postgres/support/lock-number";
+import { PostgresAdmin, loginOf } from "../../../drivers/postgres/support/postgres-admin";
+import { CertificateAuthority } from "../../../support/certificate-authority";
+import { coreAt, Setting } from "./fixture";
+
+describe("the administrator of the PostgreSQL driver", function () {
+  this.timeout(180_000);
+  let setting: Setting;
+  let admin: PostgresAdmin;
+
+  before(async () => {
+    setting = await Setting.start();
+    admin = setting.admin;
+  });
+
+  after(() => setting.stop());
+
+  /** Creates a role with a password for a driver to use. */
+  async function makeRole(attributes: string): Promise<Record<string, string>> {
+    const name = admin.name();
+    await admin.query(`CREATE ROLE "${name}" LOGIN PASSWORD 'own' ${attributes}`);
+    return { PGUSER: name, PGPASSWORD: "own" };
+  }
+
+  it("is never the account that it revokes", async () => {
+    const { client } = await setting.startDriver({});
+    const [deployment, account] = [admin.name(), admin.name()];
+    await client.create(deployment);
+    const granted = await client.grant(deployment, account);
+    const mistaken = await setting.startDriver(
+      Object.fromEntries(granted.credentials.get("postgres")?.secrets ?? []),
+    );
+    const { details } = await refusal(
+      mistaken.client.revoke(deployment, account),
+      status.FAILED_PRECONDITION,
+    );
+    assert.match(details, /logged in as this account; set PGUSER/);
+    await admin.queryAs(loginOf(granted), "SELECT 1");
+  });
+
+  for (const inherit of ["INHERIT", "NOINHERIT"]) {
+    it(`needs only CREATEDB and CREATEROLE for a deployment's lifecycle, from version 16 also with ${inherit}`, async () => {
+      const [row] = await admin.query("SELECT current_setting('server_version_num')::int AS version");
+      const attributes = Number(row?.["version"]) >= 160_000 ? inherit : "INHERIT";
+      const { client } = await setting.startDriver(await makeRole(`CREATEDB CREATEROLE ${attributes}`));
+      const deployment = admin.name();
+      await client.create(deployment, { extensions: "citext" });
+      await client.create(deployment, { extensions: "citext" });
+      const logins = [];
+      for (const mode of ["readonly", "readwrite", "admin"]) {
+        logins.push(loginOf(await client.grant(deployment, `${admin.name()}-${mode}`, { mode })));
+      }
+      const [reader, writer, keeper] = logins;
+      assert.ok(reader !== undefined && writer !== undefined && keeper !== undefined);
+      await admin.queryAs(
+        writer,
+        `CREATE TABLE t (a serial PRIMARY KEY); CREATE VIEW v AS SELECT * FROM t; CREATE TYPE mood AS ENUM ('good');
+         CREATE FUNCTION f() RETURNS int LANGUAGE sql SECURITY DEFINER AS 'SELECT 1'`,
+      );
+      await admin.queryAs(
+        keeper,
+        "SET ROLE NONE; CREATE SCHEMA own; CREATE FUNCTION own.f() RETURNS int LANGUAGE sql AS 'SELECT 1'",
+      );
+      await admin.queryAs(
+        keeper,
+        "ALTER TABLE t ADD COLUMN b int; CREATE SCHEMA app; CREATE TABLE app.t (a int)",
+      );
+      await admin.queryAs(reader, "SELECT * FROM t, app.t");
+      const again = loginOf(await client.grant(deployment, writer.user, { mode: "readwrite" }));
+      assert.equal(await admin.obstacle(writer), "28P01");
+      const open = await admin.connect(again);
+      await client.revoke(deployment, writer.user);
+      await assert.rejects(open.query("SELECT 1"));
+      assert.equal(await admin.obstacle(reader, "SELECT * FROM t"), undefined);
+      assert.equal(await admin.obstacle(keeper, "DROP TABLE t CASCADE; DROP SCHEMA app CASCADE"), undefined);
+      await client.revoke(deployment, reader.user);
+      await client.revoke(deployment, keeper.user);
+      await client.delete(deployment);
+      assert.equal(await admin.databases(deployment), 0);
+      assert.deepEqual(await admin.roles(deployment), []);
+    });
+  }
+
+  it("works if access to the maintenance database is restricted as the README describes", async () => {
+    const role = await makeRole("CREATEDB CREATEROLE");
+    await admin.query(
+      `GRANT CONNECT ON DATABASE postgres TO "${role["PGUSER"] ?? ""}"; REVOKE CONNECT ON DATABASE postgres FROM PUBLIC`,
+    );
+    try {
+      const driver = setting.core(role);
+      const name = admin.name();
+      await driver.deployments.create(name, new Map());
+      const { accountId, password } = await driver.accounts.grant(name, admin.name(), new Map());
+      const login = { database: "postgres", user: accountId, password };
+      assert.equal(await admin.obstacle(login), "42501");
+      await driver.accounts.revoke(name, accountId);
+      await driver.deployments.delete(name);
+    } finally {
+      await admin.query("GRANT CONNECT ON DATABASE postgres TO PUBLIC");
+    }
+  });
+
+  it("terminates a foreign session that blocks a call, given the privileges in the README", async () => {
+    const role = await makeRole("CREATEDB CREATEROLE");
+    const stranger = await makeRole("");
+    await admin.query(`GRANT pg_signal_backend TO "${role["PGUSER"] ?? ""}"`);
+    const name = admin.name();
+    const holder = await admin.connect({
+      database: "postgres",
+      user: stranger["PGUSER"] ?? "",
+      password: stranger["PGPASSWORD"] ?? "",
+    });
+    await holder.query(`SELECT pg_advisory_lock(${lockNumber(`deployment ${name}`)})`);
+    await setting.core(role).deployments.create(name, new Map());
+    await holder.end();
+  });
+
+  it("gets PERMISSION_DENIED and leaves nothing if it cannot create databases or roles [DEP-060]", async () => {
+    for (const attributes of ["", "CREATEROLE", "CREATEDB"]) {
+      const { client } = await setting.startDriver(await makeRole(attributes));
+      const name = admin.name();
+      const { details } = await refusal(client.create(name), status.PERMISSION_DENIED);
+      assert.match(details, new RegExp(`"${name}".*42501.*lacks administrator rights`));
+      assert.equal(await admin.databases(name), 0);
+      assert.deepEqual(await admin.roles(name), []);
+    }
+  });
+
+  it("gets UNAUTHENTICATED for a wrong password, which appears in neither the message nor the log [DEP-060] [DEP-081]", async () => {
+    const { client, driver } = await setting.startDriver({ PGPASSWORD: "wrong-password" });
+    const name = admin.name();
+    for (const call of [
+      () => client.create(name),
+      () => client.delete(name),
+      () => client.grant(name, "a"),
+      () => client.revoke(name, "a"),
+      () => client.status(name),
+    ]) {
+      const { details } = await refusal(call(), status.UNAUTHENTICATED);
+      assert.match(details, new RegExp(`"${name}".*28P01`));
+      assert.ok(!details.includes("wrong-password"));
+    }
+    assert.ok(!driver.stderr.includes("wrong-password"));
+  });
+
+  for (const [variable, value] of [
+    ["PGSSLNEGOTIATION", "direct"],
+    ["PGREPLICATION", "database"],
+  ] as const) {
+    it(`is unaffected by ${variable}, which the driver ignores`, async () => {
+      const { client } = await setting.startDriver({ [variable]: value });
+      await client.create(admin.name());
+    });
+  }
+
+  it("deletes a deployment during autovacuum without pg_signal_backend", async () => {
+    const server = await startLocalPostgres({
+      settings: {
+        autovacuum: "on",
+        autovacuum_naptime: "1",
+        autovacuum_vacuum_cost_delay: "100",
+        autovacuum_vacuum_cost_limit: "1",
+      },
+    });
+    try {
+      const superuser = new PostgresAdmin(server);
+      await superuser.query("CREATE ROLE limited LOGIN PASSWORD 'own' CREATEDB CREATEROLE");
+      const { deployments } = coreAt({ ...server.environment, PGUSER: "limited", PGPASSWORD: "own" });
+      await deployments.create("busy", new Map([["onDelete", "drop"]]));
+      await superuser.query("CREATE TABLE t AS SELECT generate_series(1, 100000)", "busy");
+      const workers = "SELECT FROM pg_stat_activity WHERE datname = 'busy' AND query LIKE 'autovacuum:%'";
+      while ((await superuser.query(workers)).length === 0) await sleep(100);
+      const login = { database: "postgres", user: "limited", password: "own" };
+      assert.equal(await superuser.obstacle(login, "DROP DATABASE busy WITH (FORCE)"), "42501");
+      const open = await superuser.connect({ ...login, database: "busy" });
+      await deployments.delete("busy");
+      assert.equal(await superuser.databases("busy"), 0);
+      await assert.rejects(open.query("SELECT 1"));
+    } finally {
+      await server.stop();
+    }
+  });
+
+  describe("on a server with TLS", () => {
+    const authority = new CertificateAuthority();
+    const folder = mkdtempSync(join(tmpdir(), "cosi-tls-"));
+    const caFile = join(folder, "ca.pem");
+    let secure: LocalPostgres;
+    let env: Record<string, string>;
+
+    before(async () => {
+      writeFileSync(caFile, authority.cert);
+      secure = await startLocalPostgres({ tls: authority.issue(["127.0.0.1"]) });
+      // Empty settings use their defaults.
+      env = { ...secure.environment, PGSSLMODE: "", POSTGRES_DRIVER_CLIENT_PORT: "" };
+    });
+
+    after(async () => {
+      await secure.stop();
+      rmSync(folder, { recursive: true });
+    });
+
+    it("rejects an untrusted certificate unless its CA is given [DEP-071]", async () => {
+      const first = await setting.startDriver(env);
+      const { details } = await refusal(first.client.create("photos"), status.UNAVAILABLE);
+      assert.match(details, /"photos".*certificate.*PGSSLROOTCERT/);
+      const second = await setting.startDriver({ ...env, PGSSLROOTCERT: caFile });
+      await second.client.create("photos");
+      const { credentials } = await second.client.grant("photos", "tls-reader");
+      assert.equal(credentials.get("postgres")?.secrets.get("PGSSLMODE"), "verify-full");
+    });
+
+    it("grants credentials with which pg verifies a private CA, without the key in the CA file", async () => {
+      const [withKey, mounted] = [join(folder, "with-key.pem"), join(folder, "mounted ca.crt")];
+      writeFileSync(withKey, authority.cert + authority.issue(["127.0.0.1"]).key);
+      const { client } = await setting.startDriver({
+        ...env,
+        PGSSLROOTCERT: withKey,
+        POSTGRES_DRIVER_CLIENT_SSLROOTCERT: mounted,
+      });
+      await client.create("private");
+      const secrets = (await client.grant("private", "private-reader")).credentials.get("postgres")?.secrets;
+      assert.equal(secrets?.get("PGSSLROOTCERT"), mounted);
+      assert.equal(secrets.get("ca.crt")?.trim(), authority.cert.trim());
+      writeFileSync(mounted, secrets.get("ca.crt") ?? "");
+      const workload = new Client({ connectionString: secrets.get("DATABASE_URL") });
+      await workload.connect();
+      const { rows } = await workload.query("SELECT current_database() AS name");
+      await workload.end();
+      assert.deepEqual(rows, [{ name: "private" }]);
+    });
+
+    it("omits a CA bundle that exceeds the contract's size limit [DEP-041]", async () => {
+      const bundle = join(folder, "bundle.pem");
+      writeFileSync(bundle, authority.cert.repeat(20));
+      const { client } = await setting.startDriver({ ...env, PGSSLROOTCERT: bundle });
+      await client.create("bundle");
+      const { credentials } = await client.grant("bundle", "bundle-reader");
+      assert.equal(credentials.get("postgres")?.secrets.has("ca.crt"), false);
+    });
+
+    it("accepts PGSSLROOTCERT=system and then rejects a private CA", async () => {
+      const { client } = await setting.startDriver({ ...env, PGSSLROOTCERT: "system" });
+      assert.match((await refusal(client.create("public"), status.UNAVAILABLE)).details, /certificate/);
+    });
+
+    it("verifies the certificate even if verification is disabled in Node [DEP-071]", async () => {
+      for (const PGSSLMODE of ["verify-full", "verify-ca"]) {
+        const { client } = await setting.startDriver({
+          ...env,
+          PGSSLMODE,
+          NODE_TLS_REJECT_UNAUTHORIZED: "0",
+        });
+        const { details } = await refusal(client.create("unverified"), status.UNAVAILABLE);
+        assert.match(details, /"unverified".*certificate/);
+      }
+    });
+
+    it("rejects a certificate that is malformed or issued for another host [DEP-071]", async () => {
+      const other = await startLocalPostgres({ tls: authority.issue(["localhost", "127.0.0.2"]) });
+      try {
+        const strict = await setting.startDriver({
+          ...env,
+          PGPORT: `${other.port}`,
+          PGPASSWORD: other.password,
+          PGSSLROOTCERT: caFile,
+        });
+        const { details } = await refusal(strict.client.create("photos"), status.UNAVAILABLE);
+        assert.match(details, /127\.0\.0\.1.*PGHOST/);
+        const lax = await setting.startDriver({
+          ...env,
+          PGPORT: `${other.port}`,
+          PGPASSWORD: other.password,
+          PGSSLROOTCERT: caFile,
+          PGSSLMODE: "verify-ca",
+        });
+        await lax.client.create("photos");
+      } finally {
+        await other.stop();
+      }
+      const plain = await setting.startDriver({ PGSSLMODE: "", PGPORT: `${setting.server.port}` });
+      const { details } = await refusal(plain.client.create("photos"), status.UNAVAILABLE);
+      assert.match(details, /does not use TLS.*PGSSLMODE=disable/);
+    });
+
+    it("encrypts without verifying the certificate if configured to", async () => {
+      const { client } = await setting.startDriver({ ...env, PGSSLMODE: "require" });
+      await client.create("encrypted");
+    });
+  });
+});

@@ -1,0 +1,228 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Driver } from "../../../../drivers/postgres/core/driver";
+import { defaultPrivileges } from "../../../../drivers/postgres/core/privileges";
+import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
+import { environmentOf } from "../../../../tools/local/postgres-access";
+import { provideTool } from "../../../../tools/toolchain/toolchain";
+import { PostgresAdmin, type Login } from "../../../drivers/postgres/support/postgres-admin";
+import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
+import { outcome } from "./core-fixture";
+import { coreAt } from "./fixture";
+
+type Account = Login & { role: string; lineage: string; parameters: Record<string, string> };
+
+const bundledVersion = 18;
+
+// pg_dump reads no newer server, so dumps are tested on the server that is installed with it.
+for (const withDumps of [false, true]) {
+  describe(`a rotation without a superuser, on ${withDumps ? "pg_dump's version of" : "the bundled"} PostgreSQL`, function () {
+    this.timeout(120_000);
+    const manager = { database: "postgres", user: "manager", password: "own" };
+    let server: LocalPostgres,
+      admin: PostgresAdmin,
+      driver: Driver,
+      tools: string,
+      database: string,
+      app: Account;
+    let stop: (() => Promise<void>) | undefined;
+
+    before(async function () {
+      let options = {};
+      if (withDumps) {
+        tools = dirname((await skipIfUnavailable(this, "psql", provideTool("psql"))).path);
+        const version = Number(
+          /\d+/.exec(execFileSync(join(tools, "pg_dump"), ["--version"]).toString())?.[0],
+        );
+        const installation = `/usr/lib/postgresql/${version}/bin`;
+        if (version < bundledVersion) {
+          if (version < 15 || !existsSync(join(installation, "initdb"))) this.skip();
+          options = { installation };
+        }
+      }
+      server = await startLocalPostgres(options);
+      stop = server.stop;
+      admin = new PostgresAdmin(server);
+      await admin.query("CREATE ROLE manager LOGIN PASSWORD 'own' CREATEDB CREATEROLE");
+      driver = coreAt(environmentOf({ ...server, ...manager }));
+    });
+    after(() => stop?.());
+    beforeEach(async () => {
+      database = admin.name();
+      await driver.deployments.create(database, new Map([["onDelete", "drop"]]));
+      app = await grant({ mode: "admin" });
+      await admin.queryAs(
+        app,
+        `CREATE TABLE t AS SELECT generate_series(1, 5) AS n;
+         ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY everyone ON t USING (true)`,
+      );
+    });
+
+    async function grant(
+      parameters: Account["parameters"],
+      old?: Account,
+      user = admin.name(),
+    ): Promise<Account> {
+      const lineage = old?.lineage ?? user;
+      const given = new Map(Object.entries(parameters));
+      const { password, role = "" } = await driver.accounts.grant(database, user, given, undefined, {
+        lineage,
+      });
+      return { database, user, password, role, lineage, parameters };
+    }
+
+    async function rotate(old: Account, changes = {}): Promise<Account> {
+      const next = await grant({ ...old.parameters, ...changes }, old);
+      await driver.accounts.revoke(database, old.user);
+      return next;
+    }
+
+    const rows = async (login: Login, table = "t") =>
+      (await admin.queryAs(login, `SELECT FROM ${table}`)).length;
+    const restrict = (role: string) =>
+      admin.queryAs(app, `CREATE POLICY "Few" ON t AS RESTRICTIVE TO "${role}" USING (n < 3)`);
+
+    async function assertRemovable(...accounts: Account[]): Promise<void> {
+      for (const { user } of accounts) await driver.accounts.revoke(database, user);
+      await driver.deployments.delete(database);
+      assert.deepEqual(
+        await admin.query(
+          `SELECT description FROM pg_shdescription WHERE description LIKE '%"${database}"%'`,
+        ),
+        [],
+      );
+    }
+
+    it("keeps settings, the connection limit and policies, also through a group", async () => {
+      const old = await grant({ mode: "readonly" });
+      await restrict(old.user);
+      await admin.queryAs(
+        { ...manager, database },
+        `ALTER ROLE "${old.user}" SET statement_timeout = '7s'; ALTER ROLE "${old.user}" CONNECTION LIMIT 9;
+         ALTER ROLE "${old.user}" IN DATABASE "${database}" SET search_path = "$user", "A, ""b'", public;
+         CREATE ROLE odd ROLE "${old.user}"; CREATE POLICY odd ON t AS RESTRICTIVE TO odd USING (n % 2 = 1)`,
+      );
+      const limits = `SELECT current_setting('statement_timeout') AS timeout, current_setting('search_path') AS path,
+        rolconnlimit FROM pg_roles WHERE rolname = session_user`;
+      const before = await admin.queryAs(old, limits);
+      const next = await grant(old.parameters, old);
+      assert.deepEqual([await rows(old), await rows(next)], [1, 1]);
+      await driver.accounts.revoke(database, old.user);
+      const last = await rotate(next);
+      assert.deepEqual([await rows(last), await admin.queryAs(last, limits)], [1, before]);
+      assert.equal(await rows(await grant(old.parameters)), 5);
+    });
+
+    it("keeps a writer's view restricted", async () => {
+      const old = await grant({});
+      await restrict(old.user);
+      await admin.queryAs(old, "CREATE VIEW v AS TABLE t");
+      assert.equal(await rows(await rotate(old), "v"), 2);
+    });
+
+    for (const named of ["role", "user"] as const) {
+      it(`keeps the stable role, and a policy for the ${named}, when the mode changes`, async () => {
+        const first = await grant({ mode: "readonly", stableRole: "true" });
+        const other = await grant(first.parameters);
+        await restrict(first[named]);
+        let next = await rotate(first, { mode: "readwrite" });
+        await admin.queryAs(next, "CREATE TABLE own (n int)");
+        next = await rotate(next);
+        await admin.queryAs(next, "ALTER TABLE own ADD m int");
+        assert.equal(await rows(next), 2);
+        next = await rotate(next, { mode: "readonly" });
+        assert.deepEqual(
+          [next.role, await rows(next), await rows(other), await rows(app)],
+          [first.role, 2, 5, 5],
+        );
+        for (const table of ["t", "own"])
+          assert.equal(await admin.obstacle(next, `DELETE FROM ${table}`), "42501");
+        await admin.queryAs(app, `GRANT SELECT ON own TO "${other.role}"`);
+        await assertRemovable(next, other, app);
+      });
+    }
+
+    it("stops at a restriction that it cannot copy, until the advice is followed", async () => {
+      const { reader, admin: shared } = driver.deployments.rolesOf(database);
+      for (const [restriction, message, remedy] of [
+        [
+          `ALTER ROLE "@" SET temp_file_limit = 1`,
+          /GRANT SET ON PARAMETER temp_file_limit/,
+          "GRANT SET ON PARAMETER temp_file_limit TO manager",
+        ],
+        [
+          `ALTER ROLE "@" SET app.tenant = 1`,
+          /GRANT SET ON PARAMETER app.tenant/,
+          "GRANT SET ON PARAMETER app.tenant TO manager",
+        ],
+        [
+          `CREATE TABLE u (); CREATE POLICY p ON u TO "@"`,
+          /p ON public.u .* give the table/,
+          `ALTER TABLE u OWNER TO "${shared}"`,
+        ],
+        [`CREATE POLICY p ON t USING (user <> '@')`, /TO clause/, `ALTER POLICY p ON t TO "@" USING (false)`],
+        [`REVOKE "${reader}" FROM "@" GRANTED BY manager`, /no longer inherits/, `GRANT "${reader}" TO "@"`],
+      ] as const) {
+        const [old, name] = [await grant({ mode: "readonly" }), admin.name()];
+        await admin.query(restriction.replace("@", old.user), database);
+        assert.match(await outcome(grant(old.parameters, old, name)), message);
+        assert.deepEqual(await admin.roles(name), []);
+        await admin.query(remedy.replace("@", old.user), database);
+        await rotate(old);
+      }
+    });
+
+    it("does not terminate a transaction that uses a policy's table", async () => {
+      const old = await grant({ mode: "readonly" });
+      await restrict(old.user);
+      const session = await admin.connect(app);
+      await session.query("BEGIN; TABLE t");
+      assert.match(await outcome(rotate(old)), /^aborted: .*NOLOGIN/);
+      await session.query("COMMIT");
+      await session.end();
+      assert.equal(await rows(await rotate(old)), 2);
+    });
+
+    /** As earlier releases granted an `admin` account. */
+    const addDefaultPrivileges = () =>
+      admin.queryAs(
+        { ...manager, database },
+        defaultPrivileges(app.user, driver.deployments.rolesOf(database)).join(";"),
+      );
+
+    it("treats the placeholder of an earlier release's login as revoked, and can grant it again", async () => {
+      await addDefaultPrivileges();
+      const next = await rotate(app);
+      assert.equal(await admin.obstacle(app), "28P01");
+      await admin.queryAs(
+        next,
+        `ALTER DEFAULT PRIVILEGES FOR ROLE "${app.user}" GRANT SELECT ON TABLES TO PUBLIC`,
+      );
+      assert.equal(await driver.probe.hasAccount(database, app.user), false);
+      await driver.accounts.revoke(database, app.user);
+      assert.equal(await rows(await grant(app.parameters, next, app.user)), 5);
+      await assertRemovable(app, next);
+    });
+
+    for (const release of withDumps ? ["this", "an earlier"] : []) {
+      it(`restores a dump from before the rotation, of a database of ${release} release`, async () => {
+        if (release !== "this") await addDefaultPrivileges();
+        const run = (tool: string, args: string[], input?: Buffer) =>
+          execFileSync(join(tools, tool), [...args, "--dbname", database], {
+            env: environmentOf({ ...server, ...app }),
+            input,
+          });
+        let writer = await grant({ stableRole: "true" });
+        await restrict(writer.role);
+        const dump = run("pg_dump", ["--format=custom"]);
+        [app, writer] = [await rotate(await rotate(app)), await rotate(writer)];
+        await admin.queryAs(app, "DELETE FROM t");
+        run("pg_restore", ["--clean", "--no-owner", "--single-transaction"], dump);
+        assert.deepEqual([await rows(app), await rows(writer)], [5, 2]);
+        await assertRemovable(app, writer);
+      });
+    }
+  });
+}

@@ -1,0 +1,243 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import * as net from "node:net";
+import { Server } from "../../../../drivers/postgres/core/server";
+import { serviceKind } from "../../../../provider/driver/service/target";
+import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { secretKind } from "../../../../provider/kubernetes/object";
+import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
+import { environmentOf } from "../../../../tools/local/postgres-access";
+import { provideTool } from "../../../../tools/toolchain/toolchain";
+import { PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin";
+import { PluginProcess } from "../../../provider/plugin/support/plugin-process";
+import { RecordingEngine } from "../../../provider/plugin/support/recording-engine";
+import { CertificateAuthority } from "../../../support/certificate-authority";
+import { FakeKubelet } from "../../../support/fake-kubelet";
+import { PostgresContents } from "../../../support/drivers/postgres-query";
+import type { Executor, Invocation, StackExecutor } from "../../../support/sequences/executors/executor";
+import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
+import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
+import {
+  cluster as sharedCluster,
+  newNamespace,
+  type Cluster,
+} from "../../../support/kubernetes/shared-cluster";
+import { coreAt } from "./fixture";
+
+describe("a Driver with the input postgres, on a server with TLS and without a superuser", function () {
+  this.timeout(180_000);
+  const authority = new CertificateAuthority();
+  const manager = { user: "manager", password: "the-password-of-manager" };
+  const cleanups: (() => unknown)[] = [];
+  let server: LocalPostgres, admin: PostgresAdmin, contents: PostgresContents;
+  let cluster: Cluster, namespace: string, executor: Executor, stack: StackExecutor;
+
+  before(async () => {
+    cluster = await sharedCluster();
+    namespace = await newNamespace(cluster);
+    server = await startLocalPostgres({ tls: authority.issue(["127.0.0.1", `db.${namespace}.svc`]) });
+    cleanups.unshift(() => server.stop());
+    admin = new PostgresAdmin(server);
+    await admin.query(`CREATE ROLE manager LOGIN PASSWORD '${manager.password}' CREATEDB CREATEROLE`);
+    executor = await simulatedExecutor();
+    cleanups.unshift(() => executor.stop());
+  });
+  beforeEach(async () => {
+    stack = await executor.createStack("dev");
+    contents = await PostgresContents.of(server);
+  });
+  after(async () => {
+    for (const cleanup of cleanups) await cleanup();
+  });
+
+  const address = () => ({ host: server.host, port: server.port, caBundle: authority.cert });
+  const environment = () => environmentOf({ ...server, ...manager });
+
+  async function run(
+    driver: object,
+    {
+      trigger = 1,
+      fails = false,
+      ...options
+    }: Partial<Invocation> & { trigger?: number; fails?: boolean } = {},
+  ) {
+    const { kubeconfig } = cluster.target;
+    const args = {
+      namespace,
+      kubeconfig,
+      driver: { $resource: "server" },
+      deletionPolicy: "Delete",
+      rotation: { trigger },
+    };
+    const program = [
+      { type: "Driver", name: "server", args: driver },
+      { type: "AppDatabase", name: "orders", args },
+    ];
+    const { status, output } = await stack.run({ command: "up", program, variables: {}, ...options });
+    assert.equal(status, fails ? "failed" : "succeeded", output);
+    return output;
+  }
+
+  async function secret() {
+    const env = decoded(
+      secretFormat,
+      (await cluster.client.get(secretKind, { namespace, name: "orders" })) ?? assert.fail(),
+    );
+    const { PGDATABASE: database = "", PGUSER: user = "", PGPASSWORD: password = "" } = env;
+    return { env, login: { database, user, password } };
+  }
+
+  async function destroy(variables = {}): Promise<void> {
+    const output = await run({}, { command: "destroy", variables });
+    assert.match(output, /Deleted database orders-\w+ at (127\.0\.0\.1|db\.\S+\.svc):\d+/);
+    assert.deepEqual([await contents.databases(), await contents.roles()], [[], []]);
+  }
+
+  it("replaces command without changing the Secret, and ignores the shell's variables", async () => {
+    await run({
+      command: ["deployment-driver-postgres"],
+      contract: "deployment.v1alpha1",
+      environment: environment(),
+    });
+    const before = await secret();
+    const postgres = { host: server.host, port: server.port, sslMode: "disable", credentialsFromEnv: "DB" };
+    const shell = {
+      PGUSER: "app",
+      PGPASSWORD: "wrong",
+      PGDATABASE: "absent",
+      POSTGRES_DRIVER_NAME: "other.test",
+    };
+    assert.match(await run({ postgres }, { variables: shell, fails: true }), /Set DB_USER and DB_PASSWORD/);
+    const variables = { ...shell, DB_USER: manager.user, DB_PASSWORD: manager.password };
+    assert.equal(await run({ postgres }, { variables }), "");
+    assert.deepEqual(await secret(), before);
+    assert.equal(await admin.obstacle(before.login), undefined);
+    assert.ok(!JSON.stringify(await stack.state()).includes(manager.password));
+    await destroy(variables);
+  });
+
+  it("names its inputs in errors, and destroys with a password that has changed", async () => {
+    const postgres = { ...address(), ...manager };
+    assert.match(
+      await run({ postgres: { ...postgres, caBundle: undefined } }, { fails: true }),
+      /set postgres.caFile to/,
+    );
+    await run({ postgres });
+    await admin.query("ALTER ROLE manager PASSWORD 'another-password'");
+    const output = await run({}, { command: "destroy", fails: true });
+    await destroy({
+      [/PULUMI_COSI_\w+_PASSWORD/.exec(output)?.[0] ?? assert.fail(output)]: "another-password",
+    });
+    await admin.query(`ALTER ROLE manager PASSWORD '${manager.password}'`);
+  });
+
+  it("stops a rotation that would lose a setting, with a command that disables the old login", async () => {
+    const driver = { postgres: { ...address(), ...manager } };
+    await run(driver);
+    const { login } = await secret();
+    await admin.query(`ALTER ROLE "${login.user}" SET temp_file_limit = '1MB'`);
+    const output = await run(driver, { trigger: 2, fails: true });
+    assert.deepEqual([(await secret()).login, await contents.logins()], [login, [login.user]]);
+
+    const session = await admin.connect(login);
+    const ended = once(session, "error");
+    await admin.queryAs(
+      { ...manager, database: "postgres" },
+      /`(ALTER ROLE.*?)`/.exec(output)?.[1] ?? assert.fail(output),
+    );
+    await ended;
+    assert.equal(await admin.obstacle(login), "28000");
+
+    await admin.query("GRANT SET ON PARAMETER temp_file_limit TO manager");
+    assert.match(await run(driver, { trigger: 2 }), /setting temp_file_limit/);
+    // The first returns to the original name, and the second keeps it.
+    for (let count = 0; count < 2; count++) {
+      await run(driver, { trigger: 2, replace: "DeploymentAccess::orders" });
+      const { login: next } = await secret();
+      assert.deepEqual(await admin.queryAs(next, "SHOW temp_file_limit"), [{ temp_file_limit: "1MB" }]);
+      assert.deepEqual(await contents.logins(), [next.user]);
+    }
+    await destroy();
+  });
+
+  it("verifies TLS through a Service and a fake kubelet, with the credentials of a Secret", async function () {
+    // Another cluster cannot reach a kubelet on this machine's loopback.
+    if (process.env["PULUMI_COSI_TEST_KUBECONFIG"]) this.skip();
+    await skipIfUnavailable(this, "socat", provideTool("socat"));
+    const kubelet = await FakeKubelet.start(cluster.client);
+    cleanups.unshift(() => kubelet.stop());
+    const [metadata, labels] = [{ namespace, name: "db" }, { app: "db" }];
+    const spec = { selector: labels, ports: [{ name: "sql", port: 6000, targetPort: 5432 }] };
+    await cluster.client.create(serviceKind, { metadata, spec });
+    await cluster.client.create(secretKind, {
+      metadata,
+      stringData: { username: manager.user, password: manager.password },
+    });
+    await kubelet.addPod({ ...metadata, labels, ports: { 5432: server.port } });
+    const service = { ...metadata, port: "sql", kubeconfig: cluster.target.kubeconfig };
+    await run({ postgres: { service, credentialsFromSecret: metadata, caBundle: authority.cert } });
+    const { env, login } = await secret();
+    assert.deepEqual(
+      [env["PGHOST"], env["PGPORT"], env["PGSSLMODE"]],
+      [`db.${namespace}.svc`, "6000", "verify-full"],
+    );
+    assert.equal(await admin.obstacle(login), undefined);
+    assert.ok(!JSON.stringify(await stack.state()).includes(manager.password));
+    await destroy();
+  });
+
+  it("works in the plugin", async () => {
+    const engine = await new RecordingEngine().start();
+    cleanups.unshift(() => {
+      engine.kill();
+    });
+    const plugin = await PluginProcess.start(engine);
+    cleanups.unshift(() => plugin.kill());
+    const urn = (type: string) => `urn:pulumi:dev::shop::cosi:index:${type}::orders`;
+    const { outputs } = await plugin.make(urn("Driver"), { postgres: { ...address(), ...manager } });
+    await plugin.make(urn("Deployment"), { driver: outputs["reference"], name: "from-plugin" });
+    assert.deepEqual(await contents.databases(), ["from-plugin"]);
+  });
+
+  it("closes TLS connections without a reset", async () => {
+    const [closed, faults]: [Promise<unknown>[], string[]] = [[], []];
+    const relay = net.createServer({ allowHalfOpen: true }, (client) => {
+      const upstream = net.connect({ host: server.host, port: server.port, allowHalfOpen: true });
+      client.on("data", () => upstream.readableEnded && faults.push("data after the server closed"));
+      for (const socket of [client, upstream]) {
+        socket.on("error", ({ message }) => {
+          faults.push(message);
+          client.destroy();
+        });
+      }
+      closed.push(new Promise((resolve) => client.once("close", resolve)));
+      client.pipe(upstream).pipe(client);
+    });
+    await once(relay.listen(0, "127.0.0.1"), "listening");
+    cleanups.unshift(() => relay.close());
+    const driver = coreAt({
+      ...environment(),
+      PGPORT: `${(relay.address() as net.AddressInfo).port}`,
+      PGSSLMODE: "require",
+    });
+    await driver.deployments.create("relayed", new Map());
+    await driver.deployments.delete("relayed");
+    await Promise.all(closed);
+    assert.deepEqual(faults, []);
+  });
+
+  it("deletes a database whose roles have rights in one that is dropped meanwhile", async () => {
+    const { deployments } = coreAt(environment());
+    for (const name of ["one", "two"]) await deployments.create(name, new Map());
+    await admin.query(`GRANT USAGE ON SCHEMA public TO "${deployments.rolesOf("one").reader}"`, "two");
+    // Shadows the inherited method until the second delete starts.
+    const inherited = Object.getPrototypeOf(Server.prototype) as Server;
+    const restore = () => Reflect.deleteProperty(Server.prototype, "connected");
+    Server.prototype.connected = async function (database, task) {
+      if (database === "two" && restore()) await deployments.delete("two");
+      return inherited.connected.bind(this)(database, task);
+    };
+    await deployments.delete("one").finally(restore);
+    assert.deepEqual([await contents.databases(), await contents.roles()], [[], []]);
+  });
+});

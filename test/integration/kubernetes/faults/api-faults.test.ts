@@ -1,0 +1,313 @@
+import assert from "node:assert/strict";
+import * as fs from "node:fs";
+import { FebruaryWorld } from "../../../support/models/cosi-2020-02/world";
+import { ProposalWorld } from "../../../support/models/cosi-2020-07/world";
+import { RequestWorld } from "../../../support/models/deployment/world";
+import type { ApiPoint, ApiProxy, AtApiPoint, Refusal } from "../../../support/faults/api-proxy";
+import { ClaimWorld } from "../../../support/models/objectstorage/world";
+import {
+  describeWrite,
+  isWrite,
+  recordingOf,
+  rpcsOf,
+  writesOf,
+  type Command,
+  type Write,
+} from "../../../support/faults/recorded-writes";
+import { RequestDeadlines } from "../../../support/faults/request-deadlines";
+import { assertEnded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { conflict, forbidden } from "../../../support/faults/write-faults";
+import { ClaimWorld as ObjectBucketWorld } from "../../../support/models/objectbucket/world";
+
+interface Deployed {
+  readonly stack: SmallStack;
+}
+
+/** What the suite needs of an API model's fixture. */
+interface Fixture<Case, Made extends Deployed> {
+  readonly api: ApiProxy;
+  readonly driver: { rpcs(): string[]; forget(): void };
+  readonly handler?: { rpcs(): string[]; forget(): void };
+  stack(ofCase: Case): Promise<Made>;
+  /** Edits the program, for `update`. */
+  edit?(made: Made): void;
+  assertBound(made: Made): Promise<void>;
+  assertNothingLeft(made: Made): Promise<void>;
+  reset(): void;
+  stop(): Promise<void>;
+}
+
+interface Model<Case, Made extends Deployed> {
+  readonly name: string;
+  readonly start: () => Promise<Fixture<Case, Made>>;
+  readonly cases: readonly Case[];
+  readonly hasUpdate?: true;
+  /**
+   * Writes of `up` that leave a record in the cluster that the state lacks if their response is lost. `up` must then
+   * run before `destroy`.
+   */
+  readonly untracked?: RegExp;
+  /** A write that a rerun omits if the response to the write before it was lost. */
+  readonly omitted?: Pick<Write, "what" | "stopsAt">;
+  /** Requirement ids: the order of writes, a rejected write, and the destroy after one. */
+  readonly ids?: { readonly order?: string; readonly rejected?: string; readonly destroyed?: string };
+}
+
+suite({ name: "objectstorage", start: () => ClaimWorld.start(), cases: ["greenfield"] });
+suite({
+  name: "deployment",
+  start: () => RequestWorld.start(),
+  cases: ["greenfield", "static"] as const,
+  ids: { order: " [DEP-093]" },
+});
+suite({
+  name: "objectbucket",
+  start: () => ObjectBucketWorld.start(),
+  cases: ["greenfield", "brownfield", "bucket with account"] as const,
+  hasUpdate: true,
+  untracked: /^POST objectbucketclaims|create-sent|account=/,
+  ids: { order: " [OBC-061] [OBC-083]", rejected: " [OBC-106]" },
+});
+suite({
+  name: "cosi-2020-07",
+  start: () => ProposalWorld.start(),
+  cases: ["greenfield"],
+  untracked: /create-sent/,
+  omitted: { stopsAt: "request", what: "PATCH buckets/status phase=Creating message" },
+  ids: { rejected: " [K07-019]", destroyed: " [K07-144]" },
+});
+suite({
+  name: "cosi-2020-02",
+  start: () => FebruaryWorld.start(),
+  cases: ["greenfield", "brownfield"] as const,
+  untracked: /create-sent/,
+  ids: { rejected: " [K02-010]", destroyed: " [K02-117]" },
+});
+
+function suite<Case extends string, Made extends Deployed>(model: Model<Case, Made>): void {
+  for (const ofCase of model.cases) {
+    describe(`an API server that fails once (${model.name}, ${ofCase})`, function () {
+      this.timeout(180_000);
+      declareTests(model, ofCase);
+    });
+  }
+}
+
+function declareTests<Case extends string, Made extends Deployed>(model: Model<Case, Made>, ofCase: Case) {
+  const scenario = `${model.name} ${ofCase}`;
+  const commands: Command[] = model.hasUpdate ? ["up", "update", "destroy"] : ["up", "destroy"];
+  const { order = "", rejected = "", destroyed = "" } = model.ids ?? {};
+  let world: Fixture<Case, Made>;
+  let deadlines: RequestDeadlines;
+  let made: Made;
+
+  before(async () => {
+    world = await model.start();
+    deadlines = new RequestDeadlines();
+  });
+  after(async () => {
+    deadlines.restore();
+    await world.stop();
+  });
+  beforeEach(async () => {
+    world.reset();
+    made = await world.stack(ofCase);
+  });
+
+  const rpcs = () => [...world.driver.rpcs(), ...(world.handler?.rpcs() ?? [])];
+
+  /** Runs a command with a fault. The drivers then hold only its RPCs. */
+  async function run(command: Command, at: AtApiPoint = () => undefined): Promise<RunResult> {
+    for (const driver of [world.driver, world.handler]) driver?.forget();
+    world.api.at = at;
+    const result = await (command === "destroy" ? made.stack.destroy() : made.stack.up());
+    world.api.at = () => undefined;
+    return result;
+  }
+
+  async function prepare(command: Command): Promise<void> {
+    if (command !== "up") assertEnded(await run("up"));
+    if (command === "update") world.edit?.(made);
+  }
+
+  /** Asserts the result of an undisturbed command, and that a destroy then leaves nothing. */
+  async function assertDone(command: Command): Promise<void> {
+    if (command !== "destroy") {
+      await world.assertBound(made);
+      assertEnded(await run("destroy"));
+    }
+    await world.assertNothingLeft(made);
+  }
+
+  /** Injects a fault into each write once, and removes the write from the set. */
+  function once(writes: Set<Write>, stage: ApiPoint["stage"], fault: AtApiPoint): AtApiPoint {
+    return (point) => {
+      const write = [...writes].find((each) => point.stage === stage && isWrite(each, point, made.stack));
+      return write !== undefined && writes.delete(write) ? fault(point) : undefined;
+    };
+  }
+
+  /** A server that hangs: the deadlines of all open requests expire at once. */
+  function hang(): Promise<never> {
+    deadlines.pass();
+    return new Promise(() => undefined);
+  }
+
+  const timeout = /the API server \S+ did not respond within 30 s/;
+  const rejection = { stage: "before", fault: () => forbidden, error: textOfRefusal(forbidden) } as const;
+  const lostResponse = { stage: "after", fault: hang, error: timeout } as const;
+
+  /** Fails a command at a write. An earlier run's RPCs may be repeated, but no later RPC may be sent. */
+  async function failAt(command: Command, write: Write, how: typeof rejection | typeof lostResponse) {
+    const result = await run(command, once(new Set([write]), how.stage, how.fault));
+    assertStopped(result, write, how.error);
+    const later = rpcs().filter((rpc) => !write.sent.includes(rpc));
+    assert.deepEqual(later, [], write.what);
+  }
+
+  it(`sends the recorded writes and RPCs, in order (UPDATE_TABLE=1 records them)${order}`, async () => {
+    const lines: string[] = [];
+    for (const command of commands) {
+      if (command === "update") world.edit?.(made);
+      let calls = 0;
+      const addCalls = () => {
+        for (const rpc of rpcs().slice(calls)) lines.push(`${command} | driver | call ${rpc}\n`);
+        calls = rpcs().length;
+      };
+      const result = await run(command, (point) => {
+        addCalls();
+        if (point.stage === "before")
+          lines.push(`${command} | ${made.stack.running ?? ""} | ${describeWrite(point)}\n`);
+        return undefined;
+      });
+      assertEnded(result);
+      addCalls();
+      await (command === "destroy" ? world.assertNothingLeft(made) : world.assertBound(made));
+    }
+    if (process.env["UPDATE_TABLE"] === "1") fs.writeFileSync(recordingOf(scenario), lines.join(""));
+    assert.equal(lines.join(""), fs.readFileSync(recordingOf(scenario), "utf8"));
+  });
+
+  for (const command of commands) {
+    for (const [title, how] of [
+      [`a rejected write stops ${command} before the next RPC, and a rerun resumes${rejected}`, rejection],
+      [`a lost response stops ${command} before the next RPC, and a rerun resumes`, lostResponse],
+    ] as const) {
+      it(title, async () => {
+        await prepare(command);
+        for (const write of writesOf(scenario, command)) {
+          const isOmitted = write.what === model.omitted?.what && write.stopsAt === model.omitted.stopsAt;
+          if (how === rejection || !isOmitted) await failAt(command, write, how);
+        }
+        assertEnded(await run(command));
+        await assertDone(command);
+      });
+    }
+
+    it(`a read that hangs is repeated before the next RPC, or stops ${command} until a rerun`, async () => {
+      await prepare(command);
+      for (let hanging = 1, reads = Infinity; reads >= hanging - 1; hanging++) {
+        reads = 0;
+        // The check for Pods retries until its limit. Each read is listed with the number of RPCs before it.
+        const sent: string[] = [];
+        world.api.atRead = (path) => {
+          sent.push(`${rpcs().length} ${path}`);
+          return ++reads === hanging ? hang() : undefined;
+        };
+        const result = await run(command);
+        world.api.atRead = () => undefined;
+        if (reads < hanging) assertEnded(result);
+        else if (result.stoppedAt !== undefined) assert.match(result.message, timeout, `read ${hanging}`);
+        else {
+          assert.ok(sent.includes(sent[hanging - 1] ?? "", hanging), `${sent[hanging - 1]} was not repeated`);
+          await assertDone(command);
+          world.reset();
+          made = await world.stack(ofCase);
+          await prepare(command);
+        }
+      }
+      await assertDone(command);
+    });
+
+    it(`a conflict on ${command} is retried for a conditional write; otherwise a rerun resumes`, async () => {
+      await prepare(command);
+      const waiting = new Set(writesOf(scenario, command));
+      for (let result: RunResult | undefined; result === undefined || result.stoppedAt !== undefined;) {
+        let stopping: Pick<Write, "what" | "stopsAt"> | undefined;
+        const fault: AtApiPoint = (point) => {
+          if (!point.body.includes("resourceVersion"))
+            stopping = { what: describeWrite(point), stopsAt: made.stack.running ?? "" };
+          return conflict;
+        };
+        result = await run(command, once(waiting, "before", fault));
+        if (stopping === undefined) assertEnded(result);
+        else if (result.stoppedAt !== undefined) assertStopped(result, stopping, textOfRefusal(conflict));
+      }
+      assert.deepEqual([...waiting], []);
+      await assertDone(command);
+    });
+  }
+
+  it("after a destroy is rejected before any RPC, refresh and up restore everything without an RPC", async () => {
+    await prepare("destroy");
+    for (const write of writesOf(scenario, "destroy").filter(({ sent }) => sent.length === 0)) {
+      await failAt("destroy", write, rejection);
+      assertEnded(await made.stack.refresh(), write.what);
+      assertEnded(await made.stack.up(), write.what);
+      assert.deepEqual(rpcs(), [], write.what);
+      await world.assertBound(made);
+    }
+    await assertDone("up");
+  });
+
+  const disconnect = () => Promise.reject(new Error("the connection is closed"));
+  for (const [title, stage, fault] of [
+    ["returns 429 for", "before", () => ({ code: 429, reason: "TooManyRequests", message: "try again" })],
+    ["returns 500 for", "before", () => ({ code: 500, reason: "InternalError", message: "leader changed" })],
+    ["disconnects before", "before", disconnect],
+    ["disconnects after", "after", disconnect],
+  ] as const) {
+    it(`no run fails and no RPC is repeated if the server ${title} every write once`, async () => {
+      for (const command of commands) {
+        if (command === "update") world.edit?.(made);
+        const waiting = new Set(writesOf(scenario, command));
+        assertEnded(await run(command, once(waiting, stage, fault)));
+        assert.deepEqual([...waiting], []);
+        assert.deepEqual(rpcs(), rpcsOf(scenario, command));
+        await (command === "destroy" ? world.assertNothingLeft(made) : world.assertBound(made));
+      }
+    });
+  }
+
+  for (const write of writesOf(scenario, "up")) {
+    const title = `${write.stopsAt}: ${write.what}`;
+    it(`destroy leaves nothing after the server rejects ${title}${destroyed}`, async () => {
+      await failAt("up", write, rejection);
+      assertEnded(await run("destroy"));
+      await assertDone("destroy");
+    });
+
+    const needsUp = model.untracked?.test(write.what) === true;
+    it(`${needsUp ? "up and destroy leave" : "destroy leaves"} nothing after a lost response to ${title}`, async () => {
+      await failAt("up", write, lostResponse);
+      if (needsUp) {
+        const { message } = await run("destroy");
+        // Without the claim, the state has nothing that could report it.
+        if (write.what.startsWith("PATCH")) assert.match(message, /\[UntrackedResource\].*`pulumi up`/);
+      }
+      const command = needsUp ? "up" : "destroy";
+      assertEnded(await run(command));
+      await assertDone(command);
+    });
+  }
+}
+
+function textOfRefusal({ code, reason, message }: Refusal): RegExp {
+  return new RegExp(`: ${code} ${reason}: ${message}`);
+}
+
+function assertStopped(result: RunResult, write: Pick<Write, "what" | "stopsAt">, error: RegExp): void {
+  assert.equal(result.stoppedAt, write.stopsAt, `${write.what}: ${result.message}`);
+  assert.match(result.message, error);
+  assert.match(result.message, /run the command again/);
+}

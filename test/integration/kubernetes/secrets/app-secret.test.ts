@@ -1,0 +1,373 @@
+import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
+import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { podKind, secretKind } from "../../../../provider/kubernetes/object";
+import { createProvider } from "../../../../provider/resources/kubernetes/app-secret";
+import { assertCode, errorWith } from "../../../support/errors";
+import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
+import { beginRun, ctx, inCurrentRun } from "../../../support/run";
+import { cluster, newNamespace, type Cluster } from "../../../support/kubernetes/shared-cluster";
+
+describe("the Secret of an AppBucket", function () {
+  this.timeout(120_000);
+  const secret = new Lifecycle(inCurrentRun(createProvider));
+  const otherCluster = "11111111-1111-4111-8111-111111111111";
+  let kube: Cluster;
+  let inputs: Properties & { namespace: string; name: string };
+
+  const live = () => kube.client.get(secretKind, inputs);
+  const liveData = async () => decoded(secretFormat, (await live()) ?? assert.fail("there is no Secret"));
+
+  /** Creates the Secret in a run of its own. */
+  async function created(changes: Properties = {}): Promise<Properties> {
+    const { outputs } = await secret.create({ ...inputs, ...changes });
+    beginRun();
+    return outputs;
+  }
+
+  const nextSecond = () => pause(1050 - (Date.now() % 1000));
+
+  async function startPod(name: string) {
+    const containers = [{ name: "app", image: "app", envFrom: [{ secretRef: { name: inputs.name } }] }];
+    const { metadata } = await kube.client.create(podKind, {
+      metadata: { namespace: inputs.namespace, name },
+      spec: { nodeName: "node", containers },
+    });
+    const state = { running: { startedAt: Reflect.get(metadata, "creationTimestamp") as string } };
+    const container = { name: "app", image: "app", imageID: "", ready: true, restartCount: 0, state };
+    await kube.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses: [container] });
+    return metadata;
+  }
+
+  beforeEach(async () => {
+    beginRun();
+    kube = await cluster();
+    inputs = {
+      kubernetes: kube.target,
+      stack: "organization/shop/dev",
+      resource: "cosi:index:AppBucket::photos",
+      namespace: await newNamespace(kube),
+      name: "photos",
+      isDefaultName: true,
+      data: { KEY: "first-value" },
+    };
+  });
+
+  it("is created again after a kill, updated in place and deleted", async () => {
+    const first = await created();
+    const outputs = await created();
+    assert.equal(outputs["uid"], first["uid"]);
+    assert.equal((await secret.diff(outputs, inputs)).changes, false);
+    const updated = await secret.update(outputs, { ...inputs, data: { OTHER: "second-value" } });
+    assert.deepEqual([updated["uid"], await liveData()], [first["uid"], { OTHER: "second-value" }]);
+    beginRun();
+    await secret.delete(updated);
+    assert.equal(await live(), undefined);
+  });
+
+  it("[DATA-007] never overwrites or deletes the Secret of a person or of another stack", async () => {
+    const ours = await created();
+    const sameName = {
+      kubernetes: { ...kube.target, stackId: "of-another-backend" },
+      data: { KEY: "theirs" },
+    };
+    for (const other of [sameName, { stack: "organization/shop/prod" }]) {
+      await assert.rejects(created(other), errorWith("ForeignObject", "/photos", "secretName"));
+    }
+    await kube.client.delete(secretKind, inputs, { uid: String(ours["uid"]) });
+    const { namespace, name } = inputs;
+    await kube.client.create(secretKind, { metadata: { namespace, name }, stringData: { KEY: "by hand" } });
+    await assert.rejects(created(), errorWith("ForeignObject"));
+    await assert.rejects(secret.update(ours, inputs), errorWith("ForeignObject"));
+    assert.match((await printed(() => secret.delete(ours))).join(), /does not own it/);
+    assert.deepEqual(await liveData(), { KEY: "by hand" });
+  });
+
+  for (const [title, change] of Object.entries({
+    "a label": { labels: { team: "web" } },
+    "a value": { data: { KEY: "second-value", ADDED: "new-value" }, priorData: { KEY: "second-value" } },
+  })) {
+    it(`keeps the data of an earlier release until ${title} changes`, async () => {
+      const outputs = await created();
+      const upgraded = {
+        ...inputs,
+        data: { KEY: "first-value", ADDED: "new-value" },
+        priorData: inputs["data"],
+      };
+      const kept = (await secret.check(inputs, upgraded)).inputs;
+      assert.deepEqual(kept, (await secret.check(inputs, inputs)).inputs);
+      assert.equal((await secret.diff(outputs, kept)).changes, false);
+      const changed = (await secret.check(kept, { ...upgraded, ...change })).inputs;
+      const updated = await secret.update(outputs, changed);
+      assert.deepEqual(await liveData(), { ...upgraded, ...change }.data);
+      const again = (await secret.check(changed, { ...upgraded, ...change })).inputs;
+      assert.equal((await secret.diff(updated, again)).changes, false);
+    });
+  }
+
+  it("repairs drift after a refresh", async () => {
+    const outputs = await created();
+    assert.equal((await secret.diff((await secret.read(outputs)).outputs, inputs)).changes, false);
+    await kube.client.patch(secretKind, inputs, { stringData: { KEY: "edited", EXTRA: "added" } });
+    const drifted = (await secret.read(outputs)).outputs;
+    assert.equal((await secret.diff(drifted, inputs)).changes, true);
+    await secret.update(drifted, inputs);
+    assert.deepEqual(await liveData(), inputs["data"]);
+  });
+
+  it("follows a renamed stack", async () => {
+    const renamed = await secret.update(await created(), { ...inputs, stack: "organization/shop/prod" });
+    assert.equal((await live())?.metadata.annotations?.["pulumi-cosi/owner"], renamed["stack"]);
+  });
+
+  for (const [title, resource] of [
+    ["--replace", "cosi:index:AppBucket::photos"],
+    ["a rename without an alias", "cosi:index:AppBucket::pictures"],
+  ] as const) {
+    it(`survives the deletion of the old resource after ${title}`, async () => {
+      const old = await created();
+      await secret.create({ ...inputs, resource, data: { KEY: "second-value" } });
+      await secret.delete(old);
+      assert.deepEqual(await liveData(), { KEY: "second-value" });
+    });
+  }
+
+  describe("after a failed rename without an alias is reverted [DATA-016]", () => {
+    let kept: Properties, removed: Properties;
+
+    async function revert(): Promise<void> {
+      beginRun();
+      assert.equal((await secret.diff(kept, (await secret.check(kept, inputs)).inputs)).changes, false);
+      await secret.delete(removed);
+    }
+
+    beforeEach(async () => {
+      kept = await created();
+      await startPod("early");
+      await nextSecond();
+      const resource = "team:index:Shop$cosi:index:AppBucket::photos";
+      removed = await created({ resource, data: { KEY: "second-value" }, labels: { tier: "new" } });
+    });
+
+    it("has the declared content again, without drift", async () => {
+      await revert();
+      assert.deepEqual(
+        [await liveData(), (await live())?.metadata.labels?.["tier"]],
+        [inputs["data"], undefined],
+      );
+      assert.deepEqual((await secret.read(kept)).outputs["drift"], []);
+    });
+
+    it("waits for a Pod with the other key that its controller is replacing", async () => {
+      const pod = await startPod("late");
+      const ownerReferences = [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: "deleted", uid: "1" }];
+      await kube.client.patch(podKind, pod, { metadata: { ownerReferences } });
+      const done = revert();
+      const waiting = new Promise<string>((resolve) => {
+        ctx.log.redirect((line) => {
+          if (line.startsWith("Waiting")) resolve(line);
+        });
+      });
+      assert.match(await Promise.race([waiting, done.then(() => "")]), /ReplicaSet \S+deleted/);
+      await kube.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+      await done;
+    });
+
+    it("stops before the other key is revoked, until no Pod has it", async () => {
+      const pod = await startPod("late");
+      const namesOnlyLate = errorWith("RevertedKeyInUse", `use it: Pod ${inputs.namespace}/late.`);
+      await assert.rejects(revert(), namesOnlyLate);
+      assert.deepEqual(await liveData(), inputs["data"]);
+      await assert.rejects(revert(), namesOnlyLate);
+      await kube.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+      await nextSecond();
+      await startPod("restarted");
+      await revert();
+      assert.equal((await live())?.metadata.annotations?.["pulumi-cosi/overwritten-at"], undefined);
+    });
+  });
+
+  describe("with adoptSecret", () => {
+    const original = { KEY: "original-value", OTHER: "other-value" };
+    const ours = { KEY: "first-value", ADDED: "added-value" };
+    const backup = () => ({ namespace: inputs.namespace, name: "photos-before-adoption" });
+    const edit = (patch: object) => kube.client.patch(secretKind, inputs, patch);
+    const secrets = async () =>
+      (await kube.client.list(secretKind, { namespace: inputs.namespace })).map(
+        ({ metadata: { uid, labels, annotations }, data }) => ({ uid, labels, annotations, data }),
+      );
+    const remove = async (outputs: Properties) => {
+      beginRun();
+      const lines: string[] = [];
+      ctx.log.redirect((line) => lines.push(line));
+      await secret.delete(outputs);
+      return lines;
+    };
+
+    beforeEach(async () => {
+      const { namespace, name } = inputs;
+      const metadata = { namespace, name, labels: { team: "shop" }, annotations: { note: "kept" } };
+      await kube.client.create(secretKind, { metadata, stringData: original });
+      Object.assign(inputs, { adoptSecret: true, data: ours, labels: { team: "web", tier: "new" } });
+    });
+
+    it("[DATA-016] restores everything on removal, also after a kill and from an older state", async () => {
+      await edit({ data: { KEY: "/wD+" } });
+      const before = await secrets();
+      await created();
+      const outputs = await created();
+      assert.deepEqual(await liveData(), { ...original, ...ours });
+      await secret.update(outputs, { ...inputs, data: { KEY: "second-value", OTHER: "overwritten-later" } });
+      assert.match((await remove(outputs)).join(), /Kept Secret .* restored/);
+      assert.deepEqual(await secrets(), before);
+      await remove(outputs);
+      await assert.rejects(
+        secret.update(outputs, { ...inputs, adoptSecret: false }),
+        errorWith("ForeignObject"),
+      );
+      assert.deepEqual(await secrets(), before);
+    });
+
+    it("manages only its own keys, also once the input is removed", async () => {
+      const outputs = await created();
+      delete inputs["adoptSecret"];
+      await edit({ stringData: { LATER: "later-value" } });
+      const refreshed = (await secret.read(outputs)).outputs;
+      assert.doesNotMatch(
+        JSON.stringify([refreshed, (await live())?.metadata]),
+        /(original|other|later)-value/,
+      );
+      assert.equal((await secret.diff(refreshed, inputs)).changes, false);
+      await edit({ stringData: { KEY: "edited" } });
+      const drifted = (await secret.read(outputs)).outputs;
+      assert.deepEqual(drifted["drift"], ["data key KEY was changed"]);
+      await secret.update(drifted, { ...inputs, data: { KEY: "second-value" } });
+      assert.deepEqual(await liveData(), { ...original, KEY: "second-value", LATER: "later-value" });
+    });
+
+    it("removes the overwritten keys too once the backup is deleted", async () => {
+      const outputs = await created();
+      await kube.client.delete(secretKind, backup());
+      await remove(outputs);
+      assert.deepEqual(await liveData(), { OTHER: original.OTHER });
+    });
+
+    it("creates and deletes a Secret that does not exist", async () => {
+      await kube.client.delete(secretKind, inputs);
+      const outputs = await created();
+      assert.deepEqual(await liveData(), ours);
+      await remove(outputs);
+      assert.deepEqual(await secrets(), []);
+    });
+
+    it("keeps the other keys when a rename without an alias is reverted", async () => {
+      const kept = await created();
+      const removed = await created({
+        resource: "cosi:index:AppBucket::pictures",
+        data: { KEY: "second-value" },
+      });
+      await secret.check(kept, inputs);
+      await secret.delete(removed);
+      assert.deepEqual(await liveData(), { ...original, ...ours });
+      await remove(kept);
+      assert.deepEqual(await liveData(), original);
+    });
+
+    it("stops a revert before the new key is revoked, until no Pod has it", async () => {
+      const before = await secrets();
+      await startPod("early");
+      await nextSecond();
+      const outputs = await created();
+      const pod = await startPod("late");
+      const namesOnlyLate = errorWith("RevertedKeyInUse", `use it: Pod ${inputs.namespace}/late.`);
+      await assert.rejects(remove(outputs), namesOnlyLate);
+      assert.deepEqual(await liveData(), original);
+      await nextSecond();
+      await startPod("restarted");
+      await assert.rejects(remove(outputs), namesOnlyLate);
+      await kube.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+      await remove(outputs);
+      assert.deepEqual(await secrets(), before);
+    });
+
+    const annotated = (annotations: object) => ({ metadata: { annotations } });
+    const argo = "argocd.argoproj.io/tracking-id";
+    const owner = { apiVersion: "bitnami.com/v1alpha1", kind: "SealedSecret", name: "sealed", uid: "1" };
+    for (const [reason, obstacle, remedy] of [
+      ["SealedSecret sealed owns it", { metadata: { ownerReferences: [owner] } }],
+      ["it is immutable", { immutable: true }],
+      [
+        "it was written by acme/shop/prod",
+        annotated({ "pulumi-cosi/owner": "acme/shop/prod" }),
+        { "pulumi-cosi/owner": null },
+      ],
+      ["Argo CD manages it", annotated({ [argo]: "shop" }), { [argo]: null }],
+      [
+        "the Helm release web would delete it",
+        annotated({ "meta.helm.sh/release-name": "web" }),
+        { "helm.sh/resource-policy": "keep" },
+      ],
+    ] as const) {
+      it(`[DATA-007] changes nothing if ${reason}`, async () => {
+        await edit(obstacle);
+        const before = await secrets();
+        await assert.rejects(created(), errorWith("ForeignObject", reason));
+        assert.deepEqual(await secrets(), before);
+        if (remedy !== undefined) await edit(annotated(remedy));
+        await created(remedy === undefined ? { name: "another" } : {});
+      });
+    }
+
+    it("changes nothing if the write is invalid, the state is unreadable or the backup's name is taken", async () => {
+      await assert.rejects(created({ labels: { team: "not valid" } }), errorWith("KubernetesRejected"));
+      assert.equal((await secrets()).length, 1);
+      await kube.client.create(secretKind, { metadata: backup(), stringData: { KEY: "unrelated" } });
+      const before = await secrets();
+      await assert.rejects(created(), errorWith("ForeignObject", backup().name));
+      ctx.state.resources = () => Promise.resolve(undefined);
+      await assert.rejects(created(), errorWith("ForeignObject", "pulumi stack export"));
+      assert.deepEqual([await secrets(), await liveData()], [before, original]);
+    });
+  });
+
+  it("keeps a default name under an alias, but not a name that the program set", async () => {
+    const renamed = { ...inputs, name: "pictures", resource: "cosi:index:AppBucket::pictures" };
+    assert.equal((await secret.check(inputs, renamed)).inputs["name"], "photos");
+    const explicit = { ...inputs, isDefaultName: false };
+    assert.equal((await secret.check(explicit, renamed)).inputs["name"], "pictures");
+  });
+
+  it("rejects two components with one Secret", async () => {
+    await secret.check({}, inputs);
+    const { failures } = await secret.check(
+      {},
+      { ...inputs, resource: "cosi:index:AppBucketAccess::photos" },
+    );
+    assertCode(failures.join(), "DuplicateName", "secretName");
+  });
+
+  it("moves with a changed clusterIdentifier, but not with an added or unchanged one", async () => {
+    const identified = (clusterIdentifier?: string) => ({
+      kubernetes: { ...kube.target, clusterIdentifier },
+    });
+    const elsewhere = { ...(await created()), clusterUid: otherCluster };
+    const moveFrom = (before?: string) =>
+      secret.update({ ...elsewhere, ...identified(before) }, { ...inputs, ...identified("new") });
+    for (const before of [undefined, "new"])
+      await assert.rejects(moveFrom(before), errorWith("ClusterChanged"));
+    assert.equal((await moveFrom("old"))["clusterUid"], kube.client.clusterUid);
+  });
+
+  it("is written to another cluster only after confirmation", async () => {
+    const elsewhere = { ...(await created()), clusterUid: otherCluster };
+    const { clusterUid } = kube.client;
+    const rejected = errorWith("ClusterChanged", `clusterUid: "${String(clusterUid)}"`);
+    await assert.rejects(secret.update(elsewhere, { ...inputs, data: { KEY: "leaked" } }), rejected);
+    await assert.rejects(secret.delete(elsewhere), rejected);
+    assert.deepEqual(await liveData(), inputs["data"]);
+    const confirmed = { ...inputs, clusterUid };
+    assert.equal((await secret.diff(elsewhere, confirmed)).changes, true);
+    const moved = await secret.update(elsewhere, confirmed);
+    assert.equal((await secret.diff(moved, inputs)).changes, false);
+  });
+});

@@ -1,3 +1,0 @@
-import { describeExample } from "../../support/languages/example-suite";
-
-describeExample("yaml");

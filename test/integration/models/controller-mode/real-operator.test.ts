@@ -1,0 +1,3 @@
+import { describeOperator } from "../../../support/models/controller-mode/operator-suite";
+
+describeOperator("real");

@@ -1,0 +1,164 @@
+import assert from "node:assert/strict";
+import { adoptedClaimProvider as adoptedProvider, claimProvider } from "../../../support/providers";
+import { configMapKind, secretKind } from "../../../../provider/kubernetes/object";
+import { objectBucketClaimKind, objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
+import { isRecord } from "../../../../provider/util/values";
+import { assertEnded } from "../../../support/faults/small-stack";
+import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
+import { ClaimBench } from "../../../support/models/objectbucket/claim-harness";
+import { claimProgram } from "../../../support/models/objectbucket/claim-program";
+import {
+  configMapOf,
+  obcOf,
+  obOf,
+  rookClaim,
+  secretOf,
+  type RookClaim,
+} from "../../../support/models/objectbucket/rook-claim";
+import { beginRun, closeConnections } from "../../../support/run";
+
+describe("a claim to be adopted (object bucket claims)", function () {
+  this.timeout(180_000);
+  let bench: ClaimBench;
+
+  before(async () => {
+    bench = await ClaimBench.start();
+  });
+
+  beforeEach(async () => {
+    bench = await bench.elsewhere();
+    bench.workflow.driver.forget();
+  });
+
+  after(async () => {
+    await closeConnections();
+    await bench.workflow.stop();
+  });
+
+  it("remains with the stack that owns it, whatever this stack does", async () => {
+    const theirs = bench.stack("photos");
+    assertEnded(await theirs.up());
+    const before = await bench.objects("photos");
+    bench.workflow.driver.forget();
+    const ours = bench.stack("photos", {
+      inputs: { adopt: true, owner: "organization/other/test", generateBucketName: null },
+    });
+    const { stoppedAt, message } = await ours.up();
+    assert.equal(stoppedAt, "claim");
+    assert.match(message, /\[AdoptionFailed\].*stack organization\/shop\/test.*pulumi state delete/);
+    assertEnded(await ours.destroy());
+    assert.deepEqual(await bench.objects("photos"), before);
+    assert.deepEqual(bench.workflow.driver.rpcs(), []);
+    assertEnded(await theirs.refresh());
+    assertEnded(await theirs.up());
+    assert.deepEqual(bench.workflow.driver.rpcs(), []);
+  });
+
+  /**
+   * Creates a claim as its operator would.
+   *
+   * @param ssl The ConfigMap's TLS setting, which most operators omit.
+   * @param ofObjectBucket Overrides for the ObjectBucket.
+   */
+  async function putClaim(
+    changes: Partial<RookClaim>,
+    ssl?: string,
+    ofObjectBucket: Partial<RookClaim> = {},
+  ): Promise<RookClaim> {
+    const { client } = bench.workflow.cluster;
+    const known = { ...rookClaim, namespace: bench.namespace, ...changes };
+    const { metadata } = await client.create(objectBucketClaimKind, obcOf({ ...known, uid: "" }));
+    const made = { ...known, uid: metadata.uid ?? "" };
+    await client.create(secretKind, secretOf(made));
+    const configMap = configMapOf(made);
+    const told = isRecord(configMap["data"]) ? configMap["data"] : {};
+    const data = { ...told, ...(ssl === undefined ? {} : { S3_BUCKET_SSL: ssl }) };
+    await client.create(configMapKind, { ...configMap, data });
+    await client.create(objectBucketKind, obOf({ ...made, ...ofObjectBucket }));
+    return made;
+  }
+
+  for (const [title, port, told, ssl] of [
+    ["with TLS where its ConfigMap says so", 8443, "yes", true],
+    ["without where its ConfigMap says so", 443, "no", false],
+    ["with TLS at the port for it, where nothing is said", 443, undefined, true],
+    ["without at any other port, where nothing is said", 8080, undefined, false],
+  ] as const) {
+    it(`is reached ${title}`, async () => {
+      const { namespace, name, uid } = await putClaim({ port }, told);
+      const { outputs } = await new Lifecycle(adoptedProvider).create({
+        kubernetes: bench.place.target,
+        claim: { namespace, name, uid },
+        objectBucketName: `obc-${namespace}-${name}`,
+        secretName: name,
+        configMapName: name,
+      });
+      const { endpoint } = outputs;
+      assert.ok(isRecord(endpoint));
+      assert.deepEqual([endpoint["host"], endpoint["port"], endpoint["ssl"]], [rookClaim.host, port, ssl]);
+    });
+  }
+
+  for (const kind of [secretKind, configMapKind, objectBucketKind]) {
+    it(`is not adopted while its ${kind.kind} is terminating, which is irreversible`, async () => {
+      const { client } = bench.workflow.cluster;
+      const { namespace, name, uid } = await putClaim({});
+      const objectBucketName = `obc-${namespace}-${name}`;
+      const going = kind === objectBucketKind ? { name: objectBucketName } : { namespace, name };
+      await client.delete(kind, going);
+      const adopted = new Lifecycle(adoptedProvider).create({
+        kubernetes: bench.place.target,
+        claim: { namespace, name, uid },
+        objectBucketName,
+        secretName: name,
+        configMapName: name,
+      });
+      const where = new RegExp(`\\[AdoptionFailed\\].*${kind.kind} .*${going.name}.* terminating`);
+      await assert.rejects(adopted, where);
+    });
+  }
+
+  for (const [what, bucketName, text] of [
+    ["is being deleted", rookClaim.bucketName, /\[AdoptionFailed\].*ObjectBucket .* terminating/],
+    ["is of another bucket", "another", /\[AdoptionFailed\].*bucket "another".*"photos-/],
+  ] as const) {
+    it(`is rejected before any state is written if its ObjectBucket ${what}`, async () => {
+      const { client } = bench.workflow.cluster;
+      const { name, storageClassName } = await putClaim({}, undefined, { bucketName });
+      const reference = { namespace: bench.namespace, name };
+      await client.patchStatus(objectBucketClaimKind, reference, { phase: "Bound" });
+      const object = { name: `obc-${bench.namespace}-${name}` };
+      if (bucketName !== "another") await client.delete(objectBucketKind, object);
+      const [claim] = claimProgram(bench.place, name, { inputs: { adopt: true, storageClassName } });
+      const inputs = claim?.inputs(
+        () => ({}),
+        () => "",
+      );
+      await assert.rejects(new Lifecycle(claimProvider).create(inputs ?? {}), text);
+    });
+  }
+
+  it("warns about labels that are not applied, but not about those it already has", async () => {
+    const { name, storageClassName } = await putClaim({});
+    const { client } = bench.workflow.cluster;
+    const reference = { namespace: bench.namespace, name };
+    await client.patchStatus(objectBucketClaimKind, reference, { phase: "Bound" });
+    const taken = async (labels: Properties): Promise<string[]> => {
+      const inputs = { adopt: true, storageClassName, labels, annotations: { "example.com/note": "ours" } };
+      const [claim] = claimProgram(bench.place, name, { inputs });
+      beginRun();
+      return printed(() =>
+        new Lifecycle(claimProvider).create(
+          claim?.inputs(
+            () => ({}),
+            () => "",
+          ) ?? {},
+        ),
+      );
+    };
+    assert.deepEqual(await taken({ team: "web" }), []);
+    const [line = "", ...others] = await taken({ team: "other", tier: "gold" });
+    assert.deepEqual(others, []);
+    assert.match(line, /not written: label team, label tier\./);
+  });
+});

@@ -1,0 +1,80 @@
+import assert from "node:assert/strict";
+import { status } from "@grpc/grpc-js";
+import { objectBucketNameOf, type ObjectBucketNaming } from "../../../../provider/models/objectbucket/names";
+import { assertCode } from "../../../support/errors";
+import { assertEnded } from "../../../support/faults/small-stack";
+import { Lifecycle } from "../../../support/lifecycle";
+import { ClaimBench } from "../../../support/models/objectbucket/claim-harness";
+import { claimProgram } from "../../../support/models/objectbucket/claim-program";
+import { beginRun } from "../../../support/run";
+import { claimProvider as provider } from "../../../support/providers";
+
+describe("following the advice in the errors of an ObjectBucketClaim", function () {
+  this.timeout(120_000);
+  let bench: ClaimBench;
+
+  before(async () => {
+    bench = await ClaimBench.start();
+  });
+  after(() => bench.workflow.stop());
+
+  it("binds a bucket whose name is taken, through a class that names it", async () => {
+    bench.workflow.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "taken" });
+    const failed = bench.stack("taken", { inputs: { bucketName: "legacy", generateBucketName: undefined } });
+    const { message } = await failed.up();
+    assertCode(message, "BucketAlreadyExists", "StorageClass", "parameters.bucketName");
+    assert.doesNotMatch(message, /existingBucketId|nameAsId/);
+    assertEnded(await failed.destroy());
+
+    const stack = bench.stack("taken", {
+      storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: "legacy" } },
+    });
+    assertEnded(await stack.up());
+    assert.equal((await bench.claim("taken"))?.bucketName, "legacy");
+    assertEnded(await stack.destroy());
+  });
+
+  it("removes a claim whose driver cannot delete buckets, by reclaimPolicy", async () => {
+    const stack = bench.stack("stuck");
+    assertEnded(await stack.up());
+    bench.workflow.driver.refuse("delete", { code: status.UNIMPLEMENTED, message: "no" });
+    assertCode(
+      (await stack.destroy()).message,
+      "DriverCallFailed",
+      "UNIMPLEMENTED",
+      'reclaimPolicy to "Retain"',
+      "pulumi up",
+    );
+
+    bench.workflow.driver.forget();
+    const edited = bench.edited(stack, "stuck", {
+      inputs: { reclaimPolicy: "Retain" },
+      bucket: { deletionPolicy: "Retain" },
+    });
+    assertEnded(await edited.up());
+    assertEnded(await edited.destroy());
+    assert.deepEqual(bench.workflow.driver.rpcs(), ["grant", "revoke"]);
+    assert.deepEqual(await bench.left("stuck"), []);
+  });
+
+  it("separates two claims whose ObjectBuckets have one name, by objectBucketNaming", async () => {
+    const check = async (namespace: string, name: string, naming: ObjectBucketNaming): Promise<string> => {
+      const inputs = { objectBucketName: objectBucketNameOf({ namespace, name }, naming) };
+      const [claim] = claimProgram({ ...bench.place, namespace }, name, { inputs });
+      assert.ok(claim);
+      return (
+        await new Lifecycle(provider).check(
+          {},
+          claim.inputs(() => ({}), String),
+        )
+      ).failures.join();
+    };
+    beginRun();
+    assert.equal(await check("a-b", "c", "plain"), "");
+    assert.match(
+      await check("a", "b-c", "plain"),
+      /^\[DuplicateName\].*obc-a-b-c.*Set objectBucketNaming to "hashed"/,
+    );
+    assert.equal(await check("a", "b-c", "hashed"), "");
+  });
+});

@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { assertEnded } from "../../../support/faults/small-stack";
+import { claimCommands, ClaimWorld, unknownBackend } from "../../../support/models/objectbucket/world";
+import { isWrite, writesOf } from "../../../support/faults/recorded-writes";
+
+/** The writes of an `up` that record a bucket or account on the claim before the state has it. */
+const marks = /\b(create-sent|account)\b/;
+
+for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as const) {
+  describe(`a run that is killed, and run again (objectbucket.io/v1alpha1, ${claimCase})`, function () {
+    this.timeout(180_000);
+    let world: ClaimWorld;
+
+    before(async () => {
+      world = await ClaimWorld.start();
+    });
+
+    after(() => world.stop());
+
+    beforeEach(() => {
+      world.reset();
+    });
+
+    for (const command of claimCommands) {
+      for (const write of momentsOf(command)) {
+        const { what, stage, stopsAt } = write;
+        // Between a call and the write of the state.
+        const isUnknown = command === "up" && ["bucket", "access"].includes(stopsAt);
+        const ids = isUnknown && claimCase !== "brownfield" ? " [OBC-066]" : "";
+        it(`has the same result as an uninterrupted run: ${command}, ${stage} ${what}${ids}`, async () => {
+          const made = await world.claimFor(claimCase, command);
+          await world.kill(
+            made,
+            command,
+            (point) => point.stage === stage && isWrite(write, point, made.stack),
+          );
+          if (
+            command === "up" &&
+            stage === "after" &&
+            ["bucket", "access"].includes(stopsAt) &&
+            marks.test(what)
+          ) {
+            const accounts = world.accounts();
+            assert.match((await made.stack.destroy()).message, unknownBackend);
+            assert.deepEqual(world.accounts(), accounts);
+          }
+          assertEnded(await world.run(made, command));
+          await world.assertDone(made, command);
+        });
+      }
+    }
+
+    /** Kill points after each write, and between each call and the write that records it. */
+    function momentsOf(command: (typeof claimCommands)[number]) {
+      const writes = writesOf(`objectbucket ${claimCase}`, command);
+      return writes.flatMap((write, index) => {
+        const isAfterCall = write.sent.length > (writes[index - 1]?.sent.length ?? 0);
+        const after = { ...write, stage: "after" as const };
+        return isAfterCall ? [{ ...write, stage: "before" as const }, after] : [after];
+      });
+    }
+  });
+}

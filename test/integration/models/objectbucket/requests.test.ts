@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { assertEnded } from "../../../support/faults/small-stack";
+import { ClaimWorld } from "../../../support/models/objectbucket/world";
+
+describe("the API requests of a new ObjectBucketClaim", function () {
+  this.timeout(60_000);
+  let world: ClaimWorld;
+  before(async () => {
+    world = await ClaimWorld.start();
+  });
+  after(() => world.stop());
+
+  it("include no cluster-wide list if the bucket name is generated", async () => {
+    const { stack } = await world.stack("greenfield");
+    const reads: string[] = [];
+    world.api.atRead = (path) => {
+      reads.push(path);
+      return undefined;
+    };
+    assertEnded(await stack.up());
+    assert.deepEqual(
+      reads.filter((path) => /\/objectbucket(claim)?s$/.test(path)),
+      [],
+    );
+    assert.equal(reads.length, 14, reads.join("\n"));
+    assertEnded(await stack.destroy());
+  });
+});

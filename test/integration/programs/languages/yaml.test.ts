@@ -1,0 +1,3 @@
+import { describeExample } from "../../../support/programs/languages/example-suite";
+
+describeExample("yaml");

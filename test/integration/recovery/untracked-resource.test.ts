@@ -1,0 +1,138 @@
+import assert from "node:assert/strict";
+import {
+  bucketAccessKind,
+  bucketKind,
+  finalizers,
+} from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { assertCode } from "../../support/errors";
+import { ClaimWorld, type ClaimStack } from "../../support/models/objectstorage/world";
+import { doKubectl, kubectlCommands } from "../../support/faults/kubectl";
+import { assertEnded } from "../../support/faults/small-stack";
+
+/**
+ * After `retainOnDelete` on a child, `pulumi state delete` or a killed run, nothing in the state would delete
+ * it.
+ */
+describe("deleting the object of a backend resource that is missing from the state (objectstorage.k8s.io/v1alpha1)", function () {
+  this.timeout(120_000);
+  const kinds = [bucketAccessKind, bucketKind];
+  let world: ClaimWorld;
+  let claim: ClaimStack;
+
+  before(async () => {
+    world = await ClaimWorld.start();
+  });
+
+  after(() => world.stop());
+
+  beforeEach(async () => {
+    world.reset();
+    claim = await world.stack();
+    assertEnded(await claim.stack.up());
+    world.driver.forget();
+  });
+
+  async function followTold(message: string): Promise<void> {
+    const commands = kubectlCommands(message);
+    assert.ok(commands.length > 0, message);
+    for (const command of commands) await doKubectl(world.cluster.client, kinds, command);
+  }
+
+  describe("a bucket", () => {
+    let name: string;
+
+    /** Runs a destroy that reaches the claim whose bucket is no longer in the state. */
+    async function refused(): Promise<string> {
+      claim.stack.forget("bucket");
+      name = String(claim.stack.outputs("binding")["bucketName"]);
+      const began = Date.now();
+      const { stoppedAt, message } = await claim.stack.destroy();
+      assert.equal(stoppedAt, "binding", message);
+      assert.ok(Date.now() - began < 20_000, "it waited");
+      return message;
+    }
+
+    it("blocks the deletion with an explanation, and is deleted by up followed by destroy", async () => {
+      const message = await refused();
+      assertCode(
+        message,
+        "UntrackedResource",
+        /\] Bucket bucket-.*its bucket "[^"]+"/,
+        "/bucket-protection",
+        "`pulumi up`",
+        /kubectl patch buckets\.objectstorage\.k8s\.io bucket-\S+ --type=merge/,
+      );
+      const bucket = await world.cluster.client.get(bucketKind, { name });
+      assert.equal(bucket?.metadata.deletionTimestamp, undefined);
+      assert.deepEqual(bucket?.metadata.finalizers, [finalizers.bucket]);
+      assert.deepEqual(world.driver.rpcs(), ["revoke"]);
+      assertEnded(await claim.stack.up());
+      await world.assertBound(claim);
+      assertEnded(await claim.stack.destroy());
+      await world.assertNothingLeft(claim);
+    });
+
+    it("blocks the deletion even if its create annotation was removed", async () => {
+      const annotations = { "pulumi-cosi/create-sent": null };
+      const { bucketName } = claim.stack.outputs("binding");
+      await world.cluster.client.patch(
+        bucketKind,
+        { name: String(bucketName) },
+        { metadata: { annotations } },
+      );
+      assert.match(await refused(), /^\[UntrackedResource\] Bucket bucket-.*its bucket/);
+    });
+
+    it("is retained without its object by the suggested command, which keeps foreign finalizers", async () => {
+      claim.stack.outputs("binding");
+      const { bucketName } = claim.stack.outputs("binding");
+      const reference = { name: String(bucketName) };
+      const { finalizers: present = [] } =
+        (await world.cluster.client.get(bucketKind, reference))?.metadata ?? {};
+      await world.cluster.client.patch(bucketKind, reference, {
+        metadata: { finalizers: [...present, "example.com/theirs"] },
+      });
+      await followTold(await refused());
+      const left = await world.cluster.client.get(bucketKind, { name });
+      assert.deepEqual(left?.metadata.finalizers, ["example.com/theirs"]);
+      await world.cluster.client.patch(bucketKind, { name }, { metadata: { finalizers: [] } });
+      assertEnded(await claim.stack.destroy());
+      assert.deepEqual([...claim.stack.state().keys()], []);
+      assert.equal(await world.cluster.client.get(bucketKind, { name }), undefined);
+      assert.deepEqual(world.driver.rpcs(), ["revoke"]);
+      assert.equal(world.holds().buckets, 1);
+    });
+  });
+
+  describe("an account", () => {
+    /** Runs a destroy that reaches the bucket after the access and its children have left the state. */
+    async function refused(): Promise<string> {
+      for (const name of ["Secret", "access"]) claim.stack.forget(name);
+      const object = claim.stack.forget("BucketAccess");
+      const { stoppedAt, message } = await claim.stack.destroy();
+      claim.stack.remember("BucketAccess", object);
+      assert.equal(stoppedAt, "bucket", message);
+      assert.deepEqual(world.driver.rpcs(), []);
+      assert.deepEqual(world.holds(), { buckets: 1, keys: 1 });
+      return message;
+    }
+
+    it("is reported and blocks its bucket's deletion; up followed by destroy deletes both", async () => {
+      const message = await refused();
+      assertCode(message, "UntrackedResource", `BucketAccess ${claim.namespace}/rw`, "not revoked");
+      assert.match(message, /\[UntrackedResource\].*`pulumi up`/);
+      assertEnded(await claim.stack.up());
+      await world.assertBound(claim);
+      assertEnded(await claim.stack.destroy());
+      await world.assertNothingLeft(claim);
+    });
+
+    it("is retained in the backend without its bucket by the suggested commands", async () => {
+      await followTold(await refused());
+      claim.stack.forget("BucketAccess");
+      assertEnded(await claim.stack.destroy());
+      assert.deepEqual(world.driver.rpcs(), ["delete"]);
+      assert.deepEqual(world.holds(), { buckets: 0, keys: 1 });
+    });
+  });
+});

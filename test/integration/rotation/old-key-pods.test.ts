@@ -1,0 +1,412 @@
+// Pods on an API server without a kubelet, whose status the test writes. integration/apps/pods runs real ones.
+import assert from "node:assert/strict";
+import { mock } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { deploymentKind, podKind } from "../../../provider/kubernetes/object";
+import { replicaSetKind } from "../../../provider/kubernetes/workloads";
+import { CosiError } from "../../../provider/util/errors";
+import { createProvider } from "../../../provider/resources/kubernetes/app-secret";
+import { errorWith } from "../../support/errors";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
+import { bucketAccessProvider } from "../../support/providers";
+import { ReplacedResource } from "../../support/replaced-resource";
+import { beginRun, closeConnections, ctx, inCurrentRun } from "../../support/run";
+import { driverReference } from "../../support/settings";
+import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
+import { asNobody, cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
+
+describe("the Pods that use an old key [DATA-015]", function () {
+  this.timeout(120_000);
+  const secret = new Lifecycle(inCurrentRun(createProvider));
+  const resource = "cosi:index:AppBucket::photos";
+  let api: Cluster;
+  let driver: StoringDriver;
+  let access: ReplacedResource;
+  let namespace: string;
+  let written: Properties | undefined;
+  let first: string;
+  /** Other inputs of the access. */
+  let edits: Properties;
+
+  const program = (rotation: object, kubernetes: object = api.target) => ({
+    driver: driverReference(driver.fake.endpoint),
+    logicalName: "photos",
+    parent: `urn:pulumi:dev::shop::${resource}`,
+    bucketName: "a",
+    bucketId: "a",
+    rotation,
+    workloadSecret: { kubernetes, namespace, name: "photos" },
+    ...edits,
+  });
+  const currentKey = () => String(access.outputs["accessKeyId"]);
+
+  /** An update up to the rollout. */
+  async function writeKey(rotation: object, name = "photos"): Promise<string[]> {
+    const lines = await access.upUntilRollout(program(rotation));
+    const data = { AWS_ACCESS_KEY_ID: currentKey() };
+    const inputs = { kubernetes: api.target, stack: "o/shop/dev", resource, namespace, name, data };
+    if (written !== undefined) await secret.check(written, inputs);
+    written =
+      written?.["name"] === name
+        ? await secret.update(written, inputs)
+        : (await secret.create(inputs)).outputs;
+    return lines;
+  }
+
+  const envFrom: object = { envFrom: [{ secretRef: { name: "photos" } }] };
+  const controlledBy = (kind: string) => ({
+    ownerReferences: [{ apiVersion: "apps/v1", kind, name: "web", uid: "1" }],
+    annotations: { "checksum.pulumi-cosi/photos": "1" },
+  });
+
+  async function startPod(
+    name: string,
+    { metadata = {}, container = envFrom, spec = {}, phase = "Running" } = {},
+  ) {
+    const containers = [{ name: "app", image: "app", ...container }];
+    const pod = await api.client.create(podKind, {
+      metadata: { namespace, name, ...metadata },
+      spec: { nodeName: "node", containers, ...spec },
+    });
+    const state = { running: { startedAt: Reflect.get(pod.metadata, "creationTimestamp") as string } };
+    await api.client.patchStatus(podKind, pod.metadata, {
+      phase,
+      containerStatuses: [{ name: "app", image: "app", imageID: "", ready: true, restartCount: 0, state }],
+    });
+    return pod.metadata;
+  }
+
+  /** A Deployment with one running Pod. */
+  async function startDeployment({ annotations = {}, paused = false } = {}) {
+    const labels = { app: "web" };
+    const template = { metadata: { labels }, spec: { containers: [{ name: "app", image: "app" }] } };
+    const spec = { selector: { matchLabels: labels }, template };
+    const revision = (value: string) => ({ annotations: { "deployment.kubernetes.io/revision": value } });
+    const metadata = { namespace, name: "web", ...revision("1") };
+    await api.client.create(deploymentKind, { metadata, spec: { ...spec, paused } });
+    await api.client.patchStatus(deploymentKind, metadata, { observedGeneration: 1 });
+    await api.client.create(replicaSetKind, {
+      metadata: { ...controlledBy("Deployment"), ...metadata },
+      spec,
+    });
+    const pod = await startPod("web-1", { metadata: { ...controlledBy("ReplicaSet"), annotations } });
+    await nextSecond();
+    return {
+      async beginRollout() {
+        await api.client.patch(deploymentKind, metadata, { metadata: revision("2") });
+        await api.client.patchStatus(deploymentKind, metadata, { observedGeneration: 2 });
+      },
+      exit: () => api.client.patchStatus(podKind, pod, { phase: "Succeeded" }),
+    };
+  }
+
+  /** A whole update. @returns The warnings. */
+  async function update(rotation: object, name?: string): Promise<string> {
+    return [...(await writeKey(rotation, name)), ...(await printed(() => access.deleteReplaced()))].join(
+      "\n",
+    );
+  }
+
+  async function previewsChange(rotation: object): Promise<boolean | undefined> {
+    beginRun();
+    return (await access.plan(program(rotation))).changes;
+  }
+
+  const assertKept = () => {
+    assert.deepEqual(driver.liveKeys(), [first, currentKey()]);
+  };
+  const assertRevoked = () => {
+    assert.deepEqual(driver.liveKeys(), [currentKey()]);
+  };
+  const changeRights = () => (edits = { ...edits, parameters: { policy: "read" } });
+  const afterHours = (hours: number) => {
+    mock.timers.enable({ apis: ["Date"], now: Date.now() + hours * 3_600_000 });
+  };
+
+  /** Kubernetes records whole seconds. */
+  const nextSecond = () => pause(1050 - (Date.now() % 1000));
+
+  /** Starts the revoke, and resolves once it reports that it waits. */
+  async function waitingRevoke(revoke = () => access.deleteReplaced()) {
+    const lines: string[] = [];
+    const waits = new Promise<void>((resolve) => {
+      ctx.log.redirect((line) => {
+        lines.push(line);
+        if (line.startsWith("Waiting")) resolve();
+      });
+    });
+    const done = revoke();
+    await Promise.race([waits, done]);
+    return { lines, done };
+  }
+
+  beforeEach(async () => {
+    api = await cluster();
+    namespace = await newNamespace(api);
+    driver = await new StoringDriver().start();
+    access = new ReplacedResource(bucketAccessProvider);
+    written = undefined;
+    edits = {};
+    await writeKey({ trigger: 1 });
+    first = currentKey();
+  });
+
+  afterEach(async () => {
+    mock.timers.reset();
+    delete process.env["PULUMI_COSI_POD_WAIT_SECONDS"];
+    await closeConnections();
+    driver.fake.stop();
+  });
+
+  for (const [title, isTerminating, name] of [
+    ["a terminating Pod", true, "photos"],
+    ["a terminating Pod whose Secret is renamed too", true, "pictures"],
+    ["a Pod that the rollout has not reached", false, "photos"],
+  ] as const) {
+    it(`keeps the key until ${title} has exited`, async () => {
+      const pod = await startPod("web", { metadata: isTerminating ? {} : controlledBy("ReplicaSet") });
+      await nextSecond();
+      await writeKey({ trigger: 2 }, name);
+      if (isTerminating) await api.client.delete(podKind, pod, { uid: pod.uid ?? "" });
+      const { lines, done } = await waitingRevoke();
+      assert.deepEqual(driver.liveKeys(), [first, currentKey()]);
+      assert.match(lines.join(), new RegExp(`${namespace}/web`));
+      await api.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+      await done;
+      assert.match(lines.at(-1) ?? "", /^Revoking the old key of access photos after/);
+      assert.deepEqual(driver.liveKeys(), [currentKey()]);
+      assert.doesNotMatch(lines.join(), /warning/);
+    });
+  }
+
+  it("revokes the key after a change of trigger, and names exactly the workloads that still run with it", async () => {
+    const env = [{ name: "KEY", valueFrom: { secretKeyRef: { name: "photos", key: "AWS_ACCESS_KEY_ID" } } }];
+    await startPod("bare", { container: { env } });
+    await startPod("job", { metadata: controlledBy("Job") });
+    await startPod("mounted", {
+      container: {},
+      spec: { volumes: [{ name: "key", secret: { secretName: "photos" } }] },
+    });
+    await startPod("finished", { phase: "Succeeded" });
+    await startPod("unrelated", { container: {} });
+    await nextSecond();
+    await writeKey({ trigger: 2, waitSeconds: 0 });
+    await startPod("new", { metadata: controlledBy("ReplicaSet") });
+    const [line = ""] = await printed(() => access.deleteReplaced());
+    assert.match(line, /OldKeyInUse.*overlapHours/);
+    assert.deepEqual(
+      [...line.matchAll(/(\w+) test-[\d-]+\/(\w+)/g)].map(([, kind, name]) => `${kind} ${name}`),
+      ["Pod bare", "Job web", "Pod mounted"],
+    );
+    assert.deepEqual(driver.liveKeys(), [currentKey()]);
+  });
+
+  describe("in a rollout that someone else started", () => {
+    const rotation = { trigger: 2, waitSeconds: 0 };
+
+    for (const advice of ["finish the rollout", "revoke now"]) {
+      it(`keep the key and fail at the limit, until the user chooses to ${advice}`, async () => {
+        const web = await startDeployment();
+        await web.beginRollout();
+        const error = errorWith(
+          "OldKeyHeld",
+          `Deployment ${namespace}/web`,
+          "PULUMI_COSI_POD_WAIT_SECONDS=0",
+        );
+        await assert.rejects(update(rotation), error);
+        await access.refresh();
+        await assert.rejects(update(rotation), error);
+        assertKept();
+        if (advice === "revoke now") process.env["PULUMI_COSI_POD_WAIT_SECONDS"] = "0";
+        else await web.exit();
+        await update(rotation);
+        assertRevoked();
+      });
+    }
+
+    it("fail the update after the overlap, and a longer overlap lets a fix through", async () => {
+      const web = await startDeployment();
+      await update({ ...rotation, overlapHours: 1 });
+      await web.beginRollout();
+      afterHours(2);
+      await assert.rejects(update({ ...rotation, overlapHours: 1 }), errorWith("OldKeyHeld", "raise"));
+      await update({ ...rotation, overlapHours: 3 });
+      assertKept();
+    });
+
+    it("are awaited before a removal, which then revokes the key anyway", async () => {
+      await (await startDeployment()).beginRollout();
+      process.env["PULUMI_COSI_POD_WAIT_SECONDS"] = "1";
+      beginRun();
+      await secret.delete(written ?? {});
+      const { lines, done } = await waitingRevoke(() =>
+        new Lifecycle(bucketAccessProvider).delete(access.outputs),
+      );
+      assert.deepEqual(driver.liveKeys(), [first]);
+      await done;
+      assert.match(lines.join(), /OldKeyInUse.*Deployment/);
+      assert.deepEqual(driver.liveKeys(), []);
+    });
+  });
+
+  describe("when nothing moves them", () => {
+    const unchanged = { trigger: 1, waitSeconds: 0 };
+
+    for (const [cause, rotation, edit] of [
+      ["a schedule", { trigger: 1, everyDays: 1 }, afterHours.bind(null, 25)],
+      ["a change of rights", unchanged, changeRights],
+      ['a trigger with whenInUse "keep"', { trigger: 2, whenInUse: "keep" }, () => undefined],
+    ] as const) {
+      it(`keep the key after ${cause}, visibly, until an update finds no holder`, async () => {
+        const web = await startDeployment();
+        edit();
+        for (let run = 0; run < 2; run++) {
+          assert.match(await update(rotation), new RegExp(`OldKeyValid.*Deployment ${namespace}/web`));
+          assertKept();
+          assert.equal(await previewsChange(rotation), true);
+        }
+        await web.exit();
+        await startPod("restarted");
+        await update(rotation);
+        assertRevoked();
+        assert.equal(await previewsChange(rotation), false);
+      });
+    }
+
+    for (const [title, rotation, edit] of [
+      ["a changed trigger", { trigger: 2 }, {}],
+      ["a changed trigger with new rights", { trigger: 2 }, { parameters: {} }],
+      ['whenInUse "revoke"', { whenInUse: "revoke" }, {}],
+      ["overlapHours 0", { overlapHours: 0 }, {}],
+      ["a move to another bucket", { whenInUse: "keep" }, { bucketName: "b", bucketId: "b" }],
+    ] as const) {
+      it(`lose a waiting key to ${title}`, async () => {
+        await startDeployment();
+        changeRights();
+        await update(unchanged);
+        assertKept();
+        edits = { ...edits, ...edit };
+        await update({ ...unchanged, ...rotation });
+        assertRevoked();
+      });
+    }
+
+    it("get two minutes after a changed trigger", async () => {
+      await startDeployment();
+      await writeKey({ trigger: 2 });
+      const { lines, done } = await waitingRevoke();
+      assertKept();
+      afterHours(2 / 60);
+      await done;
+      assert.match(lines.join(), /restart or reload.*OldKeyInUse/);
+      assertRevoked();
+    });
+
+    it("are named when an overlap starts, and a later trigger ends their key with that overlap", async () => {
+      await startDeployment();
+      changeRights();
+      assert.match(await update({ trigger: 1, overlapHours: 1 }), /before its overlap ends: Deployment/);
+      await update({ trigger: 2, overlapHours: 1 });
+      assert.equal(driver.liveKeys().length, 3);
+      afterHours(2);
+      assert.match(await update({ trigger: 2, overlapHours: 1 }), /OldKeyInUse.*Deployment/);
+      assertRevoked();
+    });
+
+    it("include a paused Deployment with podAnnotations", async () => {
+      await startDeployment({ ...controlledBy("ReplicaSet"), paused: true });
+      changeRights();
+      await update(unchanged);
+      assertKept();
+    });
+
+    for (const [title, stored] of [
+      ["an alias has changed the default name", "photos"],
+      ["secretName changes", "pictures"],
+    ]) {
+      it(`are found when ${title}`, async () => {
+        await startDeployment();
+        edits = { workloadSecret: { kubernetes: api.target, namespace, name: "pictures" } };
+        changeRights();
+        await update(unchanged, stored);
+        await update(unchanged, stored);
+        assertKept();
+      });
+    }
+
+    it("fail the update if they started after the grant predicted none", async () => {
+      changeRights();
+      await access.upUntilRollout(program(unchanged));
+      const web = await startDeployment();
+      await assert.rejects(update(unchanged), errorWith("OldKeyHeld", "Restart them"));
+      assertKept();
+      await web.exit();
+      await update(unchanged);
+      assertRevoked();
+    });
+
+    it("stop an older state from reissuing their key", async () => {
+      const older = access.outputs;
+      await nextSecond();
+      changeRights();
+      await update(unchanged);
+      const newer = access.outputs;
+      await startPod("web");
+      driver.forget();
+      access.outputs = older;
+      await assert.rejects(update(unchanged), errorWith("OldKeyHeld", "import the newer one"));
+      access.outputs = newer;
+      await update(unchanged);
+      assert.deepEqual(driver.rpcs(), []);
+    });
+  });
+
+  it("keeps the key and fails if the API server does not respond", async () => {
+    await writeKey({ trigger: 2, waitSeconds: 0.5 });
+    const client = await ctx.clusters.connect(api.target);
+    const list = mock.method(client, "list", () =>
+      Promise.reject(new CosiError("KubernetesUnavailable", "down")),
+    );
+    await assert.rejects(access.deleteReplaced(), errorWith("OldKeyHeld", "could not be listed"));
+    assertKept();
+    list.mock.restore();
+    await update({ trigger: 2 });
+    assertRevoked();
+  });
+
+  it("keeps the key when the commit that added an overlap fails and is reverted", async () => {
+    await startDeployment(controlledBy("ReplicaSet"));
+    await writeKey({ trigger: 2, overlapHours: 24 });
+    edits = { rotation: undefined };
+    await update({});
+    assertKept();
+  });
+
+  it("says that it could not check without the permission, and revokes the key", async () => {
+    const lines = await access.up(program({ trigger: 2 }, { kubeconfig: asNobody(api) }));
+    assert.match(lines.join(), /PodsUnchecked.*allow listing Pods/);
+    assert.deepEqual(driver.liveKeys(), [currentKey()]);
+  });
+
+  it("does not revoke a key that the Secret still has, as after --target", async () => {
+    await assert.rejects(access.up(program({ trigger: 2 })), errorWith("SecretNotRotated", "photos"));
+    assert.ok(driver.liveKeys().includes(first));
+  });
+
+  it("extends an overlap while a failed rollout depends on the old key", async () => {
+    const pod = await startPod("web", { metadata: controlledBy("ReplicaSet") });
+    await nextSecond();
+    changeRights();
+    const rotation = { trigger: 1, overlapHours: 1 };
+    await writeKey(rotation);
+    mock.timers.enable({ apis: ["Date"], now: Date.now() + 2 * 3_600_000 });
+    assert.match((await writeKey(rotation)).join(), /stays valid, because.*\/web/);
+    assert.deepEqual(driver.liveKeys(), [first, currentKey()]);
+    await api.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+    await printed(() => access.deleteReplaced());
+    assert.deepEqual(driver.liveKeys(), [currentKey()]);
+    await access.up(program(rotation));
+    beginRun();
+    assert.equal((await access.plan(program(rotation))).changes, false);
+  });
+});

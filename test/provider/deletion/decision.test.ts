@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import {
+  decideDeletion,
+  mayLoseData,
+  type DeletionDecision,
+  type DeletionFacts,
+} from "../../../provider/deletion/decision";
+import { readFile } from "../../support/docs/page";
+
+const policies = ["Retain", "Delete", "unknown"] as const;
+const flags = [false, true];
+const liveObjects = [[], ...policies.flatMap((one) => [[one], ...policies.map((other) => [one, other])])];
+
+const everyCase: DeletionFacts[] = policies
+  .map((state) => ({ state }))
+  .flatMap((facts) => [undefined, ...policies].map((program) => ({ ...facts, program })))
+  .flatMap((facts) => liveObjects.map((live) => ({ ...facts, live })))
+  .flatMap((facts) => flags.map((adopted) => ({ ...facts, adopted })))
+  .flatMap((facts) => [...flags, "unknown" as const].map((inUse) => ({ ...facts, inUse })))
+  .flatMap((facts) => flags.map((protectedReplacement) => ({ ...facts, protectedReplacement })))
+  .flatMap((facts) => flags.map((byController) => ({ ...facts, byController })));
+
+const situations: Record<string, (facts: DeletionFacts) => boolean> = {
+  adopted: ({ adopted }) => adopted === true,
+  "in use": ({ inUse }) => inUse === true,
+  "possibly in use": ({ inUse }) => inUse === "unknown",
+  "protected replacement": ({ protectedReplacement }) => protectedReplacement === true,
+  "unknown policy": ({ state, program, live = [] }) => [state, program, ...live].includes("unknown"),
+};
+
+const reasons: Record<DeletionDecision["reason"], RegExp> = {
+  adopted: /existed before/,
+  inUse: /resource of the run uses/,
+  state: /state retains/,
+  program: /program retains/,
+  live: /controller retains|administrator edited/,
+  unknown: /cannot read|incomplete/,
+  protectData: /protectData/,
+  liveDeletes: /controller might delete/,
+  mayBeInUse: /unclear/,
+  policy: /Every policy/,
+};
+
+/** The column "Live", as the text above the table defines it. A preview has only the state's copy of it. */
+function liveColumn({ byController, state, live = [] }: DeletionFacts): string | undefined {
+  if (byController !== true) return live.find((policy) => policy === "Retain");
+  const known = live.length === 0 ? [state] : live;
+  if (known.every((policy) => policy === "Retain")) return "Retain";
+  return known.includes("Delete") ? "Delete" : "unknown";
+}
+
+function matches([mode = "", situation = "", state, program, live]: string[], facts: DeletionFacts): boolean {
+  const cells = [
+    [mode, facts.byController === true ? "controller" : "direct"],
+    [state, facts.state],
+    [program, facts.program],
+    [live, liveColumn(facts)],
+  ];
+  const applies = situation === "" || (situations[situation] ?? assert.fail(situation))(facts);
+  return applies && cells.every(([cell, value]) => cell === "" || cell === value);
+}
+
+describe("the deletion decision [DATA-003]", () => {
+  const [, table = ""] =
+    /^\| Mode \| Situation .*\n.*\n((?:\|.*\n)+)/m.exec(readFile("docs/development/architecture.md")) ?? [];
+  const rows = table
+    .trim()
+    .split("\n")
+    .map((line) =>
+      line
+        .split("|")
+        .slice(1, -1)
+        .map((cell) => cell.replaceAll("`", "").trim()),
+    );
+  const rowOf = (facts: DeletionFacts) => rows.find((row) => matches(row, facts));
+
+  it("has a row in docs/development/architecture.md for every combination of facts", () => {
+    assert.deepEqual(
+      everyCase.filter((facts) => rowOf(facts) === undefined),
+      [],
+    );
+  });
+
+  for (const row of rows) {
+    const [action, reason = ""] = row.slice(5);
+    it(`is ${String(action)}: ${reason}`, () => {
+      const cases = everyCase.filter((facts) => rowOf(facts) === row);
+      assert.notEqual(cases.length, 0, "earlier rows hide this one");
+      for (const facts of cases) {
+        const decision = decideDeletion(facts);
+        assert.equal(decision.action, action, JSON.stringify(facts));
+        assert.match(reason, reasons[decision.reason], JSON.stringify(facts));
+      }
+    });
+  }
+
+  it("predicts a loss whenever some value of an unknown policy deletes the data", () => {
+    for (const facts of everyCase) {
+      const worst = <T>(policy: T) => (policy === "unknown" ? "Delete" : policy);
+      const resolved = {
+        ...facts,
+        state: worst(facts.state),
+        program: worst(facts.program),
+        live: facts.live?.map(worst),
+      };
+      if (decideDeletion(resolved).action === "delete")
+        assert.ok(mayLoseData(decideDeletion(facts)), JSON.stringify(facts));
+    }
+  });
+});

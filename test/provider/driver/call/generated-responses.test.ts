@@ -1,0 +1,23 @@
+import fc from "fast-check";
+import { ReplyBench } from "../../../support/drivers/responses/response-harness";
+import { caseArbitrary } from "../../../support/drivers/responses/response-case";
+
+/** About 2100 replies; the soak sends a hundred thousand. */
+const cases = 1500;
+
+describe("valid and malformed driver responses", function () {
+  this.timeout(600_000);
+  let bench: ReplyBench;
+
+  before(async () => {
+    bench = await new ReplyBench().start();
+  });
+  after(() => bench.stop());
+
+  it("yield a correct state or an error that tracks possible resources, with no unrequested delete or exposed secret [OS1-090]", async () => {
+    await fc.assert(
+      fc.asyncProperty(caseArbitrary, (given) => bench.judge(given)),
+      { numRuns: cases },
+    );
+  });
+});

@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { decideRevoke, type RevokeFacts } from "../../../provider/keys/decision";
+
+const none = { leaving: [], upcoming: [], staying: [] };
+const leaving = { ...none, leaving: ["web"] };
+const staying = { ...none, staying: ["web"] };
+
+describe("the decision to revoke a key [DATA-015]", () => {
+  const causes = ["routine", "trigger", "move", "removal"] as const;
+  const rows: [string, Partial<RevokeFacts>, string][] = [
+    ["no holder", { holders: none }, "revoke revoke revoke revoke"],
+    ["a rollout", { holders: leaving, mayWait: true }, "wait wait wait wait"],
+    ["a rollout at the limit", { holders: leaving }, "reject reject reject revoke"],
+    ["no response", { holders: "unknown", mayWait: true }, "wait wait wait wait"],
+    ["no response at the limit", { holders: "unknown" }, "reject reject reject revoke"],
+    [
+      "Pods that may catch up",
+      { holders: staying, mayWait: true, mayCatchUp: true },
+      "keep wait wait revoke",
+    ],
+    ["Pods that stay", { holders: staying, mayWait: true }, "keep revoke revoke revoke"],
+    ["unexpected Pods", { holders: staying, listed: false }, "reject revoke revoke revoke"],
+    ["whenInUse keep", { holders: staying, whenInUse: "keep" }, "keep keep revoke revoke"],
+    ["whenInUse revoke", { holders: staying, whenInUse: "revoke" }, "revoke revoke revoke revoke"],
+    ["an overlap", { holders: none, overlap: "running", forced: true }, "keep keep revoke revoke"],
+    ["overlapHours 0", { holders: leaving, overlap: "cancelled" }, "revoke revoke revoke revoke"],
+    ["PULUMI_COSI_POD_WAIT_SECONDS=0", { holders: leaving, forced: true }, "revoke revoke revoke revoke"],
+    ["no right to list Pods", { holders: "forbidden" }, "revoke revoke revoke revoke"],
+  ];
+  for (const [title, facts, expected] of rows) {
+    it(`decides for each cause with ${title}`, () => {
+      const actions = causes.map((cause) => decideRevoke({ cause, listed: true, ...facts }).action);
+      assert.equal(actions.join(" "), expected);
+    });
+  }
+
+  it("never waits past the limit, keeps an unlisted key, or revokes one that is not its own", () => {
+    const facts = fc.record(
+      {
+        cause: fc.constantFrom(...causes, "reissue", "unusable"),
+        holders: fc.constantFrom<RevokeFacts["holders"]>(none, leaving, staying, "unknown", "forbidden"),
+        replacement: fc.constantFrom("notGranted", "sameKey", "notInSecret", undefined),
+        overlap: fc.constantFrom("running", "cancelled", undefined),
+        whenInUse: fc.constantFrom("keep", "revoke"),
+        adopted: fc.boolean(),
+        shared: fc.boolean(),
+        listed: fc.boolean(),
+        forced: fc.boolean(),
+        mayWait: fc.boolean(),
+        mayCatchUp: fc.boolean(),
+      },
+      { requiredKeys: ["cause"] },
+    );
+    fc.assert(
+      fc.property(facts, (given) => {
+        const { action } = decideRevoke(given);
+        if (action === "wait") assert.ok(given.mayWait);
+        if (action === "keep") assert.ok(given.listed);
+        if (given.adopted === true || given.shared === true) assert.equal(action, "release");
+      }),
+      { seed: 1, numRuns: 5000 },
+    );
+  });
+});

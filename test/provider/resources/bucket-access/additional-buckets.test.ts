@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { AccessStack } from "../../../support/access-stack";
+import { closeConnections } from "../../../support/run";
+import { startSmallStoreDriver, type SmallStoreDriver } from "../../../support/stores/small-store-driver";
+
+describe("additionalBuckets, on a fake store", function () {
+  this.timeout(30_000);
+  let driver: SmallStoreDriver;
+  before(async () => {
+    driver = await startSmallStoreDriver();
+  });
+  after(async () => {
+    await closeConnections();
+    await driver.stop();
+  });
+
+  it("removes a bucket from the account's policy when it, or the whole list, is removed", async () => {
+    const { store, reference } = driver;
+    const names = ["photos", "logs", "rules"];
+    for (const name of names) store.buckets.set(name, { isVersioned: false, keys: [] });
+    const list = (...ids: string[]) => ({
+      additionalBuckets: ids.map((id) => ({ bucketName: id, bucketId: id })),
+    });
+    const stack = new AccessStack({
+      driver: reference,
+      logicalName: "app",
+      bucketName: "photos",
+      bucketId: "photos",
+    });
+    async function permitted(changes: Record<string, unknown>): Promise<string[]> {
+      await stack.up(changes);
+      const policies = [
+        ...(store.users.get(String(stack.outputs["accountId"]))?.policies.values() ?? []),
+      ].join();
+      return names.filter((name) => policies.includes(`:::${name}`));
+    }
+
+    assert.deepEqual(await permitted(list("logs", "rules")), names);
+    assert.deepEqual(await permitted(list("logs")), ["photos", "logs"]);
+    assert.deepEqual(await permitted({ additionalBuckets: undefined }), ["photos"]);
+  });
+});

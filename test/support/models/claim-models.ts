@@ -1,0 +1,48 @@
+import { FebruaryWorkflow } from "./cosi-2020-02/workflow";
+import { ProposalWorkflow } from "./cosi-2020-07/workflow";
+import { DeploymentWorkflow } from "./deployment/workflow";
+import { ClaimWorkflow } from "./objectbucket/workflow";
+import { Workflow } from "./objectstorage/workflow";
+
+/** How a program declares a class and a claim in each API model. */
+export const models = [
+  {
+    workflow: Workflow,
+    policy: "deletionPolicy",
+    classType: "objectstorage.BucketClass",
+    claimType: "objectstorage.BucketClaim",
+    claimArgs: 'bucketClass: source, protocols: ["S3"]',
+  },
+  {
+    workflow: DeploymentWorkflow,
+    policy: "deletionPolicy",
+    classType: "deployment.DeploymentClass",
+    claimType: "deployment.DeploymentRequest",
+    claimArgs: "deploymentClass: source",
+    id: "deploymentId",
+  },
+  {
+    workflow: ClaimWorkflow,
+    policy: "reclaimPolicy",
+    classType: "objectbucket.StorageClass",
+    claimType: "objectbucket.ObjectBucketClaim",
+    claimArgs: "storageClass: source, generateBucketName: name",
+    id: "bucketName",
+  },
+  {
+    workflow: ProposalWorkflow,
+    policy: "releasePolicy",
+    classType: "cosi20200708.BucketClass",
+    classArgs: 'protocol: "s3"',
+    claimType: "cosi20200708.BucketRequest",
+    claimArgs: 'bucketClass: source, protocol: "s3"',
+  },
+  {
+    workflow: FebruaryWorkflow,
+    policy: "releasePolicy",
+    classType: "cosi20200227.BucketClass",
+    classArgs: 'supportedProtocols: ["s3"]',
+    claimType: "cosi20200227.Bucket",
+    claimArgs: 'bucketClass: source, requestProtocol: "s3"',
+  },
+];

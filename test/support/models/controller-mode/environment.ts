@@ -1,0 +1,140 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { loadYaml } from "@kubernetes/client-node";
+import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { stringAt } from "../../../../provider/kubernetes/fields";
+import { secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
+import { modelName, storageClassKind } from "../../../../provider/models/objectbucket/kinds";
+import {
+  bucketAccessClassKind,
+  bucketClassKind,
+} from "../../../../provider/models/objectstorage-v1alpha1/kinds";
+import { createProvider } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
+import { RunContext } from "../../../../provider/run/context";
+import { startLocalStore, type StoreName } from "../../../../tools/local/store";
+import { Cluster } from "../../kubernetes/cluster";
+import { startStoreDriver } from "../../stores/store-driver";
+import { FakeRookProvisioner } from "./fake-rook-provisioner";
+import { startRealOperator } from "./real-operator";
+import { StandInController } from "./stand-in-controller";
+import { operatorProvisioner, StandInOperator } from "./stand-in-operator";
+
+const apiGroup = "rbac.authorization.k8s.io";
+const kind = (name: string) => ({
+  apiVersion: `${apiGroup}/v1`,
+  kind: name,
+  plural: `${name.toLowerCase()}s`,
+});
+
+export type ControllerEnvironment = Awaited<ReturnType<typeof startControllerEnvironment>>;
+
+interface Options {
+  /** @default "seaweedfs" */
+  readonly storeName?: StoreName;
+  /** Who serves ObjectBucketClaims. The real controller needs Go. @default "stand-in" */
+  readonly operator?: "stand-in" | "real";
+}
+
+/** A real API server, store and driver with a stand-in controller, and the classes `gold` (Delete), `safe` (Retain) and `keys`. */
+export async function startControllerEnvironment({ storeName = "seaweedfs", operator }: Options = {}) {
+  const [cluster, store] = await Promise.all([
+    Cluster.start({ controllerManager: false }),
+    startLocalStore(storeName),
+  ]);
+  const { client } = cluster;
+  const { kubeconfig } = cluster.plane;
+  const [driver] = await Promise.all([
+    startStoreDriver(store),
+    cluster.installDefinitions(),
+    createProvider(new RunContext()).create({ kubernetes: { kubeconfig }, model: modelName, owner: "admin" }),
+  ]);
+  const { name: driverName } = await driver.client.getInfo();
+  for (const [name, policy] of Object.entries({ gold: "Delete", safe: "Retain" })) {
+    await client.create(bucketClassKind, { metadata: { name }, driverName, deletionPolicy: policy });
+    await client.create(storageClassKind, {
+      metadata: { name },
+      provisioner: operatorProvisioner,
+      reclaimPolicy: policy,
+    });
+  }
+  await client.create(bucketAccessClassKind, {
+    metadata: { name: "keys" },
+    driverName,
+    authenticationType: "Key",
+  });
+  const provisioner = new FakeRookProvisioner(store, driver);
+  const standInOperator = new StandInOperator(client, provisioner);
+  const real =
+    operator === "real" ? await startRealOperator(kubeconfig, provisioner, store.folder) : undefined;
+  const controller = new StandInController(client, driver, real ? undefined : standInOperator);
+  await controller.start(kubeconfig);
+
+  return {
+    cluster,
+    client,
+    store,
+    driverName,
+    controller,
+    provisioner,
+    standInOperator,
+
+    /** The key in a Secret's BucketInfo. */
+    async key(namespace: string, name: string) {
+      const info: unknown = JSON.parse(
+        decoded(secretFormat, await cluster.get(secretKind, name, namespace))["BucketInfo"] ?? "",
+      );
+      const field = (key: string) => stringAt(info, "spec", "secretS3", key) ?? "";
+      return {
+        bucket: stringAt(info, "spec", "bucketID") ?? stringAt(info, "spec", "bucketName") ?? "",
+        endpoint: field("endpoint"),
+        region: field("region"),
+        accessKeyId: field("accessKeyID"),
+        secretAccessKey: field("accessSecretKey"),
+      };
+    },
+
+    /** Returns the kubeconfig path of a user who can manage claims and accesses, and read Secrets and ConfigMaps, in one namespace. */
+    async namespacedUser(namespace: string, read = ["get", "list", "watch"]): Promise<string> {
+      const metadata = { namespace, name: "team" };
+      const rules = [
+        {
+          apiGroups: ["objectstorage.k8s.io", "objectbucket.io"],
+          resources: ["bucketclaims", "bucketaccesses", "objectbucketclaims"],
+          verbs: [...read, "create", "patch", "delete"],
+        },
+        { apiGroups: [""], resources: ["secrets", "configmaps"], verbs: read },
+      ];
+      await client.create(kind("Role"), { metadata, rules });
+      await client.create(kind("RoleBinding"), {
+        metadata,
+        roleRef: { apiGroup, kind: "Role", name: "team" },
+        subjects: [{ apiGroup, kind: "User", name: namespace }],
+      });
+      const config = JSON.parse(fs.readFileSync(kubeconfig, "utf8")) as { users: { user: object }[] };
+      const users = config.users.map((entry) => ({ ...entry, user: { ...entry.user, as: namespace } }));
+      const file = path.join(store.folder, `kubeconfig-${namespace}`);
+      fs.writeFileSync(file, JSON.stringify({ ...config, users }), { mode: 0o600 });
+      return file;
+    },
+
+    /** Applies the shipped ClusterRole, and binds it to the user of `namespacedUser`. */
+    async bindClusterReader(namespace: string): Promise<void> {
+      const file = path.join(__dirname, "../../../../rbac/cluster-reader.yaml");
+      const role = loadYaml<KubernetesObject>(fs.readFileSync(file, "utf8"));
+      const { name } = role.metadata;
+      if ((await client.get(kind("ClusterRole"), { name })) === undefined)
+        await client.create(kind("ClusterRole"), role);
+      await client.create(kind("ClusterRoleBinding"), {
+        metadata: { name: namespace },
+        roleRef: { apiGroup, kind: "ClusterRole", name },
+        subjects: [{ apiGroup, kind: "User", name: namespace }],
+      });
+    },
+
+    async stop(): Promise<void> {
+      await controller.play("stuck");
+      await real?.stop();
+      await Promise.all([driver.stop(), store.stop(), cluster.stop()]);
+    },
+  };
+}

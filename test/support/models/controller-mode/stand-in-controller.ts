@@ -1,0 +1,277 @@
+import { setTimeout as pause } from "node:timers/promises";
+import type { KubernetesClient } from "../../../../provider/kubernetes/client";
+import { fieldAt, stringAt } from "../../../../provider/kubernetes/fields";
+import {
+  secretKind,
+  type KubernetesKind,
+  type KubernetesObject,
+} from "../../../../provider/kubernetes/object";
+import { openTransport } from "../../../../provider/kubernetes/transport";
+import { objectBucketClaimKind } from "../../../../provider/models/objectbucket/kinds";
+import {
+  bucketAccessKind,
+  bucketClaimKind,
+  bucketClassKind,
+  bucketKind,
+  finalizers,
+} from "../../../../provider/models/objectstorage-v1alpha1/kinds";
+import { errorText } from "../../../../provider/util/error-text";
+import { KeyedLock } from "../../../../provider/util/locks";
+import { Logger } from "../../../../provider/util/logger";
+import type { StoreDriver } from "../../stores/store-driver";
+import type { StandInOperator } from "./stand-in-operator";
+
+/**
+ * `failing` reports every create and grant as failed. `stuck` does nothing, like a controller that is down.
+ * `racing` lets the sidecar finish first, so that the controller overwrites its status, as upstream does in a burst.
+ */
+export type Behavior = "normal" | "slow" | "failing" | "stuck" | "racing";
+
+const eventKind = { apiVersion: "v1", kind: "Event", plural: "events" };
+const text = (object: unknown, ...path: string[]) => stringAt(object, ...path) ?? "";
+const isReady = (object: KubernetesObject) => fieldAt(object, "status", "bucketReady") === true;
+
+/**
+ * A stand-in for the COSI controller with its sidecar. It calls a real driver. Its objects and faults are those of
+ * upstream v0.2.2. It also drives the stand-in for the bucket operator.
+ */
+export class StandInController {
+  /** Completed driver calls, such as `grant shop/photos-rw`. */
+  readonly calls: string[] = [];
+  /** Awaited before the controller adds its finalizer to a claim. */
+  beforeFinalizer: (claim: KubernetesObject) => Promise<unknown> = () => Promise.resolve();
+  /** Upstream drops a change that arrives during a pass. Versions of a claim that this accepts are ignored. */
+  drops: (claim: KubernetesObject) => boolean = () => false;
+  #behavior: Behavior = "normal";
+  readonly #locks = new KeyedLock();
+  readonly #kinds: readonly KubernetesKind[];
+
+  /** @param operator `undefined` leaves ObjectBucketClaims to a real operator. */
+  constructor(
+    private readonly client: KubernetesClient,
+    private readonly driver: StoreDriver,
+    private readonly operator: StandInOperator | undefined,
+  ) {
+    this.#kinds = [bucketClaimKind, bucketAccessKind, ...(operator ? [objectBucketClaimKind] : [])];
+  }
+
+  /** Runs until the API server stops. */
+  async start(kubeconfig: string): Promise<void> {
+    const transport = await openTransport(new Logger(), kubeconfig, undefined);
+    const follow = async (kind: KubernetesKind) => {
+      const path = `/apis/${kind.apiVersion}/${kind.plural}`;
+      const about = { verb: "watch", kind, reference: { name: "*" } };
+      for await (const event of transport.stream(
+        { method: "GET", path, query: { watch: "true", resourceVersion: "0" }, about },
+        3_600_000,
+      )) {
+        void this.#reconcile(kind, fieldAt(event, "object") as KubernetesObject);
+      }
+    };
+    for (const kind of this.#kinds) {
+      // The server rejects watches until a first request has filled the kind's cache.
+      await transport.send({
+        method: "GET",
+        path: `/apis/${kind.apiVersion}/${kind.plural}`,
+        query: { resourceVersion: "0" },
+        about: { verb: "list", kind, reference: { name: "*" } },
+      });
+      follow(kind).catch(() => undefined);
+    }
+  }
+
+  /** Switches the behavior. `normal` also catches up on pending work. */
+  async play(behavior: Behavior): Promise<void> {
+    const catchesUp = behavior === "normal" && this.#behavior !== "normal";
+    this.#behavior = behavior;
+    for (const kind of catchesUp ? this.#kinds : []) {
+      await Promise.all((await this.client.list(kind)).map((object) => this.#reconcile(kind, object)));
+    }
+  }
+
+  #reconcile(kind: KubernetesKind, { metadata }: KubernetesObject): Promise<void> {
+    const step = async () => {
+      // A step that is in progress ignores `play`.
+      const behavior = this.#behavior;
+      if (behavior === "slow") await pause(300);
+      const object = behavior === "stuck" ? undefined : await this.client.get(kind, metadata);
+      if (object === undefined || object.metadata.uid !== metadata.uid) return;
+      const isDeleted = object.metadata.deletionTimestamp !== undefined;
+      if (kind === bucketClaimKind)
+        await (isDeleted ? this.#deleteClaim(object) : this.#provision(object, behavior));
+      else if (kind === bucketAccessKind)
+        await (isDeleted ? this.#revoke(object) : this.#grant(object, behavior));
+      else await this.#operate(object, behavior);
+      if (isDeleted) await this.#setFinalizers(kind, object);
+    };
+    return this.#locks
+      .run(metadata.uid ?? "", step)
+      .catch((error: unknown) =>
+        this.#event(kind, { metadata }, "Failed", errorText(error)).catch(() => undefined),
+      );
+  }
+
+  async #provision(claim: KubernetesObject, behavior: Behavior): Promise<void> {
+    if (isReady(claim) || this.drops(claim)) return;
+    const { client } = this;
+    const { namespace, name, uid = "" } = claim.metadata;
+    const existing = stringAt(claim, "spec", "existingBucketName");
+    const bucketName = existing ?? `bucket-${uid}`;
+    const bucketClassName = text(claim, "spec", "bucketClassName");
+    const binding = { bucketClaim: { namespace, name, uid }, protocols: fieldAt(claim, "spec", "protocols") };
+    let bucket = await client.get(bucketKind, { name: bucketName });
+    if (bucket === undefined) {
+      const { driverName, deletionPolicy } = await this.#require(bucketClassKind, bucketClassName);
+      bucket = await client.create(bucketKind, {
+        metadata: { name: bucketName },
+        spec: { ...binding, bucketClassName, driverName, deletionPolicy },
+      });
+    } else await client.patch(bucketKind, bucket.metadata, { spec: binding });
+    if (behavior === "racing") await this.#createBucket(claim, bucket, behavior);
+    // A claim that names a Bucket becomes ready whether or not the bucket exists.
+    await client.patchStatus(bucketClaimKind, claim.metadata, { bucketName, bucketReady: existing !== null });
+    await this.beforeFinalizer(claim);
+    await this.#setFinalizers(bucketClaimKind, claim, finalizers.claim);
+    if (behavior !== "racing") await this.#createBucket(claim, bucket, behavior);
+  }
+
+  /** The sidecar's part. It marks the claim ready only once. */
+  async #createBucket(claim: KubernetesObject, bucket: KubernetesObject, behavior: Behavior): Promise<void> {
+    if (isReady(bucket)) return;
+    if (behavior === "failing") return this.#event(bucketKind, bucket, "FailedCreateBucket");
+    const bucketID =
+      stringAt(bucket, "spec", "existingBucketID") ??
+      (await this.#call("create", claim, this.driver.client.create(bucket.metadata.name))).bucketId;
+    await this.client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: true });
+    await this.client.patchStatus(bucketKind, bucket.metadata, { bucketReady: true, bucketID });
+  }
+
+  async #deleteClaim(claim: KubernetesObject): Promise<void> {
+    const { metadata, spec, status } = await this.#require(bucketKind, text(claim, "status", "bucketName"));
+    if (text(spec, "deletionPolicy") === "Delete" && status !== undefined) {
+      await this.#call("delete", claim, this.driver.client.delete(text(status, "bucketID")));
+    }
+    await this.client.delete(bucketKind, metadata);
+  }
+
+  async #grant(access: KubernetesObject, behavior: Behavior): Promise<void> {
+    if (fieldAt(access, "status", "accessGranted") === true) return;
+    if (!isReady(await this.#claimOf(access))) {
+      // The sidecar retries until the claim is ready.
+      void pause(100, undefined, { ref: false }).then(() => this.#reconcile(bucketAccessKind, access));
+      return;
+    }
+    if (behavior === "failing") return this.#event(bucketAccessKind, access, "FailedGrantAccess");
+    const { namespace = "", uid = "" } = access.metadata;
+    const bucket = await this.#bucketOf(access);
+    const key = await this.#call(
+      "grant",
+      access,
+      this.driver.grant(text(bucket, "status", "bucketID"), `ba-${uid}`),
+    );
+    const info = {
+      metadata: { name: `bc-${uid}`, creationTimestamp: null },
+      spec: {
+        bucketName: bucket.metadata.name,
+        authenticationType: "Key",
+        secretS3: {
+          endpoint: key.endpoint,
+          region: key.region,
+          accessKeyID: key.accessKeyId,
+          accessSecretKey: key.secretAccessKey,
+        },
+        secretAzure: null,
+        protocols: [text(access, "spec", "protocol")],
+      },
+    };
+    await this.client.create(secretKind, {
+      metadata: {
+        namespace,
+        name: text(access, "spec", "credentialsSecretName"),
+        finalizers: [finalizers.secret],
+      },
+      stringData: { BucketInfo: JSON.stringify(info) },
+    });
+    await this.#setFinalizers(bucketAccessKind, access, finalizers.access);
+    await this.client.patchStatus(bucketAccessKind, access.metadata, {
+      accessGranted: true,
+      accountID: key.accountId,
+    });
+  }
+
+  /** Like upstream, this never finishes if the claim or the Secret is missing. */
+  async #revoke(access: KubernetesObject): Promise<void> {
+    const bucketId = text(await this.#bucketOf(access), "status", "bucketID");
+    await this.#call(
+      "revoke",
+      access,
+      this.driver.client.revoke(bucketId, text(access, "status", "accountID")),
+    );
+    const secret = await this.#require(
+      secretKind,
+      text(access, "spec", "credentialsSecretName"),
+      access.metadata.namespace,
+    );
+    await this.#setFinalizers(secretKind, secret);
+    await this.client.delete(secretKind, secret.metadata);
+  }
+
+  async #operate(claim: KubernetesObject, behavior: Behavior): Promise<void> {
+    if (claim.metadata.deletionTimestamp !== undefined) {
+      if (await this.operator?.unbind(claim)) this.#record("delete", claim);
+    } else if (behavior === "failing" && text(claim, "status", "phase") !== "Bound") {
+      await this.client.patchStatus(objectBucketClaimKind, claim.metadata, { phase: "Pending" });
+      await this.#event(objectBucketClaimKind, claim, "ProvisioningFailed");
+    } else if (await this.operator?.bind(claim)) this.#record("create", claim);
+  }
+
+  #claimOf({ metadata, spec }: KubernetesObject): Promise<KubernetesObject> {
+    return this.#require(bucketClaimKind, text(spec, "bucketClaimName"), metadata.namespace);
+  }
+
+  async #bucketOf(access: KubernetesObject): Promise<KubernetesObject> {
+    const claim = await this.#claimOf(access);
+    return this.#locks.run(claim.metadata.uid ?? "", () =>
+      this.#require(bucketKind, text(claim, "status", "bucketName")),
+    );
+  }
+
+  async #require(kind: KubernetesKind, name: string, namespace?: string): Promise<KubernetesObject> {
+    const found = await this.client.get(kind, { namespace, name });
+    if (found === undefined) throw new Error(`${kind.plural} "${name}" not found`);
+    return found;
+  }
+
+  async #call<T>(verb: string, claim: KubernetesObject, call: Promise<T>): Promise<T> {
+    const result = await call;
+    this.#record(verb, claim);
+    return result;
+  }
+
+  #record(verb: string, { metadata }: KubernetesObject): void {
+    this.calls.push(`${verb} ${metadata.namespace ?? ""}/${metadata.name}`);
+  }
+
+  async #setFinalizers(
+    kind: KubernetesKind,
+    { metadata }: KubernetesObject,
+    ...names: string[]
+  ): Promise<void> {
+    await this.client.patch(kind, metadata, { metadata: { finalizers: names } });
+  }
+
+  async #event(
+    { kind }: KubernetesKind,
+    { metadata: { namespace, name, uid } }: KubernetesObject,
+    reason: string,
+    message = "the store is full",
+  ): Promise<void> {
+    await this.client.create(eventKind, {
+      metadata: { namespace: namespace ?? "default", name: crypto.randomUUID() },
+      involvedObject: { kind, namespace, name, uid },
+      type: "Warning",
+      reason,
+      message,
+    });
+  }
+}

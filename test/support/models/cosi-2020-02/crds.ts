@@ -1,0 +1,16 @@
+import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-02/kinds";
+import type { Cluster } from "../../kubernetes/shared-cluster";
+import { owner } from "../objectstorage/objects";
+import { customResourceDefinitionsProvider as definitions } from "../../providers";
+
+/** A separate group, because the test server has the 2020-07-08 CRDs in the group that both proposals use. */
+export const group = "february.cosi.io";
+
+/** API model of the proposal of 2020-02-27 in that group. */
+export const february = modelNameOf(group);
+export const kinds = kindsOf(group);
+
+/** Installs the three kinds, once per cluster. */
+export async function installFebruary({ target }: Cluster): Promise<void> {
+  await definitions.create({ kubernetes: target, model: february, owner });
+}

@@ -1,0 +1,22 @@
+import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-07/kinds";
+import type { Cluster } from "../../kubernetes/shared-cluster";
+import { owner } from "../objectstorage/objects";
+import { customResourceDefinitionsProvider as definitions } from "../../providers";
+
+/** API model of the proposal of 2020-07-08 in its own group. */
+export const july = modelNameOf("cosi.io");
+export const kinds = kindsOf("cosi.io");
+
+/** Installs the six kinds, once per cluster. */
+export async function installJuly({ target }: Cluster): Promise<void> {
+  await definitions.create({ kubernetes: target, model: july, owner });
+}
+
+export const provisioner = "ceph-rgw/ceph-rgw.cosi.ceph.com";
+
+/** A manually written Bucket with only the required fields. */
+export const bucketSpec = {
+  provisioner,
+  permittedNamespaces: [],
+  protocol: { protocolSignature: "s3", s3: { bucketName: "legacy" } },
+} as const;

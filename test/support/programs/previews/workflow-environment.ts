@@ -1,0 +1,34 @@
+import type { Rpc } from "../../models/storing-fake";
+import type { RecordedWorkflow, RecordingDriver } from "../../models/recorded-workflow";
+import type { PreviewPlace } from "./golden-previews";
+
+/** A workflow's cluster and driver, for previews. */
+export class WorkflowPlace<
+  Flow extends RecordedWorkflow<RecordingDriver & { rpcs(): readonly Rpc[] }>,
+> implements PreviewPlace {
+  /** @param more Maps additional namespaces to placeholders. */
+  constructor(
+    readonly flow: Flow,
+    private readonly more: Readonly<Record<string, string>> = {},
+  ) {}
+
+  get names(): Readonly<Record<string, string>> {
+    return { ...this.more, [this.flow.namespace]: "shop", [this.flow.kubeconfigPath]: "/etc/kubeconfig" };
+  }
+
+  stack(source: string): ReturnType<Flow["stack"]> {
+    return this.flow.stack(source) as ReturnType<Flow["stack"]>;
+  }
+
+  calls(): readonly Rpc[] {
+    return this.flow.driver.rpcs();
+  }
+
+  forget(): void {
+    this.flow.driver.forget();
+  }
+
+  stop(): Promise<void> {
+    return this.flow.stop();
+  }
+}
