@@ -29,7 +29,7 @@ export interface OldKey {
    * The engine's call. The `create` of the next account and an `update` precede the writes to the Secret and the
    * workloads, and a `delete` follows them.
    */
-  readonly step: "create" | "update" | "delete";
+  readonly method: "create" | "update" | "delete";
   /** The state entry that has the key, as its own or as a waiting key. */
   readonly account: Account;
   readonly key: WaitingKey;
@@ -67,10 +67,10 @@ export async function gatherRevokeFacts(
   old: OldKey,
   observed: Observations = {},
 ): Promise<GatheredFacts> {
-  const { step, account, key, successor } = old;
+  const { method, account, key, successor } = old;
   const { rotation } = successor ?? account;
-  const listed = step === "delete" ? successor?.waitingKeys.find(({ name }) => name === key.name) : key;
-  const isPending = step === "delete" && successor !== undefined && successor.credentials === undefined;
+  const listed = method === "delete" ? successor?.waitingKeys.find(({ name }) => name === key.name) : key;
+  const isPending = method === "delete" && successor !== undefined && successor.credentials === undefined;
   const waited = Date.now() - old.startedAt;
   const [secret, ...formerSecrets] = secretsOf(ctx, old, listed ?? key);
   const facts: GatheredFacts = {
@@ -83,18 +83,18 @@ export async function gatherRevokeFacts(
     secret,
   };
   const isDecided = decideRevoke(facts).action !== "revoke";
-  if (secret === undefined || (isDecided && step !== "create")) return facts;
+  if (secret === undefined || (isDecided && method !== "create")) return facts;
 
   return unlessUnreadable(ctx, facts, async () => {
     const client = await ctx.clusters.connect(secret.kubernetes ?? {});
-    const [found, live] = await findSecret(client, secret, step === "delete" ? undefined : account);
+    const [found, live] = await findSecret(client, secret, method === "delete" ? undefined : account);
     const isOverwritten = live !== undefined && hasNewerKey(old, live);
     const isUnwritten =
       secret.ownerUid !== undefined && !(live && isOwnedByUid(live.object, secret.ownerUid));
     if (
       (isUnwritten || (live !== undefined && !isOverwritten)) &&
       successor !== undefined &&
-      step !== "create"
+      method !== "create"
     )
       return { ...facts, secret: found, replacement: "notInSecret" };
     const overwrittenAt = isOverwritten ? live.writtenAt : undefined;
@@ -111,7 +111,7 @@ export async function gatherRevokeFacts(
         if (group) groups[group].push(pod);
       }
     }
-    const age = step === "update" ? Math.max(waited, Date.now() - (overwrittenAt ?? 0)) : waited;
+    const age = method === "update" ? Math.max(waited, Date.now() - (overwrittenAt ?? 0)) : waited;
     return { ...facts, secret: found, secrets, overwrittenAt, holders: groups, mayCatchUp: age < catchUpMs };
   });
 }
@@ -165,9 +165,9 @@ export function gatherRevertFacts(
 }
 
 /** Compares the stored entries, so that a retry finds the same cause (DATA-016). */
-function causeOf({ step, account, key, successor }: OldKey, listed: WaitingKey | undefined): RevokeCause {
+function causeOf({ method, account, key, successor }: OldKey, listed: WaitingKey | undefined): RevokeCause {
   if (successor === undefined) return isForced(account.record) ? "reissue" : "removal";
-  if (step !== "create" && listed !== undefined) return listed.cause ?? "routine";
+  if (method !== "create" && listed !== undefined) return listed.cause ?? "routine";
   // A copy can have the ID of its original, but the new Driver could not revoke a waiting key in the old store.
   if (successor.driver && account.driver?.differsFrom(successor.driver.reference)) return "move";
   const lacksSome = (one: Account, other: Account) => other.buckets.some((id) => !one.buckets.includes(id));
@@ -270,9 +270,9 @@ export function isWrittenFor({ component }: Account, { object }: LiveSecret): bo
 }
 
 /** The state has no credentials of a waiting key, so only those of a later account prove that it was overwritten. */
-function hasNewerKey({ step, account, key, successor }: OldKey, { values }: LiveSecret): boolean {
+function hasNewerKey({ method, account, key, successor }: OldKey, { values }: LiveSecret): boolean {
   if (key === account.credentials?.key)
-    return step === "delete" && !account.credentials.areIn(values, successor?.credentials?.login);
+    return method === "delete" && !account.credentials.areIn(values, successor?.credentials?.login);
   return [account.credentials, successor?.credentials].some(
     (later) => later !== undefined && (later.login.length === 0 || later.areIn(values)),
   );
@@ -288,13 +288,13 @@ function mayHold({ readAt, lastReadAt, terminatesAt }: SecretUser, key: WaitingK
 /** What moves a Pod to the new key. `undefined` if it has that key, or in a prediction will have it. */
 function groupOf(
   pod: SecretUser,
-  { step, account, key, successor }: OldKey,
+  { method, account, key, successor }: OldKey,
   secret: WorkloadSecret,
   until: number,
 ): keyof Holders | undefined {
   const { annotations, workload, readAt } = pod;
   if (isOverdue(pod)) return "staying";
-  if (pod.terminatesAt !== undefined) return step === "create" ? undefined : "leaving";
+  if (pod.terminatesAt !== undefined) return method === "create" ? undefined : "leaving";
   if (workload.obstacle !== undefined) return "staying";
   const { record } = account;
   const checksums = [key, ...account.waitingKeys, account.credentials?.key].map((one) => one?.checksum);
@@ -304,9 +304,9 @@ function groupOf(
   const isRestarted =
     record.secret?.restartWorkloads === true && rollingKinds.some(({ kind }) => kind === workload.kind);
   // The new Pods of a rollout that is already running get the old key.
-  if (step === "create") return isAnnotated || isRestarted ? undefined : "staying";
+  if (method === "create") return isAnnotated || isRestarted ? undefined : "staying";
   // This update may repair a stuck rollout of ours, but it must not succeed while a leaked key stays valid.
-  const mayBeRepaired = step === "update" && key.cause !== "trigger" && (isAnnotated || isRestarted);
+  const mayBeRepaired = method === "update" && key.cause !== "trigger" && (isAnnotated || isRestarted);
   if (workload.isReplacingPod) return mayBeRepaired ? "upcoming" : "leaving";
   if (!isAnnotated) return "staying";
   // An access that is deleted first reaches its workloads afterwards.
@@ -314,7 +314,7 @@ function groupOf(
   // A write that leaves the key as it is, such as a new label, makes the Pods of a finished rollout look old.
   const replacedAt = key === account.credentials?.key ? successor.credentials?.key.grantedAt : key.since;
   if (Number.isFinite(until) && readAt > timeOf(replacedAt)) return undefined;
-  return step === "update" ? "upcoming" : "leaving";
+  return method === "update" ? "upcoming" : "leaving";
 }
 
 function isOverdue({ terminatesAt = Infinity }: SecretUser): boolean {

@@ -54,7 +54,7 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
   const holders = new Map<Key, string>();
   for (const key of own === undefined ? account.waitingKeys : [...account.waitingKeys, own]) {
     const facts = await gatherRevokeFacts(ctx, {
-      step: "create",
+      method: "create",
       account,
       key,
       successor,
@@ -102,22 +102,22 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
       ? account.waitingKeys.map((key) => ({ ...key, since: new Date().toISOString() }))
       : await revokeWaitingKeys(
           ctx,
-          { step: "update", account, successor: account, startedAt: Date.now() },
+          { method: "update", account, successor: account, startedAt: Date.now() },
           revoker,
         );
   return remaining.map((key) => withOverlap(key, account));
 }
 
-/** A step, before one of the account's keys is chosen. */
-export type Step<Key extends WaitingKey> = Omit<OldKey, "key"> & { readonly account: Account<Key> };
+/** An engine's call, before one of the account's keys is chosen. */
+export type KeyCall<Key extends WaitingKey> = Omit<OldKey, "key"> & { readonly account: Account<Key> };
 
-/** The step in which a state entry is deleted. */
-export function deleteStep<Key extends WaitingKey>(ctx: RunContext, entry: Account<Key>): Step<Key> {
+/** The call in which a state entry is deleted. */
+export function deleteCall<Key extends WaitingKey>(ctx: RunContext, entry: Account<Key>): KeyCall<Key> {
   const account = { ...entry, record: ctx.accesses.ofDeleted(entry) };
   const { current } = account.record;
   const isOwnFailedGrant = current?.name === account.name && current.credentials === undefined;
   return {
-    step: "delete",
+    method: "delete",
     account,
     successor: isOwnFailedGrant ? undefined : current,
     startedAt: Date.now(),
@@ -127,15 +127,15 @@ export function deleteStep<Key extends WaitingKey>(ctx: RunContext, entry: Accou
 /** Decides about each waiting key, oldest first. @returns Those that are kept. */
 export async function revokeWaitingKeys<Key extends WaitingKey>(
   ctx: RunContext,
-  step: Step<Key>,
+  call: KeyCall<Key>,
   revoker: Revoker<Key>,
 ): Promise<Key[]> {
-  const { record, waitingKeys } = step.account;
+  const { record, waitingKeys } = call.account;
   const kept: Key[] = [];
   for (const key of waitingKeys) {
     if (record.revoked.has(key.name)) continue;
     const send = (permit: RevokePermit) => revoker.send(permit, key);
-    const { action } = await revokeKey(ctx, { ...step, key }, revoker.observe(key), send);
+    const { action } = await revokeKey(ctx, { ...call, key }, revoker.observe(key), send);
     if (action === "keep") kept.push(key);
     if (action === "revoke") record.revoked.set(key.name, "waiting");
   }

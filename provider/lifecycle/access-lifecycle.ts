@@ -11,7 +11,7 @@ import {
   isKnownAccount,
   isRevokeSent,
   recordOf,
-  supersededAccount,
+  replacedRecordOf,
   type AccountKey,
   type AccountRecord,
   type AccountState,
@@ -86,7 +86,7 @@ export class AccessLifecycle {
     const current = this.#accountId(found);
     const isKnown =
       current === "" ||
-      current === account.retiring?.accountId ||
+      current === account.replaced?.accountId ||
       isKnownAccount(accountsOf(found), current, account.inState);
     const recorded = isKnown ? {} : { recordedAccountId: current };
     if (blocked !== undefined) return { ...recorded, blocked };
@@ -175,11 +175,11 @@ export class AccessLifecycle {
     const request = await this.requireOwn();
     // An object restored from a backup has another UID, and its records may be outdated.
     const own = request?.metadata.uid === this.objects.access.uid ? request : undefined;
-    const superseded = this.#superseded(own, key);
-    if (superseded !== undefined || hasPendingReplacement(accountsOf(own), key)) {
+    const replaced = this.#replaced(own, key);
+    if (replaced !== undefined || hasPendingReplacement(accountsOf(own), key)) {
       await requireSecretRotated(await this.#object.connect(), this.objects, key);
     }
-    if (superseded !== undefined) return { earlierAttempt: await this.#rotations.beginRevoke(superseded) };
+    if (replaced !== undefined) return { earlierAttempt: await this.#rotations.beginRevoke(replaced) };
     const { found, done = false } = await this.hooks.planDelete(request, key.deletesObjects === true);
     if (done) return { earlierAttempt: true, done };
     if (found === undefined) return { earlierAttempt: false };
@@ -190,9 +190,9 @@ export class AccessLifecycle {
   async revokeFailed(key: AccountKey, { outcomeUnknown, reason }: FailedDelete): Promise<void> {
     const clear = async (): Promise<void> => {
       const found = await this.#object.getOwn();
-      const superseded = this.#superseded(found, key);
-      if (superseded === undefined) await this.#object.annotate({ [revokeSentAnnotation]: null }, found);
-      else await this.#rotations.setRevokeSent(superseded.name, false);
+      const replaced = this.#replaced(found, key);
+      if (replaced === undefined) await this.#object.annotate({ [revokeSentAnnotation]: null }, found);
+      else await this.#rotations.setRevokeSent(replaced.name, false);
     };
     await attemptAll([
       ...(outcomeUnknown ? [] : [clear]),
@@ -207,7 +207,7 @@ export class AccessLifecycle {
     // Two accounts can be revoked concurrently, so count the remaining ones after the write.
     const updated = record === undefined ? found : await this.#rotations.finishRevoke(record.name);
     const isLast = accountsOf(updated).every(({ state }) => state === "revoked");
-    if (isLast || this.#superseded(found, key) === undefined) {
+    if (isLast || this.#replaced(found, key) === undefined) {
       return this.#release({ found, accountId: key.accountId, isLast });
     }
     await this.hooks.writeStatus({ type: "rotationFinished" });
@@ -215,7 +215,7 @@ export class AccessLifecycle {
   }
 
   /**
-   * Accounts of interrupted rotations, which may be missing from the state.
+   * The orphans: accounts that the object records, but that an interrupted rotation may have kept out of the state.
    *
    * @param key `deletesObjects` is true if the access is being deleted with all its accounts.
    */
@@ -228,7 +228,7 @@ export class AccessLifecycle {
     const states: AccountState[] = ["granting"];
     // Credentials are published only after the state has their account.
     if ((await this.hooks.tracking.isPublished?.(found)) === false) states.push("active");
-    if (key.deletesObjects && this.#superseded(found, key) === undefined) states.push("active", "retiring");
+    if (key.deletesObjects && this.#replaced(found, key) === undefined) states.push("active", "retiring");
     const own = recordOf(records, key);
     return records
       .filter((record) => record !== own && record.name !== key.name)
@@ -236,12 +236,12 @@ export class AccessLifecycle {
       .map(({ name, account }) => ({ name, accountId: account }));
   }
 
-  beforeOrphanRevoke({ name }: { name: string }): Promise<void> {
+  markRevokeSent({ name }: { name: string }): Promise<void> {
     return this.#rotations.setRevokeSent(name, true);
   }
 
   /** Records that an account was revoked or never created. */
-  async orphanRevoked({ name }: { name: string }): Promise<void> {
+  async markRevoked({ name }: { name: string }): Promise<void> {
     await this.#rotations.finishRevoke(name);
   }
 
@@ -265,7 +265,7 @@ export class AccessLifecycle {
     const report = await this.hooks.detectDrift(
       found,
       key.accountId,
-      this.#superseded(found, key) !== undefined,
+      this.#replaced(found, key) !== undefined,
     );
     report.drift.push(...(await this.#finalizers.drift(found)));
     if (this.#mayBeRevoked(found, key)) report.drift.push("the account may have been revoked");
@@ -317,8 +317,8 @@ export class AccessLifecycle {
     return found === undefined ? "" : (this.hooks.tracking.accountId?.(found) ?? "");
   }
 
-  #superseded(found: KubernetesObject | undefined, key: AccountKey): AccountRecord | undefined {
-    return supersededAccount(accountsOf(found), this.#accountId(found), key);
+  #replaced(found: KubernetesObject | undefined, key: AccountKey): AccountRecord | undefined {
+    return replacedRecordOf(accountsOf(found), this.#accountId(found), key);
   }
 
   #mayBeRevoked(found: KubernetesObject | undefined, key: AccountKey): boolean {

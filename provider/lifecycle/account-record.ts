@@ -5,7 +5,7 @@ import { annotationList } from "./tracked-object";
 /** Lists the accounts of a rotated access as JSON, so that an interrupted rotation can be finished or cleaned up. */
 export const accountsAnnotation = "pulumi-cosi/accounts";
 
-/** A `granting` account may exist in the backend. A `retiring` one is valid until workloads have switched. */
+/** A `granting` account may exist in the backend. `retiring` is the stored name for a waiting key. */
 export type AccountState = "granting" | "active" | "retiring" | "revoked";
 
 export interface AccountRecord {
@@ -79,7 +79,7 @@ export function recordOf(
  *
  * @param current The account id that the object names, or `""`.
  */
-export function supersededAccount(
+export function replacedRecordOf(
   records: readonly AccountRecord[],
   current: string,
   key: AccountKey,
@@ -87,14 +87,14 @@ export function supersededAccount(
   if (records.length === 0) return undefined;
   const own = recordOf(records, key);
   const others = records.filter((record) => record !== own);
-  const isSuperseded =
+  const isReplaced =
     current === ""
       ? (own?.state === "retiring" || own?.state === "revoked") &&
         others.some(({ state }) => state !== "revoked")
       : key.accountId === null || own?.state === "active"
         ? others.some(({ account }) => account === current)
         : key.accountId !== current;
-  if (!isSuperseded) return undefined;
+  if (!isReplaced) return undefined;
   // The record may have been pruned.
   return own ?? { name: key.name, state: "revoked", since: "" };
 }

@@ -52,11 +52,11 @@ export interface AccessHooks {
   writeStatus(event: AccessEvent): Promise<void>;
   /** Removes a revoked account from the objects. Returns a bucket whose deletion waited for this access. */
   release(account: RevokedAccount): Promise<AbandonedBucket | undefined>;
-  /** @param isSuperseded True if a rotation has replaced the account. */
+  /** @param isReplaced True if a rotation has replaced the account. */
   detectDrift(
     found: KubernetesObject | undefined,
     accountId: string,
-    isSuperseded: boolean,
+    isReplaced: boolean,
   ): Promise<DriftReport> | DriftReport;
   repair?(accountId: string): Promise<void>;
   driverSecrets?(parameters: Readonly<Record<string, string>>): Promise<Record<string, string>>;

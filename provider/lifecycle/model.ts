@@ -180,8 +180,8 @@ export interface RequestedAccount {
   adopted?: boolean;
   /** The name of the account in the state that this one replaces. */
   inState?: string | undefined;
-  /** The account that this rotation retires. */
-  retiring?: { name: string; accountId: string | null; adopted?: boolean } | undefined;
+  /** The account that this rotation replaces. */
+  replaced?: { name: string; accountId: string | null; adopted?: boolean } | undefined;
 }
 
 /** The bucket was deleted during a grant, so the new account must be revoked. */

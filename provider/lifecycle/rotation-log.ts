@@ -8,8 +8,8 @@ import type { TrackedObject } from "./tracked-object";
 export class RotationLog {
   constructor(private readonly object: TrackedObject) {}
 
-  /** Records the pending grant and the account that it retires. @returns True if the grant was already pending. */
-  async begin({ name, adopted, retiring }: RequestedAccount): Promise<boolean> {
+  /** Records the pending grant and the account that it replaces. @returns True if the grant was already pending. */
+  async begin({ name, adopted, replaced }: RequestedAccount): Promise<boolean> {
     let wasPending: boolean | undefined;
     let wasActive: boolean | undefined;
     await this.#update((records) => {
@@ -20,20 +20,20 @@ export class RotationLog {
       wasActive ??= prior?.state === "active" && (prior.adopted === true) === (adopted === true);
       const base = wasActive ? records : records.filter((record) => record !== prior);
       const updated = withAccount(base, { name, state: "granting", ...adoptedField(adopted) });
-      if (retiring === undefined || retiring.name === name) return updated;
-      if (updated.some((record) => record.name === retiring.name && record.state === "revoked"))
+      if (replaced === undefined || replaced.name === name) return updated;
+      if (updated.some((record) => record.name === replaced.name && record.state === "revoked"))
         return updated;
       return withAccount(updated, {
-        name: retiring.name,
-        ...(retiring.accountId === null ? {} : { account: retiring.accountId }),
+        name: replaced.name,
+        ...(replaced.accountId === null ? {} : { account: replaced.accountId }),
         state: "retiring",
-        ...adoptedField(retiring.adopted),
+        ...adoptedField(replaced.adopted),
       });
     });
     return wasPending === true;
   }
 
-  /** Records a successful grant. If the driver returned the previous account again, nothing is retired. */
+  /** Records a successful grant. If the driver returned the previous account again, none is replaced. */
   async activate(name: string, account: string, known?: KubernetesObject): Promise<void> {
     await this.#update((records) => {
       if (records.length === 0) return records;
@@ -69,7 +69,7 @@ export class RotationLog {
     return reactivated?.account;
   }
 
-  /** Records the pending revoke of a superseded account. @returns True if it was already recorded. */
+  /** Records the pending revoke of a replaced account. @returns True if it was already recorded. */
   async beginRevoke(record: AccountRecord): Promise<boolean> {
     const wasSent = isRevokeSent(record);
     try {

@@ -124,11 +124,11 @@ export class ClaimedAccessHooks implements AccessHooks {
     await removeFinalizers(client, secretKind, secret, secret.uid, [this.api.finalizers.secret]);
   }
 
-  detectDrift(found: KubernetesObject | undefined, accountId: string, isSuperseded: boolean): DriftReport {
+  detectDrift(found: KubernetesObject | undefined, accountId: string, isReplaced: boolean): DriftReport {
     if (found === undefined) return { drift: [`${this.#access.description} is gone`], notes: [] };
     const { kind } = this.#access;
     const status = accessStatus(found);
-    const isCurrent = status.accountId === accountId || (isSuperseded && status.accessGranted);
+    const isCurrent = status.accountId === accountId || (isReplaced && status.accessGranted);
     return {
       drift: isCurrent ? [] : [`${kind.kind}'s status.accountID is ${JSON.stringify(status.accountId)}`],
       notes: terminatingNotes(kind, found),

@@ -110,9 +110,9 @@ export class ClaimAccessHooks implements AccessHooks {
     });
   }
 
-  detectDrift(found: KubernetesObject | undefined, expected: string, isSuperseded: boolean): DriftReport {
+  detectDrift(found: KubernetesObject | undefined, expected: string, isReplaced: boolean): DriftReport {
     // The Claim resource reports a lost claim.
-    if (found === undefined || !this.#claim.isOwn(found) || isSuperseded) return { drift: [], notes: [] };
+    if (found === undefined || !this.#claim.isOwn(found) || isReplaced) return { drift: [], notes: [] };
     const { accountId } = readClaim(found);
     const difference = `claim's annotation ${accountAnnotation} is ${JSON.stringify(accountId)}`;
     return { drift: accountId === expected ? [] : [difference], notes: [] };

@@ -59,11 +59,11 @@ export interface GrantedAccount extends IssuedCredentials {
 export interface Renewal {
   /** The last renewal returned no token that lasts, so none is planned. */
   readonly stalled: boolean;
-  readonly superseded: readonly SupersededAccount[];
+  readonly superseded: readonly WaitingToken[];
 }
 
-/** An account of the access that is no longer handed out, and still has to be revoked. */
-export interface SupersededAccount {
+/** The waiting key that a renewal leaves. It waits for its expiry instead of for Pods. */
+export interface WaitingToken {
   /** The name with which an unconfirmed grant is repeated. */
   readonly name: string;
   /** `null` if the outcome of its grant is unknown. */

@@ -146,7 +146,7 @@ async function sendGrant(
     const unknown = outcomeIsUnknown(error);
     // GRPC-079: also a warning, so that a credential audit finds it.
     if (unknown)
-      ctx.log.warn("access", inputs.name, `the outcome of the grant is unknown: ${orphanNotice(inputs)}`);
+      ctx.log.warn("access", inputs.name, `the outcome of the grant is unknown: ${mayExistNotice(inputs)}`);
     throw grantFailure(inputs, target, earlierAttempt || unknown, error);
   }
   if (result.repeatedAfterUnknown) warnOfEarlierGrant(ctx, inputs);
@@ -193,10 +193,10 @@ function grantFailure(
 
 /** GRPC-056. */
 export function warnOfEarlierGrant(ctx: RunContext, inputs: CheckedInputs): void {
-  ctx.log.warn("access", inputs.name, `an earlier attempt got no response: ${orphanNotice(inputs)}`);
+  ctx.log.warn("access", inputs.name, `an earlier attempt got no response: ${mayExistNotice(inputs)}`);
 }
 
-function orphanNotice({ driver }: CheckedInputs): string {
+function mayExistNotice({ driver }: CheckedInputs): string {
   return `credentials may exist at driver ${driver.driverName}`;
 }
 

@@ -36,9 +36,15 @@ import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
 import { followPostgresAddress, isAddressOutdated } from "./postgres-address";
 import { isTrustChanged } from "./service-account";
-import { needsRenewal, renew, revokeExpired, revokeSuperseded } from "./renewal";
+import { needsRenewal, renew, revokeExpired, revokeWaitingTokens } from "./renewal";
 import { followStoreAddress, withServiceEndpoint } from "./store-address";
-import { lifecycleOf, releaseObjects, revokeBeforeRegrant, revokeLost, revokeOrphans } from "./remove";
+import {
+  lifecycleOf,
+  releaseObjects,
+  revokeBeforeRegrant,
+  revokeOrphanInStatus,
+  revokeOrphans,
+} from "./remove";
 import { withStoreAddress } from "./adopted-address";
 
 export async function create(
@@ -148,7 +154,7 @@ async function reissue(
   await lifecycleOf(ctx, inputs)?.requireGrantable();
   ctx.objectUsage.use(inputs.objects);
   await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, false);
-  await revokeSuperseded(ctx, inputs, old);
+  await revokeWaitingTokens(ctx, inputs, old);
   // Some drivers would return the dead key again. NOT_FOUND is fine: the account may have been deleted with its key.
   if (revokesFirst) await revokeUnusable(ctx, inputs, old);
   const granted = await (revokesFirst ? grantNewAccount : grantAccess)(ctx, inputs, false);
@@ -254,12 +260,12 @@ async function grant(
   const existing = await withStoreAddress(ctx, inputs, adoptedAccount(inputs));
   const isAdopted = existing !== undefined;
   const rotates = inputs.rotation !== undefined || isAdopted;
-  const requested = { name, rotates, adopted: isAdopted, inState, retiring: replaced };
+  const requested = { name, rotates, adopted: isAdopted, inState, replaced };
   let before = await lifecycle?.beforeGrant(requested);
   // GRPC-055: revoke an account that only the object's status records, because its credentials are lost.
   const recorded = before?.recordedAccountId;
   if (recorded !== undefined && recorded !== existing?.accountId && before?.blocked === undefined) {
-    await revokeLost(ctx, inputs, recorded);
+    await revokeOrphanInStatus(ctx, inputs, recorded);
     // Clear the status, so that a later run does not repeat the revoke.
     await lifecycle?.revoked({ name, accountId: recorded });
     before = await lifecycle?.beforeGrant(requested);

@@ -5,7 +5,7 @@ import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccountKey } from "../../lifecycle/account-record";
 import type { CredentialDetector } from "../../lifecycle/model";
 import { revokeKey, revokeUnusableKey, type RevokePermit } from "../../keys/revoke";
-import { deleteStep, revokeWaitingKeys } from "../../keys/waiting-list";
+import { deleteCall, revokeWaitingKeys } from "../../keys/waiting-list";
 import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
 import type { Observations } from "../../keys/facts";
@@ -20,7 +20,7 @@ import { retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./key-verifier";
-import { revokeSuperseded } from "./renewal";
+import { revokeWaitingTokens } from "./renewal";
 import {
   accountOf,
   isFinalDeletion,
@@ -36,12 +36,12 @@ import { narrowWaitingKeys, revokerOf } from "./waiting-keys";
 export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
-  const step = deleteStep(ctx, accountOf(ctx, outputs));
-  const { record, credentials } = step.account;
+  const call = deleteCall(ctx, accountOf(ctx, outputs));
+  const { record, credentials } = call.account;
   await record.precondition?.();
-  const buckets = step.successor?.buckets ?? [];
-  await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, step, revokerOf(ctx, outputs)), buckets);
-  if (record.revoked.get(outputs.name) === "waiting") return revokeSuperseded(ctx, outputs, outputs);
+  const buckets = call.successor?.buckets ?? [];
+  await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, call, revokerOf(ctx, outputs)), buckets);
+  if (record.revoked.get(outputs.name) === "waiting") return revokeWaitingTokens(ctx, outputs, outputs);
 
   const observed: Observations = {
     shared: isUsedElsewhere(ctx, outputs, outputs.accountId),
@@ -49,15 +49,15 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<v
     replacement: sharesLogin(ctx, outputs) ? "sameKey" : undefined,
   };
   const send = async (permit: RevokePermit) => {
-    await revokeSuperseded(ctx, outputs, outputs);
+    await revokeWaitingTokens(ctx, outputs, outputs);
     await revokeEntry(permit, ctx, outputs);
     record.revoked.set(outputs.name, "entry");
   };
   const decision = await (credentials === undefined
     ? revokeUnusableKey(observed, send)
-    : revokeKey(ctx, { ...step, key: credentials.key }, observed, send));
+    : revokeKey(ctx, { ...call, key: credentials.key }, observed, send));
   if (decision.action !== "revoke") {
-    await revokeSuperseded(ctx, outputs, outputs);
+    await revokeWaitingTokens(ctx, outputs, outputs);
     if (decision.action === "keep") {
       await narrowWaitingKeys(ctx, outputs, credentials ? [credentials.key] : [], buckets);
       return;
@@ -79,7 +79,7 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<v
 async function revokeEntry(permit: RevokePermit, ctx: RunContext, outputs: AccessOutputs): Promise<void> {
   const lifecycle = lifecycleOf(ctx, outputs);
   if (outputs.accountId === null) await lifecycle?.requireOwn();
-  if (outputs.nothingMade === true) return lifecycle?.orphanRevoked(outputs);
+  if (outputs.nothingMade === true) return lifecycle?.markRevoked(outputs);
   if (outputs.accountId === null) return revokeUnconfirmed(ctx, outputs);
   const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
   await revoke(permit, ctx, outputs, account, {
@@ -160,15 +160,19 @@ export async function revokeOrphans(
     const entry = describeResource(inputs.logicalName, inputs.parent);
     const shared = ctx.accounts.usageOf({ ...requestedAccount(orphan), ids }, entry) !== undefined;
     await revokeUnusableKey({ shared }, async (permit) => {
-      await lifecycle?.beforeOrphanRevoke({ name });
+      await lifecycle?.markRevokeSent({ name });
       // The account may not exist, so NOT_FOUND counts as success.
       if (account !== null) await sendRevoke(permit, ctx, orphan, account, true);
-      await lifecycle?.orphanRevoked({ name });
+      await lifecycle?.markRevoked({ name });
     });
   }
 }
 
-export async function revokeLost(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<void> {
+export async function revokeOrphanInStatus(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  accountId: string,
+): Promise<void> {
   const shared = isShared(ctx, inputs, accountId);
   try {
     await revokeUnusableKey({ shared }, (permit) => revoke(permit, ctx, inputs, { accountId }));
@@ -191,7 +195,7 @@ export async function revokeBeforeRegrant(
   inputs: CheckedInputs,
   account: KnownAccount,
 ): Promise<void> {
-  await revokeSuperseded(ctx, inputs, account);
+  await revokeWaitingTokens(ctx, inputs, account);
   try {
     const journal = lifecycleOf(ctx, inputs);
     await revokeUnusableKey({}, (permit) => revoke(permit, ctx, inputs, account, { journal }));

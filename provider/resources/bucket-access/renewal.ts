@@ -9,7 +9,7 @@ import { isUsedByAnotherResource } from "../../deletion/in-use";
 import { errorDetail, withCode } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
 import { nonEmpty, readString } from "../../util/values";
-import type { GrantedAccount, KnownAccount, SupersededAccount } from "./account";
+import type { GrantedAccount, KnownAccount, WaitingToken } from "./account";
 import { grantNewAccount, recoverAccount, revokeUnusable } from "./calls";
 import { retainedAccount } from "./existing-account";
 import type { AccessInputs, CheckedInputs } from "./inputs";
@@ -32,7 +32,7 @@ export function plansRenewal(ctx: RunContext, outputs: AccessOutputs, news: Acce
 }
 
 /**
- * Grants a new account, and records the one that workloads no longer get as superseded.
+ * Grants a new account, and lists the token that workloads no longer get as waiting.
  *
  * @throws FailedResourceError that keeps `old` in the state, if the new account may exist.
  */
@@ -87,7 +87,7 @@ export function needsRenewal(olds: AccessOutputs, inputs: AccessInputs): boolean
   return !isAdopted && expiringToken(olds)?.renews === true;
 }
 
-/** Revokes the superseded accounts whose tokens have expired. A failure is a warning, because they give no access. */
+/** Revokes the waiting tokens that have expired. A failure is a warning, because they give no access. */
 export async function revokeExpired(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -95,7 +95,7 @@ export async function revokeExpired(
 ): Promise<KnownAccount> {
   if (account.renewal === undefined) return account;
   const resource = describeResource(inputs.logicalName, inputs.parent);
-  const superseded: SupersededAccount[] = [];
+  const superseded: WaitingToken[] = [];
   for (const entry of account.renewal.superseded) {
     const { accountId, expiry } = entry;
     const isExpired = accountId !== null && expiry !== null && Date.parse(expiry) <= Date.now();
@@ -114,8 +114,8 @@ export async function revokeExpired(
   return { ...account, renewal: { ...account.renewal, superseded } };
 }
 
-/** Revokes all superseded accounts. Call it before the current account leaves the state, which lists them. */
-export async function revokeSuperseded(
+/** Revokes all waiting tokens. Call it before the current account leaves the state, which lists them. */
+export async function revokeWaitingTokens(
   ctx: RunContext,
   inputs: CheckedInputs,
   current: Pick<GrantedAccount, "accountId" | "renewal">,

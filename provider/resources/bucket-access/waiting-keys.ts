@@ -95,10 +95,10 @@ export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<Waiti
     async send(permit, key) {
       const { name, accountId, terms } = key;
       const lifecycle = stored.objects && accessLifecycle(ctx, stored.objects);
-      await lifecycle?.beforeOrphanRevoke({ name });
+      await lifecycle?.markRevokeSent({ name });
       // An earlier run may have revoked it, so NOT_FOUND counts as success.
       await sendRevoke(permit, ctx, accessOf(ctx, stored, key), { accountId, issued: terms.issued }, true);
-      await lifecycle?.orphanRevoked({ name });
+      await lifecycle?.markRevoked({ name });
     },
   };
 }

@@ -18,7 +18,7 @@ import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
 import { revokeKey, revokeUnusableKey, type RevokePermit } from "../../keys/revoke";
 import {
-  deleteStep,
+  deleteCall,
   inheritWaitingKeys,
   revokeWaitingKeys,
   updateWaitingKeys,
@@ -187,13 +187,13 @@ class Lifecycle {
     const { inUse, preconditions } = this.ctx.controllerObjects;
     const observer = await this.#observer(state);
     const { client } = observer;
-    const step = deleteStep(this.ctx, accountOf(this.ctx, state));
+    const call = deleteCall(this.ctx, accountOf(this.ctx, state));
     // A waiting key must not end either if the replacement cannot be created.
     const requireReplaceable = async () => {
       for (const uid of [state.uid, state.claimUid ?? ""]) await preconditions.get(uid)?.();
     };
     if (state.retiredAccounts !== undefined) await requireReplaceable();
-    await revokeWaitingKeys(this.ctx, step, this.#revoker(observer, state));
+    await revokeWaitingKeys(this.ctx, call, this.#revoker(observer, state));
     const object = await this.#findOwned(client, state);
     if (object === undefined) return;
     const { uid, adopted } = identity(object);
@@ -220,8 +220,8 @@ class Lifecycle {
         await this.#deleteAbandonedRotation(permit, observer, state);
         if (!(await client.delete(model.kind, object.metadata, { uid }))) await observer.untilDeleted(object);
       };
-      const key = step.account.credentials?.key;
-      await (key ? revokeKey(this.ctx, { ...step, key }, {}, send) : revokeUnusableKey({}, send));
+      const key = call.account.credentials?.key;
+      await (key ? revokeKey(this.ctx, { ...call, key }, {}, send) : revokeUnusableKey({}, send));
       return;
     }
     const { resourceVersion, outcome } = await this.#requireDeletableClaim(observer, state, object);

@@ -168,8 +168,8 @@ describe("a pending-operation annotation whose write response was lost (objectst
       const lifecycle = accessLifecycle(ctx, about);
       await lifecycle.beforeGrant(asked);
       await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
-      const retiring = { name: "ba", accountId: "account" };
-      await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", retiring });
+      const replaced = { name: "ba", accountId: "account" };
+      await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", replaced });
       const found = loseAnswer(proxy.api, recordOfAccounts);
       await lifecycle.failed({ name: "ba-2", mayExist: false, isFinal: true, reason: "refused" });
       found();
@@ -184,8 +184,8 @@ describe("a pending-operation annotation whose write response was lost (objectst
       const lifecycle = accessLifecycle(ctx, await newAccess());
       await lifecycle.beforeGrant(asked);
       await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
-      const retiring = { name: "ba", accountId: "account" };
-      await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", retiring });
+      const replaced = { name: "ba", accountId: "account" };
+      await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", replaced });
       await lifecycle.granted({ name: "ba-2", accountId: "account-2", bucketId: objects.bucket.name });
       const found = loseAnswer(proxy.api, recordOfAccounts, allAttempts);
       await assert.rejects(
