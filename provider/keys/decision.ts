@@ -11,9 +11,7 @@ export type RevokeCause =
   /** Its access is removed, swapped for another, destroyed, or deleted before its replacement. */
   | "removal"
   /** A grant for the same account, or its forced replacement, would end it before any Pod has the new key. */
-  | "reissue"
-  /** It was never handed out, has expired, or no longer works. */
-  | "unusable";
+  | "reissue";
 
 /** What happens to a key whose Pods nothing restarts. */
 export type WhenInUse = "keep" | "revoke";
@@ -71,7 +69,6 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   const { cause, replacement, holders, listed = false, mayWait = false } = facts;
   if (facts.shared === true) return { action: "release", reason: "shared" };
   if (facts.adopted === true) return { action: "release", reason: "adopted" };
-  if (cause === "unusable") return revoke;
   if (replacement === "notGranted") return { action: "reject", reason: replacement };
   if (replacement === "sameKey") return { action: "release", reason: replacement };
   if (facts.overlap === "cancelled") return revoke;
@@ -95,4 +92,36 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   if (holders.upcoming.length > 0) return { action: "keep", reason: "upcoming" };
   if (holders.leaving.length > 0) return waitFor("leaving");
   return isStaying && mayWait && facts.mayCatchUp === true ? { action: "wait", reason: "catchUp" } : revoke;
+}
+
+/** What a caller knows about a key whose Pods are not looked up. An absent fact does not apply. */
+export interface KeyEvidence extends Pick<RevokeFacts, "adopted" | "shared"> {
+  /** False if its grant failed, was interrupted or is being rolled back, so that no Secret got the key. */
+  readonly handedOut?: boolean;
+  /** False if the state lacks its credentials, so that no update can write them to a Secret. */
+  readonly hasCredentials?: boolean;
+  /** An earlier run has sent its revoke. */
+  readonly revokeSent?: boolean;
+  /** The store rejects the key or lacks its account, or another store has taken its place. */
+  readonly store?: "rejectsKey" | "lacksAccount" | "replaced";
+  /** When its token expires, in RFC 3339 format. */
+  readonly expiry?: string | null;
+  /** The state entry or Kubernetes object that lists the key is about to drop it. */
+  readonly losesRecord?: boolean;
+}
+
+export type EvidenceDecision =
+  | Extract<RevokeDecision, { action: "revoke" | "release" }>
+  | { readonly action: "keep"; readonly reason: "valid" };
+
+/** Decides what happens to a key without regard to Pods. The first rule that applies wins. */
+export function decideByEvidence(key: KeyEvidence, now: number): EvidenceDecision {
+  if (key.shared === true) return { action: "release", reason: "shared" };
+  if (key.adopted === true) return { action: "release", reason: "adopted" };
+  if (key.handedOut === false || key.hasCredentials === false) return revoke;
+  if (key.revokeSent === true || key.store !== undefined) return revoke;
+  if (Date.parse(key.expiry ?? "") <= now) return revoke;
+  // The key still works, and Pods may hold it. Without a record no later run could revoke it, so it is revoked now.
+  if (key.losesRecord === true) return revoke;
+  return { action: "keep", reason: "valid" };
 }

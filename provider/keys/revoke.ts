@@ -15,7 +15,14 @@ import {
   type OldKey,
 } from "./facts";
 import { errorDetail, withCode, type ErrorCode } from "../util/errors";
-import { decideRevoke, type Holders, type RevokeDecision } from "./decision";
+import {
+  decideByEvidence,
+  decideRevoke,
+  type EvidenceDecision,
+  type Holders,
+  type KeyEvidence,
+  type RevokeDecision,
+} from "./decision";
 
 const pollMs = 1000;
 const maxNamedWorkloads = 20;
@@ -59,9 +66,9 @@ export async function revokeKey(
   return decision;
 }
 
-/** Revokes a key that was never handed out, has expired or no longer works, if it is this resource's to revoke. */
-export async function revokeUnusableKey(observed: Observations, send: Send): Promise<RevokeDecision> {
-  const decision = decideRevoke({ ...observed, cause: "unusable" });
+/** Revokes a key without looking for its Pods, if the evidence allows it. */
+export async function revokeByEvidence(evidence: KeyEvidence, send: Send): Promise<EvidenceDecision> {
+  const decision = decideByEvidence(evidence, Date.now());
   if (decision.action === "revoke") await send(permit);
   return decision;
 }

@@ -221,19 +221,26 @@ export class AccessLifecycle {
    */
   async orphans(
     key: AccountKey & { deletesObjects: boolean },
-  ): Promise<{ name: string; accountId: string | undefined }[]> {
+  ): Promise<{ name: string; accountId: string | undefined; handedOut: boolean }[]> {
     const found = await this.#object.cachedOrOwn();
     const records = accountsOf(found);
     if (found === undefined || records.length === 0) return [];
-    const states: AccountState[] = ["granting"];
+    const unpublished: AccountState[] = ["granting"];
     // Credentials are published only after the state has their account.
-    if ((await this.hooks.tracking.isPublished?.(found)) === false) states.push("active");
-    if (key.deletesObjects && this.#replaced(found, key) === undefined) states.push("active", "retiring");
+    if ((await this.hooks.tracking.isPublished?.(found)) === false) unpublished.push("active");
+    const isLast = key.deletesObjects && this.#replaced(found, key) === undefined;
     const own = recordOf(records, key);
     return records
       .filter((record) => record !== own && record.name !== key.name)
-      .filter(({ state, adopted }) => states.includes(state) && adopted !== true)
-      .map(({ name, account }) => ({ name, accountId: account }));
+      .filter(
+        ({ state, adopted }) =>
+          (isLast ? state !== "revoked" : unpublished.includes(state)) && adopted !== true,
+      )
+      .map(({ name, account, state }) => ({
+        name,
+        accountId: account,
+        handedOut: !unpublished.includes(state),
+      }));
   }
 
   markRevokeSent({ name }: { name: string }): Promise<void> {

@@ -8,7 +8,8 @@ import { hasCode, isAlreadyExists, outcomeIsUnknown, provesNothingCreated } from
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccessObjects } from "../../lifecycle/model";
-import { revokeUnusableKey, type RevokePermit } from "../../keys/revoke";
+import type { KeyEvidence } from "../../keys/decision";
+import { revokeByEvidence, type RevokePermit } from "../../keys/revoke";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource } from "../../deletion/in-use";
@@ -52,10 +53,10 @@ export async function grantNewAccount(
     if (!earlierAttempt || !isAlreadyExists(error)) throw error;
     // The earlier attempt created the account with the former values.
     const earlier = await recoverAccount(ctx, inputs).catch(fail);
-    if (earlier !== null)
-      await revokeUnusable(ctx, inputs, earlier, { shared: isShared(ctx, inputs, earlier.accountId) }).catch(
-        fail,
-      );
+    if (earlier !== null) {
+      const shared = isShared(ctx, inputs, earlier.accountId);
+      await revokeAccount(ctx, inputs, earlier, { shared, handedOut: false }).catch(fail);
+    }
     return grant();
   });
   return { ...account, terms };
@@ -232,7 +233,7 @@ async function rollBackUnusable(
       : errorText(cause);
   const shared = isShared(ctx, inputs, accountId);
   try {
-    await revokeUnusable(ctx, inputs, { accountId, ...issued }, { shared, earlierAttempt: false });
+    await revokeAccount(ctx, inputs, { accountId, ...issued }, { shared, handedOut: false }, false);
   } catch (error) {
     const account = { accountId, granted: null, ...issued, ...revokeProgress(error) };
     const message = `${text} Its account ${accountId} could not be revoked: ${errorDetail(error)}`;
@@ -280,19 +281,18 @@ export interface RevocableAccount extends IssuedCredentials {
 }
 
 /**
- * Revokes an account that no workload can use. By default NOT_FOUND counts as success, because the account may never
- * have existed, or an interrupted run may have revoked it.
- *
- * @returns False if it is shared.
+ * Revokes an account if the evidence allows it, and returns true if it did. The account may never have existed, or an
+ * interrupted run may have revoked it, so by default NOT_FOUND counts as success.
  */
-export async function revokeUnusable(
+export async function revokeAccount(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
-  { shared = false, earlierAttempt = true } = {},
+  evidence: KeyEvidence,
+  earlierAttempt = true,
 ): Promise<boolean> {
   const send = (permit: RevokePermit) => sendRevoke(permit, ctx, inputs, account, earlierAttempt);
-  return (await revokeUnusableKey({ shared }, send)).action === "revoke";
+  return (await revokeByEvidence(evidence, send)).action === "revoke";
 }
 
 /**

@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isFinalFailure, isAlreadyExists } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
+import type { KeyEvidence } from "../../keys/decision";
 import { driftOf } from "../../lifecycle/objects";
 import { UnwantedGrantError } from "../../lifecycle/model";
 import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
@@ -13,7 +14,7 @@ import { describeResource } from "../../util/type-token";
 import {
   grantAccess,
   grantNewAccount,
-  revokeUnusable,
+  revokeAccount,
   warnOfEarlierGrant,
   requireExtensionSupport,
   setAdditionalBuckets,
@@ -94,7 +95,7 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     // Revoke the unusable account first. Use the new inputs, because the driver may have moved.
     await lifecycleOf(ctx, inputs)?.requireGrantable();
     if (retainedAccount({ ...inputs, accountId }) === undefined)
-      await revokeBeforeRegrant(ctx, inputs, account);
+      await revokeBeforeRegrant(ctx, inputs, account, { hasCredentials: false });
     return regrant(ctx, inputs, accountId);
   }
   if (
@@ -104,12 +105,11 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     // An interrupted `destroy` already sent the revoke, or the state is older than a rotation.
     await lifecycleOf(ctx, inputs)?.requireGrantable();
     await guardReissue(ctx, inputs, olds);
-    await revokeBeforeRegrant(ctx, inputs, account);
+    await revokeBeforeRegrant(ctx, inputs, account, { revokeSent: true });
     return regrant(ctx, inputs, accountId);
   }
-  if (await needsReissue(ctx, olds, inputs)) return reissue(ctx, inputs, account);
-  // The driver keeps the old role unless the store knows the new issuer.
-  if (isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, { revokesFirst: false });
+  const store = await whyKeyIsDead(ctx, olds, inputs);
+  if (store !== undefined || isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, store);
   const settings = () => withServiceEndpoint(ctx, inputs.driver);
   let current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
@@ -130,34 +130,40 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   return revokeExpired(ctx, inputs, current);
 }
 
-/** True if the key is dead: the store was replaced without the account, or a refresh's finding is confirmed. */
-async function needsReissue(ctx: RunContext, olds: AccessOutputs, inputs: CheckedInputs): Promise<boolean> {
-  if (retainedAccount({ ...inputs, accountId: olds.accountId }) !== undefined) return false;
+/** A key is dead if the store was replaced without the account, or if a refresh's finding is confirmed. */
+async function whyKeyIsDead(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  inputs: CheckedInputs,
+): Promise<KeyEvidence["store"]> {
+  if (retainedAccount({ ...inputs, accountId: olds.accountId }) !== undefined) return undefined;
   const { formerStore, presence } = storeScope.getStore() ?? {};
-  if (formerStore !== undefined) return true;
-  if (olds.keyRejected !== true && presence !== "missing") return false;
-  return (
-    (await KeyVerifier.for(ctx, inputs, olds.granted)?.isRejected(olds.grantedAt)) ?? presence === "missing"
-  );
+  if (formerStore !== undefined) return "replaced";
+  if (olds.keyRejected !== true && presence !== "missing") return undefined;
+  const isRejected = await KeyVerifier.for(ctx, inputs, olds.granted)?.isRejected(olds.grantedAt);
+  if (isRejected === true) return "rejectsKey";
+  return isRejected === undefined && presence === "missing" ? "lacksAccount" : undefined;
 }
 
 /**
  * Replaces a dead key while the Kubernetes objects stay bound. After an interruption the state still reports the dead
  * key, so the next update repeats this.
+ *
+ * @param store Absent if only a role's issuer has changed. The driver keeps the old role unless the store knows the new issuer.
  */
 async function reissue(
   ctx: RunContext,
   inputs: CheckedInputs,
   old: KnownAccount,
-  { revokesFirst = true } = {},
+  store: KeyEvidence["store"],
 ): Promise<KnownAccount> {
   await lifecycleOf(ctx, inputs)?.requireGrantable();
   ctx.objectUsage.use(inputs.objects);
   await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, false);
   await revokeWaitingTokens(ctx, inputs, old);
   // Some drivers would return the dead key again. NOT_FOUND is fine: the account may have been deleted with its key.
-  if (revokesFirst) await revokeUnusable(ctx, inputs, old);
-  const granted = await (revokesFirst ? grantNewAccount : grantAccess)(ctx, inputs, false);
+  if (store) await revokeAccount(ctx, inputs, old, { store });
+  const granted = await (store ? grantNewAccount : grantAccess)(ctx, inputs, false);
   const account = { ...granted, grantedAt: new Date().toISOString() };
   ctx.accounts.keep(ownedAccount(inputs, account.accountId));
   await restoreObjects(ctx, inputs, account);
@@ -339,7 +345,7 @@ async function rollBackUnwanted(
   cause: Error,
 ): Promise<never> {
   try {
-    await revokeBeforeRegrant(ctx, inputs, account);
+    await revokeBeforeRegrant(ctx, inputs, account, { handedOut: false });
     await releaseObjects(ctx, inputs, { name: inputs.name, accountId: account.accountId });
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;

@@ -4,7 +4,8 @@ import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccountKey } from "../../lifecycle/account-record";
 import type { CredentialDetector } from "../../lifecycle/model";
-import { revokeKey, revokeUnusableKey, type RevokePermit } from "../../keys/revoke";
+import type { KeyEvidence } from "../../keys/decision";
+import { revokeByEvidence, revokeKey, type RevokePermit } from "../../keys/revoke";
 import { deleteCall, revokeWaitingKeys } from "../../keys/waiting-list";
 import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
@@ -54,7 +55,7 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<v
     record.revoked.set(outputs.name, "entry");
   };
   const decision = await (credentials === undefined
-    ? revokeUnusableKey(observed, send)
+    ? revokeByEvidence({ ...observed, hasCredentials: false }, send)
     : revokeKey(ctx, { ...call, key: credentials.key }, observed, send));
   if (decision.action !== "revoke") {
     await revokeWaitingTokens(ctx, outputs, outputs);
@@ -129,7 +130,7 @@ async function revokeUnconfirmed(ctx: RunContext, outputs: AccessOutputs): Promi
   const shared = isUsedElsewhere(ctx, outputs, account.accountId);
   const deletesObjects = isFinalDeletion(ctx, outputs);
   try {
-    await revokeUnusableKey({ shared }, (permit) =>
+    await revokeByEvidence({ shared, handedOut: false }, (permit) =>
       revoke(permit, ctx, outputs, account, { deletesObjects }),
     );
   } catch (error) {
@@ -153,13 +154,13 @@ export async function revokeOrphans(
 ): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
   const key = { name: inputs.name, accountId: inputs.accountId, deletesObjects };
-  for (const { name, accountId: recordedId } of (await lifecycle?.orphans(key)) ?? []) {
+  for (const { name, accountId: recordedId, handedOut } of (await lifecycle?.orphans(key)) ?? []) {
     const orphan = { ...inputs, name };
     const account = recordedId === undefined ? await recoverAccount(ctx, orphan) : { accountId: recordedId };
     const ids = account === null ? [] : [[inputs.bucketId, account.accountId]];
     const entry = describeResource(inputs.logicalName, inputs.parent);
     const shared = ctx.accounts.usageOf({ ...requestedAccount(orphan), ids }, entry) !== undefined;
-    await revokeUnusableKey({ shared }, async (permit) => {
+    await revokeByEvidence({ shared, handedOut, losesRecord: deletesObjects }, async (permit) => {
       await lifecycle?.markRevokeSent({ name });
       // The account may not exist, so NOT_FOUND counts as success.
       if (account !== null) await sendRevoke(permit, ctx, orphan, account, true);
@@ -168,6 +169,7 @@ export async function revokeOrphans(
   }
 }
 
+/** Revokes an account that only the status of the access's object names. */
 export async function revokeOrphanInStatus(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -175,7 +177,9 @@ export async function revokeOrphanInStatus(
 ): Promise<void> {
   const shared = isShared(ctx, inputs, accountId);
   try {
-    await revokeUnusableKey({ shared }, (permit) => revoke(permit, ctx, inputs, { accountId }));
+    await revokeByEvidence({ shared, hasCredentials: false }, (permit) =>
+      revoke(permit, ctx, inputs, { accountId }),
+    );
   } catch (error) {
     const text =
       `The state lacks the credentials of account ${accountId}, and it could not be revoked: ${errorDetail(error)} ` +
@@ -194,11 +198,12 @@ export async function revokeBeforeRegrant(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: KnownAccount,
+  evidence: KeyEvidence,
 ): Promise<void> {
   await revokeWaitingTokens(ctx, inputs, account);
   try {
     const journal = lifecycleOf(ctx, inputs);
-    await revokeUnusableKey({}, (permit) => revoke(permit, ctx, inputs, account, { journal }));
+    await revokeByEvidence(evidence, (permit) => revoke(permit, ctx, inputs, account, { journal }));
   } catch (error) {
     if (!(error instanceof PartialRevokeError)) throw error;
     const text = "Run pulumi up to revoke the rest and grant a new account.";

@@ -10,7 +10,7 @@ import { errorDetail, withCode } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
 import { nonEmpty, readString } from "../../util/values";
 import type { GrantedAccount, KnownAccount, WaitingToken } from "./account";
-import { grantNewAccount, recoverAccount, revokeUnusable } from "./calls";
+import { grantNewAccount, recoverAccount, revokeAccount } from "./calls";
 import { retainedAccount } from "./existing-account";
 import type { AccessInputs, CheckedInputs } from "./inputs";
 import { credentialsOf, failedAccess, ownedAccount, type AccessOutputs } from "./state";
@@ -98,17 +98,18 @@ export async function revokeExpired(
   const superseded: WaitingToken[] = [];
   for (const entry of account.renewal.superseded) {
     const { accountId, expiry } = entry;
-    const isExpired = accountId !== null && expiry !== null && Date.parse(expiry) <= Date.now();
-    if (!isExpired) {
+    if (accountId === null) {
       superseded.push(entry);
       continue;
     }
     const shared = ctx.accounts.usageOf(ownedAccount(inputs, accountId), resource) !== undefined;
-    const isRevoked = await revokeUnusable(ctx, inputs, { accountId }, { shared }).catch((error: unknown) => {
-      const text = `the expired account ${accountId} was not revoked. The next update retries. ${errorDetail(error)}`;
-      ctx.log.warn("access", inputs.name, text);
-      return false;
-    });
+    const isRevoked = await revokeAccount(ctx, inputs, { accountId }, { shared, expiry }).catch(
+      (error: unknown) => {
+        const text = `the expired account ${accountId} was not revoked. The next update retries. ${errorDetail(error)}`;
+        ctx.log.warn("access", inputs.name, text);
+        return false;
+      },
+    );
     if (!isRevoked) superseded.push(entry);
   }
   return { ...account, renewal: { ...account.renewal, superseded } };
@@ -120,7 +121,7 @@ export async function revokeWaitingTokens(
   inputs: CheckedInputs,
   current: Pick<GrantedAccount, "accountId" | "renewal">,
 ): Promise<void> {
-  for (const { name, accountId } of current.renewal?.superseded ?? []) {
+  for (const { name, accountId, expiry } of current.renewal?.superseded ?? []) {
     const access = { ...inputs, name };
     const account = accountId === null ? await recoverAccount(ctx, access) : { accountId };
     if (account === null || account.accountId === current.accountId) continue;
@@ -129,7 +130,13 @@ export async function revokeWaitingTokens(
       kind: "access",
       action: "revoked",
     });
-    await revokeUnusable(ctx, access, account, { shared });
+    // Only the entry of a failed renewal has no expiry.
+    await revokeAccount(ctx, access, account, {
+      shared,
+      handedOut: expiry !== null,
+      expiry,
+      losesRecord: true,
+    });
   }
 }
 

@@ -16,7 +16,7 @@ import { stateFormat } from "../../pulumi/state-format";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
-import { revokeKey, revokeUnusableKey, type RevokePermit } from "../../keys/revoke";
+import { revokeByEvidence, revokeKey, type RevokePermit } from "../../keys/revoke";
 import {
   deleteCall,
   inheritWaitingKeys,
@@ -221,7 +221,9 @@ class Lifecycle {
         if (!(await client.delete(model.kind, object.metadata, { uid }))) await observer.untilDeleted(object);
       };
       const key = call.account.credentials?.key;
-      await (key ? revokeKey(this.ctx, { ...call, key }, {}, send) : revokeUnusableKey({}, send));
+      await (key
+        ? revokeKey(this.ctx, { ...call, key }, {}, send)
+        : revokeByEvidence({ hasCredentials: false }, send));
       return;
     }
     const { resourceVersion, outcome } = await this.#requireDeletableClaim(observer, state, object);

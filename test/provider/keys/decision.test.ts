@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { decideRevoke, type RevokeFacts } from "../../../provider/keys/decision";
+import {
+  decideByEvidence,
+  decideRevoke,
+  type KeyEvidence,
+  type RevokeFacts,
+} from "../../../provider/keys/decision";
 
 const none = { leaving: [], upcoming: [], staying: [] };
 const leaving = { ...none, leaving: ["web"] };
@@ -38,7 +43,7 @@ describe("the decision to revoke a key [DATA-015]", () => {
   it("never waits past the limit, keeps an unlisted key, or revokes one that is not its own", () => {
     const facts = fc.record(
       {
-        cause: fc.constantFrom(...causes, "reissue", "unusable"),
+        cause: fc.constantFrom(...causes, "reissue"),
         holders: fc.constantFrom<RevokeFacts["holders"]>(none, leaving, staying, "unknown", "forbidden"),
         replacement: fc.constantFrom("notGranted", "sameKey", "notInSecret", undefined),
         overlap: fc.constantFrom("running", "cancelled", undefined),
@@ -62,4 +67,34 @@ describe("the decision to revoke a key [DATA-015]", () => {
       { seed: 1, numRuns: 5000 },
     );
   });
+});
+
+describe("the decision to revoke a key without regard to Pods [DATA-015]", () => {
+  const now = Date.parse("2027-01-01T12:00:00Z");
+  const rows: [string, KeyEvidence, string][] = [
+    ["nothing is known", {}, "keep"],
+    ["it was handed out and is in the state", { handedOut: true, hasCredentials: true }, "keep"],
+    ["it was never handed out", { handedOut: false }, "revoke"],
+    ["the state lacks its credentials", { hasCredentials: false }, "revoke"],
+    ["its revoke was sent", { revokeSent: true }, "revoke"],
+    ["its revoke was not sent", { revokeSent: false }, "keep"],
+    ["the store rejects it", { store: "rejectsKey" }, "revoke"],
+    ["the store lacks its account", { store: "lacksAccount" }, "revoke"],
+    ["the store was replaced", { store: "replaced" }, "revoke"],
+    ["its token expires now", { expiry: "2027-01-01T12:00:00Z" }, "revoke"],
+    ["its token expires in a second", { expiry: "2027-01-01T12:00:01Z" }, "keep"],
+    ["its expiry is unknown", { expiry: null }, "keep"],
+    ["it is valid, and its record stays", { handedOut: true, losesRecord: false }, "keep"],
+    ["it is valid, but its only record is deleted", { handedOut: true, losesRecord: true }, "revoke"],
+  ];
+  for (const [title, evidence, expected] of rows) {
+    it(`decides to ${expected} an own key if ${title}, and releases any other`, () => {
+      assert.equal(decideByEvidence(evidence, now).action, expected);
+      for (const reason of ["shared", "adopted"])
+        assert.deepEqual(decideByEvidence({ ...evidence, [reason]: true }, now), {
+          action: "release",
+          reason,
+        });
+    });
+  }
 });
