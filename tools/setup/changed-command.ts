@@ -14,15 +14,15 @@ import { runPlan, scheduled } from "./test-command";
 /**
  * Runs the checks and the tests of `npm test` that the changes since a commit can affect, and says what it left out.
  *
- * @param args - The commit, and `--list` to run nothing.
+ * @param args - The commit, `--list` to run nothing, and `--verbose` to print every test.
  */
 export async function runChanged(root: string, args: readonly string[]): Promise<Outcome> {
   const { values, positionals } = parseArgs({
     args: [...args],
-    options: { list: { type: "boolean" } },
+    options: { list: { type: "boolean" }, verbose: { type: "boolean", default: false } },
     allowPositionals: true,
   });
-  if (positionals.length > 1) throw new Error("Usage: npm run test:changed -- [COMMIT] [--list]");
+  if (positionals.length > 1) throw new Error("Usage: npm run test:changed -- [COMMIT] [--list] [--verbose]");
   const [since = "@{upstream}"] = positionals;
   const changed = changedFiles(root, since);
   const sources = await readSources(root);
@@ -47,7 +47,12 @@ export async function runChanged(root: string, args: readonly string[]): Promise
   console.log(`Changed since ${since}: ${changed.length} files. Selected: ${files.length} test files.`);
   if (selectingAll.length > 0) console.log(`These changes select every test:${list(selectingAll)}`);
   const batches = await scheduled(root, files, sources.graph);
-  const outcome = await runPlan(root, { checks, batches, listOnly: values.list === true });
+  const outcome = await runPlan(root, {
+    checks,
+    batches,
+    listOnly: values.list === true,
+    verbose: values.verbose,
+  });
   console.log(leftOut);
   return outcome;
 }

@@ -1,20 +1,27 @@
 import { appendFileSync } from "node:fs";
 import { relative } from "node:path";
+import { inspect } from "node:util";
 
 import Mocha from "mocha";
 
 /** Longer than any test's servers and child processes need to exit. */
 const END_WITHIN_MS = 30_000;
 
-/** Lines per failure in the summary. Mocha's own report has the rest. */
-const LINES_OF_FAILURE = 30;
-
-/** The full title, file and stack trace of a failed test or hook. */
-function failureOf(test: Mocha.Test): string {
-  const reason = test.err?.stack ?? test.err?.message ?? "no error reported";
-  return [test.fullTitle(), ...(test.file === undefined ? [] : [test.file]), ...reason.split("\n")]
-    .slice(0, LINES_OF_FAILURE)
-    .join("\n");
+/** The full title, file, stack trace, causes and difference of a failed test or hook. */
+function failureOf(test: Mocha.Test, error: Error & { actual?: unknown; expected?: unknown }): string {
+  // Mocha has turned the two values into text if it can compare them.
+  const { actual, expected, cause } = error;
+  return [
+    test.fullTitle(),
+    ...(test.file === undefined ? [] : [test.file]),
+    // A test can change the message after the stack was captured.
+    ...(error.stack?.includes(error.message) ? [] : [error.message]),
+    ...(error.stack === undefined ? [] : [error.stack]),
+    ...(cause === undefined ? [] : [`Caused by: ${inspect(cause)}`]),
+    ...(typeof actual === "string" && typeof expected === "string"
+      ? [Mocha.reporters.Base.generateDiff(actual, expected).trim()]
+      : []),
+  ].join("\n");
 }
 
 /** Appends a line with seconds and path for each test file, hooks included. */
@@ -41,9 +48,12 @@ class CountingReporter extends Mocha.reporters.Spec {
     super(runner, options);
     const { endWithinMs: given, times } = (options.reporterOptions ?? {}) as Record<string, unknown>;
     if (typeof times === "string") recordTimes(runner, times);
-    runner.on(Mocha.Runner.constants.EVENT_TEST_FAIL, (test) => process.send?.({ failure: failureOf(test) }));
+    const failures: string[] = [];
+    runner.on(Mocha.Runner.constants.EVENT_TEST_FAIL, (test, error: Error) => {
+      failures.push(failureOf(test, error));
+      process.send?.({ failure: failures.at(-1) });
+    });
     runner.once(Mocha.Runner.constants.EVENT_RUN_END, () => {
-      const failures = this.failures.map(failureOf);
       process.send?.({ passed: this.stats.passes, failed: this.stats.failures, failures });
       const end = (): void => {
         const hang = `mocha did not exit after the last test (open handles: ${process.getActiveResourcesInfo().join(", ")})`;

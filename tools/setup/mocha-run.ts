@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 
 import { runVariable, stopLeakedProcesses } from "./leaked-processes";
 import type { Outcome } from "./outcome";
@@ -18,11 +18,15 @@ export interface MochaRun {
   /** File to which the seconds per test file are appended. */
   readonly times?: string;
   /**
-   * File that collects the output, which is then printed in one piece at the end. Failures are also printed at once.
+   * File that collects the output. Failures are printed at once, and the file only after a crash or a hang.
    *
    * @default none: the output is streamed
    */
   readonly log?: string;
+  /** Always prints the log at the end. */
+  readonly verbose?: boolean;
+  /** Called once, when mocha has exited. Returns the progress of the whole run, for the closing line. */
+  readonly progress?: () => string;
 }
 
 /**
@@ -32,7 +36,7 @@ export interface MochaRun {
  */
 export async function runMocha(
   root: string,
-  { title, files, variables, times, log }: MochaRun,
+  { title, files, variables, times, log, verbose = false, progress }: MochaRun,
 ): Promise<Outcome> {
   return step(
     title,
@@ -55,20 +59,25 @@ export async function runMocha(
           outcome = outcomeOf(message) ?? outcome;
           if (hasText(message, "hang")) hang = message.hang;
           if (log !== undefined && hasText(message, "failure"))
-            console.log(`\n✗ ${title}: ${message.failure.replaceAll("\n", "\n  ")}\n`);
+            console.log(`\n✗ ${message.failure.replaceAll("\n", "\n  ")}\n`);
         },
       });
       const leaks = (await stopLeakedProcesses(run)).map((command) =>
         [`killed a process that a test left running: ${command}`, ...files].join("\n"),
       );
       unregister();
-      if (log !== undefined) console.log(await readFile(log, "utf8"));
-      if (outcome === undefined || (outcome.failed === 0 && end.code !== 0)) {
+      const position = progress === undefined ? "" : ` [${progress()}]`;
+      const hasCrashed = outcome === undefined || (outcome.failed === 0 && end.code !== 0);
+      if (log !== undefined && (verbose || hasCrashed || hang !== undefined))
+        console.log(await readFile(log, "utf8"));
+      if (outcome === undefined || hasCrashed) {
+        detail(`${hang === undefined ? "crashed" : "did not exit"}${position}`);
         const crash = `mocha crashed (exit code ${end.code ?? "none"}, signal ${end.signal ?? "none"})`;
         throw new Error([`${hang ?? crash} in:`, ...files].join("\n"));
       }
       if (outcome.passed + outcome.failed === 0) throw new Error("mocha found no test to run.");
-      detail(`${outcome.passed} passed, ${outcome.failed} failed`);
+      const output = log !== undefined && outcome.failed > 0 ? `, output in ${relative(root, log)}` : "";
+      detail(`${outcome.passed} passed, ${outcome.failed} failed${output}${position}`);
       return { ...outcome, leaks };
     },
     { writes: true, failed: ({ failed }) => failed > 0 },

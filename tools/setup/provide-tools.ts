@@ -33,8 +33,7 @@ export async function downloadTools(
   names: readonly Requirement[],
   optional: readonly Requirement[],
 ): Promise<Requirement[]> {
-  const missing: Requirement[] = [];
-  for (const name of names) if (!(await providePrebuilt(name))) missing.push(name);
+  const missing = names.length === 0 ? [] : await unavailablePrebuilt(names);
   return missing.filter((name) => !optional.includes(name));
 }
 
@@ -51,18 +50,28 @@ export async function buildTools(missing: readonly Requirement[]): Promise<void>
 }
 
 /** Installs a tool unless it would have to be built. @returns Whether it is available now. */
-export function providePrebuilt(name: Requirement): Promise<boolean> {
+export async function providePrebuilt(name: Requirement): Promise<boolean> {
+  return (await unavailablePrebuilt([name])).length === 0;
+}
+
+/** Installs the tools that need no build, and lists them in one line. @returns The others. */
+function unavailablePrebuilt(names: readonly Requirement[]): Promise<Requirement[]> {
   return step("tools", async ({ note, detail }) => {
-    detail(name);
-    try {
-      detail(await provide(name, note, false));
-      return true;
-    } catch (error) {
-      if (!(error instanceof ToolUnavailableError)) throw error;
-      if (!isBuildable(name)) note(error.message);
-      detail(`${name} is not available prebuilt`);
-      return false;
+    const missing: Requirement[] = [];
+    const provided: string[] = [];
+    for (const name of names) {
+      detail(name);
+      try {
+        provided.push(await provide(name, note, false));
+      } catch (error) {
+        if (!(error instanceof ToolUnavailableError)) throw error;
+        if (!isBuildable(name)) note(error.message);
+        missing.push(name);
+      }
     }
+    const unavailable = missing.length === 0 ? [] : [`not available prebuilt: ${missing.join(", ")}`];
+    detail([...provided, ...unavailable].join("; "));
+    return missing;
   });
 }
 
@@ -78,7 +87,7 @@ function isBuildable(name: Requirement): boolean {
   return known[name]?.go !== undefined;
 }
 
-/** @returns The name, version and source, for the progress line. */
+/** @returns The name, the version, and the source unless it is the cache. */
 async function provide(name: Requirement, report: Report, build: boolean): Promise<string> {
   if (name === "azurite") return provideAzurite().then(() => "Azurite and the Azure SDK");
   if (name === "package-managers") return provideConsumers().then(() => "pnpm, Yarn and Node.js 24");
@@ -91,5 +100,5 @@ async function provide(name: Requirement, report: Report, build: boolean): Promi
     : isCephRelease(name)
       ? provideCeph(name, report)
       : provideTool(name, { report, build }));
-  return `${name} ${version} (${source})`;
+  return `${name} ${version}${source === "cache" ? "" : ` (${source})`}`;
 }

@@ -60,10 +60,8 @@ export function batchesOf(
   const batches = [...kinds].flatMap(([kind, files]) => {
     const { batches: countFor, seconds } = GROUPINGS[kind];
     const count = Math.ceil(countFor(files.length));
-    // Neighbouring integration tests use the same CRDs. Unit tests are dealt in turn, because the slow ones are neighbours.
-    const groups = Map.groupBy(files, (_, at) =>
-      kind === "unit" ? at % count : Math.floor((at * count) / files.length),
-    );
+    // Neighbouring files load the same modules and use the same CRDs.
+    const groups = Map.groupBy(files, (_, at) => Math.floor((at * count) / files.length));
     return [...groups.values()].map((group) => ({
       files: group,
       isUnit: kind === "unit",

@@ -18,6 +18,7 @@ import {
 } from "./required-tools";
 import { batchesOf, parseDurations, parseShard, shardOf, type Batch } from "./schedule";
 import { runCheck, staticChecks, type Check } from "./static-checks";
+import { subjectOf } from "./subject";
 
 /** What a test command runs. */
 export interface Plan {
@@ -26,6 +27,8 @@ export interface Plan {
   readonly batches: readonly Batch[];
   /** Prints the plan instead of running it. */
   readonly listOnly: boolean;
+  /** Prints every test. */
+  readonly verbose: boolean;
   /** The tier whose tools and stores are used. @default those of the files */
   readonly tier?: Tier;
 }
@@ -45,9 +48,12 @@ export async function runTests(root: string, command: () => Promise<Outcome>): P
   return outcome.failed === 0 ? 0 : 1;
 }
 
+/** Lines per failure in the summary. The whole failure was printed when it happened. */
+const LINES_OF_FAILURE = 5;
+
 /** What failed, and the counts. */
 export function lastLinesOf({ passed, failed, failures, leaks = [] }: Outcome): string {
-  const lines = failures.map((failure) => `✗ ${failure.replaceAll("\n", "\n  ")}\n`);
+  const lines = failures.map((failure) => `✗ ${failure.split("\n", LINES_OF_FAILURE).join("\n  ")}\n`);
   return [
     ...leaks.map((leak) => `Warning: ${leak.replaceAll("\n", "\n  ")}`),
     ...(lines.length > 0 ? ["", "What failed:", ""] : []),
@@ -59,20 +65,27 @@ export function lastLinesOf({ passed, failed, failures, leaks = [] }: Outcome): 
 /**
  * Runs a tier, or a shard of it.
  *
- * @param args - `--shard I/N` and `--list`. Or test files and mocha options, which run without the static checks.
+ * @param args - `--shard I/N`, `--list` and `--verbose`. Or test files and mocha options, which run without the static
+ * checks and print every test.
  */
 export async function runTier(root: string, tier: Tier, args: readonly string[]): Promise<Outcome> {
-  if (args.length > 0 && !args.some((arg) => /^--(shard|list)(=|$)/.test(arg))) return runNamed(root, args);
+  const named = args.filter((arg) => arg !== "--verbose");
+  if (named.length > 0 && !named.some((arg) => /^--(shard|list)(=|$)/.test(arg)))
+    return runNamed(root, named);
   const { values } = parseArgs({
     args: [...args],
-    options: { shard: { type: "string", default: "1/1" }, list: { type: "boolean", default: false } },
+    options: {
+      shard: { type: "string", default: "1/1" },
+      list: { type: "boolean", default: false },
+      verbose: { type: "boolean", default: false },
+    },
   });
   const shard = parseShard(values.shard);
   const files = testFiles(tier);
   const batches = shardOf(await scheduled(root, files, await importGraph(root, files)), shard);
   // The last shard gets the shortest of the first batches.
   const checks = tier !== "test:unit" && shard.index === shard.count ? await staticChecks(root) : [];
-  return runPlan(root, { checks, batches, listOnly: values.list, tier });
+  return runPlan(root, { checks, batches, listOnly: values.list, verbose: values.verbose, tier });
 }
 
 /** The batches of some files, ordered by the committed durations, which all shards of a run agree on. */
@@ -84,12 +97,14 @@ export async function scheduled(
   return batchesOf(files, graph, parseDurations(await readFile(join(root, "test", "durations.tsv"), "utf8")));
 }
 
-export async function runPlan(root: string, { checks, batches, listOnly, tier }: Plan): Promise<Outcome> {
-  const titleOf = (index: number) => `batch ${index + 1} of ${batches.length}`;
+export async function runPlan(
+  root: string,
+  { checks, batches, listOnly, verbose, tier }: Plan,
+): Promise<Outcome> {
   if (listOnly) {
     for (const { title } of checks) console.log(title);
-    for (const [index, { files, seconds }] of batches.entries())
-      console.log([`${titleOf(index)}, about ${Math.round(seconds)} s`, ...files].join("\n  "));
+    for (const { files, seconds } of batches)
+      console.log([`${subjectOf(files)}, about ${Math.round(seconds)} s`, ...files].join("\n  "));
     return NOTHING_RAN;
   }
   const { missing, variables } = await downloadForTests(
@@ -97,9 +112,12 @@ export async function runPlan(root: string, { checks, batches, listOnly, tier }:
   );
   const times = join(root, ".setup", "test-times.tsv");
   await writeFile(times, "");
+  let finished = 0;
+  const progress = () => `${++finished}/${batches.length}`;
   const steps = batches.map(({ files, isUnit }, index) => {
     const log = join(root, ".setup", `mocha-${index + 1}.log`);
-    return { isUnit, run: () => runMocha(root, { title: titleOf(index), files, variables, times, log }) };
+    const title = subjectOf(files);
+    return { isUnit, run: () => runMocha(root, { title, files, variables, times, log, verbose, progress }) };
   });
   return runSteps(
     {

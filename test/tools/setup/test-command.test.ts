@@ -58,6 +58,11 @@ describe("the counts of a test run", () => {
     assert.equal(lastLinesOf(outcome), "Warning: sleep 9\n  a.test.ts\n3 passed, 0 failed");
   });
 
+  it("follow only the first lines of a long failure", () => {
+    const summary = lastLinesOf({ passed: 0, failed: 1, failures: ["1\n2\n3\n4\n5\n6"] });
+    assert.match(summary, / 5\n\n0 passed, 1 failed$/);
+  });
+
   it("are printed last, after the failures", () => {
     const lines = lastLinesOf({ passed: 11, failed: 2, failures: ["a test\n1 is not 2", "another"] }).split(
       "\n",
