@@ -12,7 +12,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const require = createRequire(import.meta.url);
-require("ts-node/register/transpile-only");
+require("./setup/load-typescript.cjs");
 const { testFiles, tiers } = require("../test/tiers.ts");
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");

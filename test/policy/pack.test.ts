@@ -13,12 +13,13 @@ import { componentTypes, pluginPrefix, resourceTypes } from "../../provider/mode
 import { Claim } from "../../provider/models/objectbucket/claim";
 import schema from "../../provider/plugin/schema.json";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
+import { typescriptLoader } from "../../tools/setup/typescript-loader";
 
 const root = path.join(__dirname, "..", "..");
 
 /** Lists the modules that importing a file loads. */
 function loadedBy(file: string): string[] {
-  const script = `require("ts-node/register/transpile-only"); require(${JSON.stringify(file)});
+  const script = `require(${JSON.stringify(typescriptLoader)}); require(${JSON.stringify(file)});
     console.log(JSON.stringify(Object.keys(require.cache)));`;
   return JSON.parse(execFileSync("node", ["-e", script], { cwd: root, encoding: "utf8" })) as string[];
 }

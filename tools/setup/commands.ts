@@ -7,6 +7,7 @@ import { provideTools } from "./provide-tools";
 import { toolsOfBench, toolsOfSoak } from "./required-tools";
 import { runChild } from "./run-child.mjs";
 import { runTests, runTier } from "./test-command";
+import { typescriptLoader } from "./typescript-loader";
 
 /**
  * Runs one of the commands of package.json, after run.mjs has installed the dependencies.
@@ -60,7 +61,7 @@ async function runDemo(args: readonly string[], root: string): Promise<number> {
 
 /** Runs a script in a process of its own. */
 async function runScript(script: string, args: readonly string[], root: string): Promise<number> {
-  const end = await runChild(process.execPath, ["-r", "ts-node/register/transpile-only", script, ...args], {
+  const end = await runChild(process.execPath, ["-r", typescriptLoader, script, ...args], {
     cwd: root,
     ownsChildren: true,
   });

@@ -52,7 +52,7 @@ const run = async () => {
   }
   const require = createRequire(import.meta.url);
   process.chdir(root);
-  require("ts-node/register/transpile-only");
+  require("./load-typescript.cjs");
   return require("./commands.ts").runCommand(command, args, root);
 };
 

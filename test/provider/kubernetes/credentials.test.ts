@@ -9,6 +9,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { TLSSocket } from "node:tls";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { openTransport, type ApiRequest } from "../../../provider/kubernetes/transport";
+import { typescriptLoader } from "../../../tools/setup/typescript-loader";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { EchoServer, listen } from "../../support/echo-server";
 import { assertCode, errorWith } from "../../support/errors";
@@ -489,7 +490,7 @@ describe("the credentials of a kubeconfig's user", () => {
         const { Logger } = require(${JSON.stringify(require.resolve("../../../provider/util/logger"))});
         openTransport(new Logger(), ${JSON.stringify(kubeconfig)}).then((transport) => transport.send(${JSON.stringify(get)}));
         setInterval(() => { if (existsSync(${JSON.stringify(pid)})) ${end}; }, 50);`;
-      const child = spawn(process.execPath, ["-r", "ts-node/register/transpile-only", "-e", program]);
+      const child = spawn(process.execPath, ["-r", typescriptLoader, "-e", program]);
       await once(child, "exit");
       await pause(200);
       const stat = `/proc/${(await readFile(pid, "utf8")).trim()}/stat`;

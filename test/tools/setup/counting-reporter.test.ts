@@ -5,6 +5,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
+import { typescriptLoader } from "../../../tools/setup/typescript-loader";
 import { startFixture } from "../fixtures/start-fixture";
 
 const root = path.join(__dirname, "..", "..", "..");
@@ -27,7 +28,7 @@ describe("a mocha run", function () {
     const file = path.join(folder, "some.test.js");
     fs.writeFileSync(file, test);
     const reporter = path.join(root, "tools", "setup", "counting-reporter.ts");
-    const options = ["--no-config", "--require", "ts-node/register/transpile-only", "--reporter", reporter];
+    const options = ["--no-config", "--require", typescriptLoader, "--reporter", reporter];
     return [...options, "--reporter-option", "endWithinMs=500", file];
   };
 

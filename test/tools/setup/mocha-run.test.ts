@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createRunFolder } from "../../../tools/local/run-folder";
+import { typescriptLoader } from "../../../tools/setup/typescript-loader";
 import { startFixture } from "../fixtures/start-fixture";
 
 /** Runs a passing test that prints a line, and then the given code, as a batch with a log. */
@@ -11,14 +12,7 @@ async function outputOf(code: string, { verbose = false } = {}): Promise<string>
   writeFileSync(file, `it("is the first test", () => console.log("its output")); ${code}`);
   const batch = startFixture(
     "run-batch.ts",
-    [
-      file,
-      "--no-config",
-      "--require",
-      "ts-node/register/transpile-only",
-      "--reporter-option",
-      "endWithinMs=500",
-    ],
+    [file, "--no-config", "--require", typescriptLoader, "--reporter-option", "endWithinMs=500"],
     {
       BATCH_OPTIONS: JSON.stringify({ log: join(folder.path, "mocha.log"), verbose }),
     },

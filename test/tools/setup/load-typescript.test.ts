@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { createRunFolder, type RunFolder } from "../../../tools/local/run-folder";
+import { typescriptLoader } from "../../../tools/setup/typescript-loader";
+
+describe("the TypeScript loader", () => {
+  let folder: RunFolder;
+  const write = (...lines: string[]) => {
+    writeFileSync(join(folder.path, "main.ts"), lines.join("\n"));
+  };
+  const run = async () => {
+    const args = ["--require", typescriptLoader, "main.ts"];
+    return (await promisify(execFile)(process.execPath, args, { cwd: folder.path })).stdout.trim();
+  };
+
+  beforeEach(async () => {
+    folder = await createRunFolder("loader");
+  });
+  afterEach(() => folder.remove());
+
+  it("loads the compiler only for new content", async () => {
+    const hasCompiler = 'Object.keys(require.cache).some((file: string) => file.endsWith("/typescript.js"))';
+    write(`console.log("one", ${hasCompiler});`);
+    assert.deepEqual([await run(), await run()], ["one true", "one false"]);
+    write(`console.log("two", ${hasCompiler});`);
+    assert.equal(await run(), "two true");
+  });
+
+  it("keeps the lines of the source in stack traces, also after the Pulumi SDK has installed its source maps", async () => {
+    const sdkSupport = `require("node:module").createRequire(${JSON.stringify(require.resolve("@pulumi/pulumi"))})("source-map-support")`;
+    write("interface Removed {", "}", "", `${sdkSupport}.install();`, "console.log(new Error().stack);");
+    for (const stack of [await run(), await run()]) assert.match(stack, /^Error.*\n.*\/main\.ts:5:13\)/);
+  });
+
+  it("lets several processes fill the same entry", async () => {
+    write("enum Answer { Yes = 42 }", "console.log(Answer.Yes);");
+    assert.deepEqual(await Promise.all([run(), run(), run()]), ["42", "42", "42"]);
+  });
+
+  it("reports a syntax error with its position, and does not cache it", async () => {
+    write("", "const = 1;");
+    await assert.rejects(run(), /main\.ts\(2,7\): error TS/);
+    await assert.rejects(run(), /main\.ts\(2,7\): error TS/);
+  });
+});

@@ -1,0 +1,69 @@
+/*
+ * Lets `require` load TypeScript without a type check. The tests start hundreds of processes that load the same files,
+ * so the output is cached by content, and the compiler is loaded only for a file that is not in the cache.
+ */
+const { hash } = require("node:crypto");
+const fs = require("node:fs");
+const path = require("node:path");
+
+const root = path.join(__dirname, "..", "..");
+const cache = path.join(root, ".setup", "transpiled");
+const tsconfig = path.join(root, "tsconfig.json");
+const settings = hash(
+  "sha256",
+  [__filename, tsconfig, require.resolve("typescript/package.json")]
+    .map((file) => fs.readFileSync(file))
+    .join(),
+);
+
+/** The cache entry of each loaded file. */
+const entries = new Map();
+
+/**
+ * Other processes see either no file or the whole one.
+ *
+ * @param {string} file @param {string} text
+ */
+function writeAtomically(file, text) {
+  fs.writeFileSync(`${file}.${process.pid}`, text);
+  fs.renameSync(`${file}.${process.pid}`, file);
+}
+
+/** @param {string} fileName @param {string} source @param {string} entry */
+function transpile(fileName, source, entry) {
+  const ts = require("typescript");
+  const { config } = ts.readConfigFile(tsconfig, (file) => fs.readFileSync(file, "utf8"));
+  const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, root);
+  const {
+    outputText,
+    sourceMapText = "",
+    diagnostics = [],
+  } = ts.transpileModule(source, {
+    fileName,
+    compilerOptions: { ...options, sourceMap: true },
+    reportDiagnostics: true,
+  });
+  if (diagnostics.length > 0)
+    throw new SyntaxError(ts.formatDiagnostics(diagnostics, ts.createCompilerHost(options)));
+  fs.mkdirSync(cache, { recursive: true });
+  // The code comes last, because its presence marks a complete entry.
+  writeAtomically(`${entry}.map`, sourceMapText);
+  writeAtomically(`${entry}.js`, outputText);
+}
+
+/** @param {NodeJS.Module} module @param {string} file */
+require.extensions[".ts"] = (module, file) => {
+  const source = fs.readFileSync(file, "utf8");
+  const entry = path.join(cache, hash("sha256", `${settings}\0${file}\0${source}`));
+  if (!fs.existsSync(`${entry}.js`)) transpile(file, source, entry);
+  entries.set(file, entry);
+  // @ts-expect-error Node documents no other way for an extension to run its code.
+  module._compile(fs.readFileSync(`${entry}.js`, "utf8"), file);
+};
+
+// Unlike Node's own support, it reads a map only for a stack trace, and stays in effect if the Pulumi SDK installs its own.
+require("@cspotcode/source-map-support").install({
+  environment: "node",
+  retrieveSourceMap: (file) =>
+    entries.has(file) ? { url: file, map: fs.readFileSync(`${entries.get(file)}.map`, "utf8") } : null,
+});
