@@ -25,7 +25,7 @@ async function main(): Promise<void> {
   // Only probes use the client endpoint.
   const clientProxy = await startFaultProxy(store.endpoint);
   let probes = 0;
-  clientProxy.fateOf = () => {
+  clientProxy.actionFor = () => {
     probes += 1;
     return "pass";
   };

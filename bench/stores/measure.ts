@@ -38,7 +38,7 @@ export async function measureStore(
   let counted: StoreDriver | undefined;
   try {
     counted = await startStoreDriver(store, {
-      fateOf(request) {
+      actionFor(request) {
         requests.push(request);
         return "pass";
       },

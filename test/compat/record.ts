@@ -69,9 +69,9 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     const up = ["up", "--yes", "--skip-preview", "--continue-on-error"];
     const update = (UPDATE: string) => ({ UPDATE, S3_DRIVER_S3_ENDPOINT: proxy.endpoint });
     await sandbox.stack.succeed(up, update("1"));
-    proxy.fateOf = (request) => (isRevoke(request) ? "refuse" : "pass");
+    proxy.actionFor = (request) => (isRevoke(request) ? "refuse" : "pass");
     await sandbox.stack.fail(up, update("2"));
-    proxy.fateOf = (request) =>
+    proxy.actionFor = (request) =>
       isRevoke(request) || isTagging(request)
         ? "refuse"
         : request.action === "CreateAccessKey"
@@ -88,7 +88,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     const s3 = await startS3Driver(release, { ...store.environment, S3_DRIVER_S3_ENDPOINT: proxy.endpoint });
     await store.iam.createUser({ UserName: "alice" });
     await provisionBuckets(s3);
-    proxy.fateOf = (request) => (isTagging(request) ? "refuse" : "pass");
+    proxy.actionFor = (request) => (isTagging(request) ? "refuse" : "pass");
     await assert.rejects(s3.create("unfinished"));
 
     const postgres = await startPostgresDriver(release, databases.environment);

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../index";
 import { stringAt } from "../../provider/kubernetes/fields";
 import { withMocks } from "../../testing/mocks";
-import { everyComponent, type Maker } from "../support/programs/components/every-component";
+import { everyComponent, type ResourceFactory } from "../support/programs/components/every-component";
 
 const namespace = "shop";
 const endpoint = "unix:///run/cosi/cosi.sock";
@@ -30,7 +30,7 @@ interface Registration {
   readonly deletedWith: string;
 }
 
-let makers: Maker[];
+let makers: ResourceFactory[];
 
 /** Runs a program with mocks, and returns what the SDK sends to the engine, with short URNs. */
 async function registrations(program: () => void): Promise<Registration[]> {
@@ -105,7 +105,7 @@ const appBucket = (source: Source) => (name: string, opts?: Options) =>
 const appAccess = (source: Source) => (name: string, opts: Options) =>
   new cosi.AppBucketAccess(name, { bucket: appBucket(source)(`of-${name}`) }, opts);
 const listed = (wanted: string) => (name: string, opts: Options) =>
-  (makers.find(({ what }) => what === wanted) ?? assert.fail(wanted)).make(name, opts);
+  (makers.find(({ what }) => what === wanted) ?? assert.fail(wanted)).create(name, opts);
 
 /** How to declare each component, the only resource that its outputs may depend on, and its key if that rotates. */
 const components: Record<string, readonly [make: Make, through: string, key?: string]> = {

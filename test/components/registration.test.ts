@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as objectstorage from "../../components/objectstorage";
 import { Bucket, BucketAccess, Driver } from "../../index";
 import { only, run } from "./objectstorage/mocks";
-import { obligingDriver } from "../support/cosi-v1alpha1";
+import { alwaysOkDriver } from "../support/cosi-v1alpha1";
 import { Lifecycle } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
 import { driverReference } from "../support/settings";
@@ -39,7 +39,7 @@ describe("resource registration", function () {
     );
 
     // The alternative that the error recommends.
-    const driver = await obligingDriver().start();
+    const driver = await alwaysOkDriver().start();
     try {
       beginRun();
       const bucket = new Lifecycle(bucketProvider);

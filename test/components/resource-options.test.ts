@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../index";
-import { everyComponent, type Maker } from "../support/programs/components/every-component";
+import { everyComponent, type ResourceFactory } from "../support/programs/components/every-component";
 import { requireTable } from "../support/docs/table";
 import { run } from "./objectstorage/mocks";
 
@@ -19,7 +19,7 @@ interface Asked {
 
 /** A resource under test. */
 interface Instance {
-  readonly maker: Maker;
+  readonly maker: ResourceFactory;
   readonly opts: pulumi.ComponentResourceOptions;
 }
 
@@ -29,20 +29,20 @@ interface Instance {
  * @returns The registrations of each resource: its children for a component, otherwise its own.
  */
 async function askedBy(
-  instances: (makers: readonly Maker[]) => Instance[],
+  instances: (makers: readonly ResourceFactory[]) => Instance[],
 ): Promise<(Instance & { asked: Asked[] })[]> {
   const asked: Asked[] = [];
-  let made: Instance[] = [];
+  let created: Instance[] = [];
   await run(
     () => {
       recordRegistrations(asked);
-      made = instances(everyComponent(cosi));
-      for (const [index, { maker, opts }] of made.entries()) maker.make(`made-${index}`, opts);
+      created = instances(everyComponent(cosi));
+      for (const [index, { maker, opts }] of created.entries()) maker.create(`made-${index}`, opts);
     },
     // Only inputs are known, as in a first preview.
     { preview: true, answer: ({ name, inputs }) => ({ id: name, state: inputs as object }) },
   );
-  return made.map((instance, index) => {
+  return created.map((instance, index) => {
     const name = `made-${index}`;
     const isComponent = instance.maker.what.includes(".");
     const own = asked.filter((one) => (isComponent ? one.parent.endsWith(`::${name}`) : one.name === name));
@@ -157,7 +157,7 @@ describe("the options of components", function () {
         const makers = everyComponent(cosi).filter(({ what }) => what !== "Driver");
         assert.ok(makers.length > 20);
         const other = new pulumi.ComponentResource("test:Other", "other");
-        for (const { what, make } of makers) {
+        for (const { what, create: make } of makers) {
           assert.throws(
             () => make("one", { deletedWith: other }),
             {

@@ -7,33 +7,37 @@ import type { Properties } from "./lifecycle";
  * Wraps a deployment or deployment access provider to use the bucket property names. It shares no code with
  * the product's translation, and fails if the provider calls a deployment a bucket.
  */
-export function underCoreNames(given: unknown): pulumi.dynamic.ResourceProvider<Properties, Properties> {
+export function withBucketPropertyNames(
+  given: unknown,
+): pulumi.dynamic.ResourceProvider<Properties, Properties> {
   const provider = given as pulumi.dynamic.ResourceProvider<Properties, Properties>;
   return {
     check: async (olds: Properties, news: Properties) => {
-      const result = await provider.check?.(toUser(olds), toUser(news));
+      const result = await provider.check?.(toDeploymentNames(olds), toDeploymentNames(news));
       for (const { property } of result?.failures ?? []) assertOfUser(property);
       return { ...result, inputs: toCore(result?.inputs ?? {}) };
     },
     diff: async (id: string, olds: Properties, news: Properties) => {
-      const result = await provider.diff?.(id, toUser(olds), toUser(news));
+      const result = await provider.diff?.(id, toDeploymentNames(olds), toDeploymentNames(news));
       return { ...result, replaces: (result?.replaces ?? []).map(coreName) };
     },
     create: async (news: Properties) => {
-      const { id, outs } = await failingToCore(provider.create(toUser(news)));
+      const { id, outs } = await failingToCore(provider.create(toDeploymentNames(news)));
       return { id, outs: toCore(outs ?? {}) };
     },
     read: async (id: string, props: Properties = {}) => {
-      const result = await provider.read?.(id, toUser(props));
+      const result = await provider.read?.(id, toDeploymentNames(props));
       // `read` also returns inputs, which Pulumi's types omit.
       const { inputs = {} } = result as { inputs?: Properties };
       return { id, props: toCore(result?.props ?? {}), inputs: toCore(inputs) };
     },
     update: async (id: string, olds: Properties, news: Properties) => {
-      const result = await failingToCore(provider.update?.(id, toUser(olds), toUser(news)));
+      const result = await failingToCore(
+        provider.update?.(id, toDeploymentNames(olds), toDeploymentNames(news)),
+      );
       return { outs: toCore(result?.outs ?? {}) };
     },
-    delete: async (id: string, props: Properties) => provider.delete?.(id, toUser(props)),
+    delete: async (id: string, props: Properties) => provider.delete?.(id, toDeploymentNames(props)),
   };
 }
 
@@ -63,7 +67,7 @@ function assertOfUser(name: string): void {
 }
 
 /** Translates bucket or access properties to their deployment names. */
-export function toUser(properties: Properties): Properties {
+export function toDeploymentNames(properties: Properties): Properties {
   return Object.fromEntries(Object.entries(properties).map(([name, value]) => [userName(name), value]));
 }
 

@@ -1,27 +1,27 @@
 import type { Answer } from "./fake-driver";
 
 /** The stage of a call: before the driver does its work, or after the work but before the response. */
-export type When = "received" | "done";
+export type CallStage = "received" | "done";
 
 /** A hook for one stage of a call. A returned value replaces the driver's response. */
-export type Moment<Call> = (call: Call) => Promise<Answer | undefined>;
+export type CallHook<Call> = (call: Call) => Promise<Answer | undefined>;
 
 /** Hooks and scripted responses for a stateful fake driver. */
 export class CallScript<Call extends { readonly rpc: string }> {
-  readonly #refusals = new Map<string, Answer[]>();
-  readonly #moments: Record<When, Moment<Call>[]> = { received: [], done: [] };
+  readonly #rejections = new Map<string, Answer[]>();
+  readonly #hooks: Record<CallStage, CallHook<Call>[]> = { received: [], done: [] };
 
   /** Adds a hook to every call. Returns a function that removes it. */
-  on(when: When, moment: Moment<Call>): () => void {
-    this.#moments[when].push(moment);
+  on(when: CallStage, moment: CallHook<Call>): () => void {
+    this.#hooks[when].push(moment);
     return () => {
-      this.#moments[when] = this.#moments[when].filter((known) => known !== moment);
+      this.#hooks[when] = this.#hooks[when].filter((known) => known !== moment);
     };
   }
 
   /** Queues responses for the next calls of an RPC. Those calls have no effect. */
-  refuse(rpc: Call["rpc"], ...given: readonly Answer[]): void {
-    this.#refusals.set(rpc, [...(this.#refusals.get(rpc) ?? []), ...given]);
+  reject(rpc: Call["rpc"], ...given: readonly Answer[]): void {
+    this.#rejections.set(rpc, [...(this.#rejections.get(rpc) ?? []), ...given]);
   }
 
   /**
@@ -30,16 +30,16 @@ export class CallScript<Call extends { readonly rpc: string }> {
    * @param work The driver's implementation. Skipped if the call is rejected.
    */
   async answer(call: Call, work: () => Answer): Promise<Answer> {
-    const refusal = (await this.#reach("received", call)) ?? this.#refusals.get(call.rpc)?.shift();
+    const refusal = (await this.#reach("received", call)) ?? this.#rejections.get(call.rpc)?.shift();
     if (refusal !== undefined) return refusal;
     const answer = work();
     return (await this.#reach("done", call)) ?? answer;
   }
 
   /** Runs all hooks. The last response returned wins. */
-  async #reach(when: When, call: Call): Promise<Answer | undefined> {
+  async #reach(when: CallStage, call: Call): Promise<Answer | undefined> {
     let answer: Answer | undefined;
-    for (const moment of this.#moments[when]) answer = (await moment(call)) ?? answer;
+    for (const moment of this.#hooks[when]) answer = (await moment(call)) ?? answer;
     return answer;
   }
 }

@@ -2,7 +2,7 @@ import { generateKeyPairSync, randomBytes, sign, type KeyObject } from "node:cry
 import * as net from "node:net";
 
 /** A certificate and its private key, as PEM text. */
-export interface Certified {
+export interface CertificateWithKey {
   readonly cert: string;
   readonly key: string;
 }
@@ -32,7 +32,7 @@ export class CertificateAuthority {
    * @param names The certificate's host names and addresses.
    * @param validFor Milliseconds from now. A negative value gives an expired certificate.
    */
-  issue(names: readonly string[], validFor = day): Certified {
+  issue(names: readonly string[], validFor = day): CertificateWithKey {
     const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const entries = names.map((name) =>
       net.isIPv4(name)

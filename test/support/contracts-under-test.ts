@@ -1,11 +1,11 @@
 import type { DriverReference } from "../../provider/driver/reference";
 import type { ConnectionSettings } from "../../provider/driver/settings";
-import { obligingDriver } from "./cosi-v1alpha1";
+import { alwaysOkDriver } from "./cosi-v1alpha1";
 import { FakeDriver } from "./fake-driver";
 import { Lifecycle, type Properties } from "./lifecycle";
 import { driverReference, quickSettings } from "./settings";
 import { StrictDriver } from "./strict-driver";
-import { toUser, underCoreNames } from "./bucket-property-names";
+import { toDeploymentNames, withBucketPropertyNames } from "./bucket-property-names";
 import {
   bucketAccessProvider as accessProvider,
   bucketProvider,
@@ -15,7 +15,7 @@ import {
 
 /**
  * A contract with the same structure as cosi.v1alpha1. Tests are written once in COSI terms and run against
- * each contract. Paths and properties are translated automatically; `say` translates expected text.
+ * each contract. Paths and properties are translated automatically; `translate` converts expected text.
  */
 export interface ContractUnderTest {
   readonly name: "cosi.v1alpha1" | "deployment.v1alpha1";
@@ -29,14 +29,14 @@ export interface ContractUnderTest {
   readonly endpointVariable: "COSI_ENDPOINT" | "Deployment_ENDPOINT";
   /** A fake driver with no handlers. */
   readonly silentDriver: () => FakeDriver;
-  readonly obligingDriver: (name?: string) => FakeDriver;
+  readonly alwaysOkDriver: (name?: string) => FakeDriver;
   readonly strictDriver: (name?: string) => StrictDriver;
   readonly settings: (endpoint: string) => ConnectionSettings;
   readonly driverReference: (endpoint: string, changes?: Partial<DriverReference>) => DriverReference;
   /** Translates a cosi.v1alpha1 RPC path. */
   readonly onWire: (path: string) => string;
   /** Translates text from cosi.v1alpha1 terms. */
-  readonly say: <Text extends string | RegExp>(text: Text) => Text;
+  readonly translate: <Text extends string | RegExp>(text: Text) => Text;
   /** Selects this contract's requirement IDs for a test title. */
   readonly ids: (cosi: string, deployment: string) => string;
   /** Whether credential entries are driver-defined and stored unchanged. */
@@ -61,12 +61,12 @@ const cosi: ContractUnderTest = {
   named: (properties) => properties,
   endpointVariable: "COSI_ENDPOINT",
   silentDriver: () => new FakeDriver(),
-  obligingDriver,
+  alwaysOkDriver,
   strictDriver: (name) => new StrictDriver(name),
   settings: quickSettings,
   driverReference,
   onWire: (path) => path,
-  say: (text) => text,
+  translate: (text) => text,
   ids: (ids) => ids,
   credentialsAreFree: false,
   credential: (outputs, key) => {
@@ -81,19 +81,19 @@ const ofDeployments = (path: string): string =>
 
 const deployment: ContractUnderTest = {
   name: "deployment.v1alpha1",
-  bucket: new Lifecycle(underCoreNames(deploymentProvider)),
-  access: new Lifecycle(underCoreNames(deploymentAccessProvider)),
+  bucket: new Lifecycle(withBucketPropertyNames(deploymentProvider)),
+  access: new Lifecycle(withBucketPropertyNames(deploymentAccessProvider)),
   providers: { bucket: "deployment/provider", access: "deployment-access/provider" },
-  named: toUser,
+  named: toDeploymentNames,
   endpointVariable: "Deployment_ENDPOINT",
   silentDriver: () => new FakeDriver(ofDeployments),
-  obligingDriver: (name) => obligingDriver(name, new FakeDriver(ofDeployments)),
+  alwaysOkDriver: (name) => alwaysOkDriver(name, new FakeDriver(ofDeployments)),
   strictDriver: (name) => new StrictDriver(name, new FakeDriver(ofDeployments)),
   settings: (endpoint) => quickSettings(endpoint, "deployment.v1alpha1"),
   driverReference: (endpoint, changes) =>
     driverReference(endpoint, { contract: "deployment.v1alpha1", ...changes }),
   onWire: ofDeployments,
-  say: sayDeployment,
+  translate: toDeploymentTerms,
   ids: (_cosi, ids) => ids,
   credentialsAreFree: true,
   credential: ({ credentials }, key) =>
@@ -121,9 +121,9 @@ export function forEachContract(
   }
 }
 
-function sayDeployment<Text extends string | RegExp>(text: Text): Text;
-function sayDeployment(text: string | RegExp): string | RegExp {
-  if (text instanceof RegExp) return new RegExp(sayDeployment(text.source), text.flags);
+function toDeploymentTerms<Text extends string | RegExp>(text: Text): Text;
+function toDeploymentTerms(text: string | RegExp): string | RegExp {
+  if (text instanceof RegExp) return new RegExp(toDeploymentTerms(text.source), text.flags);
   return text
     .replaceAll("its objects", "its contents")
     .replaceAll("COSI_ENDPOINT", "Deployment_ENDPOINT")

@@ -49,7 +49,7 @@ export function bucketNameIn(body: Buffer): string {
 }
 
 /** A fake driver that always returns OK and issues the sample account. */
-export function obligingHandlers(): FakeDriver {
+export function alwaysOkHandlers(): FakeDriver {
   return new FakeDriver()
     .on(paths.create, (body) => replies.created(bucketNameIn(body)))
     .on(paths.delete, () => replies.empty())

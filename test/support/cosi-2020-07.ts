@@ -37,7 +37,7 @@ export function bucketNameIn(body: Buffer): string {
 }
 
 /** A fake driver that always returns OK and issues keys. */
-export function obligingController(): FakeDriver {
+export function alwaysOkController(): FakeDriver {
   return new FakeDriver()
     .on(paths.create, (body) => replies.created(bucketNameIn(body)))
     .on(paths.delete, () => replies.empty())

@@ -58,7 +58,7 @@ export function s3Secrets(): Record<string, string> {
  *
  * @param fake The underlying server. Defaults to one with the cosi.v1alpha1 paths.
  */
-export function obligingDriver(name: string = driverName, fake = new FakeDriver()): FakeDriver {
+export function alwaysOkDriver(name: string = driverName, fake = new FakeDriver()): FakeDriver {
   return fake
     .on(paths.getInfo, () => answers.info(name))
     .on(paths.create, (body) => answers.created(DriverCreateBucketRequest.decode(body).name))

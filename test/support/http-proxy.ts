@@ -5,7 +5,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 
 /** A raw HTTP/2 response. */
-export interface HttpAnswer {
+export interface HttpResponse {
   /** @default 200 */
   readonly status?: number;
   /** @default the gRPC headers */
@@ -20,10 +20,10 @@ export interface HttpAnswer {
 export type HttpStage = "before" | "after";
 
 /** An HTTP/2 proxy that, like an ingress, can respond in place of the driver. */
-export class HttpFront {
+export class HttpProxy {
   /** The paths of all calls, in arrival order. */
   readonly paths: string[] = [];
-  at: (path: string, stage: HttpStage) => HttpAnswer | undefined = () => undefined;
+  at: (path: string, stage: HttpStage) => HttpResponse | undefined = () => undefined;
   readonly #folder = fs.mkdtempSync(path.join(os.tmpdir(), "http-front-"));
   readonly #socket = path.join(this.#folder, "cosi.sock");
   readonly endpoint = `unix://${this.#socket}`;
@@ -77,13 +77,13 @@ async function forward(
   driver: string,
   headers: http2.IncomingHttpHeaders,
   body: Buffer,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   const session = http2.connect("http://localhost", { createConnection: () => net.connect(driver) });
   session.on("error", () => undefined);
   try {
     const onward = session.request(headers);
     onward.on("error", () => undefined);
-    let answer: HttpAnswer = { status: 503, headers: {} };
+    let answer: HttpResponse = { status: 503, headers: {} };
     onward.on("response", ({ ":status": status, ...rest }: http2.IncomingHttpHeaders) => {
       answer = { ...answer, status: Number(status ?? 200), headers: texts(rest) };
     });
@@ -108,7 +108,7 @@ function texts(headers: http2.IncomingHttpHeaders): Record<string, string> {
 
 function send(
   stream: http2.ServerHttp2Stream,
-  { status = 200, headers = { "content-type": "application/grpc" }, body, trailers }: HttpAnswer,
+  { status = 200, headers = { "content-type": "application/grpc" }, body, trailers }: HttpResponse,
 ): void {
   if (stream.destroyed) return;
   const endStream = body === undefined && trailers === undefined;

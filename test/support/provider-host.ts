@@ -124,14 +124,14 @@ export class ProviderHost {
   }
 
   /** True until the process exits. */
-  get runs(): boolean {
+  get isRunning(): boolean {
     return this.process.exitCode === null && this.process.signalCode === null;
   }
 
   /** Signals the process and waits for it to exit. */
   async kill(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     this.client.close();
-    if (!this.runs) return;
+    if (!this.isRunning) return;
     const ended = once(this.process, "exit");
     this.process.kill(signal);
     await ended;

@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 /** A SOCKS5 proxy on loopback, without authentication (RFC 1928). */
 export class SocksProxy {
   /** The requested destinations, as `host:port`. */
-  readonly asked: string[] = [];
+  readonly requested: string[] = [];
   readonly #open = new Set<Socket>();
   readonly #server = createServer((client) => {
     this.#keep(client);
@@ -32,7 +32,7 @@ export class SocksProxy {
     const [request] = (await once(client, "data")) as [Buffer];
     const host = hostOf(request);
     const port = request.readUInt16BE(request.length - 2);
-    this.asked.push(`${host}:${port}`);
+    this.requested.push(`${host}:${port}`);
     const upstream = connect(port, host, () => {
       client.write(Buffer.from([5, 0, 0, 1, 0, 0, 0, 0, 0, 0]));
       client.pipe(upstream).pipe(client);

@@ -16,8 +16,8 @@ export class Stack extends LocalStack {
   }
 
   /** Registers a secret that is in neither the state nor a Secret. */
-  know(name: string, secret: string): void {
-    this.#watched().secrets.know(name, secret);
+  registerSecret(name: string, secret: string): void {
+    this.#watched().secrets.registerSecret(name, secret);
   }
 
   /** Includes the output of a separately run command in later leak checks. */

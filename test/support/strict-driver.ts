@@ -15,7 +15,7 @@ export type Rpc = "create" | "delete" | "grant" | "revoke";
 export type Script = readonly (Answer | undefined)[];
 
 /** Simulates a lost response to a call that took effect. */
-export const lost: Answer = { code: status.UNAVAILABLE, message: "reply lost" };
+export const lostResponse: Answer = { code: status.UNAVAILABLE, message: "reply lost" };
 
 /**
  * A strict, stateful fake driver. An existing name returns OK if its attributes match, and ALREADY_EXISTS
@@ -30,7 +30,7 @@ export class StrictDriver {
   /** If true, an existing name returns ALREADY_EXISTS even if its attributes match. */
   refusesKnownNames = false;
   /** Runs after a call takes effect, before the response. */
-  meanwhile: (rpc: Rpc) => Promise<void> = () => Promise.resolve();
+  beforeResponse: (rpc: Rpc) => Promise<void> = () => Promise.resolve();
   readonly #scripts = new Map<Rpc, (Answer | undefined)[]>();
   #grants = 0;
 
@@ -64,7 +64,7 @@ export class StrictDriver {
 
   async #scripted(rpc: Rpc, act: () => Answer): Promise<Answer> {
     const own = act();
-    await this.meanwhile(rpc);
+    await this.beforeResponse(rpc);
     return this.#scripts.get(rpc)?.shift() ?? own;
   }
 

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import * as net from "node:net";
 
 /** Forwards a local TCP port to a socket, without TLS. */
-export class TcpFront {
+export class TcpProxy {
   readonly #server: net.Server;
   readonly #connections = new Set<net.Socket>();
 

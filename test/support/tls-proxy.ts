@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import * as tls from "node:tls";
 
 /** A proxy that terminates TLS and forwards to the driver's socket. */
-export class TlsFront {
+export class TlsProxy {
   readonly #server: tls.Server;
   readonly #sockets = new Set<net.Socket>();
   port = 0;

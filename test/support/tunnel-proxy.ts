@@ -5,7 +5,7 @@ import { listen } from "./echo-server";
 /** An HTTP CONNECT proxy, for a kubeconfig's `proxy-url` or `HTTPS_PROXY`. */
 export class TunnelProxy {
   /** The requested destinations, as `host:port`. */
-  readonly asked: string[] = [];
+  readonly requested: string[] = [];
   url = "";
   readonly #open = new Set<Socket>();
   readonly #server: Server = createServer();
@@ -15,7 +15,7 @@ export class TunnelProxy {
     const proxy = new TunnelProxy();
     proxy.#server.on("connect", (request: IncomingMessage, client: Socket) => {
       const target = request.url ?? "";
-      proxy.asked.push(target);
+      proxy.requested.push(target);
       const { hostname, port } = new URL(`http://${target}`);
       const answer = (): void => {
         client.write("HTTP/1.1 200 Connection established\r\n\r\n");

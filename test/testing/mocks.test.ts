@@ -12,7 +12,7 @@ import { resourceMocks } from "../../testing/resource-mocks";
 import { everyComponent } from "../support/programs/components/every-component";
 import { errorWith } from "../support/errors";
 
-const { objectstorage, objectbucket, deployment, cosi20200708: july, cosi20200227: february } = cosi;
+const { objectstorage, objectbucket, deployment, cosi20200708: api202007, cosi20200227: api202002 } = cosi;
 const namespace = "shop";
 const protocols = ["S3"];
 const mode = "controller";
@@ -132,17 +132,17 @@ function controllerMode(): pulumi.Resource[] {
 function classesByName(): pulumi.Resource[] {
   const driver = new cosi.Driver("store", { endpoint });
   const postgres = new cosi.Driver("postgres", { endpoint, contract: "deployment.v1alpha1" });
-  const ofJuly = new cosi.Driver("july", {
+  const driver202007 = new cosi.Driver("july", {
     endpoint,
     contract: "cosi-2020-07",
     driverName: "stores/s3.example.com",
   });
-  const ofFebruary = new cosi.Driver("february", {
+  const driver202002 = new cosi.Driver("february", {
     endpoint,
     contract: "cosi-2020-02",
     driverName: "s3.example.com",
   });
-  february.install({ group: "february.cosi.io" });
+  api202002.install({ group: "february.cosi.io" });
   const bucketClaim = new objectstorage.BucketClaim("photos", {
     namespace,
     driver,
@@ -154,9 +154,9 @@ function classesByName(): pulumi.Resource[] {
     driver: postgres,
     deploymentClassName: "small",
   });
-  const bucketRequest = new july.BucketRequest("films", {
+  const bucketRequest = new api202007.BucketRequest("films", {
     namespace,
-    driver: ofJuly,
+    driver: driver202007,
     protocol: "s3",
     bucketClassName: "gold",
   });
@@ -178,25 +178,25 @@ function classesByName(): pulumi.Resource[] {
       deploymentAccessClassName: "admins",
       credentialsSecretName: "orders",
     }),
-    new july.BucketAccessRequest("films", {
+    new api202007.BucketAccessRequest("films", {
       namespace,
       bucketRequest,
       bucketAccessClassName: "keys",
       accessSecretName: "films",
     }),
-    new february.Bucket("music", {
+    new api202002.Bucket("music", {
       namespace,
-      driver: ofFebruary,
+      driver: driver202002,
       requestProtocol: "s3",
       bucketClassName: "gold",
     }),
-    new february.Bucket("static", { namespace, requestProtocol: "s3", bucketClassName: "static" }),
+    new api202002.Bucket("static", { namespace, requestProtocol: "s3", bucketClassName: "static" }),
   ];
 }
 
 const programs = {
   "every component": () =>
-    everyComponent(cosi).map(({ what, make }) => make(what.replace(/\W/, "-").toLowerCase(), {})),
+    everyComponent(cosi).map(({ what, create: make }) => make(what.replace(/\W/, "-").toLowerCase(), {})),
   "the quickstart": quickstart,
   "AppBucket with each source": appBuckets,
   AppDatabase: appDatabase,

@@ -38,7 +38,7 @@ async function soakModel(
     for (const [index, outcome] of harness.try(texts.map(parsePoint)).entries()) {
       const text = texts[index] ?? "";
       const ended = await outcome;
-      if (ended.problem === undefined && ended.struckAt === undefined) missed += 1;
+      if (ended.problem === undefined && ended.killedAt === undefined) missed += 1;
       if (ended.problem !== undefined) failures.push(failureText(subject, seed, text, ended));
       log(`${index + 1}/${texts.length} ${text} ${ended.problem === undefined ? "ok" : "FAILED"}`);
     }
@@ -64,10 +64,10 @@ function failureText(
   { name }: Subject,
   seed: number,
   text: string,
-  { struckAt, problem = "" }: Outcome,
+  { killedAt, problem = "" }: Outcome,
 ): string {
   const where =
-    struckAt === undefined ? "the kill point was not reached" : `${struckAt.stage} ${struckAt.what}`;
+    killedAt === undefined ? "the kill point was not reached" : `${killedAt.stage} ${killedAt.what}`;
   const again = `npm run soak -- --seed ${seed} --model ${name} --point "${text}"`;
   return [`${text}: ${where}`, `again: ${again}`, problem].join("\n");
 }

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import type { Reference } from "../../test/support/recovery/kills/harness";
-import { pointText, victims } from "../../test/support/recovery/kills/point";
+import { pointText, killTargets } from "../../test/support/recovery/kills/point";
 
 /** All kill points of a command: each step of its uninterrupted run, combined with each process to kill. */
-export function allPoints(command: string, { passages }: Reference): string[] {
+export function allPoints(command: string, { events }: Reference): string[] {
   // Killing the driver has no effect on a command that never calls it.
-  const calls = passages.some(({ what }) => what.startsWith("rpc "));
-  const ends = victims.filter((victim) => calls || !victim.startsWith("driver"));
-  return passages.flatMap((_, index) => ends.map((victim) => pointText(command, index, victim)));
+  const calls = events.some(({ what }) => what.startsWith("rpc "));
+  const ends = killTargets.filter((victim) => calls || !victim.startsWith("driver"));
+  return events.flatMap((_, index) => ends.map((victim) => pointText(command, index, victim)));
 }
 
 /** Picks distinct points, deterministically for a seed. */

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { ReplyBench } from "../../test/support/drivers/responses/response-harness";
+import { ResponseHarness } from "../../test/support/drivers/responses/response-harness";
 import { caseArbitrary } from "../../test/support/drivers/responses/response-case";
 import type { SoakReport } from "./report";
 
@@ -19,10 +19,10 @@ export async function soakReplies(options: {
   readonly count: number;
   readonly seed: number;
 }): Promise<SoakReport> {
-  const bench = await new ReplyBench().start();
+  const bench = await new ResponseHarness().start();
   const failures: string[] = [];
   try {
-    const property = fc.asyncProperty(caseArbitrary, (given) => bench.judge(given));
+    const property = fc.asyncProperty(caseArbitrary, (given) => bench.check(given));
     for (let seed = options.seed; bench.sent < options.count; seed += 1) {
       const details = await fc.check(property, { seed, numRuns: casesPerSeed });
       if (details.failed) {

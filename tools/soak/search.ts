@@ -1,4 +1,4 @@
-import { SequenceBench, type Outcome } from "../../test/support/sequences/harness";
+import { SequenceHarness, type Outcome } from "../../test/support/sequences/harness";
 import { cliExecutor } from "../../test/support/sequences/executors/cli";
 import { simulatedExecutor } from "../../test/support/sequences/executors/simulated";
 import { generateShortSequence } from "../../test/support/sequences/generate";
@@ -17,7 +17,7 @@ const enoughFailures = 20;
  * sample of the others on real stores. Each sequence has its own seed, counted up from the given one.
  */
 export async function soakSearch({ seed, searches, engine, log }: SoakOptions): Promise<SoakReport> {
-  const [fakes, real] = [new SequenceBench("memory"), new SequenceBench()];
+  const [fakes, real] = [new SequenceHarness("memory"), new SequenceHarness()];
   const [inMemory, simulated] = [
     await simulatedExecutor({ sharesDrivers: false }),
     await simulatedExecutor(),

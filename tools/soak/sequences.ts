@@ -1,4 +1,4 @@
-import { SequenceBench, type Outcome } from "../../test/support/sequences/harness";
+import { SequenceHarness, type Outcome } from "../../test/support/sequences/harness";
 import { cliExecutor } from "../../test/support/sequences/executors/cli";
 import type { Executor } from "../../test/support/sequences/executors/executor";
 import { simulatedExecutor } from "../../test/support/sequences/executors/simulated";
@@ -26,7 +26,7 @@ export async function soakSequences({
   log,
 }: SoakOptions): Promise<SoakReport> {
   const given = sequence === undefined ? undefined : parseSequence(sequence);
-  const bench = new SequenceBench(inMemory ? "memory" : "real");
+  const bench = new SequenceHarness(inMemory ? "memory" : "real");
   const simulated = await simulatedExecutor({ sharesDrivers: !inMemory });
   const executor = engine === "cli" && !inMemory ? cliExecutor : simulated;
 

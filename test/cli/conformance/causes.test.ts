@@ -8,7 +8,7 @@ import {
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { sleep } from "../../../provider/driver/call/retry";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal } from "./support/memory-driver";
+import { Rejection } from "./support/memory-driver";
 import { idsWith, line, TestedDriver } from "./support/tested-driver";
 
 describe("the causes in a conformance report [GRPC-129]", function () {
@@ -35,7 +35,7 @@ describe("the causes in a conformance report [GRPC-129]", function () {
   ] as const) {
     it(`reports a failing ${verb} once and creates nothing more [GRPC-130]`, async () => {
       tested = await TestedDriver.start([], (path) =>
-        path === paths[verb] ? new Refusal(status.INTERNAL, "the backend is read-only") : undefined,
+        path === paths[verb] ? new Rejection(status.INTERNAL, "the backend is read-only") : undefined,
       );
       const report = await tested.run();
       assert.deepEqual(idsWith(report, "fail"), [id]);
@@ -48,7 +48,7 @@ describe("the causes in a conformance report [GRPC-129]", function () {
   for (const message of ["failed to get bucket", 'buckets.objectstorage.k8s.io "b" not found']) {
     it(`gives no verdict on a driver that needs a Bucket object: ${message}`, async () => {
       tested = await TestedDriver.start([], (path) =>
-        path === paths.delete || path === paths.revoke ? new Refusal(status.INTERNAL, message) : undefined,
+        path === paths.delete || path === paths.revoke ? new Rejection(status.INTERNAL, message) : undefined,
       );
       const report = await tested.run();
       assert.deepEqual([idsWith(report, "fail"), report.compliant, report.leftovers.length], [[], false, 2]);
@@ -111,7 +111,7 @@ describe("the causes in a conformance report [GRPC-129]", function () {
     tested = await TestedDriver.start([], (path, body) => {
       if (path !== paths.grant || !isChecked) return undefined;
       const { name } = DriverGrantBucketAccessRequest.decode(body);
-      if (running.size > 0 && !running.has(name)) return new Refusal(status.INTERNAL, "write conflict");
+      if (running.size > 0 && !running.has(name)) return new Rejection(status.INTERNAL, "write conflict");
       running.add(name);
       return sleep(200).then(() => void running.delete(name));
     });

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { checks, requirements } from "../../../cli/conformance/checks";
 import type { Specification } from "../../../cli/conformance/requirements/requirement";
 import type { Fault } from "./support/memory-driver";
-import type { SpokenContract } from "./support/contract-messages";
+import type { ServedContract } from "./support/contract-messages";
 import { idsWith, TestedDriver } from "./support/tested-driver";
 
 const root = join(__dirname, "..", "..", "..");
 
 /** A contract under test and its driver requirements. */
 interface Subject {
-  readonly contract: SpokenContract;
+  readonly contract: ServedContract;
   readonly list: Specification;
   readonly document: string;
   readonly prefix: string;
@@ -156,7 +156,7 @@ for (const subject of subjects) {
     it(`reports every driver requirement with its ID and level, and passes a correct driver ${runs}`, async () => {
       const tested = await start();
       try {
-        const report = await tested.run(tested.looking());
+        const report = await tested.run(tested.credentialCheckOptions());
         assert.equal(report.contract, contract);
         assert.deepEqual(
           report.lines.map(({ id, level }) => ({ id, level })),
@@ -183,7 +183,7 @@ for (const subject of subjects) {
       it(`catches the fault "${fault}" under ${id}${looking} ${judges}`, async () => {
         const tested = await start([fault]);
         try {
-          const report = await tested.run(looks === true ? tested.looking() : {});
+          const report = await tested.run(looks === true ? tested.credentialCheckOptions() : {});
           const isWarning = warns.includes(list);
           assert.deepEqual(idsWith(report, "fail"), isWarning ? [] : [...broken].sort());
           assert.equal(idsWith(report, "warning").includes(id), isWarning);
@@ -220,7 +220,7 @@ for (const subject of subjects) {
         assert.deepEqual(idsWith(blind, "fail"), []);
         assert.deepEqual(idsWith(blind, "warning"), [revoke]);
         assert.equal(blind.compliant, true);
-        const seeing = await tested.run(tested.looking());
+        const seeing = await tested.run(tested.credentialCheckOptions());
         assert.deepEqual(idsWith(seeing, "fail"), []);
         assert.deepEqual(idsWith(seeing, "warning"), []);
       } finally {
@@ -230,9 +230,9 @@ for (const subject of subjects) {
 
     it(`accepts a backend that is slow to recognize a new key ${judges}`, async () => {
       const tested = await start();
-      tested.store.learnsAfter = 1;
+      tested.store.keyDelayRequests = 1;
       try {
-        const report = await tested.run(tested.looking());
+        const report = await tested.run(tested.credentialCheckOptions());
         assert.deepEqual(idsWith(report, "fail"), []);
         assert.deepEqual(idsWith(report, "warning"), []);
       } finally {
@@ -245,7 +245,7 @@ for (const subject of subjects) {
       try {
         const values = [
           "name",
-          tested.driver.speech.idField,
+          tested.driver.names.idField,
           "account_id",
           "parameters",
           "authentication_type",

@@ -8,7 +8,7 @@ import {
 import { sleep } from "../../../provider/driver/call/retry";
 import { reportText } from "../../../cli/conformance/report-text";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal, type Fault } from "./support/memory-driver";
+import { Rejection, type Fault } from "./support/memory-driver";
 import { TestedDriver } from "./support/tested-driver";
 
 const foreign = "somebody-elses";
@@ -120,17 +120,17 @@ describe("conformance cleanup", function () {
         : DriverGrantBucketAccessRequest.decode(body);
       const { name, parameters } = request;
       const { buckets, accounts } = tested.driver.state;
-      const made = `made although refused ${name}`;
+      const created = `made although refused ${name}`;
       const unknown = [...parameters.keys()].find((key) => key.startsWith("cosi-conformance-"));
       if (unknown === undefined) {
-        if (!refused.has(made)) return undefined;
-        return new Refusal(status.ALREADY_EXISTS, `${name} exists with other parameters`);
+        if (!refused.has(created)) return undefined;
+        return new Rejection(status.ALREADY_EXISTS, `${name} exists with other parameters`);
       }
-      refused.add(made);
+      refused.add(created);
       const key = { id: "AKofNobody", secret: "secret-of-nobody" };
       if (isBucket) buckets.set(name, "half made");
       else accounts.set(name, { bucketId: "", parameters: "half made", key });
-      return new Refusal(status.INVALID_ARGUMENT, `the key ${unknown} is not known`);
+      return new Rejection(status.INVALID_ARGUMENT, `the key ${unknown} is not known`);
     });
     const refused = new Set<string>();
     try {
@@ -188,7 +188,7 @@ describe("conformance cleanup", function () {
       const { accountId } = DriverRevokeBucketAccessRequest.decode(body);
       if (accountId === "" || tried.has(accountId)) return undefined;
       tried.add(accountId);
-      return new Refusal(status.UNAVAILABLE, `account ${accountId}: the store is busy`);
+      return new Rejection(status.UNAVAILABLE, `account ${accountId}: the store is busy`);
     });
     try {
       const report = await tested.run();
@@ -203,7 +203,7 @@ describe("conformance cleanup", function () {
   it("deletes the buckets and lists the accounts if revokes always fail [GRPC-130]", async () => {
     const tested = await TestedDriver.start([], (path, body) =>
       path === paths.revoke && DriverRevokeBucketAccessRequest.decode(body).accountId !== ""
-        ? new Refusal(status.PERMISSION_DENIED, "accounts are locked")
+        ? new Rejection(status.PERMISSION_DENIED, "accounts are locked")
         : undefined,
     );
     try {
@@ -222,11 +222,11 @@ describe("conformance cleanup", function () {
   it("keeps a key until the store has deleted the bucket created with it [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
     const busyRemovals = 2;
-    Object.assign(tested.store, { letsMakeBuckets: true, letsRemoveBuckets: true, busyRemovals });
+    Object.assign(tested.store, { allowsCreateBucket: true, allowsDeleteBucket: true, busyRemovals });
     try {
       const report = await tested.run({ checkCredentials: true });
       assert.equal(tested.store.busyRemovals, 0);
-      assert.deepEqual([...tested.store.made], []);
+      assert.deepEqual([...tested.store.created], []);
       assert.deepEqual([...tested.driver.state.accounts.keys()], []);
       assert.deepEqual(report.leftovers, []);
     } finally {
@@ -234,17 +234,17 @@ describe("conformance cleanup", function () {
     }
   });
 
-  for (const losesAnswers of [false, true]) {
-    const how = losesAnswers ? "without an answer " : "";
+  for (const losesResponses of [false, true]) {
+    const how = losesResponses ? "without an answer " : "";
     it(`leaves nothing if a key can create a bucket ${how}in the store and delete it [GRPC-130]`, async () => {
       const tested = await TestedDriver.start();
-      Object.assign(tested.store, { letsMakeBuckets: true, letsRemoveBuckets: true, losesAnswers });
+      Object.assign(tested.store, { allowsCreateBucket: true, allowsDeleteBucket: true, losesResponses });
       try {
         const report = await tested.run({ checkCredentials: true });
-        assert.deepEqual([...tested.store.made], []);
+        assert.deepEqual([...tested.store.created], []);
         assert.deepEqual(report.leftovers, []);
         const line = report.lines.find(({ id }) => id === "GRPC-095");
-        assert.equal(line?.status, losesAnswers ? "skipped" : "warning");
+        assert.equal(line?.status, losesResponses ? "skipped" : "warning");
       } finally {
         await tested.stop();
       }
@@ -252,20 +252,20 @@ describe("conformance cleanup", function () {
 
     it(`lists a bucket that a key can create ${how}in the store but cannot delete [GRPC-129] [GRPC-130]`, async () => {
       const tested = await TestedDriver.start();
-      Object.assign(tested.store, { letsMakeBuckets: true, losesAnswers });
+      Object.assign(tested.store, { allowsCreateBucket: true, losesResponses });
       try {
         const report = await tested.run({ checkCredentials: true });
-        assert.equal(tested.store.made.size, 1);
+        assert.equal(tested.store.created.size, 1);
         assert.deepEqual(
           report.leftovers.map(({ kind, id, name }) => ({ kind, id, name })),
-          [...tested.store.made].map((name) => ({ kind: "bucket", id: null, name })),
+          [...tested.store.created].map((name) => ({ kind: "bucket", id: null, name })),
         );
         assert.match(report.leftovers[0]?.reason ?? "", /CreateBucket .*DeleteBucket .*AccessDenied/);
         assert.deepEqual([...tested.driver.state.buckets.keys()], []);
         assert.deepEqual([...tested.driver.state.accounts.keys()], []);
         const line = report.lines.find(({ id }) => id === "GRPC-095");
-        assert.equal(line?.status, losesAnswers ? "skipped" : "warning");
-        if (!losesAnswers) assert.match(line.problems[0]?.sent ?? "", /^CreateBucket /);
+        assert.equal(line?.status, losesResponses ? "skipped" : "warning");
+        if (!losesResponses) assert.match(line.problems[0]?.sent ?? "", /^CreateBucket /);
       } finally {
         await tested.stop();
       }
@@ -318,7 +318,7 @@ describe("the report of a conformance run", function () {
       const { name, parameters } = DriverCreateBucketRequest.decode(body);
       if (![...parameters.keys()].some((key) => key.startsWith("cosi-"))) return undefined;
       const token = parameters.get("token") ?? "";
-      return new Refusal(
+      return new Rejection(
         status.INVALID_ARGUMENT,
         `bucket ${name}: the token "${token}" is not good for this`,
       );

@@ -8,7 +8,7 @@ import {
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { ReportLine } from "../../../cli/conformance/report";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal, type Fault } from "./support/memory-driver";
+import { Rejection, type Fault } from "./support/memory-driver";
 import type { Interceptor } from "./support/serve";
 import { TestedDriver } from "./support/tested-driver";
 
@@ -34,7 +34,7 @@ describe("two maximum-length names that differ only at the end", function () {
       const found = await lineOf("GRPC-003", ["cuts names behind ids"], (path, body) => {
         if (path !== paths.grant) return undefined;
         const { bucketId } = DriverGrantBucketAccessRequest.decode(body);
-        return bucketId.length === longest ? new Refusal(code, `${bucketId}: no such bucket`) : undefined;
+        return bucketId.length === longest ? new Rejection(code, `${bucketId}: no such bucket`) : undefined;
       });
       assert.equal(found.status, "fail");
       assert.match(found.problems[0]?.answered ?? "", /no such bucket$/);
@@ -46,34 +46,34 @@ describe("two maximum-length names that differ only at the end", function () {
     const second = await lineOf("GRPC-003", [], (path, body) => {
       if (path !== paths.create) return undefined;
       const { name } = DriverCreateBucketRequest.decode(body);
-      return name.endsWith("xb") ? new Refusal(status.ALREADY_EXISTS, `${name} is there`) : undefined;
+      return name.endsWith("xb") ? new Rejection(status.ALREADY_EXISTS, `${name} is there`) : undefined;
     });
     assert.equal(second.status, "fail");
     assert.match(second.problems[0]?.answered ?? "", /^ALREADY_EXISTS/);
     const deleted = await lineOf("GRPC-003", [], (path, body) => {
       if (path !== paths.delete) return undefined;
       const { bucketId } = DriverDeleteBucketRequest.decode(body);
-      return bucketId.length === longest ? new Refusal(status.INTERNAL, `${bucketId} failed`) : undefined;
+      return bucketId.length === longest ? new Rejection(status.INTERNAL, `${bucketId} failed`) : undefined;
     });
     assert.equal(deleted.status, "fail");
     const revoked = await lineOf("GRPC-024", [], (path, body) => {
       if (path !== paths.revoke) return undefined;
       const { accountId } = DriverRevokeBucketAccessRequest.decode(body);
-      return accountId.length === longest ? new Refusal(status.INTERNAL, `${accountId} failed`) : undefined;
+      return accountId.length === longest ? new Rejection(status.INTERNAL, `${accountId} failed`) : undefined;
     });
     assert.equal(revoked.status, "fail");
   });
 
   it("are reported as unverified if the driver has no delete or accepts only shorter names [GRPC-129]", async () => {
     const noDelete = await lineOf("GRPC-003", [], (path) =>
-      path === paths.delete ? new Refusal(status.UNIMPLEMENTED, "no deletes") : undefined,
+      path === paths.delete ? new Rejection(status.UNIMPLEMENTED, "no deletes") : undefined,
     );
     assert.equal(noDelete.status, "pass");
     assert.match(noDelete.reason ?? "", /DriverDeleteBucket returned UNIMPLEMENTED/);
     const short = await lineOf("GRPC-003", [], (path, body) => {
       if (path !== paths.create) return undefined;
       const { name } = DriverCreateBucketRequest.decode(body);
-      return name.length === longest ? new Refusal(status.INVALID_ARGUMENT, "name is too long") : undefined;
+      return name.length === longest ? new Rejection(status.INVALID_ARGUMENT, "name is too long") : undefined;
     });
     assert.equal(short.status, "pass");
     assert.match(short.reason ?? "", /needs two names of 63 characters, which the driver rejects/);

@@ -5,7 +5,7 @@ import { readConformanceArguments } from "../../../cli/conformance/arguments";
 import { UsageError } from "../../../cli/usage-error";
 import { AuthenticationType, DriverDeleteBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { Report } from "../../../cli/conformance/report";
-import { Refusal, type Fault } from "./support/memory-driver";
+import { Rejection, type Fault } from "./support/memory-driver";
 import type { Interceptor } from "./support/serve";
 import { TestedDriver } from "./support/tested-driver";
 import { paths } from "../../support/cosi-v1alpha1";
@@ -59,7 +59,7 @@ describe("the pulumi-cosi CLI", function () {
       const tested = await TestedDriver.start([], (path, body) => {
         if (path !== paths.delete) return undefined;
         const { bucketId } = DriverDeleteBucketRequest.decode(body);
-        return new Refusal(
+        return new Rejection(
           status.PERMISSION_DENIED,
           `${bucketId}\n\u001b[32mPASS (99)\u202e\nCompliant: no MUST failed.`,
         );
@@ -224,7 +224,7 @@ describe("the pulumi-cosi CLI", function () {
       assert.equal(faulty.code, 1);
       assert.match(faulty.out, /\nNot compliant: DEP-021\n$/);
       const optional = await judged([], (path) =>
-        path === paths.revoke ? new Refusal(status.UNIMPLEMENTED, "not offered") : undefined,
+        path === paths.revoke ? new Rejection(status.UNIMPLEMENTED, "not offered") : undefined,
       );
       assert.match(optional.out, /\nWARNING \(1\)\n {2}DEP-083 /);
       assert.equal(optional.code, 0);

@@ -11,7 +11,7 @@ import {
   DriverRevokeBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal } from "./support/memory-driver";
+import { Rejection } from "./support/memory-driver";
 import type { Interceptor } from "./support/serve";
 import { idsWith, line, TestedDriver } from "./support/tested-driver";
 import { useFakeClock } from "../../support/fake-clock";
@@ -34,7 +34,7 @@ describe("a conformance run does not penalize a driver", function () {
       let calls = 0;
       const driver = await start((path) =>
         provisioner.includes(path) && ++calls % 7 === 1
-          ? new Refusal(code, "the store is busy, try again")
+          ? new Rejection(code, "the store is busy, try again")
           : undefined,
       );
       const report = await driver.run({ timeoutSeconds: 5 });
@@ -81,7 +81,7 @@ describe("a conformance run does not penalize a driver", function () {
     };
     const driver = await start((path, body) =>
       path !== paths.getInfo && path !== paths.grant && !contextOf(path, body).has("token")
-        ? new Refusal(status.UNAUTHENTICATED, "the secret token is missing")
+        ? new Rejection(status.UNAUTHENTICATED, "the secret token is missing")
         : undefined,
     );
     const given = new Map([["token", "s3cr3t-of-the-user"]]);
@@ -111,7 +111,7 @@ describe("a conformance run does not penalize a driver", function () {
       const { authenticationType } = DriverGrantBucketAccessRequest.decode(body);
       return authenticationType === AuthenticationType.Key
         ? undefined
-        : new Refusal(status.INVALID_ARGUMENT, words);
+        : new Rejection(status.INVALID_ARGUMENT, words);
     });
     const report = await driver.run();
     assert.deepEqual(idsWith(report, "fail"), []);
@@ -164,7 +164,7 @@ describe("a conformance run does not penalize a driver", function () {
       if (path !== paths.revoke) return undefined;
       const request = DriverRevokeBucketAccessRequest.decode(body);
       if (request.accountId !== "" && !/^\d+$/.test(request.accountId)) {
-        return new Refusal(status.INVALID_ARGUMENT, "account_id must be a number");
+        return new Rejection(status.INVALID_ARGUMENT, "account_id must be a number");
       }
       const accountId = names.get(request.accountId) ?? request.accountId;
       return driver.driver.answer(
@@ -186,14 +186,14 @@ describe("a conformance run does not penalize a driver", function () {
           : DriverGrantBucketAccessRequest.decode(body);
       return parameters.has("token")
         ? undefined
-        : new Refusal(status.INVALID_ARGUMENT, "parameters: token is required");
+        : new Rejection(status.INVALID_ARGUMENT, "parameters: token is required");
     });
     const given = new Map([["token", "of-the-user"]]);
     const sets = [
-      { other: new Map([["class", "b"]]), said: /--other-parameter .*a whole set .*token is required/ },
-      { other: given, said: /^--other-parameter gives the same parameters as the first set/ },
+      { other: new Map([["class", "b"]]), pattern: /--other-parameter .*a whole set .*token is required/ },
+      { other: given, pattern: /^--other-parameter gives the same parameters as the first set/ },
     ];
-    for (const { other, said } of sets) {
+    for (const { other, pattern } of sets) {
       const report = await driver.run({
         parameters: given,
         accessParameters: given,
@@ -202,7 +202,7 @@ describe("a conformance run does not penalize a driver", function () {
       });
       assert.deepEqual(idsWith(report, "fail"), []);
       assert.equal(line(report, "GRPC-020").status, "skipped");
-      assert.match(line(report, "GRPC-020").reason ?? "", said);
+      assert.match(line(report, "GRPC-020").reason ?? "", pattern);
       assert.match(line(report, "GRPC-024").reason ?? "", /--other-access-parameter/);
     }
   });

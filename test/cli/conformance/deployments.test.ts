@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { reportText } from "../../../cli/conformance/report-text";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal, type Fault } from "./support/memory-driver";
+import { Rejection, type Fault } from "./support/memory-driver";
 import type { Interceptor } from "./support/serve";
 import { idsWith, TestedDriver } from "./support/tested-driver";
 import { trialScript } from "./support/trial-script";
@@ -54,7 +54,7 @@ describe("the conformance check of the Deployment Interface", function () {
   it("passes a driver without grants with a warning, because later contract versions have none [DEP-090]", async () => {
     const driver = await start([], (path) =>
       path === paths.grant || path === paths.revoke
-        ? new Refusal(status.UNIMPLEMENTED, "not offered")
+        ? new Rejection(status.UNIMPLEMENTED, "not offered")
         : undefined,
     );
     const report = await driver.run();
@@ -68,7 +68,7 @@ describe("the conformance check of the Deployment Interface", function () {
   it("lists resources that it could not delete, accounts with their deployment, and deletes the rest [DEP-090]", async () => {
     const driver = await start([], (path, body) =>
       path === paths.revoke && body.includes("cosi-conformance")
-        ? new Refusal(status.PERMISSION_DENIED, "accounts are locked")
+        ? new Rejection(status.PERMISSION_DENIED, "accounts are locked")
         : undefined,
     );
     const report = await driver.run();
@@ -111,7 +111,7 @@ describe("the conformance check of the Deployment Interface", function () {
 
   describe("with a driver that reports deployment status", () => {
     const startTelling = async (faults: readonly Fault[] = []): Promise<TestedDriver> => {
-      tested = await TestedDriver.start(faults, undefined, { contract, tellsStatus: true });
+      tested = await TestedDriver.start(faults, undefined, { contract, reportsStatus: true });
       return tested;
     };
 
@@ -155,7 +155,7 @@ describe("the conformance check of the Deployment Interface", function () {
     it("falls back to RPC results and explains why if the program is inconclusive [DEP-090]", async () => {
       const driver = await start();
       const broken = trialScript(folder, "process.exit(7)");
-      for (const [tryCredentials, said] of [
+      for (const [tryCredentials, pattern] of [
         [broken, /not verified, because \S+ failed for account \S+ with exit status 7/],
         [join(folder, "nothing"), /not verified, because \S+ could not be started: /],
       ] as const) {
@@ -163,7 +163,7 @@ describe("the conformance check of the Deployment Interface", function () {
         assert.deepEqual(idsWith(report, "fail"), []);
         const revoke = report.lines.find(({ id }) => id === "DEP-027");
         assert.equal(revoke?.status, "pass");
-        assert.match(revoke.reason ?? "", said);
+        assert.match(revoke.reason ?? "", pattern);
       }
     });
   });
@@ -179,7 +179,7 @@ describe("the conformance check of database.v1alpha1", function () {
     it(`applies the same requirements under that package's names, with driver faults: ${faults.join(", ") || "no fault"} [DEP-090]`, async () => {
       const tested = await TestedDriver.start(faults, undefined, { contract: "database.v1alpha1" });
       try {
-        const report = await tested.run(tested.looking());
+        const report = await tested.run(tested.credentialCheckOptions());
         assert.equal(report.contract, "database.v1alpha1");
         assert.deepEqual(idsWith(report, "fail"), failed);
         assert.ok(idsWith(report, "pass").includes("DEP-043"));

@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { DriverGrantBucketAccessResponse } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { reportText } from "../../../cli/conformance/report-text";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal } from "./support/memory-driver";
+import { Rejection } from "./support/memory-driver";
 import type { Interceptor } from "./support/serve";
 import { idsWith, line, TestedDriver } from "./support/tested-driver";
 import { useFakeClock } from "../../support/fake-clock";
@@ -27,7 +27,7 @@ describe("unverified behaviour in a conformance run", function () {
     let revokes = 0;
     const driver = await start((path) =>
       path === paths.revoke && ++revokes > 3 && revokes < 12
-        ? new Refusal(status.UNAVAILABLE, "no backend")
+        ? new Rejection(status.UNAVAILABLE, "no backend")
         : undefined,
     );
     const report = await driver.run({ timeoutSeconds: 0.5 });

@@ -77,14 +77,14 @@ describe("an interrupted conformance run", function () {
   ] as const) {
     it(`exits 130 and reports that nothing was created, while ${what} [GRPC-130]`, async () => {
       const interrupt = new AbortController();
-      let said = "";
+      let output = "";
       setTimeout(() => {
         interrupt.abort();
       }, 300);
       const since = Date.now();
       const code = await runCommandLine(["conformance", "--timeout", "60", ...target], {
-        out: (more) => (said += more),
-        err: (more) => (said += more),
+        out: (more) => (output += more),
+        err: (more) => (output += more),
         input: undefined,
         interactive: false,
         environment: {},
@@ -92,7 +92,7 @@ describe("an interrupted conformance run", function () {
       });
       assert.equal(code, 130);
       assert.equal(
-        said,
+        output,
         "pulumi-cosi conformance: Interrupted before connecting to the driver. Nothing was created.\n",
       );
       assert.ok(Date.now() - since < 20_000);
@@ -107,14 +107,14 @@ describe("an interrupted conformance run", function () {
     const args = [cli, "conformance", "--endpoint", tested.endpoint, "--timeout", "30"];
     const run = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });
     try {
-      const said = Promise.all([text(run.stderr), text(run.stdout)]);
+      const output = Promise.all([text(run.stderr), text(run.stdout)]);
       await until(() => tested.driver.state.buckets.size > 0);
       isInterrupted = true;
       run.kill("SIGINT");
       await sleep(500);
       run.kill("SIGINT");
       const [code] = (await once(run, "close")) as [number | null];
-      const [err] = await said;
+      const [err] = await output;
       assert.equal(code, 130);
       assert.match(err, /Cleaning up\. Press Ctrl-C again/);
       const there = [...tested.driver.state.buckets.keys()];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { DriverDeleteBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal } from "./support/memory-driver";
+import { Rejection } from "./support/memory-driver";
 import { idsWith, TestedDriver } from "./support/tested-driver";
 
 const leftOut: readonly { readonly rpcs: readonly (keyof typeof paths)[]; readonly skipped: string[] }[] = [
@@ -12,8 +12,8 @@ const leftOut: readonly { readonly rpcs: readonly (keyof typeof paths)[]; readon
   { rpcs: ["delete", "grant", "revoke"], skipped: ["GRPC-023", "GRPC-025", "GRPC-026", "GRPC-049"] },
 ];
 
-function unimplemented(path: string): Refusal {
-  return new Refusal(status.UNIMPLEMENTED, `${path} is not implemented`);
+function unimplemented(path: string): Rejection {
+  return new Rejection(status.UNIMPLEMENTED, `${path} is not implemented`);
 }
 
 describe("a driver that omits optional RPCs", function () {

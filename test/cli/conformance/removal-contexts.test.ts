@@ -6,7 +6,7 @@ import {
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { ReportLine } from "../../../cli/conformance/report";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal } from "./support/memory-driver";
+import { Rejection } from "./support/memory-driver";
 import { TestedDriver } from "./support/tested-driver";
 
 const given = new Map([
@@ -23,7 +23,7 @@ async function lineFor(code: status, message: string): Promise<ReportLine> {
       path === paths.delete
         ? DriverDeleteBucketRequest.decode(body).deleteContext
         : DriverRevokeBucketAccessRequest.decode(body).revokeAccessContext;
-    return context.size === 0 ? new Refusal(code, message) : undefined;
+    return context.size === 0 ? new Rejection(code, message) : undefined;
   });
   try {
     const report = await tested.run({ parameters: given, accessParameters: given });

@@ -16,17 +16,17 @@ describe("masking in a conformance report", () => {
     "(HUNTER2)",
     "aHVudGVyMg==",
   ];
-  for (const said of quoted) {
-    it(`masks a short value in ${JSON.stringify(said)} [GRPC-130]`, () => {
-      const text = maskOf("hunter2").applyToDriverText(said);
+  for (const message of quoted) {
+    it(`masks a short value in ${JSON.stringify(message)} [GRPC-130]`, () => {
+      const text = maskOf("hunter2").applyToDriverText(message);
       assert.match(text, /\[secret\]/);
       assert.doesNotMatch(text, /hunter2|aHVudGVyMg/i);
     });
   }
 
   it("leaves words that only contain a short value", () => {
-    const said = "the class is untrue, 14 buckets already exist";
-    assert.equal(maskOf("true", "1", "read", "class1").applyToDriverText(said), said);
+    const message = "the class is untrue, 14 buckets already exist";
+    assert.equal(maskOf("true", "1", "read", "class1").applyToDriverText(message), message);
   });
 
   it("matches single characters and punctuation literally", () => {

@@ -4,7 +4,7 @@ import type { Exchange } from "../../../cli/conformance/exchange";
 import { throwIfUnanswered } from "../../../cli/conformance/expectations";
 import { RetryBudget } from "../../../cli/conformance/retry-budget";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal } from "./support/memory-driver";
+import { Rejection } from "./support/memory-driver";
 import { TestedDriver } from "./support/tested-driver";
 import { useFakeClock } from "../../support/fake-clock";
 
@@ -124,7 +124,7 @@ describe("a conformance cleanup call", function () {
       const tested = await TestedDriver.start([], (path) => {
         if (path !== paths.delete) return undefined;
         deletes.push(Date.now());
-        return new Refusal(code, "not now");
+        return new Rejection(code, "not now");
       });
       try {
         const interrupt = new AbortController();

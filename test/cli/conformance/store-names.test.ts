@@ -45,7 +45,7 @@ describe("a bucket whose ID looks like a name but is not its name in the store",
   ] as const) {
     it(`is accessed by the requested name if the store ${how} [GRPC-129]`, async () => {
       const tested = await startWithUuids();
-      if (tells) tested.store.knows = (bucket) => bucket.startsWith("cosi-conformance-");
+      if (tells) tested.store.isVisible = (bucket) => bucket.startsWith("cosi-conformance-");
       try {
         const report = await tested.run({ checkCredentials: true });
         assert.equal(report.incomplete, null);
@@ -63,7 +63,7 @@ describe("a bucket whose ID looks like a name but is not its name in the store",
 
   it("is reported with the store's error if neither name exists [GRPC-129]", async () => {
     const tested = await startWithUuids();
-    tested.store.knows = () => false;
+    tested.store.isVisible = () => false;
     try {
       const report = await tested.run({ checkCredentials: true });
       assert.match(report.incomplete ?? "", /: the store returned an error for account \S+: NoSuchBucket$/);

@@ -12,7 +12,7 @@ import {
 import { paths } from "../../support/cosi-v1alpha1";
 import type { Fault } from "./support/memory-driver";
 import { options } from "./support/options";
-import type { SpokenContract } from "./support/contract-messages";
+import type { ServedContract } from "./support/contract-messages";
 import { line, TestedDriver } from "./support/tested-driver";
 
 function idsOf(path: string, body: Uint8Array): string[] {
@@ -33,7 +33,7 @@ describe("conformance on a store that holds other data [GRPC-130]", function () 
   let tested: TestedDriver;
   let sent: string[];
 
-  async function start(contract: SpokenContract, faults: Fault[] = []): Promise<void> {
+  async function start(contract: ServedContract, faults: Fault[] = []): Promise<void> {
     tested = await TestedDriver.start(faults, undefined, { contract });
     sent = [];
     const answer = tested.driver.answer.bind(tested.driver);

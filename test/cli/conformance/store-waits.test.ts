@@ -79,7 +79,7 @@ describe("a conformance run that tests credentials against a store", function ()
 
   it("puts only one object if the keys cannot delete its version, and reports the bucket [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
-    Object.assign(tested.store, { keepsVersions: true, letsRemoveVersions: false });
+    Object.assign(tested.store, { keepsVersions: true, allowsDeleteVersions: false });
     try {
       const report = await tested.run({ checkCredentials: true });
       assert.equal(report.leftovers.length, 1);
@@ -101,7 +101,7 @@ describe("a conformance run that tests credentials against a store", function ()
   it("masks granted keys that the store quotes [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
     const quoted = new Set<string>();
-    tested.store.saysToMakers = (keyId) => {
+    tested.store.createBucketResponse = (keyId) => {
       quoted.add(keyId);
       return `access key ${keyId} may not use this call here`;
     };

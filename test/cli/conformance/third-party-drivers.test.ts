@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { CannotRunError, runConformance } from "../../../cli/conformance/run";
 import { paths } from "../../support/cosi-v1alpha1";
-import { Refusal } from "./support/memory-driver";
+import { Rejection } from "./support/memory-driver";
 import { options } from "./support/options";
 import { idsWith, TestedDriver } from "./support/tested-driver";
 import { useFakeClock } from "../../support/fake-clock";
@@ -14,7 +14,7 @@ describe("a conformance run against a third-party driver", function () {
   afterEach(() => tested?.stop());
 
   it("fails GRPC-001 if the driver implements nothing [GRPC-128]", async () => {
-    tested = await TestedDriver.start([], () => new Refusal(status.UNIMPLEMENTED, "unknown method"));
+    tested = await TestedDriver.start([], () => new Rejection(status.UNIMPLEMENTED, "unknown method"));
     const report = await tested.run();
     assert.deepEqual(idsWith(report, "fail"), ["GRPC-001"]);
     assert.ok(idsWith(report, "warning").includes("GRPC-117"));
@@ -54,7 +54,7 @@ describe("a conformance run against a third-party driver", function () {
   it("skips access checks with a warning if the driver grants no access [GRPC-128]", async () => {
     tested = await TestedDriver.start([], (path) =>
       path === paths.grant || path === paths.revoke
-        ? new Refusal(status.UNIMPLEMENTED, "not offered")
+        ? new Rejection(status.UNIMPLEMENTED, "not offered")
         : undefined,
     );
     const report = await tested.run();

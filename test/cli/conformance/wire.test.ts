@@ -115,12 +115,12 @@ describe("the conformance gRPC client", function () {
       /./,
     ],
   ];
-  for (const [what, fault, said] of faults) {
+  for (const [what, fault, pattern] of faults) {
     it(`distinguishes ${what} from a status, and fails GRPC-058 [GRPC-129]`, async () => {
       answer = fault;
       const { code, lost } = await call();
       assert.equal(code, undefined);
-      assert.match(lost ?? "", said);
+      assert.match(lost ?? "", pattern);
       const report = await runConformance(options({ endpoint: `unix://${socket}` }));
       assert.ok(idsWith(report, "fail").includes("GRPC-058"));
     });

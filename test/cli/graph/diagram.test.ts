@@ -5,11 +5,11 @@ import { computeLayout, widthOf, type Area, type Direction } from "../../../cli/
 import { renderMermaid } from "../../../cli/graph/mermaid";
 import { renderSvg } from "../../../cli/graph/svg";
 import { fixture, fixtures, graphOf } from "./fixtures";
-import { canary, stateOf, type HandMadeClaim } from "./synthetic-state";
+import { canary, stateOf, type SyntheticClaim } from "./synthetic-state";
 import { readXml } from "./xml";
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
-const hundred: readonly HandMadeClaim[] = numbers(100).map((index) => ({
+const hundred: readonly SyntheticClaim[] = numbers(100).map((index) => ({
   name: `photos-${index}`,
   namespace: "shop",
 }));
@@ -66,7 +66,7 @@ describe("a diagram of 100 claims", () => {
   });
 
   it("shows a claim separately if destroy treats it differently", () => {
-    const kept: HandMadeClaim = { name: "kept", namespace: "shop", policy: "Retain" };
+    const kept: SyntheticClaim = { name: "kept", namespace: "shop", policy: "Retain" };
     const text = linesOf(folded(stateOf([...hundred, kept]))).join("\n");
     assert.match(text, /bucket bucket-kept<br\/>destroy 4: keeps the bucket/);
     assert.match(text, /99 more like it/);
@@ -110,7 +110,7 @@ describe("a diagram of 100 claims", () => {
   });
 
   it("has no arrow behind a box, in either direction and with one or many namespaces", () => {
-    const mixed = hundred.map((claim, index): HandMadeClaim => ({
+    const mixed = hundred.map((claim, index): SyntheticClaim => ({
       ...claim,
       namespace: `team-${index % 7}`,
       policy: index % 9 === 0 ? "Retain" : "Delete",

@@ -19,13 +19,13 @@ export function graphOf(text: string): StackGraph {
 const uid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{16}/g;
 
 /** Formats a node as `BucketClaim shop/photos`, without UIDs or name suffixes. */
-export function told({ kind, name, namespace }: Node): string {
+export function nodeLabel({ kind, name, namespace }: Node): string {
   return `${kind} ${namespace === undefined ? name : `${namespace}/${name}`}`.replaceAll(uid, "<id>");
 }
 
 /** Formats the edges as `<from> | <label> | <to>`, sorted. */
 export function edgesOf({ nodes, edges }: StackGraph): string[] {
-  const names = new Map(nodes.map((node) => [node.id, told(node)]));
+  const names = new Map(nodes.map((node) => [node.id, nodeLabel(node)]));
   return edges.map(({ from, to, label }) => [names.get(from), label, names.get(to)].join(" | ")).sort();
 }
 
@@ -33,6 +33,6 @@ export function edgesOf({ nodes, edges }: StackGraph): string[] {
 export function stepsOf({ nodes }: StackGraph): string[] {
   return nodes
     .flatMap((node) => (node.onDestroy === undefined ? [] : [{ node, ...node.onDestroy }]))
-    .map(({ node, step, text }) => `${String(step).padStart(2)} ${told(node)}: ${text}`)
+    .map(({ node, step, text }) => `${String(step).padStart(2)} ${nodeLabel(node)}: ${text}`)
     .sort();
 }

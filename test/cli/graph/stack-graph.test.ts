@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { Node, StackGraph } from "../../../cli/graph/stack-graph";
 import { expected } from "./expected";
-import { edgesOf, fixture, graphOf, stepsOf, told } from "./fixtures";
+import { edgesOf, fixture, graphOf, stepsOf, nodeLabel } from "./fixtures";
 import { stateOf } from "./synthetic-state";
 
 function named(graph: StackGraph, name: string): Node {
-  return graph.nodes.find((node) => told(node) === name) ?? assert.fail(`there is no ${name}`);
+  return graph.nodes.find((node) => nodeLabel(node) === name) ?? assert.fail(`there is no ${name}`);
 }
 
 describe("the graph of a state", () => {
@@ -90,7 +90,7 @@ describe("the graph of a state", () => {
       once.nodes,
     );
     assert.deepEqual(
-      left.map((node) => [told(node), node.details, node.onDestroy?.text]),
+      left.map((node) => [nodeLabel(node), node.details, node.onDestroy?.text]),
       [
         [
           "bucket bucket-photos",
@@ -109,7 +109,7 @@ describe("the graph of a preview", () => {
   const changesOf = ({ nodes }: StackGraph): string[] =>
     nodes
       .filter(({ change }) => change !== undefined)
-      .map((node) => [told(node), node.change, node.onUpdate?.text ?? ""].join(" | ").trimEnd())
+      .map((node) => [nodeLabel(node), node.change, node.onUpdate?.text ?? ""].join(" | ").trimEnd())
       .sort();
 
   it("marks creates, replacements and deletes with their effects", () => {

@@ -7,7 +7,7 @@ const secret = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1e
 const own = "pulumi-nodejs:dynamic/cosi";
 const group = "kubernetes:objectstorage.k8s.io/v1alpha1";
 
-interface HandMade {
+interface SyntheticResource {
   readonly urn: string;
   readonly type: string;
   readonly custom: boolean;
@@ -19,7 +19,7 @@ interface HandMade {
 }
 
 /** A claim with its bucket, an access, a Secret and a Pod. */
-export interface HandMadeClaim {
+export interface SyntheticClaim {
   readonly name: string;
   readonly namespace: string;
   readonly policy?: "Delete" | "Retain";
@@ -27,9 +27,9 @@ export interface HandMadeClaim {
 }
 
 /** A state as `pulumi stack export --show-secrets` writes it. */
-export function stateOf(claims: readonly HandMadeClaim[]): string {
+export function stateOf(claims: readonly SyntheticClaim[]): string {
   const driver = urn(`${own}:Driver`, "store");
-  const resources: HandMade[] = [
+  const resources: SyntheticResource[] = [
     { ...component("pulumi:pulumi:Stack", "shop-prod"), urn: root },
     custom(`${own}:Driver`, "store", [], { endpoint: canary }, { driverName: "rgw.example.com" }),
     ...classOf("BucketClass", "gold", driver),
@@ -39,13 +39,18 @@ export function stateOf(claims: readonly HandMadeClaim[]): string {
   return JSON.stringify({ version: 3, deployment: { resources: resources.map(withParent) } });
 }
 
-function classOf(kind: string, name: string, driver: string): HandMade[] {
+function classOf(kind: string, name: string, driver: string): SyntheticResource[] {
   const type = `cosi:objectstorage:${kind}`;
   const inputs = { metadata: { name }, driverName: "rgw.example.com", parameters: { key: canary } };
   return [component(type, name), custom(`${type}$${group}:${kind}`, name, [driver], inputs, {})];
 }
 
-function resourcesOf({ name, namespace, policy = "Delete", protect = false }: HandMadeClaim): HandMade[] {
+function resourcesOf({
+  name,
+  namespace,
+  policy = "Delete",
+  protect = false,
+}: SyntheticClaim): SyntheticResource[] {
   const claim = "cosi:objectstorage:BucketClaim";
   const access = "cosi:objectstorage:BucketAccess";
   const gold = urn(`cosi:objectstorage:BucketClass$${group}:BucketClass`, "gold");
@@ -96,7 +101,7 @@ function urn(type: string, name: string): string {
   return `${stack}::${type}::${name}`;
 }
 
-function component(type: string, name: string): HandMade {
+function component(type: string, name: string): SyntheticResource {
   return { urn: urn(type, name), type, custom: false, dependencies: [], inputs: {}, outputs: {} };
 }
 
@@ -106,12 +111,12 @@ function custom(
   dependencies: readonly string[],
   inputs: object,
   outputs: object,
-): HandMade {
+): SyntheticResource {
   const type = chain.split("$").at(-1) ?? chain;
   return { urn: urn(chain, name), type, custom: true, dependencies, inputs, outputs };
 }
 
-function withParent(resource: HandMade): HandMade {
+function withParent(resource: SyntheticResource): SyntheticResource {
   if (resource.urn === root) return resource;
   const [chain = "", name = ""] = resource.urn.slice(`${stack}::`.length).split("::");
   const above = chain.split("$").slice(0, -1).join("$");

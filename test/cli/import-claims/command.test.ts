@@ -56,17 +56,17 @@ describe("pulumi-cosi import-claims", () => {
 
   /** Runs the command with optional standard input. */
   async function run(args: readonly string[], input?: string) {
-    let said = "";
+    let output = "";
     let err = "";
     const code = await runCommandLine(["import-claims", ...args], {
-      out: (text) => (said += text),
+      out: (text) => (output += text),
       err: (text) => (err += text),
       input: input === undefined ? undefined : () => Promise.resolve(input),
       interactive: false,
       environment: {},
       interrupt: new AbortController().signal,
     });
-    return { code, out: said, err };
+    return { code, out: output, err };
   }
   const imported = (objects: readonly KubernetesObject[], ...more: readonly string[]) =>
     run(["--endpoint", endpoint, "--out", out, ...more], listOf(objects));
@@ -79,9 +79,9 @@ describe("pulumi-cosi import-claims", () => {
     JSON.parse(fs.readFileSync(path.join(out, "claims.json"), "utf8")) as ReturnType<typeof written>;
 
   it("declares a bound claim without the fields added by kubectl and the operator", async () => {
-    const { code, out: said, err } = await imported([obcOf(rookClaim)]);
+    const { code, out: output, err } = await imported([obcOf(rookClaim)]);
     assert.deepEqual([code, err], [0, ""]);
-    assert.match(said, /^1 claim in .*program; written: claims\.json, index\.ts, Pulumi\.yaml/);
+    assert.match(output, /^1 claim in .*program; written: claims\.json, index\.ts, Pulumi\.yaml/);
     assert.deepEqual(written(), {
       driver: { endpoint },
       claims: [
@@ -219,9 +219,9 @@ describe("pulumi-cosi import-claims", () => {
     const folders = ["hot/claims", "cold/claims", "archive"].map((name) => path.join(folder, name));
     for (const [index, where] of folders.entries()) {
       const claims = listOf([obcOf(index === 0 ? rookClaim : albums)]);
-      const { out: said } = await run(["--endpoint", endpoint, "--out", where], claims);
+      const { out: output } = await run(["--endpoint", endpoint, "--out", where], claims);
       const name = projectOf(where);
-      assert.ok(said.includes(`The project is ${name}. `) && said.includes(`${name}/prod:`), said);
+      assert.ok(output.includes(`The project is ${name}. `) && output.includes(`${name}/prod:`), output);
       const manifest = fs.readFileSync(path.join(where, "package.json"), "utf8");
       assert.equal((JSON.parse(manifest) as { name: string }).name, name);
     }
@@ -268,9 +268,9 @@ describe("pulumi-cosi import-claims", () => {
     for (const name of ["claims.json", "package.json"]) fs.rmSync(path.join(out, name));
     const windows = programText.replaceAll("\n", "\r\n");
     inOut("index.ts", windows);
-    const { code, out: said } = await imported([obcOf(rookClaim)]);
+    const { code, out: output } = await imported([obcOf(rookClaim)]);
     assert.equal(code, 0);
-    assert.match(said, /written: claims\.json, package\.json$/m);
+    assert.match(output, /written: claims\.json, package\.json$/m);
     assert.deepEqual(contents(out), { ...before, "index.ts": windows });
   });
 
@@ -318,8 +318,8 @@ describe("pulumi-cosi import-claims", () => {
     const names = Object.keys(files).join(" and ");
     it(`writes nothing into a folder with another ${what}, and names ${names}`, async () => {
       for (const [name, text] of Object.entries({ ...files, "README.md": "" })) inOut(name, text);
-      const { code, out: said, err } = await imported([obcOf(rookClaim)]);
-      assert.deepEqual([code, said], [3, ""]);
+      const { code, out: output, err } = await imported([obcOf(rookClaim)]);
+      assert.deepEqual([code, output], [3, ""]);
       assert.ok(err.includes(`${out} has ${names} from another project`), err);
       assert.match(err, /--out/);
       assert.deepEqual(contents(out), { ...files, "README.md": "" });
@@ -391,8 +391,8 @@ describe("pulumi-cosi import-claims", () => {
     const before = contents(out);
     fs.rmSync(out, { recursive: true });
     beforeWriting("index.ts", () => writeProject(out, { endpoint }, others));
-    const { code, out: said, err } = await imported([obcOf(rookClaim)]);
-    assert.deepEqual([code, said], [3, ""]);
+    const { code, out: output, err } = await imported([obcOf(rookClaim)]);
+    assert.deepEqual([code, output], [3, ""]);
     assert.match(err, /index\.ts .*another process.*separate folder/);
     assert.deepEqual(contents(out), before);
   });
@@ -403,8 +403,8 @@ describe("pulumi-cosi import-claims", () => {
       beforeWriting(name, () => {
         fs.writeFileSync(where, "theirs");
       });
-      const { code, out: said, err } = await imported([obcOf(rookClaim)]);
-      assert.deepEqual([code, said], [3, ""]);
+      const { code, out: output, err } = await imported([obcOf(rookClaim)]);
+      assert.deepEqual([code, output], [3, ""]);
       assert.ok(err.includes(`${where} was created by another process`), err);
       const { [name]: after, ...rest } = contents(out);
       assert.equal(after, "theirs");
@@ -444,12 +444,12 @@ describe("pulumi-cosi import-claims", () => {
   it("deduplicates identical claims and rejects different ones with the same name", async () => {
     const all = listOf([obcOf(rookClaim), obOf(rookClaim), storageClass("rook-ceph-bucket", "my-store")]);
     const list = file("all.json", all);
-    const { code, out: said } = await run([
+    const { code, out: output } = await run([
       ...[list, "--object-buckets", list, "--storage-classes", list],
       ...["--endpoint", endpoint, "--out", out],
     ]);
     assert.equal(code, 0);
-    assert.match(said, /^1 claim in /);
+    assert.match(output, /^1 claim in /);
     assert.deepEqual(
       written().claims.map(({ resource }) => resource),
       ["shop-photos"],
@@ -499,11 +499,11 @@ describe("pulumi-cosi import-claims", () => {
   ];
   for (const [what, claim, text] of unfit) {
     it(`skips and reports a claim that ${what}, and imports the others`, async () => {
-      const { code, out: said, err } = await imported([claim, obcOf(rookClaim)]);
+      const { code, out: output, err } = await imported([claim, obcOf(rookClaim)]);
       assert.equal(code, 1);
       assert.match(err, /^left out: ObjectBucketClaim shop\/albums .*\n$/);
       assert.match(err, text);
-      assert.match(said, /^1 claim in .*, 1 left out/);
+      assert.match(output, /^1 claim in .*, 1 left out/);
       assert.deepEqual(
         written().claims.map(({ name }) => name),
         ["photos"],
@@ -512,8 +512,8 @@ describe("pulumi-cosi import-claims", () => {
   }
 
   it("writes nothing if no claim can be imported", async () => {
-    const { code, out: said, err } = await imported([changed(bound, { status: { phase: "Failed" } })]);
-    assert.deepEqual([code, said, fs.existsSync(out)], [1, "", false]);
+    const { code, out: output, err } = await imported([changed(bound, { status: { phase: "Failed" } })]);
+    assert.deepEqual([code, output, fs.existsSync(out)], [1, "", false]);
     assert.match(err, /^left out: /);
   });
 
@@ -608,8 +608,8 @@ describe("pulumi-cosi import-claims", () => {
   ];
   for (const [what, input, text] of unreadable) {
     it(`explains how to handle ${what}`, async () => {
-      const { code, out: said, err } = await run(["--endpoint", endpoint, "--out", out], input);
-      assert.deepEqual([code, said], [3, ""]);
+      const { code, out: output, err } = await run(["--endpoint", endpoint, "--out", out], input);
+      assert.deepEqual([code, output], [3, ""]);
       assert.match(err, text);
       assert.ok(!err.includes("apiVersion"), err);
     });
@@ -701,11 +701,11 @@ describe("pulumi-cosi import-claims", () => {
   });
 
   it("prints no content of a listed Secret or of unparsable input", async () => {
-    const { code, out: said, err } = await imported([secretOf(rookClaim), obcOf(rookClaim)]);
+    const { code, out: output, err } = await imported([secretOf(rookClaim), obcOf(rookClaim)]);
     assert.equal(code, 0);
     const texts = fs.readdirSync(out).map((name) => fs.readFileSync(path.join(out, name), "utf8"));
     const secret = Buffer.from(rookClaim.secretAccessKey).toString("base64");
-    for (const text of [said, err, ...texts]) {
+    for (const text of [output, err, ...texts]) {
       assert.ok(!text.includes(secret) && !text.includes(rookClaim.secretAccessKey), text);
     }
     const wrong = await run(
@@ -775,10 +775,10 @@ describe("pulumi-cosi import-claims", () => {
   });
 
   it("prints help", async () => {
-    const { code, out: said } = await run(["--help"]);
+    const { code, out: output } = await run(["--help"]);
     assert.equal(code, 0);
     for (const option of ["--endpoint", "--out", "--class", "--object-buckets", "--storage-classes"]) {
-      assert.ok(said.includes(option), option);
+      assert.ok(output.includes(option), option);
     }
   });
 });

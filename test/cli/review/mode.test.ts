@@ -6,7 +6,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
     const access = typeOf("BucketAccess");
 
     /** Reviews a replacement caused by the parameters or by another input. */
-    const said = (before: object, after: object, reasons = ["parameters"]): string[] => {
+    const findingsFor = (before: object, after: object, reasons = ["parameters"]): string[] => {
       const replaced = { ...step("replace", access, "a", before, after), replaceReasons: reasons };
       return findingsOf(replaced)
         .filter(({ category }) => category === "access-widening")
@@ -15,10 +15,12 @@ for (const [language, typeOf] of Object.entries(languages)) {
     const mode = (accessMode: unknown) => ({ parameters: { accessMode } });
 
     it("reports a wider mode but not a narrower one", () => {
-      assert.deepEqual(said(mode("ro"), mode("rw")), ["the account can read and write (accessMode rw)"]);
-      assert.deepEqual(said(mode("ro"), {}), ["the account can read and write (accessMode is unset)"]);
-      assert.deepEqual(said(mode("rw"), mode("ro")), []);
-      assert.deepEqual(said(mode("theirs"), mode("others")), []);
+      assert.deepEqual(findingsFor(mode("ro"), mode("rw")), [
+        "the account can read and write (accessMode rw)",
+      ]);
+      assert.deepEqual(findingsFor(mode("ro"), {}), ["the account can read and write (accessMode is unset)"]);
+      assert.deepEqual(findingsFor(mode("rw"), mode("ro")), []);
+      assert.deepEqual(findingsFor(mode("theirs"), mode("others")), []);
     });
 
     it("names the parameter that narrows a key, unless the parameters are secret", () => {
@@ -34,20 +36,21 @@ for (const [language, typeOf] of Object.entries(languages)) {
     it("reports widening if the preview hides the new or old mode", () => {
       const isHidden = ["the account may get more access (the preview does not show accessMode)"];
       for (const word of ["[secret]", secretOfState, unknownText]) {
-        assert.deepEqual(said(mode("ro"), mode(word)), isHidden);
-        assert.deepEqual(said(mode(word), mode(word)), isHidden);
-        assert.deepEqual(said(mode(word), mode("ro")), [
+        assert.deepEqual(findingsFor(mode("ro"), mode(word)), isHidden);
+        assert.deepEqual(findingsFor(mode(word), mode(word)), isHidden);
+        assert.deepEqual(findingsFor(mode(word), mode("ro")), [
           "the account may get more access (the preview does not show the previous accessMode)",
         ]);
-        assert.deepEqual(said(mode(word), mode("private")), []);
+        assert.deepEqual(findingsFor(mode(word), mode("private")), []);
       }
-      assert.deepEqual(said({ parameters: {} }, { parameters: "[secret]" }), [
+      assert.deepEqual(findingsFor({ parameters: {} }, { parameters: "[secret]" }), [
         "the account may get more access (the preview does not show parameters)",
       ]);
     });
 
     it("reports a wider prefix, and the rights to delete and to set retention", () => {
-      const changed = (before: object, after: object) => said({ parameters: before }, { parameters: after });
+      const changed = (before: object, after: object) =>
+        findingsFor({ parameters: before }, { parameters: after });
       const narrow = { prefix: "a/b/", allowDelete: "false" };
       assert.deepEqual(changed(narrow, { allowRetention: "true" }), [
         "the account can access the whole bucket",
@@ -66,7 +69,8 @@ for (const [language, typeOf] of Object.entries(languages)) {
     });
 
     it("reports new places to delete in, and the right to list the bucket", () => {
-      const changed = (before: object, after: object) => said({ parameters: before }, { parameters: after });
+      const changed = (before: object, after: object) =>
+        findingsFor({ parameters: before }, { parameters: after });
       const key = (deletePrefixes: string, prefix = "a/") => ({
         prefix,
         allowDelete: "false",
@@ -90,10 +94,10 @@ for (const [language, typeOf] of Object.entries(languages)) {
     it("reports a narrow key that is replaced by an adopted one", () => {
       const narrow = { parameters: { prefix: "a/" } };
       const adopted = { ...narrow, existingAccount: { accountId: "theirs" } };
-      assert.deepEqual(said(narrow, adopted, ["existingAccount"]), [
+      assert.deepEqual(findingsFor(narrow, adopted, ["existingAccount"]), [
         "the account can access the whole bucket",
       ]);
-      assert.deepEqual(said(adopted, narrow, ["existingAccount"]), []);
+      assert.deepEqual(findingsFor(adopted, narrow, ["existingAccount"]), []);
     });
 
     it("reports unknown parameters, which the preview shows as an update", () => {
@@ -108,7 +112,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
     });
 
     it("ignores a hidden mode if another input causes the replacement", () => {
-      assert.deepEqual(said(mode("[secret]"), mode("[secret]"), ["bucketId"]), []);
+      assert.deepEqual(findingsFor(mode("[secret]"), mode("[secret]"), ["bucketId"]), []);
     });
   });
 }

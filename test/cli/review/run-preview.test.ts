@@ -29,15 +29,15 @@ describe("the preview that a review runs itself", () => {
   });
 
   it("reports Pulumi's error output if the JSON has no failure reason", async () => {
-    const said = "error: no language plugin 'pulumi-language-yaml' found";
-    const program = `#!/bin/sh\necho '{}'\necho "${said}" >&2\nexit 1\n`;
+    const message = "error: no language plugin 'pulumi-language-yaml' found";
+    const program = `#!/bin/sh\necho '{}'\necho "${message}" >&2\nexit 1\n`;
     fs.writeFileSync(path.join(folder, "pulumi"), program);
     const environment = { PATH: `${folder}:${process.env["PATH"] ?? ""}` };
     const { signal } = new AbortController();
     const config = ["--config", "db:password=hushhush"];
     await assert.rejects(runPreview(config, { environment, interrupt: signal }), (error: Error) => {
       assert.match(error.message, /^pulumi preview exited with 1:\n/);
-      assert.ok(error.message.endsWith(said), error.message);
+      assert.ok(error.message.endsWith(message), error.message);
       assert.ok(!error.message.includes("hushhush"), "an argument may be a secret");
       return true;
     });

@@ -51,9 +51,9 @@ describe("the Secret of a bucket's own account (COSI proposal of 2020-02-27)", (
   const bound = (secretName?: string) => ({ bucket: { name: "photos", namespace: "shop" }, secretName });
 
   it("is the one that its binding writes", () => {
-    const made = step("create", bucket, "photos", undefined, inputs, { parent });
+    const created = step("create", bucket, "photos", undefined, inputs, { parent });
     const all = findingsOf(
-      made,
+      created,
       step("create", binding, "photos", undefined, bound("photos-creds"), { parent }),
     );
     assert.deepEqual(
@@ -61,7 +61,7 @@ describe("the Secret of a bucket's own account (COSI proposal of 2020-02-27)", (
       [["credential-minted", "Bucket photos", "shop/photos-creds"]],
     );
     assert.match(all[0]?.what ?? "", /written to Secret shop\/photos-creds/);
-    const [bare] = findingsOf(made, step("create", binding, "photos", undefined, bound(), { parent }));
+    const [bare] = findingsOf(created, step("create", binding, "photos", undefined, bound(), { parent }));
     assert.equal(bare?.secret, undefined);
   });
 

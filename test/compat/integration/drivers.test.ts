@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { refusal } from "../../drivers/common/support/calls";
+import { rejectionOf } from "../../drivers/common/support/calls";
 import { query } from "../../support/drivers/postgres-query";
 import { Checkout } from "../support/checkout";
 import { DatabaseServer } from "../support/database-server";
@@ -42,8 +42,8 @@ for (const fixtures of Fixtures.all()) {
 
     it("are recognized by repeated requests of their owner only", async () => {
       const before = await store.inventory();
-      await refusal(driver.create("photos", otherOwner), status.ALREADY_EXISTS);
-      await refusal(driver.grant("photos", "editor", otherOwner), status.ALREADY_EXISTS);
+      await rejectionOf(driver.create("photos", otherOwner), status.ALREADY_EXISTS);
+      await rejectionOf(driver.grant("photos", "editor", otherOwner), status.ALREADY_EXISTS);
       await provisionBuckets(driver);
       assert.deepEqual(await store.inventory(), before);
 
@@ -60,10 +60,10 @@ for (const fixtures of Fixtures.all()) {
       for (const Bucket of ["photos", "scratch"])
         await store.s3.putObject({ Bucket, Key: "data", Body: "data" });
       for (const user of usersOf("photos")) {
-        await refusal(driver.revoke("scratch", user), status.FAILED_PRECONDITION);
+        await rejectionOf(driver.revoke("scratch", user), status.FAILED_PRECONDITION);
         await driver.revoke("photos", user);
       }
-      await refusal(driver.delete("photos"), status.FAILED_PRECONDITION);
+      await rejectionOf(driver.delete("photos"), status.FAILED_PRECONDITION);
       await store.s3.deleteObject({ Bucket: "photos", Key: "data" });
       for (const bucket of ["photos", "scratch", "shared", "unfinished"]) await driver.delete(bucket);
       await driver.remove2020(usersOf("february"));
@@ -89,17 +89,17 @@ for (const fixtures of Fixtures.all()) {
     it("are recognized by repeated requests of their owner only", async () => {
       const before = await databases.inventory();
       assert.equal((await driver.status("orders"))?.deploymentStatus?.type?.$case, "ready");
-      await refusal(driver.create("orders", otherOwner), status.ALREADY_EXISTS);
-      await refusal(driver.grant("orders", "app", otherOwner), status.ALREADY_EXISTS);
+      await rejectionOf(driver.create("orders", otherOwner), status.ALREADY_EXISTS);
+      await rejectionOf(driver.grant("orders", "app", otherOwner), status.ALREADY_EXISTS);
       await provisionDatabases(driver);
       assert.deepEqual(await databases.inventory(), before);
     });
 
     it("are revoked and deleted according to their recorded parameters", async () => {
-      await refusal(driver.delete("orders"), status.FAILED_PRECONDITION);
+      await rejectionOf(driver.delete("orders"), status.FAILED_PRECONDITION);
       for (const role of ["app", "analyst", "migrator"]) await driver.revoke("orders", role);
       await query(databases.server, "CREATE TABLE items (id int)", "orders");
-      await refusal(driver.delete("orders"), status.FAILED_PRECONDITION);
+      await rejectionOf(driver.delete("orders"), status.FAILED_PRECONDITION);
       await query(databases.server, "DROP TABLE items", "orders");
       for (const database of ["orders", "sessions"]) await driver.delete(database);
       assert.deepEqual(await databases.inventory(), []);

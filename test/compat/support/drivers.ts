@@ -28,10 +28,10 @@ export type PostgresDriver = Awaited<ReturnType<typeof startPostgresDriver>>;
 /** Runs a checkout's `cosi-driver-s3`. The recorder and the tests send it the same requests. */
 export async function startS3Driver(checkout: Checkout, env: Params) {
   const { socket, call, stop } = await start(checkout.bin("cosi-driver-s3"), "COSI_ENDPOINT", env);
-  const [july, february] = [new ControllerClient(socket), new HandlersClient(socket)];
+  const [client202007, client202002] = [new ControllerClient(socket), new HandlersClient(socket)];
   const service = cosi.ProvisionerService;
   const authenticationType = cosi.AuthenticationType.Key;
-  const julyAccess = { permissions: { "cosi.io/bucket-access": "web", allow: "read" } };
+  const access202007 = { permissions: { "cosi.io/bucket-access": "web", allow: "read" } };
   return {
     create: (name: string, owner?: string) => call(service.driverCreateBucket, named(name), owner),
     grant: (bucketId: string, name: string, owner?: string) =>
@@ -41,20 +41,20 @@ export async function startS3Driver(checkout: Checkout, env: Params) {
     delete: (bucketId: string) => call(service.driverDeleteBucket, { bucketId, deleteContext: new Map() }),
     /** Creates a bucket and grants access through each of the two 2020 contracts. */
     provision2020: async () => {
-      await july.create("july");
-      await july.grant("july", julyAccess);
-      await february.create("february");
-      await february.grant("february", {}, { "pulumi-cosi-request": "c".repeat(32) });
+      await client202007.create("july");
+      await client202007.grant("july", access202007);
+      await client202002.create("february");
+      await client202002.grant("february", {}, { "pulumi-cosi-request": "c".repeat(32) });
     },
-    remove2020: async (februaryUsers: readonly string[]) => {
-      await july.revoke("july", julyAccess);
-      await july.delete("july");
-      for (const UserName of februaryUsers) await february.revoke({ BucketName: "february", UserName });
-      await february.delete({ BucketName: "february" });
+    remove2020: async (users202002: readonly string[]) => {
+      await client202007.revoke("july", access202007);
+      await client202007.delete("july");
+      for (const UserName of users202002) await client202002.revoke({ BucketName: "february", UserName });
+      await client202002.delete({ BucketName: "february" });
     },
     stop: async () => {
-      july.close();
-      february.close();
+      client202007.close();
+      client202002.close();
       await stop();
     },
   };

@@ -125,7 +125,7 @@ export class Sandbox {
     const controller = new StandInController(client, driver, operator);
     await controller.start(this.cluster.plane.kubeconfig);
     this.#stopController = async () => {
-      await controller.play("stuck");
+      await controller.setBehavior("stuck");
       await driver.stop();
     };
   }

@@ -24,10 +24,10 @@ import {
 } from "./mocks";
 
 /** An object's fields, excluding those common to all objects. */
-function fieldsOf(made: Run, kind: string): Record<string, unknown> {
+function fieldsOf(result: Run, kind: string): Record<string, unknown> {
   const common = ["metadata", "apiVersion", "kind"];
   return Object.fromEntries(
-    Object.entries(custom(made, kind).inputs).filter(([field]) => !common.includes(field)),
+    Object.entries(custom(result, kind).inputs).filter(([field]) => !common.includes(field)),
   );
 }
 
@@ -71,16 +71,16 @@ describe("the 2020-02-27 components", function () {
   this.timeout(60_000);
 
   it("write a class with top-level fields and explicit defaults [K02-013] [K02-052] [K02-053] [K02-113]", async () => {
-    const made = await program();
-    assert.equal(custom(made, "BucketClass").inputs["apiVersion"], "cosi.io/v1alpha1");
-    assert.deepEqual(fieldsOf(made, "BucketClass"), {
+    const result = await program();
+    assert.equal(custom(result, "BucketClass").inputs["apiVersion"], "cosi.io/v1alpha1");
+    assert.deepEqual(fieldsOf(result, "BucketClass"), {
       provisioner,
       supportedProtocols: ["s3"],
       accessMode: "rw",
       releasePolicy: "Retain",
     });
     const empty = await program({ bucketClass: { accessMode: "", bucketIdentifier: {} } });
-    assert.deepEqual(fieldsOf(empty, "BucketClass"), fieldsOf(made, "BucketClass"));
+    assert.deepEqual(fieldsOf(empty, "BucketClass"), fieldsOf(result, "BucketClass"));
   });
 
   it("write class arguments unchanged [K02-051] [K02-055] [K02-058]", async () => {
@@ -90,21 +90,21 @@ describe("the 2020-02-27 components", function () {
       bucketIdentifier: { bucketName: "archive", region: "eu-1", pool: "a" },
       parameters: { tier: "hot" },
     };
-    const made = await program({ bucketClass: given });
-    assert.deepEqual(fieldsOf(made, "BucketClass"), { provisioner, releasePolicy: "Retain", ...given });
+    const result = await program({ bucketClass: given });
+    assert.deepEqual(fieldsOf(result, "BucketClass"), { provisioner, releasePolicy: "Retain", ...given });
     const deleting = await program({ bucketClass: { releasePolicy: "Delete" } });
     assert.equal(fieldsOf(deleting, "BucketClass")["releasePolicy"], "Delete");
   });
 
   it("use a fixed field manager only for BucketClass, whose fields are mutually exclusive", async () => {
-    const made = await program();
-    assert.equal(fieldManagerOf(custom(made, "BucketClass")), "pulumi-cosi-program");
-    assert.equal(fieldManagerOf(custom(made, "Bucket")), undefined);
+    const result = await program();
+    assert.equal(fieldManagerOf(custom(result, "BucketClass")), "pulumi-cosi-program");
+    assert.equal(fieldManagerOf(custom(result, "Bucket")), undefined);
   });
 
   it("write a static class with its metadata Secret and no provisioner [K02-050] [K02-057]", async () => {
     let found: unknown;
-    const made = await run(() => {
+    const result = await run(() => {
       const keys = new k8s.core.v1.Secret("keys", { metadata: { name: "keys", namespace: "vault" } });
       const shared = new cosi20200227.BucketClass("shared", {
         supportedProtocols: ["s3"],
@@ -116,14 +116,14 @@ describe("the 2020-02-27 components", function () {
       });
       new cosi20200227.Bucket("photos", { namespace: "shop", requestProtocol: "s3", bucketClass: shared });
     });
-    assert.deepEqual(fieldsOf(made, "BucketClass"), {
+    assert.deepEqual(fieldsOf(result, "BucketClass"), {
       supportedProtocols: ["s3"],
       accessMode: "rw",
       releasePolicy: "Retain",
       ...staticClass,
     });
     assert.deepEqual(found, [null, "static"]);
-    assert.ok(waitsFor(made, "ContentBinding", "photos").includes("Secret::keys"));
+    assert.ok(waitsFor(result, "ContentBinding", "photos").includes("Secret::keys"));
   });
 
   it("derive a class's case from its two fields, even if their values are unknown [K02-060] [K02-061] [K02-062]", async () => {
@@ -136,15 +136,15 @@ describe("the 2020-02-27 components", function () {
     ];
     for (const [expected, bucketClass, children] of cases) {
       let found: unknown;
-      const made = await program({
+      const result = await program({
         bucketClass,
         more: (all) => {
           found = all.bucketClass.bucketCase;
         },
       });
       assert.equal(found, expected);
-      assert.deepEqual(childrenOf(made, photos), children);
-      assert.equal(dynamic(made, "ContentBinding").inputs["isManaged"], expected !== "static");
+      assert.deepEqual(childrenOf(result, photos), children);
+      assert.equal(dynamic(result, "ContentBinding").inputs["isManaged"], expected !== "static");
     }
   });
 
@@ -180,9 +180,9 @@ describe("the 2020-02-27 components", function () {
 
   it("keep a user's labels and annotations on class and Bucket", async () => {
     const own = { labels: { team: "a" }, annotations: { note: "b" } };
-    const made = await program({ bucketClass: own, bucket: own });
+    const result = await program({ bucketClass: own, bucket: own });
     for (const kind of ["BucketClass", "Bucket"]) {
-      const { labels, annotations } = custom(made, kind).inputs["metadata"] as Record<string, object>;
+      const { labels, annotations } = custom(result, kind).inputs["metadata"] as Record<string, object>;
       assert.deepEqual(labels, own.labels);
       assert.deepEqual(annotations, {
         ...annotations,
@@ -194,7 +194,7 @@ describe("the 2020-02-27 components", function () {
   });
 
   it("pass all class settings to the Bucket's binding", async () => {
-    const made = await program({
+    const result = await program({
       bucketClass: { ...brownfield, accessMode: "ro", parameters: { tier: "hot" } },
       bucket: {
         bucketPrefix: "x-",
@@ -204,7 +204,7 @@ describe("the 2020-02-27 components", function () {
         revokeNotFound: "ignore",
       },
     });
-    const inputs = dynamic(made, "ContentBinding").inputs;
+    const inputs = dynamic(result, "ContentBinding").inputs;
     assert.deepEqual(inputs["bucketClass"], {
       name: "gold",
       provisioner,
@@ -222,8 +222,8 @@ describe("the 2020-02-27 components", function () {
       ["s3", "x-", "creds", 5, false],
     );
     assert.deepEqual([inputs["provisioner"], inputs["sourceNamespace"]], [provisioner, "cosi-system"]);
-    assert.equal(dynamic(made, "BucketBinding").inputs["secretTimeoutSeconds"], 5);
-    const ofBucket = dynamic(made, "Bucket").inputs;
+    assert.equal(dynamic(result, "BucketBinding").inputs["secretTimeoutSeconds"], 5);
+    const ofBucket = dynamic(result, "Bucket").inputs;
     assert.deepEqual([ofBucket["protectData"], ofBucket["revokeNotFound"]], [false, "ignore"]);
   });
 
@@ -233,27 +233,30 @@ describe("the 2020-02-27 components", function () {
       { bucketIdentifier: { bucketName: "archive", key: pulumi.secret("s3cr3t") } },
     ];
     for (const bucketClass of secrets) {
-      const made = await program({ bucketClass });
-      const copy = revealed(dynamic(made, "ContentBinding").inputs["bucketClass"]) as Record<string, unknown>;
+      const result = await program({ bucketClass });
+      const copy = revealed(dynamic(result, "ContentBinding").inputs["bucketClass"]) as Record<
+        string,
+        unknown
+      >;
       assert.equal(copy["secretParameters"], true);
-      const inputs = dynamic(made, "Bucket").inputs;
+      const inputs = dynamic(result, "Bucket").inputs;
       assert.deepEqual(revealed(inputs["parameters"]), { key: "s3cr3t" });
       assert.deepEqual(
         [inputs["secretParameters"], inputs["accessMode"], inputs["deletionPolicy"]],
         [true, "rw", "Retain"],
       );
-      assert.equal(dynamic(made, "BucketBinding").inputs["provisioner"], provisioner);
+      assert.equal(dynamic(result, "BucketBinding").inputs["provisioner"], provisioner);
     }
-    const made = await program({ bucketClass: secrets[0] ?? {} });
-    assert.equal(dynamic(made, "Bucket").inputs["name"], uid);
+    const result = await program({ bucketClass: secrets[0] ?? {} });
+    assert.equal(dynamic(result, "Bucket").inputs["name"], uid);
   });
 
   it("create a bucket named by prefix and UID, with the class's settings [K02-022] [K02-060]", async () => {
-    const made = await program({
+    const result = await program({
       bucketClass: { releasePolicy: "Delete", accessMode: "wo", parameters: { tier: "hot" } },
       bucket: { bucketPrefix: "YosemitePhotos-" },
     });
-    const inputs = dynamic(made, "Bucket").inputs;
+    const inputs = dynamic(result, "Bucket").inputs;
     const { name, existingBucketId, bucketIdentifier, protocol, parameters } = inputs;
     assert.deepEqual(
       [name, existingBucketId, bucketIdentifier, protocol, parameters],
@@ -286,11 +289,11 @@ describe("the 2020-02-27 components", function () {
       ],
     ];
     for (const [requestProtocol, bucketIdentifier, fields] of cases) {
-      const made = await program({
+      const result = await program({
         bucketClass: { supportedProtocols: [requestProtocol], bucketIdentifier, parameters: { x: "y" } },
         bucket: { requestProtocol, bucketPrefix: "x-" },
       });
-      const inputs = dynamic(made, "Bucket").inputs;
+      const inputs = dynamic(result, "Bucket").inputs;
       const isField = ([key]: [string, string]) => fields.includes(key);
       const entries = Object.entries(bucketIdentifier);
       assert.equal(inputs["existingBucketId"], "a");
@@ -304,15 +307,15 @@ describe("the 2020-02-27 components", function () {
   });
 
   it("write issued credentials to the source Secret and copy it", async () => {
-    const made = await program({ bucket: { secretName: "creds" } });
-    const source = dynamic(made, "SourceSecret").inputs;
+    const result = await program({ bucket: { secretName: "creds" } });
+    const source = dynamic(result, "SourceSecret").inputs;
     assert.deepEqual(revealed(source["data"]), credentials);
     assert.deepEqual(
       [source["content"], source["namespace"], source["provisioner"]],
       [`gold-${uid}`, "cosi-system", provisioner],
     );
     assert.deepEqual(source["bucket"], { namespace: "shop", name: "photos", uid });
-    const bound = dynamic(made, "BucketBinding").inputs;
+    const bound = dynamic(result, "BucketBinding").inputs;
     assert.deepEqual(bound["source"], { namespace: "cosi-system", name: `gold-${uid}` });
     assert.deepEqual(
       [bound["content"], bound["secretName"], bound["revision"], bound["provisioner"]],
@@ -321,12 +324,12 @@ describe("the 2020-02-27 components", function () {
   });
 
   it("copy the admin's Secret for a static Bucket without calling a driver [K02-062]", async () => {
-    const made = await program({ bucketClass: staticClass, isDriverGiven: true });
-    assert.deepEqual(childrenOf(made, photos), withoutDriver);
-    const bound = dynamic(made, "BucketBinding").inputs;
+    const result = await program({ bucketClass: staticClass, isDriverGiven: true });
+    assert.deepEqual(childrenOf(result, photos), withoutDriver);
+    const bound = dynamic(result, "BucketBinding").inputs;
     assert.deepEqual(bound["source"], { namespace: "vault", name: "keys" });
     assert.deepEqual([bound["revision"], bound["provisioner"]], [undefined, provisioner]);
-    assert.equal("provisioner" in dynamic(made, "ContentBinding").inputs, false);
+    assert.equal("provisioner" in dynamic(result, "ContentBinding").inputs, false);
   });
 
   it("output the bucket's location and object names", async () => {
@@ -360,16 +363,16 @@ describe("the 2020-02-27 components", function () {
   });
 
   it("show a declared class's settings in the preview", async () => {
-    const made = await program(
+    const result = await program(
       { bucketClass: { ...brownfield, accessMode: "ro", parameters: { tier: "hot" } } },
       { preview: true },
     );
-    const { existingBucketId, accessMode, parameters, deletionPolicy } = dynamic(made, "Bucket").inputs;
+    const { existingBucketId, accessMode, parameters, deletionPolicy } = dynamic(result, "Bucket").inputs;
     assert.deepEqual(
       [existingBucketId, accessMode, parameters, deletionPolicy],
       ["archive", "ro", { tier: "hot" }, "Retain"],
     );
-    assert.ok(isUnknown(revealed(dynamic(made, "SourceSecret").inputs["data"])));
+    assert.ok(isUnknown(revealed(dynamic(result, "SourceSecret").inputs["data"])));
     const ofAdmin = await program({ bucketClass: staticClass }, { preview: true });
     assert.deepEqual(dynamic(ofAdmin, "BucketBinding").inputs["source"], {
       namespace: "vault",
@@ -386,9 +389,12 @@ describe("the 2020-02-27 components", function () {
       );
       const brown = dynamic(await ofNamed("brown", "given"), "Bucket").inputs;
       assert.deepEqual([brown["existingBucketId"], brown["deletionPolicy"]], ["archive", "Retain"]);
-      const made = await ofNamed("static");
-      assert.deepEqual(childrenOf(made, photos), withoutDriver);
-      assert.deepEqual(dynamic(made, "BucketBinding").inputs["source"], { namespace: "vault", name: "keys" });
+      const result = await ofNamed("static");
+      assert.deepEqual(childrenOf(result, photos), withoutDriver);
+      assert.deepEqual(dynamic(result, "BucketBinding").inputs["source"], {
+        namespace: "vault",
+        name: "keys",
+      });
     });
 
     it("pass the class name and the given driver to the binding", async () => {
@@ -402,13 +408,13 @@ describe("the 2020-02-27 components", function () {
         [bucketClass, bucketClassName, isManaged, name],
         [undefined, "green", true, provisioner],
       );
-      const made = await ofNamed("static");
-      assert.equal(dynamic(made, "ContentBinding").inputs["isManaged"], false);
+      const result = await ofNamed("static");
+      assert.equal(dynamic(result, "ContentBinding").inputs["isManaged"], false);
     });
 
     it("do not guess values in a preview", async () => {
-      const made = await ofNamed("green", "given", true);
-      const inputs = dynamic(made, "Bucket").inputs;
+      const result = await ofNamed("green", "given", true);
+      const inputs = dynamic(result, "Bucket").inputs;
       for (const key of ["existingBucketId", "parameters", "deletionPolicy"]) {
         assert.ok(isUnknown(inputs[key]), key);
       }
@@ -437,9 +443,9 @@ describe("the 2020-02-27 components", function () {
       [{ sourceSecretNamespace: pulumi.output("secrets") }, "of-driver", "of-driver"],
     ];
     for (const [args, ofClass, expected] of cases) {
-      const made = await namespaces(args, ofClass);
-      assert.equal(dynamic(made, "ContentBinding").inputs["sourceNamespace"], expected);
-      assert.equal(dynamic(made, "SourceSecret").inputs["namespace"], expected);
+      const result = await namespaces(args, ofClass);
+      assert.equal(dynamic(result, "ContentBinding").inputs["sourceNamespace"], expected);
+      assert.equal(dynamic(result, "SourceSecret").inputs["namespace"], expected);
     }
     await assert.rejects(
       namespaces({ sourceSecretNamespace: "Secrets" }),
@@ -449,7 +455,7 @@ describe("the 2020-02-27 components", function () {
 
   describe("dependency order", () => {
     it("is class, Bucket, BucketContent, driver call, source Secret, app Secret", async () => {
-      const made = await program();
+      const result = await program();
       for (const [type, before] of [
         ["BucketClass", "NameGuard::gold"],
         ["ContentBinding", "Bucket::photos"],
@@ -457,9 +463,9 @@ describe("the 2020-02-27 components", function () {
         ["BucketBinding", "SourceSecret::photos"],
       ] as const) {
         const name = type === "BucketClass" ? "gold" : "photos";
-        assert.ok(waitsFor(made, type, name).includes(before), `${type} after ${before}`);
+        assert.ok(waitsFor(result, type, name).includes(before), `${type} after ${before}`);
       }
-      const [object, called] = made.placed.filter(
+      const [object, called] = result.placed.filter(
         ({ type }) => type.endsWith(":Bucket") && !type.startsWith("cosi:"),
       );
       assert.ok(object?.dependsOn.some((urn) => urn.endsWith(":BucketClass::gold")));
@@ -467,21 +473,21 @@ describe("the 2020-02-27 components", function () {
     });
 
     it("puts a static Bucket's Secret after the BucketContent", async () => {
-      const made = await program({ bucketClass: staticClass });
-      assert.ok(waitsFor(made, "BucketBinding", "photos").includes("ContentBinding::photos"));
+      const result = await program({ bucketClass: staticClass });
+      assert.ok(waitsFor(result, "BucketBinding", "photos").includes("ContentBinding::photos"));
     });
 
     it("puts a workload after the app Secret", async () => {
-      const made = await program({
+      const result = await program({
         more: ({ bucket }) => {
           new k8s.core.v1.ConfigMap("named", { data: { secret: bucket.secretName } });
           new k8s.core.v1.ConfigMap("after", {}, { dependsOn: bucket });
         },
       });
       for (const name of ["named", "after"]) {
-        assert.ok(waitsFor(made, "ConfigMap", name).includes("WorkloadAnchor::photos"), name);
+        assert.ok(waitsFor(result, "ConfigMap", name).includes("WorkloadAnchor::photos"), name);
       }
-      assert.deepEqual(waitsFor(made, "WorkloadAnchor", "photos"), ["BucketBinding::photos"]);
+      assert.deepEqual(waitsFor(result, "WorkloadAnchor", "photos"), ["BucketBinding::photos"]);
     });
   });
 
@@ -516,7 +522,7 @@ describe("the 2020-02-27 components", function () {
   });
 
   it("use the component's cluster and options", async () => {
-    const made = await run(() => {
+    const result = await run(() => {
       const cluster = { context: "other" };
       const parent = new pulumi.ComponentResource("shop:Storage", "storage");
       const gold = new cosi20200227.BucketClass(
@@ -530,23 +536,23 @@ describe("the 2020-02-27 components", function () {
         { parent },
       );
     });
-    const { parent } = made.placed.find(({ type }) => type === "cosi:cosi20200227:Bucket") ?? {};
+    const { parent } = result.placed.find(({ type }) => type === "cosi:cosi20200227:Bucket") ?? {};
     assert.equal(parent, "shop:Storage::storage");
-    assert.match(custom(made, "Bucket").provider, /pulumi:providers:kubernetes::cosi20200227/);
+    assert.match(custom(result, "Bucket").provider, /pulumi:providers:kubernetes::cosi20200227/);
     for (const type of ["ContentBinding", "SourceSecret", "BucketBinding"]) {
-      const { context } = dynamic(made, type).inputs["kubernetes"] as { context: string };
+      const { context } = dynamic(result, type).inputs["kubernetes"] as { context: string };
       assert.equal(context, "other", type);
     }
   });
 
   it("accept a custom group and share the installation [K02-014]", async () => {
-    const made = await run(() => {
+    const result = await run(() => {
       cosi20200227.install({ group: "february.cosi.io" });
       const driver = makeDriver();
       const gold = new cosi20200227.BucketClass("gold", { driver, supportedProtocols: ["s3"] });
       new cosi20200227.Bucket("photos", { namespace: "shop", requestProtocol: "s3", bucketClass: gold });
     });
-    const objects = made.registered.filter(({ type }) =>
+    const objects = result.registered.filter(({ type }) =>
       type.startsWith("kubernetes:february.cosi.io/v1alpha1:"),
     );
     assert.deepEqual(
@@ -554,17 +560,17 @@ describe("the 2020-02-27 components", function () {
       ["BucketClass", "Bucket"],
     );
     const model = "cosi-2020-02:february.cosi.io";
-    assert.equal(dynamic(made, "CustomResourceDefinitions").inputs["model"], model);
+    assert.equal(dynamic(result, "CustomResourceDefinitions").inputs["model"], model);
     for (const type of ["ContentBinding", "SourceSecret", "BucketBinding"]) {
-      assert.equal(dynamic(made, type).inputs["model"], model);
+      assert.equal(dynamic(result, type).inputs["model"], model);
     }
   });
 
   it("default to the namespace of the stack's connection [K02-013]", async () => {
     pulumi.runtime.setAllConfig({ "kubernetes:namespace": "team-b" });
     try {
-      const made = await program({ bucket: { namespace: nothing } });
-      const { namespace } = dynamic(made, "ContentBinding").inputs["bucket"] as { namespace: string };
+      const result = await program({ bucket: { namespace: nothing } });
+      const { namespace } = dynamic(result, "ContentBinding").inputs["bucket"] as { namespace: string };
       assert.equal(namespace, "team-b");
     } finally {
       pulumi.runtime.setAllConfig({});

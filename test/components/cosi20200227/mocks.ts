@@ -69,8 +69,8 @@ const answer: Answer = ({ type, inputs }) => {
         return { id: "bucket-id", state: { ...own, metadata: { ...(own["metadata"] as object), uid } } };
       }
       const name = String(own["existingBucketId"] ?? own["name"]);
-      const told = { bucketId: `${name}-there`, credentials: lookedUp(credentials), checksum: "sum" };
-      return { id: name, state: { ...own, ...told } };
+      const reported = { bucketId: `${name}-there`, credentials: lookedUp(credentials), checksum: "sum" };
+      return { id: name, state: { ...own, ...reported } };
     }
     default:
       return undefined;
@@ -89,7 +89,7 @@ export interface Program {
   /** Whether to pass the driver to the Bucket. */
   isDriverGiven?: boolean;
   /** Declares additional resources. */
-  more?: (made: {
+  more?: (created: {
     driver: Driver;
     bucketClass: cosi20200227.BucketClass;
     bucket: cosi20200227.Bucket;

@@ -20,8 +20,8 @@ import {
 
 const credentials = { accessKeyID: "AKIA", accessSecretKey: "s3cr3t", region: "driver-1" };
 
-function specOf(made: Run, kind: string): unknown {
-  return custom(made, kind).inputs["spec"];
+function specOf(result: Run, kind: string): unknown {
+  return custom(result, kind).inputs["spec"];
 }
 
 /** The fields of a class object. */
@@ -42,20 +42,20 @@ describe("the 2020-07-08 components", function () {
   this.timeout(60_000);
 
   it("write classes with top-level fields and explicit defaults", async () => {
-    const made = await greenfield();
-    assert.deepEqual(topLevel(custom(made, "BucketClass")), {
+    const result = await greenfield();
+    assert.deepEqual(topLevel(custom(result, "BucketClass")), {
       provisioner,
       protocol: "s3",
       isDefaultBucketClass: false,
       anonymousAccessMode: "private",
       releasePolicy: "Retain",
     });
-    assert.deepEqual(topLevel(custom(made, "BucketAccessClass")), { provisioner, protocol: "s3" });
-    assert.equal(custom(made, "BucketClass").inputs["apiVersion"], "cosi.io/v1alpha1");
+    assert.deepEqual(topLevel(custom(result, "BucketAccessClass")), { provisioner, protocol: "s3" });
+    assert.equal(custom(result, "BucketClass").inputs["apiVersion"], "cosi.io/v1alpha1");
   });
 
   it("write class arguments in the proposal's format", async () => {
-    const made = await greenfield({
+    const result = await greenfield({
       bucketClass: {
         protocol: "S3",
         anonymousAccessMode: "publicRead",
@@ -65,7 +65,7 @@ describe("the 2020-07-08 components", function () {
       },
       accessClass: { policyActions: { allow: ["*"], deny: [] }, parameters: { quota: "1" } },
     });
-    assert.deepEqual(topLevel(custom(made, "BucketClass")), {
+    assert.deepEqual(topLevel(custom(result, "BucketClass")), {
       provisioner,
       protocol: "s3",
       isDefaultBucketClass: false,
@@ -74,7 +74,7 @@ describe("the 2020-07-08 components", function () {
       releasePolicy: "Delete",
       parameters: { tier: "hot" },
     });
-    assert.deepEqual(topLevel(custom(made, "BucketAccessClass")), {
+    assert.deepEqual(topLevel(custom(result, "BucketAccessClass")), {
       provisioner,
       protocol: "s3",
       policyActions: { allow: ["*"] },
@@ -83,14 +83,14 @@ describe("the 2020-07-08 components", function () {
   });
 
   it("register the resources of a request and an access as their children", async () => {
-    const made = await greenfield();
-    assert.deepEqual(childrenOf(made, "cosi:cosi20200708:BucketRequest::photos"), [
+    const result = await greenfield();
+    assert.deepEqual(childrenOf(result, "cosi:cosi20200708:BucketRequest::photos"), [
       "Bucket",
       "BucketRequest",
       "NameGuard",
       "RequestBinding",
     ]);
-    assert.deepEqual(childrenOf(made, "cosi:cosi20200708:BucketAccessRequest::web"), [
+    assert.deepEqual(childrenOf(result, "cosi:cosi20200708:BucketAccessRequest::web"), [
       "AccessRequestBinding",
       "BucketAccess",
       "BucketAccessRequest",
@@ -103,14 +103,14 @@ describe("the 2020-07-08 components", function () {
   });
 
   it("write requests as declared and fill in the Bucket of an access", async () => {
-    const made = await greenfield({ request: { bucketPrefix: "photos-", secretName: "keys" } });
-    assert.deepEqual(specOf(made, "BucketRequest"), {
+    const result = await greenfield({ request: { bucketPrefix: "photos-", secretName: "keys" } });
+    assert.deepEqual(specOf(result, "BucketRequest"), {
       protocol: "s3",
       bucketPrefix: "photos-",
       bucketClassName: "gold",
       secretName: "keys",
     });
-    assert.deepEqual(specOf(made, "BucketAccessRequest"), {
+    assert.deepEqual(specOf(result, "BucketAccessRequest"), {
       accessSecretName: "photos-creds",
       bucketInstance: "bucket-photos-shop",
       bucketAccessClassName: "writers",
@@ -118,18 +118,18 @@ describe("the 2020-07-08 components", function () {
   });
 
   it("use a fixed field manager only for BucketAccessRequest, whose fields are mutually exclusive", async () => {
-    const made = await greenfield();
-    assert.equal(fieldManagerOf(custom(made, "BucketAccessRequest")), "pulumi-cosi-program");
-    assert.equal(fieldManagerOf(custom(made, "BucketRequest")), undefined);
+    const result = await greenfield();
+    assert.equal(fieldManagerOf(custom(result, "BucketAccessRequest")), "pulumi-cosi-program");
+    assert.equal(fieldManagerOf(custom(result, "BucketRequest")), undefined);
   });
 
   it("create a bucket named by prefix and request UID, with the class's settings", async () => {
-    const made = await greenfield({
+    const result = await greenfield({
       bucketClass: { releasePolicy: "Delete", anonymousAccessMode: "wo", parameters: { tier: "hot" } },
       request: { bucketPrefix: "photos-", protectData: false, deleteTimeoutSeconds: 20, secretName: "keys" },
     });
     const { name, protocol, parameters, deletionPolicy, anonymousAccess, ...rest } = dynamic(
-      made,
+      result,
       "Bucket",
     ).inputs;
     assert.deepEqual(
@@ -150,10 +150,10 @@ describe("the 2020-07-08 components", function () {
   });
 
   it("grant the class's permissions to an account named after the BucketAccess", async () => {
-    const made = await greenfield({
+    const result = await greenfield({
       accessClass: { policyActions: { allow: ["read"], deny: ["delete"] }, parameters: { quota: "1" } },
     });
-    const inputs = dynamic(made, "BucketAccess").inputs;
+    const inputs = dynamic(result, "BucketAccess").inputs;
     assert.equal(inputs["name"], "bucketaccess-web-shop");
     assert.equal(inputs["authenticationType"], "Key");
     assert.deepEqual(inputs["policyActions"], { allow: ["read"], deny: ["delete"] });
@@ -166,9 +166,9 @@ describe("the 2020-07-08 components", function () {
   });
 
   it("write identical provisioner and workload Secrets, each with its own owner", async () => {
-    const made = await greenfield({ access: { secretLabels: { app: "shop" } } });
-    const source = dynamic(made, "Secret", "web-source").inputs;
-    const copy = dynamic(made, "Secret", "web").inputs;
+    const result = await greenfield({ access: { secretLabels: { app: "shop" } } });
+    const source = dynamic(result, "Secret", "web-source").inputs;
+    const copy = dynamic(result, "Secret", "web").inputs;
     assert.deepEqual(
       [source["namespace"], source["name"], source["owner"]],
       [
@@ -201,21 +201,21 @@ describe("the 2020-07-08 components", function () {
   });
 
   it("add connection details to the workload's Secret on request, without overwriting keys", async () => {
-    const made = await greenfield({
+    const result = await greenfield({
       access: { connectionKeys: true },
     });
-    assert.deepEqual(revealed(dynamic(made, "Secret", "web").inputs["data"]), {
+    assert.deepEqual(revealed(dynamic(result, "Secret", "web").inputs["data"]), {
       ...credentials,
       protocol: "s3",
       bucketName: "backend-id",
       endpoint: "https://s3.example.com",
     });
-    assert.deepEqual(revealed(dynamic(made, "Secret", "web-source").inputs["data"]), credentials);
+    assert.deepEqual(revealed(dynamic(result, "Secret", "web-source").inputs["data"]), credentials);
   });
 
   it("create no Secret for a ServiceAccount", async () => {
     let names: unknown;
-    const made = await greenfield({
+    const result = await greenfield({
       access: { accessSecretName: undefined as never, serviceAccountName: "web" },
       more: ({ access }) => {
         pulumi.all([access.secretName, access.serviceAccountName]).apply((known) => {
@@ -223,14 +223,14 @@ describe("the 2020-07-08 components", function () {
         });
       },
     });
-    assert.equal(made.registered.filter(({ type }) => type.endsWith(":Secret")).length, 0);
-    const { authenticationType, serviceAccount, objects } = dynamic(made, "BucketAccess").inputs;
+    assert.equal(result.registered.filter(({ type }) => type.endsWith(":Secret")).length, 0);
+    const { authenticationType, serviceAccount, objects } = dynamic(result, "BucketAccess").inputs;
     assert.equal(authenticationType, "IAM");
     assert.deepEqual(serviceAccount, { namespace: "shop", name: "web" });
     const { secretName, serviceAccountName } = objects as Record<string, unknown>;
     assert.deepEqual([secretName, serviceAccountName], ["", "web"]);
     assert.deepEqual(names, ["", "web"]);
-    assert.deepEqual(specOf(made, "BucketAccessRequest"), {
+    assert.deepEqual(specOf(result, "BucketAccessRequest"), {
       serviceAccountName: "web",
       bucketInstance: "bucket-photos-shop",
       bucketAccessClassName: "writers",
@@ -238,7 +238,7 @@ describe("the 2020-07-08 components", function () {
   });
 
   it("grant access to the Bucket that a request names, without creating a bucket", async () => {
-    const made = await run(() => {
+    const result = await run(() => {
       const driver = makeDriver();
       const archive = new cosi20200708.Bucket("archive", {
         driver,
@@ -258,17 +258,17 @@ describe("the 2020-07-08 components", function () {
         accessSecretName: "archive-creds",
       });
     });
-    assert.equal(made.registered.filter(({ type }) => type.endsWith("dynamic/cosi:Bucket")).length, 0);
-    assert.deepEqual(specOf(made, "BucketRequest"), { protocol: "s3", bucketInstanceName: "archive" });
-    assert.equal(dynamic(made, "RequestBinding").inputs["bucketInstanceName"], "archive");
-    const { bucketName, bucketId } = dynamic(made, "BucketAccess").inputs;
+    assert.equal(result.registered.filter(({ type }) => type.endsWith("dynamic/cosi:Bucket")).length, 0);
+    assert.deepEqual(specOf(result, "BucketRequest"), { protocol: "s3", bucketInstanceName: "archive" });
+    assert.equal(dynamic(result, "RequestBinding").inputs["bucketInstanceName"], "archive");
+    const { bucketName, bucketId } = dynamic(result, "BucketAccess").inputs;
     assert.deepEqual([bucketName, bucketId], ["archive", "backend-id"]);
-    assert.ok(waitsFor(made, "BucketRequest", "archive").includes("AdminBucket::archive"));
-    assert.ok(waitsFor(made, "BucketAccessRequest", "web").includes("RequestBinding::archive"));
+    assert.ok(waitsFor(result, "BucketRequest", "archive").includes("AdminBucket::archive"));
+    assert.ok(waitsFor(result, "BucketAccessRequest", "web").includes("RequestBinding::archive"));
   });
 
   it("write an admin's Bucket with one protocol and retain its backend bucket", async () => {
-    const made = await run(() => {
+    const result = await run(() => {
       new cosi20200708.Bucket("legacy", {
         name: "legacy-archive",
         provisioner,
@@ -279,7 +279,7 @@ describe("the 2020-07-08 components", function () {
       });
     });
     const { name, releasePolicy, anonymousAccessMode, permittedNamespaces, ...rest } = dynamic(
-      made,
+      result,
       "AdminBucket",
     ).inputs;
     assert.deepEqual(
@@ -302,20 +302,20 @@ describe("the 2020-07-08 components", function () {
       request: { bucketClass: nothing, bucketClassName: "silver" },
       access: { bucketAccessClass: nothing, bucketAccessClassName: "readers" },
     };
-    const made = await greenfield(named);
-    const binding = dynamic(made, "RequestBinding").inputs;
+    const result = await greenfield(named);
+    const binding = dynamic(result, "RequestBinding").inputs;
     assert.deepEqual(
       [binding["bucketClass"], binding["bucketClassName"], binding["provisioner"]],
       [undefined, "silver", provisioner],
     );
-    const bucket = dynamic(made, "Bucket").inputs;
+    const bucket = dynamic(result, "Bucket").inputs;
     assert.deepEqual([bucket["parameters"], bucket["anonymousAccess"]], [{ tier: "cold" }, "ro"]);
-    const access = dynamic(made, "AccessRequestBinding").inputs;
+    const access = dynamic(result, "AccessRequestBinding").inputs;
     assert.deepEqual(
       [access["accessClass"], access["accessClassName"], access["provisioner"]],
       [undefined, "readers", provisioner],
     );
-    assert.deepEqual(dynamic(made, "BucketAccess").inputs["policyActions"], { allow: ["read"] });
+    assert.deepEqual(dynamic(result, "BucketAccess").inputs["policyActions"], { allow: ["read"] });
 
     const preview = await greenfield(named, { preview: true });
     assert.ok(isUnknown(dynamic(preview, "Bucket").inputs["parameters"]));
@@ -324,7 +324,7 @@ describe("the 2020-07-08 components", function () {
   });
 
   it("request access to another stack's bucket by Bucket name alone", async () => {
-    const made = await run(() => {
+    const result = await run(() => {
       const driver = makeDriver();
       const readers = new cosi20200708.BucketAccessClass("readers", { driver, protocol: "s3" });
       new cosi20200708.BucketAccessRequest("web", {
@@ -334,12 +334,12 @@ describe("the 2020-07-08 components", function () {
         accessSecretName: "archive-creds",
       });
     });
-    const { bucketInstance, bucketResource, bucketRequest } = dynamic(made, "AccessRequestBinding").inputs;
+    const { bucketInstance, bucketResource, bucketRequest } = dynamic(result, "AccessRequestBinding").inputs;
     assert.deepEqual(
       [bucketInstance, bucketResource, bucketRequest],
       ["bucket-archive-team-a", "bucket-archive-team-a", undefined],
     );
-    assert.deepEqual(dynamic(made, "BucketBinding").inputs["bucketRequest"], {
+    assert.deepEqual(dynamic(result, "BucketBinding").inputs["bucketRequest"], {
       namespace: "shop",
       name: "archive",
     });
@@ -362,16 +362,16 @@ describe("the 2020-07-08 components", function () {
       );
 
     it("reference the program's default class and leave the request's field blank", async () => {
-      const made = await withDefault({ isDefaultBucketClass: true, parameters: { tier: "hot" } }, true);
-      assert.deepEqual(specOf(made, "BucketRequest"), { protocol: "s3" });
-      assert.ok(waitsFor(made, "BucketRequest", "photos").includes("BucketClass::gold"));
-      assert.ok(waitsFor(made, "BucketClass", "gold").includes("DefaultClassGuard::gold"));
-      const { bucketClass, byDefault } = dynamic(made, "RequestBinding").inputs as {
+      const result = await withDefault({ isDefaultBucketClass: true, parameters: { tier: "hot" } }, true);
+      assert.deepEqual(specOf(result, "BucketRequest"), { protocol: "s3" });
+      assert.ok(waitsFor(result, "BucketRequest", "photos").includes("BucketClass::gold"));
+      assert.ok(waitsFor(result, "BucketClass", "gold").includes("DefaultClassGuard::gold"));
+      const { bucketClass, byDefault } = dynamic(result, "RequestBinding").inputs as {
         bucketClass: { name: string };
         byDefault: boolean;
       };
       assert.deepEqual([bucketClass.name, byDefault], ["gold", true]);
-      const { parameters, bucketClassName } = dynamic(made, "Bucket").inputs;
+      const { parameters, bucketClassName } = dynamic(result, "Bucket").inputs;
       assert.deepEqual([parameters, bucketClassName], [{ tier: "hot" }, "gold"]);
     });
 
@@ -399,7 +399,7 @@ describe("the 2020-07-08 components", function () {
 
   describe("dependency order", () => {
     it("is bucket, account, Secrets, binding", async () => {
-      const made = await greenfield();
+      const result = await greenfield();
       for (const [type, name, before] of [
         ["RequestBinding", "photos", "BucketRequest::photos"],
         ["Bucket", "photos", "RequestBinding::photos"],
@@ -411,23 +411,23 @@ describe("the 2020-07-08 components", function () {
         ["BucketBinding", "web", "Secret::web"],
         ["BucketBinding", "web", "Secret::web-source"],
       ] as const) {
-        assert.ok(waitsFor(made, type, name).includes(before), `${type} ${name} after ${before}`);
+        assert.ok(waitsFor(result, type, name).includes(before), `${type} ${name} after ${before}`);
       }
     });
 
     it("makes a workload that uses the Secret's name wait until the access is bound", async () => {
-      const made = await greenfield({
+      const result = await greenfield({
         more: ({ access }) => {
           new k8s.core.v1.ConfigMap("workload", { data: { secret: access.secretName } });
         },
       });
-      assert.deepEqual(waitsFor(made, "ConfigMap", "workload"), ["WorkloadAnchor::web"]);
-      const after = waitsFor(made, "WorkloadAnchor", "web");
+      assert.deepEqual(waitsFor(result, "ConfigMap", "workload"), ["WorkloadAnchor::web"]);
+      const after = waitsFor(result, "WorkloadAnchor", "web");
       assert.ok(after.includes("BucketBinding::web") && after.includes("Secret::web"));
     });
 
     it("puts the program's provisioner Secret before every driver call", async () => {
-      const made = await run(() => {
+      const result = await run(() => {
         const driver = makeDriver();
         const keys = new k8s.core.v1.Secret("keys", { metadata: { name: "keys", namespace: "stores" } });
         const user = new k8s.core.v1.Secret("user", { metadata: { name: "user", namespace: "shop" } });
@@ -451,26 +451,26 @@ describe("the 2020-07-08 components", function () {
         "cosi.io/provisioner-secret-name": "keys",
         "cosi.io/provisioner-secret-namespace": "stores",
       };
-      assert.deepEqual(custom(made, "BucketClass").inputs["parameters"], named);
-      assert.deepEqual(dynamic(made, "Bucket").inputs["parameters"], named);
-      assert.deepEqual(dynamic(made, "BucketAccess").inputs["parameters"], named);
-      assert.ok(waitsFor(made, "RequestBinding", "photos").includes("Secret::keys"));
-      assert.ok(waitsFor(made, "AccessRequestBinding", "web").includes("Secret::keys"));
-      assert.ok(waitsFor(made, "Bucket", "photos").includes("Secret::user"));
+      assert.deepEqual(custom(result, "BucketClass").inputs["parameters"], named);
+      assert.deepEqual(dynamic(result, "Bucket").inputs["parameters"], named);
+      assert.deepEqual(dynamic(result, "BucketAccess").inputs["parameters"], named);
+      assert.ok(waitsFor(result, "RequestBinding", "photos").includes("Secret::keys"));
+      assert.ok(waitsFor(result, "AccessRequestBinding", "web").includes("Secret::keys"));
+      assert.ok(waitsFor(result, "Bucket", "photos").includes("Secret::user"));
     });
   });
 
   it("accept a custom group and share the installation", async () => {
-    const made = await run(() => {
+    const result = await run(() => {
       cosi20200708.install({ group: "july.cosi.io" });
       const driver = makeDriver();
       new cosi20200708.BucketClass("gold", { driver, protocol: "s3" });
       new cosi20200708.BucketClass("azure", { driver, protocol: "azureBlob" });
     });
-    const classes = made.registered.filter(({ type }) =>
+    const classes = result.registered.filter(({ type }) =>
       type.startsWith("kubernetes:july.cosi.io/v1alpha1:"),
     );
     assert.equal(classes.length, 2);
-    assert.equal(dynamic(made, "CustomResourceDefinitions").inputs["model"], "cosi-2020-07:july.cosi.io");
+    assert.equal(dynamic(result, "CustomResourceDefinitions").inputs["model"], "cosi-2020-07:july.cosi.io");
   });
 });

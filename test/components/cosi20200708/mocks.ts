@@ -49,16 +49,17 @@ const answer: Answer = ({ type, name, inputs }) => {
         bucketInstanceName?: string;
         bucketClass?: object;
       };
-      const made = bucketInstanceName === undefined ? (bucketClass ?? lookedUp(clusterClasses.bucket)) : null;
+      const created =
+        bucketInstanceName === undefined ? (bucketClass ?? lookedUp(clusterClasses.bucket)) : null;
       const id = bucketInstanceName ?? `bucket-${request.name}-${request.namespace}`;
-      return { id, state: { ...own, bucketClass: made } };
+      return { id, state: { ...own, bucketClass: created } };
     }
     case "AccessRequestBinding": {
       const { accessClass = lookedUp(clusterClasses.access) } = own;
       const { bucketRequest = lookedUp({ namespace: "shop", name: "archive" }) } = own;
       const protocolFields = { bucketName: "backend-id", endpoint: "https://s3.example.com", region: "eu-1" };
-      const told = { bucketId: "backend-id", bucketInfo: null, protocolFields };
-      return { id: uids.access, state: { ...own, accessClass, bucketRequest, ...told } };
+      const reported = { bucketId: "backend-id", bucketInfo: null, protocolFields };
+      return { id: uids.access, state: { ...own, accessClass, bucketRequest, ...reported } };
     }
     case "BucketAccess": {
       const values = { accessKeyID: "AKIA", accessSecretKey: "s3cr3t", region: "driver-1" };
@@ -147,7 +148,7 @@ export interface Program {
   request?: Partial<cosi20200708.BucketRequestArgs>;
   access?: Partial<cosi20200708.BucketAccessRequestArgs>;
   /** Declares additional resources. */
-  more?: (made: {
+  more?: (created: {
     driver: Driver;
     request: cosi20200708.BucketRequest;
     access: cosi20200708.BucketAccessRequest;

@@ -40,14 +40,14 @@ describe("the default namespace of a request", function () {
   });
 
   const namespaceOf = async (args: cosi20200708.ClusterArgs, preview = true): Promise<unknown> => {
-    const made = await run(
+    const result = await run(
       () => {
         const driver = makeDriver();
         new cosi20200708.BucketRequest("photos", { protocol: "s3", driver, ...args });
       },
       { preview },
     );
-    const { request } = dynamic(made, "RequestBinding").inputs as { request: { namespace: unknown } };
+    const { request } = dynamic(result, "RequestBinding").inputs as { request: { namespace: unknown } };
     return request.namespace;
   };
 

@@ -73,8 +73,8 @@ async function planOf(
   const news = structuredClone(now.inputs);
   for (const path of now.ignoreChanges) reset(path, olds, news);
   const { inputs: checked } = await resource.check(olds, news);
-  const made = { bucketId: "b", deploymentId: "b", adopted: false };
-  const { changes } = await resource.diff({ ...olds, ...made }, checked);
+  const created = { bucketId: "b", deploymentId: "b", adopted: false };
+  const { changes } = await resource.diff({ ...olds, ...created }, checked);
   return { olds: decodeState(olds), checked: decodeState(checked), changes };
 }
 
@@ -147,7 +147,7 @@ describe("a property in ignoreChanges", function () {
 
   it("is never stored in a serialized string, which paths cannot address", async () => {
     const asked = await askedBy(() => {
-      for (const [index, { ignorable, make }] of everyComponent(cosi).entries()) {
+      for (const [index, { ignorable, create: make }] of everyComponent(cosi).entries()) {
         const opts = ignorable.map((argument) => ({ ignoreChanges: [argument] }));
         for (const [place, each] of opts.entries()) make(`made-${index}-${place}`, each);
       }

@@ -20,7 +20,7 @@ function claimProgram(args: Partial<ObjectBucketClaimArgs>, driver: DriverArgs =
 }
 
 describe("option validation of an ObjectBucketClaim", () => {
-  const february: DriverArgs = { contract: "cosi-2020-02", driverName: "store.example.com" };
+  const driver202002: DriverArgs = { contract: "cosi-2020-02", driverName: "store.example.com" };
 
   it("rejects rotation with adoption, which leaves the account unchanged", async () => {
     await assert.rejects(
@@ -40,7 +40,7 @@ describe("option validation of an ObjectBucketClaim", () => {
 
   it("rejects resend if the driver's repeated create revokes active keys [OBC-076]", async () => {
     await assert.rejects(
-      claimProgram({ configChange: "resend" }, february),
+      claimProgram({ configChange: "resend" }, driver202002),
       /\[InvalidArgument\] .*configChange is "resend".*keys.* "replace"/,
     );
   });

@@ -32,8 +32,8 @@ export function makeDriver(args: Partial<ConstructorParameters<typeof Driver>[1]
 export type ObjectOptions = ReadonlyMap<string, pulumi.CustomResourceOptions>;
 
 /** A created class and the options of its objects. */
-export interface MadeClass {
-  readonly made: Run;
+export interface CreatedClass {
+  readonly result: Run;
   readonly storageClass: StorageClass;
   readonly options: ObjectOptions;
 }
@@ -49,10 +49,10 @@ export interface ClassOptions {
 export async function classProgram(
   args: Partial<StorageClassArgs> = {},
   { driver, ...options }: ClassOptions = {},
-): Promise<MadeClass> {
+): Promise<CreatedClass> {
   const found = new Map<string, pulumi.CustomResourceOptions>();
   const classes: StorageClass[] = [];
-  const made = await run(() => {
+  const result = await run(() => {
     pulumi.runtime.registerStackTransformation(({ type, props, opts }) => {
       if (type.startsWith("kubernetes:")) found.set(type.slice(type.lastIndexOf(":") + 1), opts);
       return { props, opts };
@@ -62,7 +62,7 @@ export async function classProgram(
   }, options);
   const [storageClass] = classes;
   if (storageClass === undefined) throw new Error("the program made no class");
-  return { made, storageClass, options: found };
+  return { result, storageClass, options: found };
 }
 
 /** Bypasses type checking for a missing or mistyped argument. */

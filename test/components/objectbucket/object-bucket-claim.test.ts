@@ -81,9 +81,9 @@ describe("arguments of an ObjectBucketClaim", () => {
   });
 
   it("exclude rotation and adoption if the bucket is created with its account", async () => {
-    const february = { contract: "cosi-2020-02" as const, driverName: "store.example.com" };
+    const driver202002 = { contract: "cosi-2020-02" as const, driverName: "store.example.com" };
     await assert.rejects(
-      claimProgram({ rotation: { trigger: 1 } }, february),
+      claimProgram({ rotation: { trigger: 1 } }, driver202002),
       /\[InvalidArgument\] .*rotation .*contract/,
     );
   });

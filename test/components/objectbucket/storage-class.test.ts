@@ -20,10 +20,10 @@ import {
 
 /** The class object's fields, excluding those common to all objects. */
 async function fieldsOf(args: Partial<StorageClassArgs>): Promise<Record<string, unknown>> {
-  const { made } = await classProgram(args);
+  const { result } = await classProgram(args);
   const common = ["metadata", "apiVersion", "kind"];
   return Object.fromEntries(
-    Object.entries(custom(made, "StorageClass").inputs).filter(([field]) => !common.includes(field)),
+    Object.entries(custom(result, "StorageClass").inputs).filter(([field]) => !common.includes(field)),
   );
 }
 
@@ -33,8 +33,8 @@ describe("a StorageClass of object buckets", function () {
   this.timeout(60_000);
 
   it("is a storage.k8s.io/v1 object with a provisioner and an explicit Retain policy [OBC-032] [OBC-036]", async () => {
-    const { made } = await classProgram({ labels: { team: "shop" }, annotations: { note: "x" } });
-    const { apiVersion, kind, metadata, ...fields } = custom(made, "StorageClass").inputs;
+    const { result } = await classProgram({ labels: { team: "shop" }, annotations: { note: "x" } });
+    const { apiVersion, kind, metadata, ...fields } = custom(result, "StorageClass").inputs;
     assert.deepEqual([apiVersion, kind], ["storage.k8s.io/v1", "StorageClass"]);
     assert.deepEqual(fields, { provisioner: own, reclaimPolicy: "Retain" });
     const { name, labels, annotations } = metadata as Record<string, Record<string, string>>;
@@ -42,13 +42,13 @@ describe("a StorageClass of object buckets", function () {
     assert.equal(annotations?.["note"], "x");
     assert.equal(annotations["pulumi-cosi/owner"], "organization/shop/test");
     assert.equal(annotations["pulumi-cosi/stack-id"], "stack-id");
-    assert.deepEqual(dynamic(made, "NameGuard").inputs["kind"], {
+    assert.deepEqual(dynamic(result, "NameGuard").inputs["kind"], {
       apiVersion: "storage.k8s.io/v1",
       kind: "StorageClass",
       plural: "storageclasses",
     });
-    assert.ok(waitsFor(made, "StorageClass", "gold").includes("NameGuard::gold"));
-    assert.deepEqual(warnings(made), []);
+    assert.ok(waitsFor(result, "StorageClass", "gold").includes("NameGuard::gold"));
+    assert.deepEqual(warnings(result), []);
   });
 
   it("has the given policy and parameters, including unrecognized ones [OBC-032] [OBC-033]", async () => {
@@ -77,21 +77,21 @@ describe("a StorageClass of object buckets", function () {
       [{ provisioner: "ceph.rook.io/object-provisioner" }, "ceph.rook.io/object-provisioner"],
     ];
     for (const [args, provisioner] of cases) {
-      const { made, storageClass } = await classProgram(args, { driver: "none" });
-      assert.equal(custom(made, "StorageClass").inputs["provisioner"], provisioner);
+      const { result, storageClass } = await classProgram(args, { driver: "none" });
+      assert.equal(custom(result, "StorageClass").inputs["provisioner"], provisioner);
       assert.equal(storageClass.driver, undefined);
       const expected = provisioner.includes("/object") ? 1 : 0;
-      assert.equal(warnings(made).length, expected, provisioner);
+      assert.equal(warnings(result).length, expected, provisioner);
     }
   });
 
   it("warns about a provisioner from the design that no released operator serves [OBC-035]", async () => {
-    const { made } = await classProgram({ provisioner: "ceph.rook.io/object" });
-    assert.deepEqual(warnings(made), [
+    const { result } = await classProgram({ provisioner: "ceph.rook.io/object" });
+    assert.deepEqual(warnings(result), [
       'provisioner "ceph.rook.io/object" appears in Rook\'s design document, but no released operator serves it. ' +
         'Rook uses "<operator namespace>.ceph.rook.io/bucket".',
     ]);
-    assert.deepEqual(dynamic(made, "NameGuard").inputs["warnings"], warnings(made));
+    assert.deepEqual(dynamic(result, "NameGuard").inputs["warnings"], warnings(result));
   });
 
   it("combines an operator's provisioner with a driver if the program allows it [OBC-036]", async () => {
@@ -109,7 +109,7 @@ describe("a StorageClass of object buckets", function () {
 
   it("passes values to claims without depending on another resource's outputs [OBC-039]", async () => {
     const seen: unknown[] = [];
-    const made = await run(() => {
+    const result = await run(() => {
       const parameters = { key: pulumi.secret("s3cr3t"), bucketName: "archive" };
       const shared = new StorageClass("shared", { driver: makeDriver(), name: "archive", parameters });
       pulumi.output(shared.copy()).apply((copy) => seen.push(copy));
@@ -120,8 +120,8 @@ describe("a StorageClass of object buckets", function () {
     assert.deepEqual(seen, [
       { name: "archive", reclaimPolicy: "Retain", parameters: copied, secretParameters: true },
     ]);
-    assert.deepEqual(waitsFor(made, "ConfigMap", "named"), []);
-    assert.deepEqual(waitsFor(made, "ConfigMap", "copied"), []);
+    assert.deepEqual(waitsFor(result, "ConfigMap", "named"), []);
+    assert.deepEqual(waitsFor(result, "ConfigMap", "copied"), []);
   });
 
   it("has no secret parameters where none is secret", async () => {
@@ -138,9 +138,9 @@ describe("a StorageClass of object buckets", function () {
   it("allows two additionalConfig keys unless given a list, and does not write the list [OBC-079]", async () => {
     const plain = await classProgram();
     assert.deepEqual(plain.storageClass.allowedAdditionalConfig, ["maxObjects", "maxSize"]);
-    const { made, storageClass } = await classProgram({ allowedAdditionalConfig: ["bucketPolicy"] });
+    const { result, storageClass } = await classProgram({ allowedAdditionalConfig: ["bucketPolicy"] });
     assert.deepEqual(storageClass.allowedAdditionalConfig, ["bucketPolicy"]);
-    assert.ok(!JSON.stringify(custom(made, "StorageClass").inputs).includes("bucketPolicy"));
+    assert.ok(!JSON.stringify(custom(result, "StorageClass").inputs).includes("bucketPolicy"));
     const none = await classProgram({ allowedAdditionalConfig: [] });
     assert.deepEqual(none.storageClass.allowedAdditionalConfig, []);
   });
@@ -272,7 +272,7 @@ describe("a StorageClass of object buckets", function () {
   }
 
   it("creates roles only if it has viewers [OBC-038]", async () => {
-    const { made } = await classProgram({
+    const { result } = await classProgram({
       name: "fast",
       labels: { team: "shop" },
       viewers: [
@@ -281,13 +281,13 @@ describe("a StorageClass of object buckets", function () {
       ],
     });
     const name = "fast-storageclass-viewers";
-    const role = custom(made, "ClusterRole").inputs;
+    const role = custom(result, "ClusterRole").inputs;
     const group = { apiGroups: ["storage.k8s.io"], resources: ["storageclasses"] };
     assert.deepEqual(role["rules"], [
       { ...group, resourceNames: ["fast"], verbs: ["get"] },
       { ...group, verbs: ["list"] },
     ]);
-    const binding = custom(made, "ClusterRoleBinding").inputs;
+    const binding = custom(result, "ClusterRoleBinding").inputs;
     const apiGroup = "rbac.authorization.k8s.io";
     assert.deepEqual(binding["roleRef"], { apiGroup, kind: "ClusterRole", name });
     assert.deepEqual(binding["subjects"], [
@@ -302,12 +302,12 @@ describe("a StorageClass of object buckets", function () {
     // Each object has its own guard, so an unrelated role with the same name stops the run.
     for (const object of ["ClusterRole", "ClusterRoleBinding"]) {
       const logicalName = object === "ClusterRole" ? "gold-viewers" : "gold-viewers-binding";
-      assert.ok(waitsFor(made, object, logicalName).includes(`NameGuard::${logicalName}`), object);
-      const { kind } = dynamic(made, "NameGuard", logicalName).inputs as { kind: { kind: string } };
+      assert.ok(waitsFor(result, object, logicalName).includes(`NameGuard::${logicalName}`), object);
+      const { kind } = dynamic(result, "NameGuard", logicalName).inputs as { kind: { kind: string } };
       assert.equal(kind.kind, object);
     }
     for (const viewers of [undefined, []]) {
-      const { registered } = (await classProgram(viewers === undefined ? {} : { viewers })).made;
+      const { registered } = (await classProgram(viewers === undefined ? {} : { viewers })).result;
       assert.ok(!registered.some(({ type }) => type.includes("rbac")));
     }
   });
@@ -318,11 +318,11 @@ describe("the role of users who claim buckets", function () {
   const subjects = [{ kind: "Group", name: "shop" }];
 
   it("is limited to claims in their namespace [OBC-038]", async () => {
-    const made = await run(() => {
+    const result = await run(() => {
       const role = new ClaimUserRole("users", { namespace: "shop", subjects });
       new k8s.core.v1.ConfigMap("named", { data: { role: role.roleName, namespace: role.namespace } });
     });
-    const { rules, metadata } = custom(made, "Role").inputs;
+    const { rules, metadata } = custom(result, "Role").inputs;
     assert.deepEqual(rules, [
       {
         apiGroups: ["objectbucket.io"],
@@ -332,10 +332,10 @@ describe("the role of users who claim buckets", function () {
     ]);
     const { namespace, name } = metadata as { namespace: string; name: string };
     assert.deepEqual([namespace, name], ["shop", "users"]);
-    const binding = custom(made, "RoleBinding").inputs as { metadata: object; roleRef: { name: string } };
+    const binding = custom(result, "RoleBinding").inputs as { metadata: object; roleRef: { name: string } };
     assert.equal(Reflect.get(binding.metadata, "namespace"), "shop");
     assert.equal(binding.roleRef.name, "users");
-    assert.deepEqual(custom(made, "ConfigMap").inputs["data"], { role: "users", namespace: "shop" });
+    assert.deepEqual(custom(result, "ConfigMap").inputs["data"], { role: "users", namespace: "shop" });
   });
 
   const rejected: [what: string, args: object, message: RegExp][] = [

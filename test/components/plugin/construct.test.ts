@@ -52,7 +52,7 @@ describe("the plugin's components", function () {
   /** Also asserts that nothing was logged, such as a stack trace. */
   async function assertRejected(call: Promise<unknown>, details: RegExp): Promise<void> {
     await assert.rejects(call, { details });
-    assert.deepEqual([plugin.output, ...engine.told.filter(({ severity }) => severity !== "DEBUG")], [""]);
+    assert.deepEqual([plugin.output, ...engine.logs.filter(({ severity }) => severity !== "DEBUG")], [""]);
   }
 
   it("has a class for every component of the schema", async () => {
@@ -363,7 +363,7 @@ describe("the plugin's components", function () {
         /^\[PluginUnreachable\] /,
       );
       assert.deepEqual((await unlinked.check(bucket, { driver: reference })).failures, []);
-      assert.match(engine.told.pop()?.message ?? "", /Set TMPDIR/);
+      assert.match(engine.logs.pop()?.message ?? "", /Set TMPDIR/);
     } finally {
       await Promise.all([homeless.kill(), unlinked.kill()]);
     }

@@ -3,8 +3,8 @@ import * as objectstorage from "../../../components/objectstorage";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { plain } from "../../../provider/util/values";
 import { errorWith } from "../../support/errors";
-import * as february from "../cosi20200227/mocks";
-import * as july from "../cosi20200708/mocks";
+import * as mocks202002 from "../cosi20200227/mocks";
+import * as mocks202007 from "../cosi20200708/mocks";
 import * as deployment from "../deployment/mocks";
 import { only, run, type Registered } from "../objectstorage/mocks";
 
@@ -58,10 +58,10 @@ describe("Secret options of the components", () => {
   });
 
   it("apply to both 2020 models", async () => {
-    const source = february.dynamic(await february.program({ bucket: { secretKeys } }), "SourceSecret");
+    const source = mocks202002.dynamic(await mocks202002.program({ bucket: { secretKeys } }), "SourceSecret");
     assert.equal(dataOf(source)["PASSWORD"], "s3cr3t");
-    const copy = july.dynamic(
-      await july.greenfield({ access: { secretKeys, secretAnnotations } }),
+    const copy = mocks202007.dynamic(
+      await mocks202007.greenfield({ access: { secretKeys, secretAnnotations } }),
       "Secret",
       "web",
     );

@@ -10,11 +10,11 @@ import { startFakeServer } from "../postgres/support/fake-server";
 import { fakeServerEnv, SECRET } from "../postgres/support/fake-server-config";
 import { startDriver as startS3Driver } from "../s3/support/driver-process";
 import { startFakeStore, storeError } from "../s3/support/fake-store";
-import { refusal } from "./support/calls";
-import { DriverProcess, underUmask, type StartOptions } from "./support/driver-process";
+import { rejectionOf } from "./support/calls";
+import { DriverProcess, withUmask, type StartOptions } from "./support/driver-process";
 import { makeFolders, type Folders } from "./support/folders";
 import { HealthClient, NOT_SERVING, SERVING } from "./support/health-client";
-import { openOf } from "./support/listeners";
+import { openHandlesOf } from "./support/listeners";
 
 /** A fake store or database server that denies every request. */
 interface FakeBackend {
@@ -137,7 +137,7 @@ for (const each of drivers) {
       const env = { ...backend.env, [endpoint]: `unix://${folders.socket}`, ...variables };
       const driver = new DriverProcess(program, { env, workFolder: folders.workFolder });
       running.push(driver);
-      assert.deepEqual(await driver.ended, { code: 78, signal: null });
+      assert.deepEqual(await driver.exited, { code: 78, signal: null });
       return driver.stderr;
     }
 
@@ -153,20 +153,20 @@ for (const each of drivers) {
 
     it(`listens only on its socket ${ids.listens}`, async () => {
       const { driver, client } = await start();
-      await refusal(client.create("orders"), status.PERMISSION_DENIED);
-      const { sockets, listeners } = openOf(driver.pid);
+      await rejectionOf(client.create("orders"), status.PERMISSION_DENIED);
+      const { sockets, listeners } = openHandlesOf(driver.pid);
       assert.ok(sockets > 0);
       assert.deepEqual(listeners, []);
     });
 
     it(`creates its socket with mode 0600 under any umask ${ids.mode}`, async () => {
-      await start({}, { through: underUmask("000") });
+      await start({}, { through: withUmask("000") });
       assert.equal(fs.statSync(folders.socket).mode & 0o777, 0o600);
     });
 
     it("uses the configured name, and the configured socket mode under any umask", async () => {
       const variables = { [`${prefix}_NAME`]: "one.test", [`${prefix}_SOCKET_MODE`]: "0660" };
-      const { client } = await start(variables, { through: underUmask("077") });
+      const { client } = await start(variables, { through: withUmask("077") });
       assert.deepEqual(await client.getInfo(), { name: "one.test" });
       assert.equal(fs.statSync(folders.socket).mode & 0o777, 0o660);
     });
@@ -223,7 +223,7 @@ for (const each of drivers) {
       const { health } = await start();
       for (const service of ["", ...services]) assert.equal(await health.check(service), SERVING, service);
       assert.equal(backend.requests(), 0);
-      await refusal(health.check("example.v1.Other"), status.NOT_FOUND);
+      await rejectionOf(health.check("example.v1.Other"), status.NOT_FOUND);
     });
 
     for (const signal of ["SIGTERM", "SIGINT"] as const) {
@@ -233,12 +233,12 @@ for (const each of drivers) {
         const watching = health.watch(services[0], (reply) => seen.push(reply));
         await until(() => seen.length === 1);
         backend.delay(until(() => seen.length === 2));
-        const call = refusal(client.delete("orders"), status.PERMISSION_DENIED);
+        const call = rejectionOf(client.delete("orders"), status.PERMISSION_DENIED);
         await until(() => backend.requests() > 0);
         driver.signal(signal);
         await call;
         assert.deepEqual(seen, [SERVING, NOT_SERVING]);
-        assert.deepEqual(await driver.ended, { code: 0, signal: null });
+        assert.deepEqual(await driver.exited, { code: 0, signal: null });
         assert.deepEqual(fs.readdirSync(folders.socketFolder), []);
         await watching;
       });
@@ -247,7 +247,7 @@ for (const each of drivers) {
     it(`finishes the work of a caller that hung up before it exits ${ids.hangUp}`, async () => {
       const { driver, client } = await start();
       backend.delay(sleep(1000));
-      await refusal(client.create("orders", {}, 300), status.DEADLINE_EXCEEDED);
+      await rejectionOf(client.create("orders", {}, 300), status.DEADLINE_EXCEEDED);
       client.close();
       assert.deepEqual(await driver.stop(), { code: 0, signal: null });
       assert.match(driver.stderr, /"rpc":"DriverCreate\w+".*"code":"PERMISSION_DENIED"/);
@@ -258,7 +258,7 @@ for (const each of drivers) {
       const script = `process.on("exit", () => require("node:fs").writeFileSync("modules", Object.keys(require.cache).join("\\n")));`;
       fs.writeFileSync(listModules, script);
       const { driver, client } = await start({ NODE_OPTIONS: `--require "${listModules}"` });
-      await refusal(client.create("orders"), status.PERMISSION_DENIED);
+      await rejectionOf(client.create("orders"), status.PERMISSION_DENIED);
       client.close();
       await driver.stop();
       const modules = fs.readFileSync(join(folders.workFolder, "modules"), "utf8");
@@ -270,11 +270,11 @@ for (const each of drivers) {
       it(`writes no file ${hasHome ? "in" : "and does not need"} a home, and logs to stderr ${ids.files}`, async () => {
         const { workFolder } = folders;
         const { driver, client } = await start(hasHome ? { HOME: workFolder, TMPDIR: workFolder } : {});
-        await refusal(client.create("orders"), status.PERMISSION_DENIED);
-        await refusal(client.grant("orders", "reader"), status.PERMISSION_DENIED);
+        await rejectionOf(client.create("orders"), status.PERMISSION_DENIED);
+        await rejectionOf(client.grant("orders", "reader"), status.PERMISSION_DENIED);
         assert.deepEqual(fs.readdirSync(folders.socketFolder), ["driver.sock"]);
         assert.deepEqual(fs.readdirSync(workFolder), []);
-        assert.deepEqual(openOf(driver.pid).files, []);
+        assert.deepEqual(openHandlesOf(driver.pid).files, []);
         client.close();
         await driver.stop();
         assert.equal(driver.stdout, "");

@@ -20,7 +20,7 @@ import {
 import { quickProgram } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { StrictDriver } from "../../support/strict-driver";
-import { TlsFront } from "../../support/tls-proxy";
+import { TlsProxy } from "../../support/tls-proxy";
 
 describe("the workflow templates", function () {
   this.timeout(600_000);
@@ -211,7 +211,7 @@ describe("the workflow templates", function () {
       const authority = new CertificateAuthority();
       const driver = await new StrictDriver().start();
       const options = { ...authority.issue(["localhost"]), ca: authority.cert, requestCert: true };
-      const front = await new TlsFront(driver.fake.socket, options).start();
+      const proxy = await new TlsProxy(driver.fake.socket, options).start();
       const client = authority.issue(["client"]);
       try {
         await stack.succeed(["destroy", "--yes", "--skip-preview"], storeCredentials(store));
@@ -224,7 +224,7 @@ const driver = new cosi.Driver("ceph", { tls });
 new cosi.Bucket("photos", { driver, deletionPolicy: "Delete" });
 `);
         const { failed, output } = await run("up-tls.yml", {
-          "vars.COSI_ENDPOINT": front.endpoint(),
+          "vars.COSI_ENDPOINT": proxy.endpoint(),
           "secrets.COSI_CA": authority.cert,
           "secrets.COSI_CLIENT_CERT": client.cert,
           "secrets.COSI_CLIENT_KEY": client.key,
@@ -234,7 +234,7 @@ new cosi.Bucket("photos", { driver, deletionPolicy: "Delete" });
         const key = path.join(stack.folder, "certificates", "client.key");
         assert.equal(fs.statSync(key).mode & 0o777, 0o600);
       } finally {
-        front.stop();
+        proxy.stop();
         driver.fake.stop();
       }
     });

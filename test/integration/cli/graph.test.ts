@@ -30,7 +30,7 @@ describe("the graph's destroy order, compared with a real destroy", function () 
   let flow: Workflow;
   let resources: readonly GraphResource[];
   let graph: StackGraph;
-  let said: string;
+  let message: string;
 
   before(async () => {
     flow = await Workflow.start();
@@ -38,7 +38,7 @@ describe("the graph's destroy order, compared with a real destroy", function () 
     await stack.up();
     resources = readResources((await stack.state()).text, "the state");
     graph = buildGraph(resources);
-    said = await stack.destroy({ PULUMI_COSI_TRACE: "1" });
+    message = await stack.destroy({ PULUMI_COSI_TRACE: "1" });
   });
   after(() => flow.stop());
 
@@ -49,7 +49,7 @@ describe("the graph's destroy order, compared with a real destroy", function () 
       return isCall ? [{ call: `${verb} ${account ?? name}`, step: onDestroy.step }] : [];
     });
     const steps = new Map(expected.map(({ call, step }) => [call, step]));
-    const calls = [...said.matchAll(traced)].map(([, verb = "", sent = "{}"]) => {
+    const calls = [...message.matchAll(traced)].map(([, verb = "", sent = "{}"]) => {
       const { bucketId, accountId } = JSON.parse(sent) as { bucketId: string; accountId?: string };
       return `${verb} ${accountId ?? bucketId}`;
     });
@@ -67,7 +67,7 @@ describe("the graph's destroy order, compared with a real destroy", function () 
     const steps = deleteSteps(resources);
     const nameOf = ({ type, name }: Pick<GraphResource, "type" | "name">): string => `${type} ${name}`;
     const byName = Map.groupBy(resources, nameOf);
-    const begun = new Set([...said.matchAll(/^ - {2}(\S+ \S+) deleting /gm)].map(([, name = ""]) => name));
+    const begun = new Set([...message.matchAll(/^ - {2}(\S+ \S+) deleting /gm)].map(([, name = ""]) => name));
     // Names shared by resources under different parents are ambiguous.
     const order = [...begun].flatMap((name) => {
       const [only, ...others] = byName.get(name) ?? [];

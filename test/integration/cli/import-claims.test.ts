@@ -88,9 +88,9 @@ describe("importing Rook claims unchanged", function () {
   /** A claim as Rook's operator provisions it: a bucket and user in the store, and five objects. */
   async function makeClaim(): Promise<RookClaim> {
     const bucketName = admin.name();
-    await admin.makeBucket(bucketName);
-    user = await StoreUser.make(admin, `obc-${namespace}-${bucketName}`);
-    await user.letInto(bucketName);
+    await admin.createBucket(bucketName);
+    user = await StoreUser.create(admin, `obc-${namespace}-${bucketName}`);
+    await user.grantAccessTo(bucketName);
     const { accessKeyId, secretAccessKey } = await user.s3.config.credentials();
     const { hostname, port } = new URL(store.endpoint);
     const known = {
@@ -109,13 +109,13 @@ describe("importing Rook claims unchanged", function () {
       parameters: { objectStoreName: "my-store", objectStoreNamespace: "rook-ceph" },
     });
     const { metadata } = await cluster.client.create(objectBucketClaimKind, obcOf({ ...known, uid: "" }));
-    const made = { ...known, uid: metadata.uid ?? "" };
-    await cluster.client.create(secretKind, secretOf(made));
-    await cluster.client.create(configMapKind, configMapOf(made));
-    const objectBucket = await cluster.client.create(objectBucketKind, obOf(made));
+    const created = { ...known, uid: metadata.uid ?? "" };
+    await cluster.client.create(secretKind, secretOf(created));
+    await cluster.client.create(configMapKind, configMapOf(created));
+    const objectBucket = await cluster.client.create(objectBucketKind, obOf(created));
     await cluster.client.patchStatus(objectBucketKind, objectBucket.metadata, { phase: "Bound" });
     await cluster.client.patchStatus(objectBucketClaimKind, metadata, { phase: "Bound" });
-    return made;
+    return created;
   }
 
   /** A claim that the operator has not bound. */
@@ -240,7 +240,7 @@ describe("importing Rook claims unchanged", function () {
 
   it("leaves the workloads' keys unchanged", async () => {
     assert.deepEqual(await admin.keysOf(user.name), [claim.accessKeyId]);
-    assert.ok(await user.mayUse(claim.bucketName));
+    assert.ok(await user.canUse(claim.bucketName));
   });
 
   it("restores entries removed from the Secret without a call [OBC-081]", async () => {
@@ -261,7 +261,7 @@ describe("importing Rook claims unchanged", function () {
       assert.equal(await cluster.client.get(kind, { namespace, name: claim.name }), undefined);
     }
     assert.deepEqual(await cluster.client.list(objectBucketKind), []);
-    assert.ok(await user.mayUse(claim.bucketName));
+    assert.ok(await user.canUse(claim.bucketName));
     assert.deepEqual(provisionerCalls(), []);
     assert.ok(await cluster.client.get(objectBucketClaimKind, { namespace, name: "later" }));
   });

@@ -91,7 +91,7 @@ describe("docs/inventory.md", function () {
       path.join(shop.folder, "adopted", "tsconfig.json"),
       path.join(adopted.folder, "tsconfig.json"),
     );
-    adopted.know("the administrator's secret", store.secretAccessKey);
+    adopted.registerSecret("the administrator's secret", store.secretAccessKey);
     assert.doesNotMatch(await adopted.up(), /warning/);
     assert.deepEqual(await configuration(), before);
 

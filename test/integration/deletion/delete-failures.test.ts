@@ -11,7 +11,7 @@ import { freePorts } from "../../../tools/local/free-ports";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { removeByHand } from "../../support/kubernetes/manual-changes";
+import { forceDelete } from "../../support/kubernetes/manual-changes";
 import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
 import { cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
 import {
@@ -60,7 +60,7 @@ describe("delete and revoke failures, on a real API server", function () {
   });
 
   /** An existing bucket, as a later run sees it. */
-  async function madeBucket(changes?: Properties): Promise<Properties> {
+  async function createBucket(changes?: Properties): Promise<Properties> {
     const { outputs } = await bucketLife.create(bucketInputs(changes));
     beginRun();
     return outputs;
@@ -68,7 +68,7 @@ describe("delete and revoke failures, on a real API server", function () {
 
   /** A granted access to the bucket, as a later run sees it. */
   async function grantedAccess(changes: Properties = {}) {
-    const bucket = await madeBucket();
+    const bucket = await createBucket();
     const around = await accessTo(kube, objects, "rw");
     const { outputs } = await accessLife.create({
       driver: bucket["driver"],
@@ -85,8 +85,8 @@ describe("delete and revoke failures, on a real API server", function () {
 
   describe("NOT_FOUND", () => {
     it("on delete counts as success, with a warning [OS1-071] [CASE-P03]", async () => {
-      const bucket = await madeBucket();
-      driver.refuse("delete", notFound);
+      const bucket = await createBucket();
+      driver.reject("delete", notFound);
       const lines = await printed(() => bucketLife.delete(bucket));
       assert.match(
         lines.join("\n"),
@@ -97,7 +97,7 @@ describe("delete and revoke failures, on a real API server", function () {
 
     it("on revoke is an error that keeps the account and finalizers, and explains how to proceed [OS1-071]", async () => {
       const { outputs, around } = await grantedAccess();
-      driver.refuse("revoke", notFound);
+      driver.reject("revoke", notFound);
       await assert.rejects(
         accessLife.delete(outputs),
         errorWith(
@@ -116,7 +116,7 @@ describe("delete and revoke failures, on a real API server", function () {
 
     it("on revoke is a warning if the program allows it [OS1-071]", async () => {
       const { outputs, around } = await grantedAccess({ revokeNotFound: "ignore" });
-      driver.refuse("revoke", notFound);
+      driver.reject("revoke", notFound);
       const lines = await printed(() => accessLife.delete(outputs));
       assert.match(lines.join("\n"), /^warning: access ba-\S+: .*NOT_FOUND.*ignored/);
       assert.deepEqual(await finalizersOf(kube, bucketAccessKind, around.access), []);
@@ -124,7 +124,7 @@ describe("delete and revoke failures, on a real API server", function () {
 
     it("on revoke counts as success after an attempt with no response [OS1-071]", async () => {
       const { outputs, around } = await grantedAccess();
-      driver.refuse("revoke", { code: status.DEADLINE_EXCEEDED, message: "too late" }, notFound);
+      driver.reject("revoke", { code: status.DEADLINE_EXCEEDED, message: "too late" }, notFound);
       await accessLife.delete(outputs);
       assert.equal(driver.requests().revoke.length, 2);
       assert.deepEqual(await finalizersOf(kube, bucketAccessKind, around.access), []);
@@ -132,8 +132,8 @@ describe("delete and revoke failures, on a real API server", function () {
   });
 
   it("FAILED_PRECONDITION is reported with the bucket id, and the Bucket object is kept [OS1-075]", async () => {
-    const bucket = await madeBucket();
-    driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
+    const bucket = await createBucket();
+    driver.reject("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
     await assert.rejects(bucketLife.delete(bucket), (error: Error) => {
       assertCode(
         error.message,
@@ -162,7 +162,7 @@ describe("delete and revoke failures, on a real API server", function () {
   });
 
   it("a foreign access blocks deletion of the objects even under Retain [OS1-072]", async () => {
-    const bucket = await madeBucket({ deletionPolicy: "Retain" });
+    const bucket = await createBucket({ deletionPolicy: "Retain" });
     await accessTo(kube, objects, "theirs", {});
     await assert.rejects(
       bucketLife.delete(bucket),
@@ -175,7 +175,7 @@ describe("delete and revoke failures, on a real API server", function () {
     it("blocks the revoke and is left unchanged", async () => {
       const { outputs, around } = await grantedAccess();
       const { access, secretName, claim } = around;
-      await removeByHand(kube.client, bucketAccessKind, access);
+      await forceDelete(kube.client, bucketAccessKind, access);
       const theirs = await createOwned(kube, bucketAccessKind, {
         namespace: access.namespace,
         name: access.name,
@@ -192,8 +192,8 @@ describe("delete and revoke failures, on a real API server", function () {
     });
 
     it("blocks the delete and is left unchanged", async () => {
-      const bucket = await madeBucket();
-      await removeByHand(kube.client, bucketKind, objects.bucket);
+      const bucket = await createBucket();
+      await forceDelete(kube.client, bucketKind, objects.bucket);
       const spec = { driverName: "x", bucketClassName: "x", protocols: ["S3"], bucketClaim: {} };
       const { name } = objects.bucket;
       const theirs = await createOwned(kube, bucketKind, { name, spec, annotations: {} });

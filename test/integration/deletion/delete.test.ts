@@ -17,7 +17,7 @@ import {
 import { errors } from "../../support/programs/output";
 import { assertCode } from "../../support/errors";
 import type { Stack } from "../../support/stack";
-import { removeByHand, touch } from "../../support/kubernetes/manual-changes";
+import { forceDelete, touch } from "../../support/kubernetes/manual-changes";
 import { Workflow } from "../../support/models/objectstorage/workflow";
 
 /**
@@ -104,7 +104,7 @@ describe("delete, step by step, on a real API server without a controller", func
 
     before(async () => {
       workflow.driver.forget();
-      workflow.driver.refuse("revoke", denied, denied);
+      workflow.driver.reject("revoke", denied, denied);
       text = await stack.fail(destroy);
     });
 
@@ -182,7 +182,7 @@ describe("delete, step by step, on a real API server without a controller", func
         [bucketAccessClassKind, `${namespace}-keys`],
         [bucketAccessKind, "theirs"],
       ];
-      for (const [kind, name] of gone) await removeByHand(cluster.client, kind, referenceTo(kind, name));
+      for (const [kind, name] of gone) await forceDelete(cluster.client, kind, referenceTo(kind, name));
       driver.forget();
       let failures = 1;
       driver.on("received", ({ rpc, request }) => {

@@ -4,7 +4,7 @@ import { bucketClassKind } from "../../../provider/models/objectstorage-v1alpha1
 import { assertCode, errorWith } from "../../support/errors";
 import { Lifecycle } from "../../support/lifecycle";
 import { cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
-import { installDefinitions, marks, owner } from "../../support/models/objectstorage/objects";
+import { installDefinitions, ownerAnnotations, owner } from "../../support/models/objectstorage/objects";
 import { deletionGuardProvider as provider } from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
@@ -24,7 +24,7 @@ describe("the deletion guard", function () {
     name = await newNamespace(kube);
   });
 
-  const newClass = async (annotations: Record<string, string> = marks) => {
+  const newClass = async (annotations: Record<string, string> = ownerAnnotations) => {
     const fields = { driverName: "cosi.example.com", deletionPolicy: "Retain" };
     const { metadata } = await kube.client.create(bucketClassKind, {
       metadata: { name, annotations },
@@ -62,12 +62,12 @@ describe("the deletion guard", function () {
   for (const [whose, annotations, told] of [
     [
       "a stack of that name in another state",
-      { ...marks, [stackIdAnnotation]: "another" },
+      { ...ownerAnnotations, [stackIdAnnotation]: "another" },
       "with a different state",
     ],
     [
       "another stack of this state, such as a copy",
-      { ...marks, [ownerAnnotation]: "organization/shop/copy" },
+      { ...ownerAnnotations, [ownerAnnotation]: "organization/shop/copy" },
       "copy",
     ],
   ] as const) {
@@ -98,7 +98,7 @@ describe("the deletion guard", function () {
   it("allows deleting an owned object if its annotations were removed or the state records no stack", async () => {
     const { outputs } = await guard.create(inputsFor(await newClass({})));
     await guard.delete(outputs);
-    await kube.client.patch(bucketClassKind, { name }, { metadata: { annotations: marks } });
+    await kube.client.patch(bucketClassKind, { name }, { metadata: { annotations: ownerAnnotations } });
     await guard.delete({ ...outputs, owner: "", kubernetes: { kubeconfig: kube.target.kubeconfig } });
   });
 

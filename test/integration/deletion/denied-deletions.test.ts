@@ -7,24 +7,24 @@ import {
   bucketClaimKind,
   bucketKind,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { FebruaryWorld } from "../../support/models/cosi-2020-02/world";
-import { ProposalWorld } from "../../support/models/cosi-2020-07/world";
+import { World202002 } from "../../support/models/cosi-2020-02/world";
+import { World202007 } from "../../support/models/cosi-2020-07/world";
 import { RequestWorld } from "../../support/models/deployment/world";
 import { ClaimWorld } from "../../support/models/objectstorage/world";
 import { deniedText, deny } from "../../support/faults/denying-policy";
-import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
+import { assertSucceeded, type SmallStack } from "../../support/faults/small-stack";
 import { ClaimWorld as ObjectBucketWorld } from "../../support/models/objectbucket/world";
 import { cluster } from "../../support/kubernetes/shared-cluster";
-import { kinds as february } from "../../support/models/cosi-2020-02/crds";
-import { kinds as july } from "../../support/models/cosi-2020-07/crds";
+import { kinds as kinds202002 } from "../../support/models/cosi-2020-02/crds";
+import { kinds as kinds202007 } from "../../support/models/cosi-2020-07/crds";
 
-interface Made {
+interface StackFixture {
   readonly stack: SmallStack;
   readonly namespace: string;
 }
 
 /** The test environment interface that all API models share. */
-interface World<Stack extends Made> {
+interface World<Stack extends StackFixture> {
   readonly driver: {
     readonly buckets: { readonly size: number };
     readonly accounts: { readonly size: number };
@@ -33,7 +33,7 @@ interface World<Stack extends Made> {
   };
   reset(): void;
   stop(): Promise<void>;
-  assertNothingLeft(made: Stack): Promise<void>;
+  assertNothingLeft(created: Stack): Promise<void>;
 }
 
 /** An object whose deletion a policy denies. */
@@ -72,19 +72,19 @@ describeModel(
 
 describeModel(
   "COSI proposal of 2020-07-08",
-  () => ProposalWorld.start(),
+  () => World202007.start(),
   (world) => world.stack(),
   [
-    { kind: july.bucketAccessRequest, name: "web", stopsAt: "access", sent: [] },
-    { kind: july.bucketRequest, name: "photos", stopsAt: "bucket", sent: ["revoke"] },
+    { kind: kinds202007.bucketAccessRequest, name: "web", stopsAt: "access", sent: [] },
+    { kind: kinds202007.bucketRequest, name: "photos", stopsAt: "bucket", sent: ["revoke"] },
   ],
 );
 
 describeModel(
   "COSI proposal of 2020-02-27",
-  () => FebruaryWorld.start(),
+  () => World202002.start(),
   (world) => world.stack("greenfield"),
-  [{ kind: february.bucket, name: "photos", stopsAt: "bucket", sent: [] }],
+  [{ kind: kinds202002.bucket, name: "photos", stopsAt: "bucket", sent: [] }],
 );
 
 describeModel(
@@ -94,7 +94,7 @@ describeModel(
   [{ kind: objectBucketClaimKind, name: "photos", stopsAt: "access", sent: [] }],
 );
 
-function describeModel<Stack extends Made, Of extends World<Stack>>(
+function describeModel<Stack extends StackFixture, Of extends World<Stack>>(
   model: string,
   start: () => Promise<Of>,
   makeStack: (world: Of) => Promise<Stack>,
@@ -116,9 +116,9 @@ function describeModel<Stack extends Made, Of extends World<Stack>>(
 
     for (const { kind, name, stopsAt, sent } of denied) {
       it(`${kind.kind}: destroy stops before the RPC, loses nothing, and completes once the policy is removed`, async () => {
-        const made = await makeStack(world);
-        const { stack, namespace } = made;
-        assertEnded(await stack.up());
+        const created = await makeStack(world);
+        const { stack, namespace } = created;
+        assertSucceeded(await stack.up());
         const { buckets, accounts } = world.driver;
         const before = [buckets.size, accounts.size - (sent.includes("revoke") ? 1 : 0)];
         world.driver.forget();
@@ -139,8 +139,8 @@ function describeModel<Stack extends Made, Of extends World<Stack>>(
         } finally {
           await lift();
         }
-        assertEnded(await stack.destroy());
-        await world.assertNothingLeft(made);
+        assertSucceeded(await stack.destroy());
+        await world.assertNothingLeft(created);
       });
     }
   });

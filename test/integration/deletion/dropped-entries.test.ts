@@ -49,8 +49,8 @@ describe("the objects of a state entry that is dropped because another resource 
     driver.fake.stop();
   });
 
-  const ofAccess = async (made: Properties, name: string) =>
-    accessInputs(ofBucket["driver"], made, name, await accessTo(kube, objects, name));
+  const ofAccess = async (created: Properties, name: string) =>
+    accessInputs(ofBucket["driver"], created, name, await accessTo(kube, objects, name));
 
   it("are deleted if the program adopts the bucket by id [OS1-035]", async () => {
     const { outputs } = await bucket.create(ofBucket);
@@ -75,9 +75,9 @@ describe("the objects of a state entry that is dropped because another resource 
   });
 
   it("are deleted if the driver gave the same account to another access [DEP-087]", async () => {
-    const made = (await bucket.create(ofBucket)).outputs;
+    const created = (await bucket.create(ofBucket)).outputs;
     driver.answer("grant", answers.granted("one-for-all"), answers.granted("one-for-all"));
-    const [first, second] = [await ofAccess(made, "first"), await ofAccess(made, "second")];
+    const [first, second] = [await ofAccess(created, "first"), await ofAccess(created, "second")];
     const gone = (await access.create(first)).outputs;
     const kept = (await access.create(second)).outputs;
     beginRun();
@@ -93,8 +93,8 @@ describe("the objects of a state entry that is dropped because another resource 
   });
 
   it("are kept if the access was explicitly replaced", async () => {
-    const made = (await bucket.create(ofBucket)).outputs;
-    const inputs = await ofAccess(made, "first");
+    const created = (await bucket.create(ofBucket)).outputs;
+    const inputs = await ofAccess(created, "first");
     const gone = (await access.create(inputs)).outputs;
     beginRun();
     await access.create({ ...inputs, logicalName: "renamed" });

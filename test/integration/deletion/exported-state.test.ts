@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { obligingDriver, paths } from "../../support/cosi-v1alpha1";
+import { alwaysOkDriver, paths } from "../../support/cosi-v1alpha1";
 import { quickProgram } from "../../support/programs/program";
 import { assertCode } from "../../support/errors";
 import { Stack } from "../../support/stack";
@@ -18,7 +18,7 @@ describe("the state that a provider exports", function () {
   this.timeout(300_000);
 
   it("needs neither pulumi on PATH nor checkpoints to keep keys and stop a reverted rename [DATA-016]", async () => {
-    const driver = await obligingDriver().start();
+    const driver = await alwaysOkDriver().start();
     const stack = await Stack.create(
       { source },
       { ...quickProgram, DRIVER: driver.endpoint, PULUMI_SKIP_CHECKPOINTS: "true" },

@@ -4,7 +4,7 @@ import { crdsOf } from "../../../provider/resources/model-registry";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { assertCode } from "../../support/errors";
 import { modelWorlds, type World } from "../../support/models/model-worlds";
-import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
+import { assertSucceeded, type SmallStack } from "../../support/faults/small-stack";
 import type { Properties } from "../../support/lifecycle";
 import { StoringFake } from "../../support/models/storing-fake";
 import { cluster } from "../../support/kubernetes/shared-cluster";
@@ -32,7 +32,7 @@ for (const { model, start } of modelWorlds) {
     after(() => world.stop());
     beforeEach(async () => {
       world.reset();
-      ({ stack } = await world.make());
+      ({ stack } = await world.createStack());
     });
 
     async function setLivePolicy(policy: string): Promise<void> {
@@ -52,33 +52,33 @@ for (const { model, start } of modelWorlds) {
               : one,
           ),
       );
-      assertEnded(await stack.up());
+      assertSucceeded(await stack.up());
     }
 
     it("keeps the data if the live object says Retain, even after a refresh and an unrelated update [DATA-003]", async () => {
-      assertEnded(await stack.up());
+      assertSucceeded(await stack.up());
       await setLivePolicy("Retain");
       assert.match((await stack.refresh()).warnings.join(), /"Retain" wins/);
       await updateBucket({ protectData: false });
       const destroyed = await stack.destroy();
-      assertEnded(destroyed);
+      assertSucceeded(destroyed);
       assert.match(destroyed.warnings.join(), /Retain/);
       assert.deepEqual([world.driver.buckets.size, world.driver.accounts.size], [1, 0]);
     });
 
     it("keeps the data if the live object says Delete and the state says Retain", async () => {
-      assertEnded(await stack.up());
+      assertSucceeded(await stack.up());
       await updateBucket({ deletionPolicy: "Retain", ownDeletionPolicy: true });
       await setLivePolicy("Delete");
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
       assert.deepEqual([world.driver.buckets.size, world.driver.accounts.size], [1, 0]);
     });
 
     it("recommends this model's inputs if the bucket's name is taken", async () => {
       assert.ok(world.driver instanceof StoringFake);
-      world.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "taken" });
+      world.driver.reject("create", { code: status.ALREADY_EXISTS, message: "taken" });
       assertCode((await stack.up()).message, "BucketAlreadyExists", advice);
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
     });
   });
 }

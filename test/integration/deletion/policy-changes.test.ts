@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readPreview } from "../../../cli/review/preview";
 import { review } from "../../../cli/review/review";
-import { FebruaryWorkflow } from "../../support/models/cosi-2020-02/workflow";
+import { Workflow202002 } from "../../support/models/cosi-2020-02/workflow";
 import { ClaimWorkflow } from "../../support/models/objectbucket/workflow";
 import { models } from "../../support/models/claim-models";
 import { classPreviewEnvironment } from "../../support/models/objectbucket/class-preview";
@@ -54,7 +54,7 @@ export const late = claim("late", deleting, { ${policy}: "${late}" });
         assert.match(preview, /class changing-\S+ the change to parameters applies only to new/);
         assert.deepEqual(preview.match(/\S+(?=: keeps \w+Policy)/g), [before["untouched"]]);
         const { findings } = review(readPreview(preview, "the preview"));
-        const hasAccount = workflow === ClaimWorkflow || workflow === FebruaryWorkflow;
+        const hasAccount = workflow === ClaimWorkflow || workflow === Workflow202002;
         const revoked = findings.find(({ category }) => category === "credential-revoked");
         assert.deepEqual(
           findings

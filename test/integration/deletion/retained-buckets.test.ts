@@ -76,7 +76,7 @@ describe("buckets that outlive their stack, on a real store and a real API serve
     await cluster.createNamespace(namespace);
     admin = new StoreAdmin(store);
     [existing, existingStatic] = [admin.name(), admin.name()];
-    for (const bucket of [existing, existingStatic]) await admin.makeBucket(bucket);
+    for (const bucket of [existing, existingStatic]) await admin.createBucket(bucket);
     stack = await Stack.create(
       { source: program(existing, existingStatic) },
       { ...s3DriverEnvironment(store), ...cluster.variables, ...quickProgram, ...traced },

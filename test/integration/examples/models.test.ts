@@ -6,9 +6,9 @@ import {
   objectBucketKind,
   storageClassKind,
 } from "../../../provider/models/objectbucket/kinds";
-import { JulyObjects } from "../../support/models/cosi-2020-07/example-objects";
+import { ExampleObjects202007 } from "../../support/models/cosi-2020-07/example-objects";
 import { afterExample, Page } from "../../support/docs/page";
-import { februaryKinds, proposalKinds } from "../../support/kubernetes/cluster";
+import { objectKinds202002, objectKinds202007 } from "../../support/kubernetes/cluster";
 import { diagnostics, tracedRpcs } from "../../support/programs/output";
 import { ExampleServers } from "../../support/examples/example-servers";
 import { ExampleObjects } from "../../support/examples/objects";
@@ -88,7 +88,7 @@ const models: readonly Model[] = [
   {
     name: "cosi-2020-07",
     page: "docs/frozen/cosi-2020-07.md",
-    kinds: proposalKinds,
+    kinds: objectKinds202007,
     definitions: 6,
     snippet: /BucketAccessRequest uploader create/,
     keys: { accessKeyId: "accessKeyID", secretAccessKey: "accessSecretKey" },
@@ -115,7 +115,7 @@ const models: readonly Model[] = [
   {
     name: "cosi-2020-02",
     page: "docs/frozen/cosi-2020-02.md",
-    kinds: februaryKinds,
+    kinds: objectKinds202002,
     definitions: 3,
     claim: kindsOf("cosi.io").bucket,
     snippet: /BucketClass readers create/,
@@ -225,7 +225,7 @@ for (const model of models) {
           assert.deepEqual(await objects.phases(), Object.fromEntries(phases));
           if (example.bindings !== undefined) {
             const [object, binding] = example.bindings;
-            assert.deepEqual((await new JulyObjects(cluster).bucket(object))?.bindings, [binding]);
+            assert.deepEqual((await new ExampleObjects202007(cluster).bucket(object))?.bindings, [binding]);
           }
           bucket = existing ?? String((await stack.outputs())["bucket"]);
           if (isNew && model.claim !== undefined) assert.equal(bucket, `photos-${uid}`);
@@ -269,9 +269,9 @@ for (const model of models) {
 
           web = new ExampleWorkload(store, { ...values, ...location }, model.keys);
           if (!isNew) assert.equal(await web.read(bucket, "2019"), "old");
-          if (example.isReadOnly) await web.mayNotWrite(bucket);
+          if (example.isReadOnly) await web.assertCannotWrite(bucket);
           else await web.writeListAndDelete(bucket, "cat");
-          await web.isKeptOut(other, "plan");
+          await web.assertDenied(other, "plan");
         });
 
         it("makes no change and no RPC in a second up", async () => {
@@ -286,7 +286,7 @@ for (const model of models) {
           const released = model.claim ? [`${model.claim.kind} photos status`] : [];
           for (const input of inputs)
             assertInOrder(events, `${deployment} deleted`, ...released, `${input} deleted`);
-          await web.hasDeadKeys(isNew ? other : bucket, isNew ? "plan" : "2019");
+          await web.assertKeysRevoked(isNew ? other : bucket, isNew ? "plan" : "2019");
           if (isNew) assert.equal(await admin.bucketsNamed(bucket), 0);
           else assert.equal(await admin.get(bucket, "2019"), "old");
           await servers.assertNothingLeft(stack, objects);

@@ -208,7 +208,7 @@ describe("the quickstart, on a real store and a real API server", function () {
       assert.equal(await user.get(bucketID, "cat"), "meow");
       await user.remove(bucketID, "cat");
       const other = admin.name();
-      await admin.makeBucket(other);
+      await admin.createBucket(other);
       await assert.rejects(user.put(other, "cat"), { name: "AccessDenied" });
     });
 

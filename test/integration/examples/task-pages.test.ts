@@ -16,7 +16,7 @@ import { Cluster } from "../../support/kubernetes/cluster";
 import { quickProgram } from "../../support/programs/program";
 import { runProgram } from "../../support/packaging/installed-package";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
-import { TlsFront } from "../../support/tls-proxy";
+import { TlsProxy } from "../../support/tls-proxy";
 
 /** An application that is configured only by its environment. */
 const application = `
@@ -73,16 +73,16 @@ describe("the task pages, with the MinIO administrator of docs/stores.md", funct
 
   it("gives the driver and a workload the store's private CA", async () => {
     const authority = new CertificateAuthority();
-    const front = await new TlsFront(Number(new URL(store.endpoint).port), {
+    const proxy = await new TlsProxy(Number(new URL(store.endpoint).port), {
       ...authority.issue(["127.0.0.1"]),
       ALPNProtocols: ["http/1.1"],
     }).start();
     cleanups.unshift(() => {
-      front.stop();
+      proxy.stop();
     });
     const [program = ""] = new Page("docs/private-ca.md").blocks("ts");
     const { stack, shell, credentials } = await project(
-      withoutNodes + program.replace("minio.example.com", `127.0.0.1:${front.port}`),
+      withoutNodes + program.replace("minio.example.com", `127.0.0.1:${proxy.port}`),
     );
     fs.writeFileSync(path.join(stack.folder, "ca.pem"), authority.cert);
     await stack.up(credentials);

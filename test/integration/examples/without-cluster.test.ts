@@ -6,7 +6,7 @@ import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { OwnTemporaryFolder, type FoundProcess } from "../../support/programs/leftovers";
 import { quickProgram } from "../../support/programs/program";
 import { hasStackTrace, tracedRpcs } from "../../support/programs/output";
-import { recorded } from "../../support/programs/comparable-state";
+import { comparableResources } from "../../support/programs/comparable-state";
 import { SecretScanner } from "../../support/secret-leaks/secret-scanner";
 import { Stack } from "../../support/stack";
 import { eventually } from "../../support/stub-driver";
@@ -109,7 +109,7 @@ describe("the without-cluster example, on a real store", function () {
 
     it("gives credentials that are denied on another bucket", async () => {
       const other = admin.name();
-      await admin.makeBucket(other);
+      await admin.createBucket(other);
       await admin.put(other, "dog", "woof");
       const user = new StoreAdmin({ ...store, ...keysOf(outputs) });
       await assert.rejects(user.get(other, "dog"), { name: "AccessDenied" });
@@ -144,7 +144,7 @@ describe("the without-cluster example, on a real store", function () {
 
     it("leaves the state unchanged in a refresh", async () => {
       const after = await stack.state();
-      assert.deepEqual(recorded(after), recorded(state));
+      assert.deepEqual(comparableResources(after), comparableResources(state));
     });
 
     it("keeps every secret out of the state, the previews, the output of all commands and temporary files", () => {

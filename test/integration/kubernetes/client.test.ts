@@ -79,7 +79,7 @@ describe("the API server client", function () {
   it("lists objects with the fields that each concurrent caller requests", async () => {
     const namespace = await newNamespace(kube);
     const metadata = { namespace, name: "listed", annotations: { kept: "1", other: "2" } };
-    const { metadata: made } = await kube.client.create(secretKind, { metadata });
+    const { metadata: created } = await kube.client.create(secretKind, { metadata });
     const fields = [
       ["metadata", "uid"],
       ["metadata", "annotations", "kept"],
@@ -90,7 +90,7 @@ describe("the API server client", function () {
       kube.client.list(secretKind, { namespace, fields }),
       kube.client.list(secretKind, { namespace }),
     ]);
-    const metadataOfPart = { name: "listed", uid: made.uid, annotations: { kept: "1" } };
+    const metadataOfPart = { name: "listed", uid: created.uid, annotations: { kept: "1" } };
     assert.deepEqual(parts, [{ metadata: metadataOfPart, type: "Opaque" }]);
     assert.deepEqual(wholes[0]?.metadata.annotations, metadata.annotations);
   });

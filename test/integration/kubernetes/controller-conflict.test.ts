@@ -15,7 +15,7 @@ import { bucketClaimKind, controllerDeployment } from "../../../provider/models/
 import { driverName } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";
 import { ClaimWorld } from "../../support/models/objectstorage/world";
-import { assertEnded, SmallStack } from "../../support/faults/small-stack";
+import { assertSucceeded, SmallStack } from "../../support/faults/small-stack";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { claimProgram } from "../../support/models/objectbucket/claim-program";
 import { installObjectBuckets } from "../../support/models/objectbucket/workflow";
@@ -173,12 +173,12 @@ describe("detection of controllers that would act on the same claims", function 
       const stack = withCheck((await world.stack()).stack, { kubernetes: newTarget() });
       assertCode((await stack.up()).message, "ControllerConflict", "sidecar");
       assert.deepEqual(world.driver.rpcs(), ["create"]);
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
     });
 
     it("keeps the key of an access that is replaced beside the sidecar, unless the program allows it", async () => {
       const { stack } = await world.stack();
-      assertEnded(await stack.up());
+      assertSucceeded(await stack.up());
       await lease(`${driverName.replaceAll(".", "-")}-cosi`);
       const access = new Lifecycle(bucketAccessProvider);
       const state = stack.outputs("access");
@@ -196,13 +196,13 @@ describe("detection of controllers that would act on the same claims", function 
 
     it("leaves an existing access unchanged, and destroys it beside controller and sidecar", async () => {
       const before = await world.stack();
-      assertEnded(await before.stack.up());
+      assertSucceeded(await before.stack.up());
       await lease(`${driverName.replaceAll(".", "-")}-cosi`);
       await deployment(controllerDeployment);
       const stack = withCheck(before.stack);
-      assertEnded(await stack.up());
+      assertSucceeded(await stack.up());
       assert.deepEqual(stack.outputs("access"), before.stack.outputs("access"));
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
       await world.assertNothingLeft({ ...before, stack });
     });
   });
@@ -223,8 +223,8 @@ describe("detection of controllers that would act on the same claims", function 
         assertCode(message, "ControllerConflict", "create ObjectBucketClaim", "operator");
         assert.deepEqual(await world.cluster.client.list(objectBucketClaimKind, { namespace }), []);
         const stack = new SmallStack(program());
-        assertEnded(await stack.up());
-        assertEnded(await stack.destroy());
+        assertSucceeded(await stack.up());
+        assertSucceeded(await stack.destroy());
       });
     }
 
@@ -232,9 +232,9 @@ describe("detection of controllers that would act on the same claims", function 
       await deployment("rook-ceph-operator");
       const stack = new SmallStack(program({ provisioner: "retired.ceph.rook.io/bucket" }));
       const result = await stack.up();
-      assertEnded(result);
+      assertSucceeded(result);
       assert.match(result.warnings.join("\n"), /Rook operator .* provisioner retired\./);
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
     });
 
     it("adopts a claim beside its operator only after the StorageClass is deleted", async () => {
@@ -255,7 +255,7 @@ describe("detection of controllers that would act on the same claims", function 
         "Rook operator",
       );
       await client.delete(storageClassKind, { name: namespace });
-      assertEnded(await stack.up());
+      assertSucceeded(await stack.up());
     });
   });
 });

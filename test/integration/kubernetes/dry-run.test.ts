@@ -7,7 +7,7 @@ import {
 } from "../../../provider/kubernetes/dry-run";
 import { KubernetesError, RejectedError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { untilHeeded } from "../../support/faults/policy-propagation";
+import { untilInEffect } from "../../support/faults/policy-propagation";
 import { asNobody, cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
 import { openTransport } from "../../../provider/kubernetes/transport";
 import { ctx } from "../../support/run";
@@ -48,7 +48,7 @@ describe("a dry run", function () {
       roleRef: { apiGroup: group, kind: "Role", name },
       subjects: [{ apiGroup: group, kind: "User", name: "nobody" }],
     });
-    await untilHeeded("the right to get Secrets", mayGet);
+    await untilInEffect("the right to get Secrets", mayGet);
   }
 
   async function mayGet(): Promise<boolean> {

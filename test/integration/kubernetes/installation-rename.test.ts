@@ -6,7 +6,7 @@ import { errorWith } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, inCurrentRun } from "../../support/run";
 import { cluster } from "../../support/kubernetes/shared-cluster";
-import { july, kinds } from "../../support/models/cosi-2020-07/crds";
+import { model202007, kinds } from "../../support/models/cosi-2020-07/crds";
 import { owner } from "../../support/models/objectstorage/objects";
 
 describe("renaming an installation", function () {
@@ -19,7 +19,7 @@ describe("renaming an installation", function () {
   let state: Properties;
 
   before(async () => {
-    inputs = { kubernetes: (await cluster()).target, model: july, owner };
+    inputs = { kubernetes: (await cluster()).target, model: model202007, owner };
     state = (await crds.create(inputs)).outputs;
   });
   beforeEach(beginRun);

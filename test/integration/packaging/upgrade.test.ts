@@ -90,8 +90,8 @@ exports.provider.delete = (id, props) => {
       );
     }
     driver.forget();
-    const said = diagnostics(await stack.destroy()).match(/the later release deletes a \S+/g) ?? [];
-    assert.deepEqual(said.sort(), [
+    const pattern = diagnostics(await stack.destroy()).match(/the later release deletes a \S+/g) ?? [];
+    assert.deepEqual(pattern.sort(), [
       "the later release deletes a bucket",
       "the later release deletes a bucket-access",
       "the later release deletes a bucket-access",

@@ -12,7 +12,7 @@ import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { createPulumiEnvironment, type PulumiEnvironment } from "../../../tools/toolchain/pulumi-environment";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
-import { obligingDriver, s3Secrets } from "../../support/cosi-v1alpha1";
+import { alwaysOkDriver, s3Secrets } from "../../support/cosi-v1alpha1";
 import { Cluster } from "../../support/kubernetes/cluster";
 
 const repository = path.join(__dirname, "..", "..", "..");
@@ -175,7 +175,7 @@ describe("Automation API stacks in a process with another working directory", fu
 
   it("find the providers through the project's main and their driver through envVars, even concurrently", async () => {
     const names = ["red", "blue"] as const;
-    const drivers = await Promise.all(names.map((name) => obligingDriver(`${name}.example.com`).start()));
+    const drivers = await Promise.all(names.map((name) => alwaysOkDriver(`${name}.example.com`).start()));
     try {
       const given = JSON.stringify(drivers.map(({ endpoint }, index) => [names[index], endpoint]));
       const { stdout } = await promisify(execFile)(process.execPath, [file, given], {

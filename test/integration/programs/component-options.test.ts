@@ -8,7 +8,7 @@ import { Stack } from "../../support/stack";
 const namespace = "shop";
 
 /** The current and previous resource names, and the claim's options. */
-interface Said {
+interface ProgramChoices {
   readonly prefix: string;
   readonly before?: string;
   readonly claim?: string;
@@ -17,7 +17,10 @@ interface Said {
 }
 
 /** The package generates the object and bucket names. */
-const program = (endpoint: string, { prefix, before, claim = "", hasClaim = true }: Said): string => `
+const program = (
+  endpoint: string,
+  { prefix, before, claim = "", hasClaim = true }: ProgramChoices,
+): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 const { BucketClass, BucketAccessClass, BucketClaim, BucketAccess } = cosi.objectstorage;
@@ -59,8 +62,8 @@ describe("component options, on a real API server", function () {
   let cluster: Cluster;
   let driver: WatchedDriver;
   let stack: Stack;
-  const write = (said: Said) => {
-    stack.write(program(driver.fake.endpoint, said));
+  const write = (choices: ProgramChoices) => {
+    stack.write(program(driver.fake.endpoint, choices));
   };
 
   before(async () => {

@@ -37,7 +37,7 @@ ${rest}
 
   it("grants only after a successful create, using the returned id [GRPC-013]", async () => {
     const events: string[] = [];
-    driver.meanwhile = async (rpc) => {
+    driver.beforeResponse = async (rpc) => {
       events.push(`received ${rpc}`);
       if (rpc === "create") await sleep(2_000);
       events.push(`answers ${rpc}`);
@@ -116,9 +116,9 @@ ${rest}
       program(`
         new cosi.Bucket("triggered", { driver, ${rest} }, { replacementTrigger: "${trigger}" });
         new cosi.Bucket("kept", { driver, name: "kept" }, { replacementTrigger: "${retained}" });`);
-    const assertRefused = async (said: RegExp): Promise<void> => {
-      assert.match(await stack.fail(["preview"]), said);
-      assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), said);
+    const assertRefused = async (pattern: RegExp): Promise<void> => {
+      assert.match(await stack.fail(["preview"]), pattern);
+      assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), pattern);
       assert.equal(driver.rpcs().includes("Delete"), false);
     };
     const refusal = (name: string) =>

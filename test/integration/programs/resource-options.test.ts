@@ -54,7 +54,7 @@ describe("the options of components, in a preview of the real engine", function 
   this.timeout(300_000);
   let stack: Stack;
   let steps: readonly Planned[];
-  let made: readonly string[];
+  let created: readonly string[];
 
   before(async () => {
     stack = await Stack.create({ source: program }, quickProgram);
@@ -66,7 +66,7 @@ describe("the options of components, in a preview of the real engine", function 
     );
     const list = path.join(stack.folder, "made.json");
     const text = await stack.succeed(["preview", "--json"], { KUBECONFIG: file, MADE: list });
-    made = JSON.parse(fs.readFileSync(list, "utf8")) as string[];
+    created = JSON.parse(fs.readFileSync(list, "utf8")) as string[];
     ({ steps } = JSON.parse(text.slice(text.indexOf("{"))) as { steps: Planned[] });
   });
   after(async () => {
@@ -74,9 +74,9 @@ describe("the options of components, in a preview of the real engine", function 
   });
 
   it("propagate to the children listed in the table", () => {
-    assert.ok(made.length > 20);
+    assert.ok(created.length > 20);
     const first = steps.findIndex(({ urn }) => urn.endsWith("::before"));
-    const rows = made.map((what, index) => {
+    const rows = created.map((what, index) => {
       const isComponent = what.includes(".");
       const of = steps.filter(({ urn, newState: { parent = "" } }) =>
         isComponent ? parent.endsWith(`::made-${index}`) : urn.endsWith(`::made-${index}`),

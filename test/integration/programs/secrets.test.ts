@@ -10,7 +10,7 @@ import { secretKey } from "../../support/cosi-v1alpha1";
 import { OwnTemporaryFolder } from "../../support/programs/leftovers";
 import { quickProgram } from "../../support/programs/program";
 import { SecretScanner } from "../../support/secret-leaks/secret-scanner";
-import { withoutAnswersOfEngine } from "../../support/secret-leaks/secret-watch";
+import { withoutEngineResponses } from "../../support/secret-leaks/secret-watch";
 import { WatchedDriver } from "../../support/drivers/watched-driver";
 import { Stack } from "../../support/stack";
 
@@ -51,7 +51,7 @@ describe("secrets in a program without a cluster", function () {
     ends: "succeed" | "fail" = "succeed",
   ): Promise<void> => {
     const text = await stack[ends](args, { PULUMI_COSI_TRACE: "1", PULUMI_DEBUG_COMMANDS: "true" });
-    printed[name] = withoutAnswersOfEngine(text);
+    printed[name] = withoutEngineResponses(text);
   };
 
   before(async () => {
@@ -62,7 +62,7 @@ describe("secrets in a program without a cluster", function () {
       { ...temporary.variables, ...quickProgram },
     );
     // The run that would use it in a grant is rejected, so it never reaches the state.
-    stack.know("the later parameter", laterParameter);
+    stack.registerSecret("the later parameter", laterParameter);
   });
   after(async () => {
     await stack.remove();
@@ -78,7 +78,7 @@ describe("secrets in a program without a cluster", function () {
 
     stack.write(program(driver.fake.endpoint, laterParameter));
     await run("the preview of a changed secret", ["preview", "--diff"]);
-    driver.meanwhile = ({ rpc }) =>
+    driver.duringCall = ({ rpc }) =>
       Promise.resolve(
         rpc === "grant"
           ? { code: status.INVALID_ARGUMENT, message: `no access with ${laterParameter} beside ${secretKey}` }

@@ -12,7 +12,7 @@ const retained = { deletionPolicy: "Retain" };
 const unprotected = { protectData: false };
 const destroy = { command: "destroy" } as const;
 const refresh = { refresh: true };
-const impatient = { driver: { retryBudgetSeconds: 1 } };
+const shortTimeouts = { driver: { retryBudgetSeconds: 1 } };
 const replaceCommand = /pulumi up --replace '([^']+)'/;
 
 describe("following an error's advice, with a simulated engine", function () {
@@ -155,11 +155,11 @@ describe("following an error's advice, with a simulated engine", function () {
     });
 
     it("GrantUnconfirmed: finishes a destroy after the account is deleted in the store and in the state", async () => {
-      const id = await app.deploy({}, impatient);
-      await app.up(null, impatient);
+      const id = await app.deploy({}, shortTimeouts);
+      await app.up(null, shortTimeouts);
       const adopted = { [existingId]: id };
       await app.fails(adopted, "DriverCallFailed", /Grant/, {
-        ...impatient,
+        ...shortTimeouts,
         outage: { at: 1, losesReply: true },
       });
       const outage = { at: 1, losesReply: false };
@@ -180,7 +180,7 @@ describe("following an error's advice, with a simulated engine", function () {
 
     it("UnconfirmedCreate: finishes a destroy after a clean-up in the store and in the state", async () => {
       await app.fails(deleted, "DriverCallFailed", /Create/, {
-        ...impatient,
+        ...shortTimeouts,
         outage: { at: 1, losesReply: true },
       });
       const outage = { at: 1, losesReply: false };
@@ -201,7 +201,7 @@ describe("following an error's advice, with a simulated engine", function () {
     });
 
     it("a revoke without a response: gets a working key with --replace", async () => {
-      await app.deploy({}, impatient);
+      await app.deploy({}, shortTimeouts);
       const outage = { at: 1, losesReply: true };
       await app.fails(
         null,
@@ -227,14 +227,14 @@ describe("following an error's advice, with a simulated engine", function () {
     });
 
     it("WrongStore and StoreGone: starts afresh in an accepted store, and is destroyed without it", async () => {
-      await app.deploy(purged, impatient);
+      await app.deploy(purged, shortTimeouts);
       const before = await app.secret();
       app.server = await startServer(kind);
       const accepted = await app.fails(purged, "WrongStore", /PULUMI_COSI_ACCEPT_STORE=(\w+)/, {
-        ...impatient,
+        ...shortTimeouts,
         ...refresh,
       });
-      const options = { ...impatient, variables: { PULUMI_COSI_ACCEPT_STORE: accepted } };
+      const options = { ...shortTimeouts, variables: { PULUMI_COSI_ACCEPT_STORE: accepted } };
       const replace = await app.fails(purged, "BucketMissing", replaceCommand, options);
       assert.deepEqual(await app.secret(), before);
       assertCode(await app.up(purged, { ...options, replace }), "WrongStore", "Delete the account there");

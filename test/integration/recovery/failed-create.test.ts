@@ -83,7 +83,7 @@ describe("a resource whose creation failed, on a real API server without a contr
   after(() => workflow.stop());
 
   it("is named in its step's error, with the RPC, code and driver message [OS1-080]", () => {
-    const said = allErrors(text);
+    const messages = allErrors(text);
     for (const policy of policies) {
       const under = policy.toLowerCase();
       for (const [name, rpc, kind] of [
@@ -93,7 +93,7 @@ describe("a resource whose creation failed, on a real API server without a contr
         ["refused-access", "DriverGrantBucketAccess", "BucketAccess"],
       ] as const) {
         const object = `of ${kind} ${workflow.namespace}/${name}-${under}`;
-        const about = said.filter((line) => line.includes(`${object} `) || line.includes(`${object},`));
+        const about = messages.filter((line) => line.includes(`${object} `) || line.includes(`${object},`));
         const [words, code] = name.startsWith("lost")
           ? ["the answer is lost", "UNAVAILABLE"]
           : ["not for you", "PERMISSION_DENIED"];

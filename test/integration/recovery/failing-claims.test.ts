@@ -51,21 +51,21 @@ class Backend {
 }
 
 /** The outcomes of ten creates in a run, in order of arrival. */
-const badCreates: readonly { readonly answer: Answer; readonly made: boolean }[] = [
+const badCreates: readonly { readonly answer: Answer; readonly isCreated: boolean }[] = [
   ...Array.from({ length: 4 }, () => ({
     answer: { code: status.PERMISSION_DENIED, message: "not today" },
-    made: false,
+    isCreated: false,
   })),
   ...Array.from({ length: 2 }, () => ({
     answer: { code: status.RESOURCE_EXHAUSTED, message: "full" },
-    made: false,
+    isCreated: false,
   })),
   // The bucket is created, but the caller is not informed.
   ...Array.from({ length: 3 }, () => ({
     answer: { code: status.UNKNOWN, message: "reply lost" },
-    made: true,
+    isCreated: true,
   })),
-  { answer: Buffer.alloc(0), made: true },
+  { answer: Buffer.alloc(0), isCreated: true },
 ];
 
 describe("claims and accesses whose calls fail, on a real API server", function () {
@@ -106,7 +106,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
   describe("in a run that stops at the first failure", () => {
     it("fail one grant with ALREADY_EXISTS, and save the two that are in flight [OS1-061] [CASE-C04]", async () => {
       let refused = false;
-      driver.meanwhile = async ({ rpc, account = "" }) => {
+      driver.duringCall = async ({ rpc, account = "" }) => {
         if (rpc !== "grant") return undefined;
         if (calls("grant") === 3) {
           // The next run begins with the buckets of all five claims.
@@ -148,12 +148,12 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       // This run also creates the resources that the previous run did not reach.
       const faults = new Map<string, (typeof badCreates)[number]>();
       const grants = new Set<string>();
-      driver.meanwhile = ({ rpc, bucket, account = "" }) => {
+      driver.duringCall = ({ rpc, bucket, account = "" }) => {
         if (rpc === "create") {
           const fault = faults.get(bucket) ?? badCreates[faults.size];
           if (fault === undefined) return Promise.resolve(undefined);
           faults.set(bucket, fault);
-          if (fault.made) backend.buckets.add(bucket);
+          if (fault.isCreated) backend.buckets.add(bucket);
           return Promise.resolve(fault.answer);
         }
         if (account === refusedAccount) {
@@ -176,32 +176,38 @@ describe("claims and accesses whose calls fail, on a real API server", function 
     });
 
     it("are reported individually, including an OK without an id [OS1-062]", () => {
-      const said = (words: RegExp): number => printed.match(new RegExp(words, "gm"))?.length ?? 0;
+      const countMatches = (words: RegExp): number => printed.match(new RegExp(words, "gm"))?.length ?? 0;
       assert.equal(
-        said(/^ {4}error: \[DriverCallFailed\] .*not today.*\n *DriverCreateBucket: PERMISSION_DENIED /),
+        countMatches(
+          /^ {4}error: \[DriverCallFailed\] .*not today.*\n *DriverCreateBucket: PERMISSION_DENIED /,
+        ),
         4,
         printed,
       );
       assert.equal(
-        said(
+        countMatches(
           /^ {4}error: \[DriverCallFailed\] .*: full\. .*\n *DriverCreateBucket: RESOURCE_EXHAUSTED \(\d+ attempts in /,
         ),
         2,
       );
       assert.equal(
-        said(/^\s+\* \[DriverCallFailed\] .*reply lost.*\n *DriverCreateBucket: UNKNOWN \(3 attempts in /),
+        countMatches(
+          /^\s+\* \[DriverCallFailed\] .*reply lost.*\n *DriverCreateBucket: UNKNOWN \(3 attempts in /,
+        ),
         3,
       );
-      assert.equal(said(/^\s+\* \[InvalidCreateResponse\] .* no bucket_id .*DriverCreateBucket/), 1);
+      assert.equal(countMatches(/^\s+\* \[InvalidCreateResponse\] .* no bucket_id .*DriverCreateBucket/), 1);
       assert.equal(
-        said(/^\s+\* \[UnusableCredentials\] .* without account_id .*DriverGrantBucketAccess.*may exist/),
+        countMatches(
+          /^\s+\* \[UnusableCredentials\] .* without account_id .*DriverGrantBucketAccess.*may exist/,
+        ),
         1,
       );
     });
 
     it("do not affect other resources, including the siblings of a rejected access [OS1-061]", () => {
-      const made = events.filter((event) => event.startsWith("answered create ")).length;
-      assert.ok(made >= claims - 5 - badCreates.length, `${made} buckets were made`);
+      const createdCount = events.filter((event) => event.startsWith("answered create ")).length;
+      assert.ok(createdCount >= claims - 5 - badCreates.length, `${createdCount} buckets were made`);
       assert.match(printed, /it is there.*\n *\w+: ALREADY_EXISTS/);
       assert.equal(events.filter((event) => event.startsWith("answered grant ")).length, 1);
     });
@@ -216,7 +222,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
 
   describe("in later runs", () => {
     it("have one bucket per claim, and one account per access, after the next up [OS1-064] [OS1-065] [CASE-C36]", async () => {
-      driver.meanwhile = () => Promise.resolve(undefined);
+      driver.duringCall = () => Promise.resolve(undefined);
       await stack.up({ CLAIMS: String(claims), ACCESSES: "5" });
       // Two accesses were not granted before; no other grant is repeated.
       assert.equal(calls("grant"), 2);

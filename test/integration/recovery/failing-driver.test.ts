@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { allErrors, hasStackTrace } from "../../support/programs/output";
 import { quickProgram } from "../../support/programs/program";
-import { WatchedDriver, type Meanwhile, type ProvisionerCall } from "../../support/drivers/watched-driver";
+import { WatchedDriver, type CallHook, type ProvisionerCall } from "../../support/drivers/watched-driver";
 import { assertCode } from "../../support/errors";
 import type { Answer } from "../../support/fake-driver";
 import { Stack } from "../../support/stack";
@@ -52,7 +52,7 @@ const refused: Readonly<Record<string, Answer>> = {
 const text = ({ rpc, bucket, account }: ProvisionerCall): string =>
   [rpc, bucket, ...(account === undefined ? [] : [account])].join(" ");
 
-const refusing: Meanwhile = (call) => {
+const refusing: CallHook = (call) => {
   if (text(call) === "create silent") return new Promise(() => undefined);
   return Promise.resolve(refused[text(call)]);
 };
@@ -85,7 +85,7 @@ describe("a driver that rejects calls, with the real CLI", function () {
     let printed: string;
 
     before(async () => {
-      driver.meanwhile = refusing;
+      driver.duringCall = refusing;
       printed = await stack.fail(["up", "--yes", "--skip-preview", "--continue-on-error"]);
       bodiesOfFirstRun = driver.fake.bodies("DriverCreateBucket");
     });
@@ -223,7 +223,7 @@ describe("a driver that rejects calls, with the real CLI", function () {
 
     before(async () => {
       driver.forget();
-      driver.meanwhile = () => Promise.resolve(undefined);
+      driver.duringCall = () => Promise.resolve(undefined);
       printed = await stack.up({ FIXED: "1" });
     });
 
@@ -277,7 +277,7 @@ describe("a driver that rejects calls, with the real CLI", function () {
   describe("on destroy", () => {
     it("keeps a bucket and its driver if the delete is rejected, and reports the bucket and reason [GRPC-076]", async () => {
       driver.forget();
-      driver.meanwhile = ({ rpc, bucket }) => {
+      driver.duringCall = ({ rpc, bucket }) => {
         if (rpc !== "delete" || (bucket !== "good" && bucket !== "lossy")) return Promise.resolve(undefined);
         const message = bucket === "good" ? "it holds 3 objects" : "a disk is gone";
         const code = bucket === "good" ? status.FAILED_PRECONDITION : status.DATA_LOSS;
@@ -301,7 +301,7 @@ describe("a driver that rejects calls, with the real CLI", function () {
 
     it("resumes once the bucket is empty, and leaves nothing [GRPC-076] [CASE-U16]", async () => {
       driver.forget();
-      driver.meanwhile = () => Promise.resolve(undefined);
+      driver.duringCall = () => Promise.resolve(undefined);
       await stack.destroy();
       assert.deepEqual(driver.events.filter((event) => event.startsWith("answered ")).sort(), [
         "answered delete good",

@@ -26,7 +26,7 @@ describe("an update interrupted by Ctrl-C during two creates", function () {
 
   before(async () => {
     driver = await new WatchedDriver().start();
-    driver.meanwhile = async ({ bucket }) => {
+    driver.duringCall = async ({ bucket }) => {
       if (bucket === "silent") return new Promise<never>(() => undefined);
       await sleep(1_500);
       return undefined;
@@ -59,7 +59,7 @@ describe("an update interrupted by Ctrl-C during two creates", function () {
   it("is completed by the next update, which repeats only the timed-out call, and is then fully destroyed [CASE-U17] [CASE-U16]", async () => {
     const [first] = driver.fake.bodies("DriverCreateBucket").filter((body) => body.includes(hexOf("silent")));
     driver.forget();
-    driver.meanwhile = () => Promise.resolve(undefined);
+    driver.duringCall = () => Promise.resolve(undefined);
     await stack.up();
     assert.deepEqual(driver.fake.bodies("DriverCreateBucket"), [first]);
     driver.forget();

@@ -9,7 +9,7 @@ import { accountsOf } from "../../../provider/lifecycle/account-record";
 import { bucketAccessKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { accessLifecycle } from "../../../provider/resources/model-registry";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
-import { allAttempts, loseAnswer } from "../../support/faults/lost-response";
+import { allAttempts, loseResponse } from "../../support/faults/lost-response";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -98,7 +98,7 @@ describe("a pending-operation annotation whose write response was lost (objectst
   it("does not suppress NOT_FOUND on revoke, and is removed [GRPC-075] [OS1-071]", async () => {
     const { outputs, reference } = await granted();
     driver.answer("revoke", absent);
-    const found = loseAnswer(proxy.api, markOfRevoke);
+    const found = loseResponse(proxy.api, markOfRevoke);
     await assert.rejects(
       access.delete(outputs),
       errorWith("RevokeNotFound", /no secret.*\n\w+: NOT_FOUND/, "revokeNotFound"),
@@ -109,7 +109,7 @@ describe("a pending-operation annotation whose write response was lost (objectst
 
   it("aborts the revoke if every response is lost, and is not trusted by the next run [GRPC-075]", async () => {
     const { outputs, reference } = await granted();
-    const found = loseAnswer(proxy.api, markOfRevoke, allAttempts);
+    const found = loseResponse(proxy.api, markOfRevoke, allAttempts);
     await assert.rejects(access.delete(outputs), errorWith("KubernetesUnavailable", "500 InternalError"));
     found();
     assert.deepEqual(driver.rpcs(), ["Create", "Grant"]);
@@ -121,7 +121,7 @@ describe("a pending-operation annotation whose write response was lost (objectst
 
   it("does not suppress ALREADY_EXISTS on create, and is removed [OS1-060]", async () => {
     driver.buckets.set(objects.bucket.name, "of somebody else");
-    const found = loseAnswer(proxy.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
+    const found = loseResponse(proxy.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
     await assert.rejects(
       bucket.create(ofBucket),
       errorWith("BucketAlreadyExists", "ALREADY_EXISTS", "static Bucket", "existingBucketId"),
@@ -138,7 +138,7 @@ describe("a pending-operation annotation whose write response was lost (objectst
     it("does not count as an earlier grant attempt", async () => {
       await bucket.create(ofBucket);
       const lifecycle = accessLifecycle(ctx, await newAccess());
-      const found = loseAnswer(proxy.api, recordOfAccounts);
+      const found = loseResponse(proxy.api, recordOfAccounts);
       assert.deepEqual(await lifecycle.beforeGrant(asked), {});
       found();
       assert.deepEqual(await lifecycle.beforeGrant(asked), { earlierAttempt: true });
@@ -150,7 +150,7 @@ describe("a pending-operation annotation whose write response was lost (objectst
       const lifecycle = accessLifecycle(ctx, about);
       await lifecycle.beforeGrant(asked);
       await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
-      const found = loseAnswer(proxy.api, recordOfAccounts);
+      const found = loseResponse(proxy.api, recordOfAccounts);
       await lifecycle.beforeGrant({ ...asked, inState: "ba" });
       found();
       await lifecycle.failed({ name: "ba", mayExist: false, isFinal: true, reason: "refused" });
@@ -170,7 +170,7 @@ describe("a pending-operation annotation whose write response was lost (objectst
       await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
       const replaced = { name: "ba", accountId: "account" };
       await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", replaced });
-      const found = loseAnswer(proxy.api, recordOfAccounts);
+      const found = loseResponse(proxy.api, recordOfAccounts);
       await lifecycle.failed({ name: "ba-2", mayExist: false, isFinal: true, reason: "refused" });
       found();
       assert.deepEqual(await statusOf(kube, bucketAccessKind, about.access), {
@@ -187,7 +187,7 @@ describe("a pending-operation annotation whose write response was lost (objectst
       const replaced = { name: "ba", accountId: "account" };
       await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", replaced });
       await lifecycle.granted({ name: "ba-2", accountId: "account-2", bucketId: objects.bucket.name });
-      const found = loseAnswer(proxy.api, recordOfAccounts, allAttempts);
+      const found = loseResponse(proxy.api, recordOfAccounts, allAttempts);
       await assert.rejects(
         lifecycle.beforeRevoke(key),
         errorWith("KubernetesUnavailable", "500 InternalError"),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { bucketLifecycle, modelNamed } from "../../../provider/resources/model-registry";
 import { modelWorlds, type World } from "../../support/models/model-worlds";
-import { assertEnded } from "../../support/faults/small-stack";
+import { assertSucceeded } from "../../support/faults/small-stack";
 import { ctx } from "../../support/run";
 
 for (const { model, start } of modelWorlds) {
@@ -17,8 +17,8 @@ for (const { model, start } of modelWorlds) {
     after(() => world.stop());
 
     it("counts as a retry only if the create issues credentials, however often it is interrupted", async () => {
-      const { stack } = await world.make();
-      assertEnded(await stack.up());
+      const { stack } = await world.createStack();
+      assertSucceeded(await stack.up());
       const outputs = stack.outputs(stack.state().has("bucket") ? "bucket" : "deployment");
       const objects = outputs["objects"] as BucketObjects;
       const grantsAtCreate = modelNamed(objects.model).grantsAtCreate === true;
@@ -27,7 +27,7 @@ for (const { model, start } of modelWorlds) {
         const { earlierAttempt } = await bucketLifecycle(ctx, objects, request).beforeCreate();
         assert.equal(earlierAttempt, grantsAtCreate, `run ${run}`);
       }
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
     });
   });
 }

@@ -7,7 +7,7 @@ import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { lost, StrictDriver } from "../../support/strict-driver";
+import { lostResponse, StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
 import {
   accessTo,
@@ -57,9 +57,9 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
     await bucket.create(ofBucket);
     const about = await accessTo(kube, objects, "rw");
     const { driver: reference, name } = ofBucket;
-    const ofIt = { bucketName: name, bucketId: name };
+    const bucketRef = { bucketName: name, bucketId: name };
     const account = `ba-${about.access.uid}`;
-    const news = { driver: reference, logicalName: "rw", name: account, ...ofIt, objects: about };
+    const news = { driver: reference, logicalName: "rw", name: account, ...bucketRef, objects: about };
     return { news, about, outputs: (await access.create(news)).outputs };
   }
 
@@ -71,7 +71,7 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
   }
 
   it("treats ALREADY_EXISTS as success if the create was sent before [GRPC-039] [OS1-060]", async () => {
-    driver.answer("create", lost);
+    driver.answer("create", lostResponse);
     await failedResource(bucket.create(ofBucket));
     beginRun();
     let outputs: Properties = {};
@@ -98,7 +98,7 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
 
   it("treats NOT_FOUND as success, with a warning, if the revoke was sent before [GRPC-039] [OS1-071]", async () => {
     const { outputs, about } = await granted();
-    driver.answer("revoke", lost);
+    driver.answer("revoke", lostResponse);
     beginRun();
     await assert.rejects(
       access.delete(outputs),
@@ -198,7 +198,7 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
     const about = await accessTo(kube, objects, "rw");
     const { driver: reference, name } = ofBucket;
     const news = { driver: reference, logicalName: "rw", bucketName: name, bucketId: name, objects: about };
-    driver.meanwhile = async (rpc) => {
+    driver.beforeResponse = async (rpc) => {
       if (rpc !== "grant") return;
       await removeFinalizers(kube.client, bucketAccessKind, about.access, undefined, [finalizers.access]);
       await kube.client.delete(bucketAccessKind, about.access);

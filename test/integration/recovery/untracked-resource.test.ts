@@ -6,8 +6,8 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { assertCode } from "../../support/errors";
 import { ClaimWorld, type ClaimStack } from "../../support/models/objectstorage/world";
-import { doKubectl, kubectlCommands } from "../../support/faults/kubectl";
-import { assertEnded } from "../../support/faults/small-stack";
+import { emulateKubectl, kubectlCommands } from "../../support/faults/kubectl";
+import { assertSucceeded } from "../../support/faults/small-stack";
 
 /**
  * After `retainOnDelete` on a child, `pulumi state delete` or a killed run, nothing in the state would delete
@@ -28,14 +28,14 @@ describe("deleting the object of a backend resource that is missing from the sta
   beforeEach(async () => {
     world.reset();
     claim = await world.stack();
-    assertEnded(await claim.stack.up());
+    assertSucceeded(await claim.stack.up());
     world.driver.forget();
   });
 
   async function followTold(message: string): Promise<void> {
     const commands = kubectlCommands(message);
     assert.ok(commands.length > 0, message);
-    for (const command of commands) await doKubectl(world.cluster.client, kinds, command);
+    for (const command of commands) await emulateKubectl(world.cluster.client, kinds, command);
   }
 
   describe("a bucket", () => {
@@ -66,9 +66,9 @@ describe("deleting the object of a backend resource that is missing from the sta
       assert.equal(bucket?.metadata.deletionTimestamp, undefined);
       assert.deepEqual(bucket?.metadata.finalizers, [finalizers.bucket]);
       assert.deepEqual(world.driver.rpcs(), ["revoke"]);
-      assertEnded(await claim.stack.up());
+      assertSucceeded(await claim.stack.up());
       await world.assertBound(claim);
-      assertEnded(await claim.stack.destroy());
+      assertSucceeded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
     });
 
@@ -96,11 +96,11 @@ describe("deleting the object of a backend resource that is missing from the sta
       const left = await world.cluster.client.get(bucketKind, { name });
       assert.deepEqual(left?.metadata.finalizers, ["example.com/theirs"]);
       await world.cluster.client.patch(bucketKind, { name }, { metadata: { finalizers: [] } });
-      assertEnded(await claim.stack.destroy());
+      assertSucceeded(await claim.stack.destroy());
       assert.deepEqual([...claim.stack.state().keys()], []);
       assert.equal(await world.cluster.client.get(bucketKind, { name }), undefined);
       assert.deepEqual(world.driver.rpcs(), ["revoke"]);
-      assert.equal(world.holds().buckets, 1);
+      assert.equal(world.counts().buckets, 1);
     });
   });
 
@@ -113,7 +113,7 @@ describe("deleting the object of a backend resource that is missing from the sta
       claim.stack.remember("BucketAccess", object);
       assert.equal(stoppedAt, "bucket", message);
       assert.deepEqual(world.driver.rpcs(), []);
-      assert.deepEqual(world.holds(), { buckets: 1, keys: 1 });
+      assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
       return message;
     }
 
@@ -121,18 +121,18 @@ describe("deleting the object of a backend resource that is missing from the sta
       const message = await refused();
       assertCode(message, "UntrackedResource", `BucketAccess ${claim.namespace}/rw`, "not revoked");
       assert.match(message, /\[UntrackedResource\].*`pulumi up`/);
-      assertEnded(await claim.stack.up());
+      assertSucceeded(await claim.stack.up());
       await world.assertBound(claim);
-      assertEnded(await claim.stack.destroy());
+      assertSucceeded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
     });
 
     it("is retained in the backend without its bucket by the suggested commands", async () => {
       await followTold(await refused());
       claim.stack.forget("BucketAccess");
-      assertEnded(await claim.stack.destroy());
+      assertSucceeded(await claim.stack.destroy());
       assert.deepEqual(world.driver.rpcs(), ["delete"]);
-      assert.deepEqual(world.holds(), { buckets: 0, keys: 1 });
+      assert.deepEqual(world.counts(), { buckets: 0, keys: 1 });
     });
   });
 });

@@ -38,9 +38,9 @@ describe("an interrupted rotation, step by step, on a real API server", function
     flow.driver.accounts.clear();
     count += 1;
     const claimed = await steps.claim(`disturbed-${count}`);
-    const made = (await lifecycles.bucket.create(claimed.inputs)).outputs;
-    const driver = { ...wire(made["driver"]), retryBudgetSeconds: 0.5 };
-    asked = await steps.access(`disturbed-${count}-rw`, claimed, { ...made, driver });
+    const created = (await lifecycles.bucket.create(claimed.inputs)).outputs;
+    const driver = { ...wire(created["driver"]), retryBudgetSeconds: 0.5 };
+    asked = await steps.access(`disturbed-${count}-rw`, claimed, { ...created, driver });
     old = (await accesses.create(inputs(1))).outputs;
     secret = (await secrets.create(ofSecret(old))).outputs;
     flow.driver.forget();
@@ -83,17 +83,17 @@ describe("an interrupted rotation, step by step, on a real API server", function
     const reference = { namespace: asked.access.namespace, name: String(asked.secret["name"]) };
     const found = await flow.cluster.client.get(secretKind, reference);
     const key = Buffer.from(String(wire(found?.["data"])["key"]), "base64").toString();
-    const keys = [old, ...made].filter(({ accountId }) => live().includes(String(accountId)));
+    const keys = [old, ...created].filter(({ accountId }) => live().includes(String(accountId)));
     assert.ok(keys.map(({ accessSecretKey }) => accessSecretKey).includes(key), "the Secret's key is alive");
   };
-  let made: Properties[];
+  let created: Properties[];
   beforeEach(() => {
-    made = [];
+    created = [];
   });
   const rotate = async (from: Properties, trigger: number): Promise<Properties> => {
     assert.deepEqual((await nextRun(from, trigger)).replaces, ["rotation"]);
     const { outputs } = await accesses.create(inputs(trigger));
-    made.push(outputs);
+    created.push(outputs);
     return outputs;
   };
 
@@ -101,7 +101,7 @@ describe("an interrupted rotation, step by step, on a real API server", function
     await rotate(old, 2);
     await assert.rejects(accesses.delete(old), /\[SecretNotRotated\]/);
     await secretWorks();
-    secret = await secrets.update(secret, ofSecret(made[0] ?? {}));
+    secret = await secrets.update(secret, ofSecret(created[0] ?? {}));
     await accesses.delete(old);
     await secretWorks();
   });
@@ -141,7 +141,7 @@ describe("an interrupted rotation, step by step, on a real API server", function
     await upWith(fresh, 2);
     await assert.rejects(secrets.create(ofSecret(fresh)), /\[CredentialsRevoked\].*`pulumi up --refresh`/);
     const anew = await upWith(await refreshed(fresh), 2);
-    made.push(anew);
+    created.push(anew);
     await secrets.create(ofSecret(anew));
     await secretWorks();
   });
@@ -149,7 +149,7 @@ describe("an interrupted rotation, step by step, on a real API server", function
   it("keeps the account in use with --replace, which skips the diff, even if the grant is rejected", async () => {
     beginRun();
     await accesses.check(old, inputs(1));
-    flow.driver.refuse("grant", denied);
+    flow.driver.reject("grant", denied);
     await assert.rejects(accesses.create(inputs(1)), /quota/);
     assert.deepEqual(flow.driver.rpcs(), ["grant"]);
     await secretWorks();
@@ -188,7 +188,7 @@ describe("an interrupted rotation, step by step, on a real API server", function
       beginRun();
       if (run === 1) {
         const gone = { code: status.NOT_FOUND, message: "gone" };
-        flow.driver.refuse("revoke", gone, gone);
+        flow.driver.reject("revoke", gone, gone);
       }
       await printed(async () => {
         await accesses.delete(old);
@@ -224,7 +224,7 @@ describe("an interrupted rotation, step by step, on a real API server", function
     secret = await secrets.update(secret, ofSecret(fresh));
     await accesses.delete(old);
     const anew = await upWith(await refreshed(old), 1);
-    made.push(anew);
+    created.push(anew);
     await secrets.update(secret, ofSecret(anew));
     await secretWorks();
   });
@@ -235,7 +235,7 @@ describe("an interrupted rotation, step by step, on a real API server", function
     await failedGrant(2);
     assert.equal(live().length, 2);
     await nextRun(old, 2);
-    flow.driver.refuse("grant", denied);
+    flow.driver.reject("grant", denied);
     const failed = wire((await failedResource(accesses.create(inputs(2)))).properties);
     await secretWorks();
     beginRun();
@@ -249,7 +249,7 @@ describe("an interrupted rotation, step by step, on a real API server", function
   it("reports the old account as active if the new one was lost and its replacement is rejected", async () => {
     await rotate(old, 2);
     await nextRun(old, 2);
-    flow.driver.refuse("grant", denied);
+    flow.driver.reject("grant", denied);
     await assert.rejects(accesses.create(inputs(2)), /quota/);
     assert.deepEqual(live(), [old["accountId"]]);
     assert.deepEqual(

@@ -106,7 +106,7 @@ new k8s.core.v1.ConfigMap("workload", {
 
   it("retries a failed revoke in the next run, and records it in the state and on the object", async () => {
     await flow.restart();
-    flow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
+    flow.driver.reject("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
     assertCode(
       await stack.fail(["up", "--yes", "--skip-preview"], { TRIGGER: "3" }),
       "DriverCallFailed",

@@ -46,10 +46,10 @@ describe("the rotation of an access, step by step, on a real API server", functi
     count += 1;
     const claimed = await steps.claim(`rotated-${count}`);
     bucket = claimed.bucket;
-    const made = (await lifecycles.bucket.create(claimed.inputs)).outputs;
+    const created = (await lifecycles.bucket.create(claimed.inputs)).outputs;
     asked = await steps.access(`rotated-${count}-rw`, claimed, {
-      ...made,
-      driver: { ...wire(made["driver"]), retryBudgetSeconds: 0.5 },
+      ...created,
+      driver: { ...wire(created["driver"]), retryBudgetSeconds: 0.5 },
     });
     old = (await accesses.create(inputs(1))).outputs;
     secret = (await secrets.create(asked.secret)).outputs;
@@ -81,29 +81,29 @@ describe("the rotation of an access, step by step, on a real API server", functi
   it("leaves one account with one key, and records both accounts on the object with timestamps", async () => {
     assert.deepEqual(await told(), [[old["accountId"], "active"]]);
     assert.deepEqual((await nextRun(old, 2)).replaces, ["rotation"]);
-    const made = (await accesses.create(inputs(2))).outputs;
+    const created = (await accesses.create(inputs(2))).outputs;
     assert.deepEqual(await told(), [
       [old["accountId"], "retiring"],
-      [made["accountId"], "active"],
+      [created["accountId"], "active"],
     ]);
     secret = await secrets.update(secret, { ...asked.secret, data: { BucketInfo: '{"n":2}' } });
     assert.equal(flow.driver.liveKeys().length, 2);
 
     await accesses.delete(old);
     assert.deepEqual(flow.driver.rpcs(), ["grant", "revoke"]);
-    assert.deepEqual(liveAccounts(), [made["accountId"]]);
+    assert.deepEqual(liveAccounts(), [created["accountId"]]);
     assert.equal(flow.driver.liveKeys().length, 1);
     const accounts = accountsOf(await object());
     assert.deepEqual(accounts.map(({ state }) => state).sort(), ["active", "revoked"]);
     for (const { since } of accounts) assert.ok(Date.parse(since) <= Date.now());
-    const after = { accountID: made["accountId"], accessGranted: true };
+    const after = { accountID: created["accountId"], accessGranted: true };
     assert.deepEqual(await statusOf(flow.cluster, bucketAccessKind, asked.access), after);
     assert.deepEqual(await finalizersOf(flow.cluster, bucketAccessKind, asked.access), [finalizers.access]);
-    assert.deepEqual((await accesses.read(made)).outputs["drift"], null);
+    assert.deepEqual((await accesses.read(created)).outputs["drift"], null);
 
     beginRun();
     await secrets.delete(secret);
-    await accesses.delete(made);
+    await accesses.delete(created);
     await nothingIsLeft();
   });
 
@@ -113,11 +113,11 @@ describe("the rotation of an access, step by step, on a real API server", functi
     const [, lost] = flow.driver.liveKeys();
 
     assert.deepEqual((await nextRun(old, 2)).replaces, ["rotation"]);
-    const made = (await accesses.create(inputs(2))).outputs;
+    const created = (await accesses.create(inputs(2))).outputs;
     assert.ok(liveAccounts().includes(String(old["accountId"])));
     await secrets.update(secret, asked.secret);
     await accesses.delete(old);
-    assert.deepEqual(liveAccounts(), [made["accountId"]]);
+    assert.deepEqual(liveAccounts(), [created["accountId"]]);
     assert.equal(flow.driver.liveKeys().length, 1);
     assert.notEqual(flow.driver.liveKeys()[0], lost, "the key that nobody has is revoked");
   });
@@ -144,7 +144,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
 
   it("is undone by a refresh and an up if it was killed and the trigger is reverted", async () => {
     await nextRun(old, 2);
-    const made = (await accesses.create(inputs(2))).outputs;
+    const created = (await accesses.create(inputs(2))).outputs;
     beginRun();
     const seen = (await accesses.read(old)).outputs;
     assert.match(String(seen["drift"]), /status\.accountID is/);
@@ -153,14 +153,14 @@ describe("the rotation of an access, step by step, on a real API server", functi
     assert.deepEqual(liveAccounts(), [old["accountId"]]);
     assert.equal(kept["checksum"], old["checksum"]);
     assert.deepEqual(await told(), [
-      [made["accountId"], "revoked"],
+      [created["accountId"], "revoked"],
       [old["accountId"], "active"],
     ]);
   });
 
   it("keeps the old account working if the new grant is rejected or its outcome is unknown", async () => {
     await nextRun(old, 2);
-    flow.driver.refuse("grant", { code: status.PERMISSION_DENIED, message: "not now" });
+    flow.driver.reject("grant", { code: status.PERMISSION_DENIED, message: "not now" });
     await assert.rejects(accesses.create(inputs(2)), errorWith("DriverCallFailed", "not now"));
     assert.deepEqual(await told(), [[old["accountId"], "active"]]);
     const granted = { accountID: old["accountId"], accessGranted: true };
@@ -175,41 +175,42 @@ describe("the rotation of an access, step by step, on a real API server", functi
     assert.deepEqual(await statusOf(flow.cluster, bucketAccessKind, asked.access), granted);
     // The engine has marked the old entry for deletion and makes no other calls for it.
     beginRun();
-    const made = await accesses.update(failed, inputs(2));
+    const created = await accesses.update(failed, inputs(2));
     assert.deepEqual(flow.driver.rpcs(), ["grant"]);
     await secrets.update(secret, asked.secret);
     await accesses.delete(old);
-    assert.deepEqual(liveAccounts(), [made["accountId"]]);
+    assert.deepEqual(liveAccounts(), [created["accountId"]]);
   });
 
   it("treats a killed run's revoke as complete, and retries a rejected one", async () => {
     await nextRun(old, 2);
-    const made = (await accesses.create(inputs(2))).outputs;
+    const created = (await accesses.create(inputs(2))).outputs;
     await secrets.update(secret, asked.secret);
-    flow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
+    flow.driver.reject("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
     await assert.rejects(
       accesses.delete(old),
       errorWith("DriverCallFailed", "PERMISSION_DENIED", "not yours"),
     );
     beginRun();
-    flow.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no such account" });
+    flow.driver.reject("revoke", { code: status.NOT_FOUND, message: "no such account" });
     await assert.rejects(accesses.delete(old), errorWith("RevokeNotFound", "no such account"));
     beginRun();
     await accesses.delete(old);
-    assert.deepEqual(liveAccounts(), [made["accountId"]]);
+    assert.deepEqual(liveAccounts(), [created["accountId"]]);
     // Killed before the state was written: the account is revoked, and the object records this.
     beginRun();
-    flow.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no such account" });
+    flow.driver.reject("revoke", { code: status.NOT_FOUND, message: "no such account" });
     await accesses.delete(old);
   });
 
   it("leaves nothing if it is unfinished and both accounts in the state are deleted, in either order", async () => {
     for (const order of ["old first", "new first"]) {
       await nextRun(old, 2);
-      const made = (await accesses.create(inputs(2))).outputs;
+      const created = (await accesses.create(inputs(2))).outputs;
       beginRun();
       await secrets.delete(secret);
-      for (const outputs of order === "old first" ? [old, made] : [made, old]) await accesses.delete(outputs);
+      for (const outputs of order === "old first" ? [old, created] : [created, old])
+        await accesses.delete(outputs);
       await nothingIsLeft();
       const onBucket = await finalizersOf(flow.cluster, bucketKind, bucket);
       assert.ok(onBucket?.includes(finalizers.bucketInUse) === false, "the Bucket is free");

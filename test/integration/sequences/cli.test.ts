@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { endings, SequenceBench } from "../../support/sequences/harness";
+import { endings, SequenceHarness } from "../../support/sequences/harness";
 import { cliExecutor } from "../../support/sequences/executors/cli";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
@@ -39,31 +39,31 @@ const failing = parseSequence(`minio minio
 
 describe("a sequence with the Pulumi CLI", function () {
   this.timeout(600_000);
-  const bench = new SequenceBench();
+  const harness = new SequenceHarness();
   let simulated: Executor;
 
   before(async function () {
     simulated = await simulatedExecutor();
-    await skipIfUnavailable(this, "MinIO and Garage", bench.start());
+    await skipIfUnavailable(this, "MinIO and Garage", harness.start());
   });
 
   after(async () => {
     await simulated.stop();
-    await bench.stop();
+    await harness.stop();
   });
 
   it("keeps every invariant, and each command ends as it does with the simulated engine", async () => {
-    const real = await bench.run(sequence, cliExecutor);
+    const real = await harness.run(sequence, cliExecutor);
     assert.equal(real.failure, undefined, failureText(real, "cli"));
     assert.ok(endings(real).includes("up killed") && endings(real).includes("up failed [DataProtected]"));
-    assert.deepEqual(endings(await bench.run(sequence, simulated)), endings(real));
+    assert.deepEqual(endings(await harness.run(sequence, simulated)), endings(real));
   });
 
   it("fails at the same steps and calls as with the simulated engine, and imports an older state", async () => {
-    const real = await bench.run(failing, cliExecutor);
+    const real = await harness.run(failing, cliExecutor);
     assert.equal(real.failure, undefined, failureText(real, "cli"));
     assert.deepEqual(real.sequence.steps.slice(0, failing.steps.length), failing.steps);
     assert.equal(real.runs.filter(({ result }) => result.output.includes("the injected fault")).length, 2);
-    assert.deepEqual(endings(await bench.run(failing, simulated)), endings(real));
+    assert.deepEqual(endings(await harness.run(failing, simulated)), endings(real));
   });
 });

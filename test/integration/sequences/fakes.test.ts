@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { endings, SequenceBench, type Outcome } from "../../support/sequences/harness";
+import { endings, SequenceHarness, type Outcome } from "../../support/sequences/harness";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { recoverySequences, searchSequences } from "../../support/sequences/fixed-sequences";
@@ -18,7 +18,7 @@ const sequences = { ...recoverySequences, ...searchSequences };
 
 describe("sequences with failures and older states, on fake stores", function () {
   this.timeout(180_000);
-  const bench = new SequenceBench("memory");
+  const harness = new SequenceHarness("memory");
   const outcomes: Outcome[] = [];
   let executor: Executor;
 
@@ -28,12 +28,12 @@ describe("sequences with failures and older states, on fake stores", function ()
 
   after(async () => {
     await executor.stop();
-    await bench.stop();
+    await harness.stop();
   });
 
   for (const seed of seeds) {
     it(`keep data, keys and Secrets safe with seed ${seed}`, async () => {
-      const outcome = await bench.run(generateShortSequence(seed), executor);
+      const outcome = await harness.run(generateShortSequence(seed), executor);
       outcomes.push(outcome);
       if (outcome.failure === undefined) return;
       const shrink = `npm run soak -- --part search --engine simulated --seed ${seed} --searches 1`;
@@ -44,7 +44,7 @@ describe("sequences with failures and older states, on fake stores", function ()
   for (const [name, text] of Object.entries(sequences)) {
     it(`keep data, keys and Secrets safe after ${name}`, async () => {
       const sequence = parseSequence(text);
-      const outcome = await bench.run(sequence, executor);
+      const outcome = await harness.run(sequence, executor);
       outcomes.push(outcome);
       assert.equal(outcome.failure, undefined, failureText(outcome, "memory"));
       assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);
@@ -53,7 +53,7 @@ describe("sequences with failures and older states, on fake stores", function ()
 
   for (const [name, { sequence, updates }] of Object.entries(holderSequences)) {
     it(`${name} [DATA-015]`, async () => {
-      const outcome = await bench.run(sequence, executor);
+      const outcome = await harness.run(sequence, executor);
       outcomes.push(outcome);
       assert.equal(outcome.failure, undefined, failureText(outcome, "memory"));
       assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { endings, SequenceBench, type Outcome } from "../../support/sequences/harness";
+import { endings, SequenceHarness, type Outcome } from "../../support/sequences/harness";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { generateSequence } from "../../support/sequences/generate";
@@ -13,8 +13,8 @@ const seeds = Array.from({ length: 18 }, (_, index) => index);
 
 describe("generated sequences over two stacks and two stores", function () {
   this.timeout(180_000);
-  const bench = new SequenceBench();
-  const fakes = new SequenceBench("memory");
+  const harness = new SequenceHarness();
+  const fakes = new SequenceHarness("memory");
   const outcomes: Outcome[] = [];
   let executor: Executor;
   let inMemory: Executor;
@@ -22,17 +22,17 @@ describe("generated sequences over two stacks and two stores", function () {
   before(async function () {
     executor = await simulatedExecutor();
     inMemory = await simulatedExecutor({ sharesDrivers: false });
-    await skipIfUnavailable(this, "MinIO and Garage", bench.start());
+    await skipIfUnavailable(this, "MinIO and Garage", harness.start());
   });
 
   after(async () => {
     await Promise.all([executor.stop(), inMemory.stop()]);
-    await Promise.all([bench.stop(), fakes.stop()]);
+    await Promise.all([harness.stop(), fakes.stop()]);
   });
 
   for (const seed of seeds) {
     it(`keep data and keys safe with seed ${seed} [DATA-003] [DATA-011] [DATA-012] [DATA-013] [DATA-014] [DATA-015]`, async () => {
-      const outcome = await bench.run(generateSequence(seed), executor);
+      const outcome = await harness.run(generateSequence(seed), executor);
       outcomes.push(outcome);
       if (outcome.failure === undefined) return;
       const shrink = `npm run soak -- --part sequences --engine simulated --seed ${seed} --minutes 0`;
@@ -43,7 +43,7 @@ describe("generated sequences over two stacks and two stores", function () {
   for (const [name, text] of Object.entries(fixedSequences)) {
     it(`keep data and keys safe after ${name}`, async () => {
       const sequence = parseSequence(text);
-      const outcome = await bench.run(sequence, executor);
+      const outcome = await harness.run(sequence, executor);
       outcomes.push(outcome);
       assert.equal(outcome.failure, undefined, failureText(outcome, "simulated"));
       assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);
@@ -52,7 +52,7 @@ describe("generated sequences over two stacks and two stores", function () {
 
   for (const [name, text] of Object.entries(recoverySequences)) {
     it(`end as they do on the fake stores after ${name}`, async () => {
-      const outcome = await bench.run(parseSequence(text), executor);
+      const outcome = await harness.run(parseSequence(text), executor);
       outcomes.push(outcome);
       assert.equal(outcome.failure, undefined, failureText(outcome, "simulated"));
       assert.deepEqual(endings(await fakes.run(parseSequence(text), inMemory)), endings(outcome));

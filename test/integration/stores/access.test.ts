@@ -18,7 +18,7 @@ import { driverReference } from "../../support/settings";
 import { allowed, assertDenied, assertWorks, inventory } from "../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type Grant, type StoreDriver } from "../../support/stores/store-driver";
-import { TlsFront } from "../../support/tls-proxy";
+import { TlsProxy } from "../../support/tls-proxy";
 
 for (const name of STORE_NAMES) {
   describe(`BucketAccess with verifyCredentials on ${name}`, function () {
@@ -160,16 +160,16 @@ for (const name of STORE_NAMES) {
     it("gives rclone and the AWS SDK all they need behind a private CA, after a rotation", async function () {
       const authority = new CertificateAuthority();
       const port = Number(new URL(store.endpoint).port);
-      const front = await new TlsFront(port, {
+      const proxy = await new TlsProxy(port, {
         ...authority.issue(["127.0.0.1"]),
         ALPNProtocols: ["http/1.1"],
       }).start();
       cleanup.unshift(() => {
-        front.stop();
+        proxy.stop();
       });
       const mount = join(store.folder, "mounted secret,1");
       const stack = await deploy("backup", {
-        endpointOverride: `https://127.0.0.1:${front.port}`,
+        endpointOverride: `https://127.0.0.1:${proxy.port}`,
         caBundle: authority.cert,
         secretMountPath: mount,
         secretLayouts: ["rclone", "aws-credentials"],

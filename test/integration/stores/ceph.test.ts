@@ -102,7 +102,7 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
 
       await driver.client.revoke(Bucket, key.accountId);
       await assertDenied(key);
-      await driver.client.deleteToTheEnd(Bucket);
+      await driver.client.deleteUntilDone(Bucket);
       assert.deepEqual(await inventory(administratorOf(store)), before);
       assert.equal((await stranger.listObjectsV2({ Bucket })).KeyCount, 2);
     });
@@ -188,7 +188,7 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
         await create("alice");
         await s3Client(alice).putObject({ Bucket, Key: "hers", Body: "data" });
         await driver.client.revoke(Bucket, key.accountId);
-        await driver.client.deleteToTheEnd(Bucket);
+        await driver.client.deleteUntilDone(Bucket);
         await refusal(driver.client.grant(Bucket, "app"), status.NOT_FOUND);
         assert.deepEqual(await owners(), [[], []]);
         assert.deepEqual(await users(), before);

@@ -239,7 +239,7 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       const { UploadId } = await s3.createMultipartUpload({ Bucket, Key: "upload" });
       await s3.uploadPart({ Bucket, Key: "upload", UploadId, PartNumber: 1, Body: "part" });
       await client.revoke(Bucket, grant.accountId);
-      await client.deleteToTheEnd(Bucket);
+      await client.deleteUntilDone(Bucket);
       await client.delete(Bucket);
       assert.deepEqual(await inventory(admin), before);
     });
@@ -252,7 +252,7 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
         for (const Key of ["a\x01b", "c\rd", "e\nf", " g "])
           await s3.putObject({ Bucket, Key, Body: "data" });
         for (const Key of ["h\x01i", "j k+l%20"]) await s3.createMultipartUpload({ Bucket, Key });
-        await client.deleteToTheEnd(Bucket);
+        await client.deleteUntilDone(Bucket);
         assert.ok(!(await admin.buckets()).includes(Bucket));
       });
     }
@@ -271,7 +271,7 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
           await s3.deleteObject({ Bucket: "versioned", Key: "seed" });
           assert.equal((await s3.listObjectVersions({ Bucket: "versioned" })).Versions?.length, 1);
           await client.revoke("versioned", grant.accountId);
-          await client.deleteToTheEnd("versioned");
+          await client.deleteUntilDone("versioned");
         }
         assert.deepEqual(await inventory(admin), before);
       },

@@ -5,7 +5,7 @@ import { administratorOf, type Administrator } from "../../../tools/local/stores
 import { s3Client } from "../../../tools/local/stores/clients";
 import { isServiceError } from "../../drivers/common/support/calls";
 import type { StoreRequest } from "../../drivers/s3/support/fake-store";
-import type { Fate } from "../../drivers/s3/support/fault-proxy";
+import type { ProxyAction } from "../../drivers/s3/support/fault-proxy";
 import { assertDenied, assertWorks, inventory } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
@@ -23,7 +23,7 @@ class Interruption {
     private readonly crash: boolean,
   ) {}
 
-  fateOf({ method, url, action }: StoreRequest): Fate {
+  actionFor({ method, url, action }: StoreRequest): ProxyAction {
     if (this.hit !== undefined) return this.crash ? "refuse" : "pass";
     if (/^(get|head|list)/i.test(action ?? method) || ++this.#writes < this.write) return "pass";
     this.hit = action ?? `${method} ${url}`;
@@ -54,7 +54,7 @@ for (const name of STORE_NAMES) {
       running.unshift((healthy = await startStoreDriver(store)));
       running.unshift(
         (faulty = await startStoreDriver(store, {
-          fateOf: (request) => interruption?.fateOf(request) ?? "pass",
+          actionFor: (request) => interruption?.actionFor(request) ?? "pass",
         })),
       );
       await faulty.client.create("shared");
@@ -153,7 +153,7 @@ for (const name of STORE_NAMES) {
       await s3.putObject({ Bucket, Key: "object", Body: "text" });
       await s3.createMultipartUpload({ Bucket, Key: "upload" });
       await healthy.client.revoke(Bucket, grant.accountId);
-      await interrupt(({ client }) => client.deleteToTheEnd(Bucket));
+      await interrupt(({ client }) => client.deleteUntilDone(Bucket));
     });
   });
 }

@@ -31,7 +31,7 @@ for (const storeName of STORE_NAMES) {
     const servers: { stop(): Promise<void> }[] = [];
     let store: LocalStore, server: StoreDriver, environment: Record<string, string>, folder: string;
     let writes: string[] = [];
-    let fateOf: FaultProxy["fateOf"];
+    let actionFor: FaultProxy["actionFor"];
 
     const driver = (seed = "ours") =>
       driverReference(server.endpoint, { driverName: "s3.pulumi-cosi.dev", seed, callTimeoutSeconds: 60 });
@@ -58,22 +58,22 @@ for (const storeName of STORE_NAMES) {
 
     before(async function () {
       servers.unshift((store = await startStoreOrSkip(this, storeName)));
-      const observe: FaultProxy["fateOf"] = (request) => {
+      const observe: FaultProxy["actionFor"] = (request) => {
         if (isWrite(request)) writes.push(`${request.method} ${request.action ?? request.url}`);
-        return fateOf(request);
+        return actionFor(request);
       };
-      servers.unshift((server = await startStoreDriver(store, { fateOf: observe })));
+      servers.unshift((server = await startStoreDriver(store, { actionFor: observe })));
       environment = driverEnvironment(store);
       for (const name of ["S3_DRIVER_S3_ENDPOINT", "S3_DRIVER_ADMIN_ENDPOINT"]) {
         if (environment[name] === undefined) continue;
-        const proxy = Object.assign(await startFaultProxy(environment[name]), { fateOf: observe });
+        const proxy = Object.assign(await startFaultProxy(environment[name]), { actionFor: observe });
         servers.unshift(proxy);
         environment[name] = proxy.endpoint;
       }
     });
     beforeEach(() => {
       beginRun();
-      fateOf = () => "pass";
+      actionFor = () => "pass";
       folder = fs.mkdtempSync(path.join(os.tmpdir(), "inventory-"));
     });
     afterEach(() => {
@@ -234,7 +234,7 @@ for (const storeName of STORE_NAMES) {
 
     it("fails instead of reporting a bucket as foreign when its record cannot be read", async () => {
       await createBucket("flaky");
-      fateOf = ({ url }) => (url.includes("flaky") ? "refuse" : "pass");
+      actionFor = ({ url }) => (url.includes("flaky") ? "refuse" : "pass");
       const { code, out, err } = await runInventory([], { environment });
       assert.deepEqual([code, out], [3, ""]);
       assert.match(err, /Cannot list the buckets: the store returned 500/);

@@ -37,7 +37,7 @@ describe("a Pulumi program", function () {
             PULUMI_NODEJS_TRANSPILE_ONLY: "true",
           },
         );
-        stack.know("the administrator's secret", store.admin?.token ?? store.secretAccessKey);
+        stack.registerSecret("the administrator's secret", store.admin?.token ?? store.secretAccessKey);
         await stack.up();
         const first = (await stack.outputs())["grant"] as Grant;
         await s3Client(first).putObject({ Bucket: first.bucket, Key: "seed", Body: "seed" });

@@ -10,7 +10,7 @@ import { STORE_NAMES } from "../../../tools/local/store";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { adminClient, iamClient } from "../../../tools/local/stores/clients";
 import { refusal, type Params } from "../../drivers/s3/support/driver-client";
-import type { Fate } from "../../drivers/s3/support/fault-proxy";
+import type { ProxyAction } from "../../drivers/s3/support/fault-proxy";
 import { AccessStack } from "../../support/access-stack";
 import { errorWith } from "../../support/errors";
 import type { Properties } from "../../support/lifecycle";
@@ -59,7 +59,7 @@ describe("access for a ServiceAccount", function () {
       let driver: StoreDriver;
       /** A second process, behind a proxy. */
       let faulty: StoreDriver;
-      let fateOf = (): Fate => "pass";
+      let actionFor = (): ProxyAction => "pass";
 
       async function startDriver(options: Parameters<typeof startStoreDriver>[1]): Promise<StoreDriver> {
         const started = await startStoreDriver(store, options);
@@ -71,7 +71,7 @@ describe("access for a ServiceAccount", function () {
         store = await skipIfUnavailable(this, name, issuer.startStore(name));
         cleanup.unshift(store.stop);
         driver = await startDriver({ env: oidc() });
-        faulty = await startDriver({ env: oidc(), fateOf: () => fateOf() });
+        faulty = await startDriver({ env: oidc(), actionFor: () => actionFor() });
         // The first grant of a process reads MinIO's providers, which can outlast an idle connection.
         const bucket = await createBucket("first");
         for (const via of [driver, faulty]) {
@@ -225,9 +225,9 @@ describe("access for a ServiceAccount", function () {
         /** The request takes effect, but neither its response nor any later request arrives. */
         async function interrupted(at: number, call: () => Promise<unknown>): Promise<boolean> {
           let count = 0;
-          fateOf = () => (++count < at ? "pass" : count === at ? "lose reply" : "refuse");
+          actionFor = () => (++count < at ? "pass" : count === at ? "lose reply" : "refuse");
           await call().catch(() => undefined);
-          fateOf = () => "pass";
+          actionFor = () => "pass";
           return count >= at;
         }
         let point = 1;

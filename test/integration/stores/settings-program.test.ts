@@ -76,10 +76,10 @@ describe("bucket settings with the Pulumi CLI", function () {
   });
 
   it("completes a killed update, reverts drift and replaces a missing bucket on request", async function () {
-    let fateOf: FaultProxy["fateOf"] = () => "pass";
+    let actionFor: FaultProxy["actionFor"] = () => "pass";
     const store = await startStoreOrSkip(this, "seaweedfs");
     servers.unshift(store);
-    const driver = await startStoreDriver(store, { fateOf: (request) => fateOf(request) });
+    const driver = await startStoreDriver(store, { actionFor: (request) => actionFor(request) });
     servers.unshift(driver);
     const flow = await Workflow.start();
     servers.unshift(flow);
@@ -114,7 +114,7 @@ describe("bucket settings with the Pulumi CLI", function () {
       env: { ...env, ...stack.variables, ...temporary.variables },
       stdio: "ignore",
     });
-    fateOf = ({ method }) => {
+    actionFor = ({ method }) => {
       if (method === "PUT") cli.kill("SIGKILL");
       return "pass";
     };

@@ -106,7 +106,7 @@ for (const storeName of STORE_NAMES) {
     this.timeout(120_000);
     const servers: { stop(): Promise<void> }[] = [];
     let store: LocalStore, server: StoreDriver, name: string, inputs: Properties;
-    let fateOf: FaultProxy["fateOf"] = () => "pass";
+    let actionFor: FaultProxy["actionFor"] = () => "pass";
     let count = 0;
 
     const driver = () =>
@@ -151,11 +151,13 @@ for (const storeName of STORE_NAMES) {
 
     before(async function () {
       servers.unshift((store = await startStoreOrSkip(this, storeName)));
-      servers.unshift((server = await startStoreDriver(store, { fateOf: (request) => fateOf(request) })));
+      servers.unshift(
+        (server = await startStoreDriver(store, { actionFor: (request) => actionFor(request) })),
+      );
     });
     beforeEach(() => {
       beginRun();
-      fateOf = () => "pass";
+      actionFor = () => "pass";
       name = `bucket-${++count}`;
       inputs = { name, deletionPolicy: "Delete" };
     });
@@ -244,7 +246,7 @@ for (const storeName of STORE_NAMES) {
         await server.client.create(name, lifecycle({ ID: "old", Filter: { Prefix: "old/" } }));
         const before = await storedRules();
         const written: string[] = [];
-        fateOf = ({ method, url, body }) => {
+        actionFor = ({ method, url, body }) => {
           if (method === "PUT" && url.includes("lifecycle")) written.push(body);
           return "pass";
         };
@@ -663,12 +665,12 @@ for (const storeName of STORE_NAMES) {
 
     it("only warns if the store fails during a refresh, and completes a failed update later", async () => {
       const created = await create(expiry(7));
-      fateOf = ({ url }) => (url.includes("lifecycle") ? "refuse" : "pass");
+      actionFor = ({ url }) => (url.includes("lifecycle") ? "refuse" : "pass");
       const { state, warnings } = await refresh(created);
       assert.deepEqual(state, created);
       assert.match(warnings, /could not be checked.*\n\w+: UNAVAILABLE/);
       const failed = await failedResource(update(created, expiry(30)));
-      fateOf = () => "pass";
+      actionFor = () => "pass";
       await assertNoDrift(await update(wire(failed.properties), expiry(30)));
     });
 

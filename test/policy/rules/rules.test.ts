@@ -30,21 +30,21 @@ function verdicts(
     notAbout: Readonly<Record<string, Given>>;
   },
 ): void {
-  const refuses = (given: Given, said: readonly RegExp[]): void => {
+  const refuses = (given: Given, patterns: readonly RegExp[]): void => {
     const violations = evaluate(policy, given) ?? [];
     assert.equal(violations.length, 1);
     const kind = given.type.slice(given.type.lastIndexOf(":") + 1);
-    for (const text of [new RegExp(`^${kind} photos: `), /\. (Set|Use) \w/, ...said]) {
+    for (const text of [new RegExp(`^${kind} photos: `), /\. (Set|Use) \w/, ...patterns]) {
       assert.match(violations[0] ?? "", text);
     }
   };
-  for (const [title, [given, ...said]] of Object.entries(cases.refused)) {
+  for (const [title, [given, ...patterns]] of Object.entries(cases.refused)) {
     it(`rejects ${title}`, () => {
-      refuses(given, said);
+      refuses(given, patterns);
     });
     if (given.type.startsWith(classPrefix)) {
       it(`rejects ${title}, as a plugin resource`, () => {
-        refuses({ ...given, type: ofPlugin(given.type) }, said);
+        refuses({ ...given, type: ofPlugin(given.type) }, patterns);
       });
     }
     it(`allows ${title} if the configuration exempts it`, () => {

@@ -14,7 +14,7 @@ const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };
 const hex = (text: string): Buffer => Buffer.from(text, "hex");
 
 forEachContract("the form of cosi.v1alpha1", (contract) => {
-  const { bucket, access, obligingDriver, settings, driverReference, onWire, ids, credential } = contract;
+  const { bucket, access, alwaysOkDriver, settings, driverReference, onWire, ids, credential } = contract;
 
   afterEach(async () => {
     await closeConnections();
@@ -43,18 +43,18 @@ forEachContract("the form of cosi.v1alpha1", (contract) => {
         recorder.requests.length = 0;
         const store = new Lifecycle(driverProvider);
         const place: Properties = { ...settings(recorder.endpoint) };
-        const made = await store.create({ ...place, logicalName: "store" });
+        const created = await store.create({ ...place, logicalName: "store" });
         const inputs = { driver: driverReference(recorder.endpoint), logicalName: "b1", name: "b1" };
-        const bucketMade = await bucket.create({ ...inputs, parameters, deletionPolicy: "Delete" });
+        const bucketCreated = await bucket.create({ ...inputs, parameters, deletionPolicy: "Delete" });
         const news = accessInputs(recorder.endpoint, { parameters, authenticationType });
-        const accessMade = await access.create(news);
-        await store.read(made.outputs);
-        await bucket.read(bucketMade.outputs);
-        await access.read(accessMade.outputs);
+        const accessCreated = await access.create(news);
+        await store.read(created.outputs);
+        await bucket.read(bucketCreated.outputs);
+        await access.read(accessCreated.outputs);
         beginRun();
-        await access.delete(accessMade.outputs);
-        await bucket.delete(bucketMade.outputs);
-        await store.delete(made.outputs);
+        await access.delete(accessCreated.outputs);
+        await bucket.delete(bucketCreated.outputs);
+        await store.delete(created.outputs);
         return recorder.requests
           .filter(({ path }) => path !== onWire(paths.getInfo))
           .map(({ path, body }) => `${path} ${body.toString("hex")}`);
@@ -93,7 +93,7 @@ forEachContract("the form of cosi.v1alpha1", (contract) => {
     let connection: Connection;
 
     beforeEach(async () => {
-      driver = await obligingDriver().start();
+      driver = await alwaysOkDriver().start();
       connection = new Connection(ctx.connections, settings(driver.endpoint));
     });
 
@@ -186,14 +186,14 @@ forEachContract("the form of cosi.v1alpha1", (contract) => {
       for (const [what, bytes, expected] of created) {
         driver.on(paths.create, () => hex(bytes));
         const driverInputs = { driver: driverReference(driver.endpoint), name: "b1", logicalName: "b1" };
-        const made = await bucket.create({ ...driverInputs, deletionPolicy: "Delete" });
-        assert.equal(made.outputs["bucketId"], "b1", what);
-        assert.deepEqual(made.outputs["bucketInfo"], expected, what);
+        const newlyCreated = await bucket.create({ ...driverInputs, deletionPolicy: "Delete" });
+        assert.equal(newlyCreated.outputs["bucketId"], "b1", what);
+        assert.deepEqual(newlyCreated.outputs["bucketInfo"], expected, what);
         const grant = await access.create(accessInputs(driver.endpoint, { bucketInfo: expected }));
         assert.equal(credential(grant.outputs, "accessKeyID"), "AKEXAMPLE");
         beginRun();
         await access.delete(grant.outputs);
-        await bucket.delete(made.outputs);
+        await bucket.delete(newlyCreated.outputs);
       }
       assert.equal(driver.bodies("DriverRevokeBucketAccess").length, created.length);
       assert.equal(driver.bodies("DriverDeleteBucket").length, created.length);

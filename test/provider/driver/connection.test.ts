@@ -15,7 +15,7 @@ import { useFakeClock } from "../../support/fake-clock";
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };
 
 forEachContract("the connection to a driver", (contract) => {
-  const { obligingDriver, settings, say, ids } = contract;
+  const { alwaysOkDriver, settings, translate: say, ids } = contract;
   let driver: FakeDriver;
   let connection: Connection;
 
@@ -32,7 +32,7 @@ forEachContract("the connection to a driver", (contract) => {
   });
 
   it(`identifies the driver once, before the first call ${ids("[GRPC-010]", "[DEP-010]")}`, async () => {
-    await use(obligingDriver());
+    await use(alwaysOkDriver());
     await Promise.all(Array.from({ length: 20 }, (_, n) => create(`b${n}`)));
     const order = driver.paths();
     assert.equal(order[0], "DriverGetInfo");
@@ -41,7 +41,7 @@ forEachContract("the connection to a driver", (contract) => {
   });
 
   it("never sends an empty name or id", async () => {
-    await use(obligingDriver());
+    await use(alwaysOkDriver());
     const { client } = connection;
     const grant = { bucketId: "b1", name: "a1", authenticationType: "Key", parameters: {} } as const;
     for (const call of [
@@ -58,7 +58,7 @@ forEachContract("the connection to a driver", (contract) => {
   });
 
   it(`identifies the driver again after a reconnect, then continues ${ids("[GRPC-010] [GRPC-088]", "[DEP-010] [DEP-069]")}`, async () => {
-    await use(obligingDriver());
+    await use(alwaysOkDriver());
     await create();
     driver.kill();
     const second = create("b2");
@@ -74,7 +74,7 @@ forEachContract("the connection to a driver", (contract) => {
   });
 
   it(`waits for a socket that appears late ${ids("[GRPC-087]", "[DEP-069]")}`, async () => {
-    driver = obligingDriver();
+    driver = alwaysOkDriver();
     connection = new Connection(ctx.connections, settings(driver.endpoint));
     const call = create();
     await sleep(400);
@@ -84,7 +84,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it("reports the missing socket and the time waited", async () => {
     useFakeClock();
-    driver = obligingDriver();
+    driver = alwaysOkDriver();
     connection = new Connection(ctx.connections, {
       ...settings(driver.endpoint),
       connectTimeoutSeconds: 0.3,
@@ -104,7 +104,7 @@ forEachContract("the connection to a driver", (contract) => {
   });
 
   it("sends nothing to a driver with a different name, and reports both names", async () => {
-    await use(obligingDriver("other.example.com"));
+    await use(alwaysOkDriver("other.example.com"));
     await assert.rejects(create(), (error: unknown) => {
       assert.ok(error instanceof WrongDriverError);
       assertCode(error.message, "WrongDriver", /"fake\.example\.com".*"other\.example\.com".*driverName/s);
@@ -114,7 +114,7 @@ forEachContract("the connection to a driver", (contract) => {
   });
 
   it("compares driver names without regard to case", async () => {
-    await use(obligingDriver(driverName.toUpperCase()));
+    await use(alwaysOkDriver(driverName.toUpperCase()));
     await create();
     assert.equal(driver.bodies("DriverCreateBucket").length, 1);
   });
@@ -141,7 +141,7 @@ forEachContract("the connection to a driver", (contract) => {
     it(`makes ${attempts} attempts when the driver returns ${status[code] ?? code}`, async () => {
       // Recovering at the fourth attempt shows which codes have no attempt limit.
       await use(
-        obligingDriver().on(paths.create, (_, earlier) =>
+        alwaysOkDriver().on(paths.create, (_, earlier) =>
           earlier < 3 ? { code, message: "no luck" } : answers.created("b1"),
         ),
       );
@@ -161,7 +161,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it(`repeats a call with the same bytes ${ids("[GRPC-030]", "[DEP-030]")}`, async () => {
     await use(
-      obligingDriver().on(paths.create, (_, earlier) =>
+      alwaysOkDriver().on(paths.create, (_, earlier) =>
         earlier < 2 ? { code: status.UNAVAILABLE } : answers.created("b1"),
       ),
     );
@@ -174,7 +174,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it(`backs off before each retry, within a quarter of the specified delay ${ids("[GRPC-052]", "[DEP-047]")}`, async () => {
     await use(
-      obligingDriver().on(paths.create, (_, earlier) =>
+      alwaysOkDriver().on(paths.create, (_, earlier) =>
         earlier < 4 ? { code: status.UNAVAILABLE } : answers.created("b1"),
       ),
     );
@@ -194,7 +194,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it("cancels an unanswered call at its deadline", async () => {
     useFakeClock();
-    await use(obligingDriver().on(paths.create, () => new Promise<never>(() => undefined)));
+    await use(alwaysOkDriver().on(paths.create, () => new Promise<never>(() => undefined)));
     connection = new Connection(ctx.connections, {
       ...settings(driver.endpoint),
       callTimeoutSeconds: 0.2,
@@ -212,7 +212,7 @@ forEachContract("the connection to a driver", (contract) => {
     let busiest = 0;
     let busy = 0;
     await use(
-      obligingDriver().on(paths.grant, async () => {
+      alwaysOkDriver().on(paths.grant, async () => {
         busy += 1;
         busiest = Math.max(busiest, busy);
         await sleep(30);
@@ -232,7 +232,7 @@ forEachContract("the connection to a driver", (contract) => {
   });
 
   it("keeps within maxConcurrentCalls", async () => {
-    await use(obligingDriver().on(paths.create, async () => (await sleep(20), answers.created("b"))));
+    await use(alwaysOkDriver().on(paths.create, async () => (await sleep(20), answers.created("b"))));
     connection = new Connection(ctx.connections, { ...settings(driver.endpoint), maxConcurrentCalls: 2 });
     await Promise.all(Array.from({ length: 8 }, (_, n) => create(`b${n}`)));
     assert.equal(Math.max(...driver.calls.map((call) => call.inFlight)), 2);
@@ -241,7 +241,7 @@ forEachContract("the connection to a driver", (contract) => {
   it("sends queued calls even if the driver dies while they wait", async () => {
     let alive = true;
     await use(
-      obligingDriver().on(paths.create, async () => {
+      alwaysOkDriver().on(paths.create, async () => {
         if (!alive) return answers.created("b");
         alive = false;
         driver.kill();
@@ -262,7 +262,7 @@ forEachContract("the connection to a driver", (contract) => {
     const before = { ...process.env };
     Object.assign(process.env, { http_proxy: "http://127.0.0.1:9", grpc_proxy: "http://127.0.0.1:9" });
     try {
-      await use(obligingDriver());
+      await use(alwaysOkDriver());
       await create();
     } finally {
       process.env = before;
@@ -271,7 +271,7 @@ forEachContract("the connection to a driver", (contract) => {
   });
 
   it("does not repeat a grant whose reply cannot be decoded", async () => {
-    await use(obligingDriver().on(paths.grant, () => Buffer.from("ffffff", "hex")));
+    await use(alwaysOkDriver().on(paths.grant, () => Buffer.from("ffffff", "hex")));
     await assert.rejects(
       connection.client.grantAccess(
         { bucketId: "b1", name: "a", authenticationType: "Key", parameters: {} },
@@ -288,7 +288,7 @@ forEachContract("the connection to a driver", (contract) => {
     for (const details of [undefined, Buffer.alloc(2048, 7), Buffer.from("ff", "hex")]) {
       const metadata = new Metadata();
       if (details !== undefined) metadata.set("grpc-status-details-bin", details);
-      const fake = obligingDriver().on(paths.create, () => ({
+      const fake = alwaysOkDriver().on(paths.create, () => ({
         code: status.INVALID_ARGUMENT,
         message: "bad",
         metadata,
@@ -303,7 +303,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it("masks a secret that the driver repeats in its message", async () => {
     await use(
-      obligingDriver().on(paths.revoke, () => ({
+      alwaysOkDriver().on(paths.revoke, () => ({
         code: status.PERMISSION_DENIED,
         message: `key ${secretKey} (${encodeURIComponent(secretKey)}) is locked`,
       })),

@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../provider/driver/connection";
 import { Progress } from "../../../provider/driver/progress";
 import { defaultTimeouts } from "../../../provider/driver/settings";
-import { answers, driverName, obligingDriver, paths } from "../../support/cosi-v1alpha1";
+import { answers, driverName, alwaysOkDriver, paths } from "../../support/cosi-v1alpha1";
 import { quickSettings } from "../../support/settings";
 import { closeConnections, ctx } from "../../support/run";
 
@@ -49,7 +49,7 @@ describe("progress messages", () => {
   });
 
   it("name the awaited socket and the elapsed seconds, except for a child process", async () => {
-    const driver = obligingDriver();
+    const driver = alwaysOkDriver();
     const connection = new Connection(ctx.connections, {
       ...quickSettings(driver.endpoint),
       connectTimeoutSeconds: 6,
@@ -73,7 +73,7 @@ describe("progress messages", () => {
   });
 
   it("name the call that is repeated, its code, attempt, budget and cause", async () => {
-    const driver = await obligingDriver()
+    const driver = await alwaysOkDriver()
       .on(paths.create, (_, earlier) =>
         earlier > 1 ? answers.created("b1") : { code: status.RESOURCE_EXHAUSTED, message: "slow\ndown" },
       )

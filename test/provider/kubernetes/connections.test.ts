@@ -85,7 +85,7 @@ describe("the connections to an API server", () => {
     try {
       const transport = await server.open({ "proxy-url": proxy.url });
       for (let count = 0; count < 3; count += 1) assert.ok(await transport.send(get));
-      assert.deepEqual(proxy.asked, [`127.0.0.1:${server.port}`]);
+      assert.deepEqual(proxy.requested, [`127.0.0.1:${server.port}`]);
     } finally {
       proxy.stop();
     }
@@ -96,7 +96,7 @@ describe("the connections to an API server", () => {
     try {
       const transport = await server.open({ "proxy-url": proxy.url });
       for (let count = 0; count < 3; count += 1) assert.ok(await transport.send(get));
-      assert.deepEqual(proxy.asked, [`127.0.0.1:${server.port}`]);
+      assert.deepEqual(proxy.requested, [`127.0.0.1:${server.port}`]);
     } finally {
       proxy.stop();
     }
@@ -110,7 +110,7 @@ describe("the connections to an API server", () => {
       const address = `localhost:${server.port}`;
       const transport = await server.open({ server: `https://${address}`, "proxy-url": proxy.url });
       assert.ok(await transport.send(get));
-      assert.deepEqual(proxy.asked, [address]);
+      assert.deepEqual(proxy.requested, [address]);
     } finally {
       proxy.stop();
     }

@@ -13,34 +13,34 @@ describe("waiting for a CRD's deletion", () => {
   });
 
   /** The duration in seconds and the result of waiting for a CRD that never disappears. */
-  async function waitedFor(finalizers: string[]): Promise<{ seconds: number; said: string }> {
+  async function waitedFor(finalizers: string[]): Promise<{ seconds: number; message: string }> {
     mock.timers.enable({ apis: ["setTimeout", "Date"] });
     const object: KubernetesObject = { metadata: { name: "buckets.example.com", uid: "u", finalizers } };
     const client = { get: () => Promise.resolve(object) } as unknown as KubernetesClient;
-    let said: string | undefined;
+    let message: string | undefined;
     const wait = waitForDeletion(client, customResourceDefinitionKind, object.metadata, "u").catch(
       (error: unknown) => {
-        said = String(error);
+        message = String(error);
       },
     );
     const began = Date.now();
-    while (said === undefined) {
+    while (message === undefined) {
       await setImmediate();
       mock.timers.tick(100);
     }
     await wait;
-    return { seconds: Math.round((Date.now() - began) / 1000), said };
+    return { seconds: Math.round((Date.now() - began) / 1000), message };
   }
 
   it("lasts longer for the API server's own finalizer and does not suggest removing it", async () => {
-    const { seconds, said } = await waitedFor([ofServer]);
+    const { seconds, message } = await waitedFor([ofServer]);
     assert.equal(seconds, 180);
-    assert.match(said, /\[DeletionBlocked\] .* 180 s.*customresourcecleanup/);
+    assert.match(message, /\[DeletionBlocked\] .* 180 s.*customresourcecleanup/);
   });
 
   it("lasts 30 s if another finalizer is also present", async () => {
-    const { seconds, said } = await waitedFor([ofServer, "example.com/theirs"]);
+    const { seconds, message } = await waitedFor([ofServer, "example.com/theirs"]);
     assert.equal(seconds, 30);
-    assert.match(said, /\[DeletionBlocked\] .*must remove/);
+    assert.match(message, /\[DeletionBlocked\] .*must remove/);
   });
 });

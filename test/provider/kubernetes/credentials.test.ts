@@ -454,7 +454,7 @@ describe("the credentials of a kubeconfig's user", () => {
     it("cause advice to run up if the kubeconfig is stored in the state", async () => {
       const text = await server.kubeconfig();
       const path = await file("config", text);
-      const said = async (...open: [string, undefined, { configuredBy: "stack" }?]) => {
+      const messagesFor = async (...open: [string, undefined, { configuredBy: "stack" }?]) => {
         unauthorized = 9;
         const failed: unknown = await (
           await openTransport(ctx.log, ...open)
@@ -464,11 +464,11 @@ describe("the credentials of a kubeconfig's user", () => {
         return String(failed);
       };
       const circle = /--run-program/;
-      const ofStack = await said(text, undefined, { configuredBy: "stack" });
+      const ofStack = await messagesFor(text, undefined, { configuredBy: "stack" });
       assert.match(ofStack, /\(kubernetes:kubeconfig .*, context "test"\)/);
       assert.match(ofStack, circle);
-      assert.match(await said(text, undefined), circle);
-      assert.doesNotMatch(await said(path, undefined), circle);
+      assert.match(await messagesFor(text, undefined), circle);
+      assert.doesNotMatch(await messagesFor(path, undefined), circle);
     });
   });
 

@@ -177,10 +177,10 @@ describe("a request to an API server", () => {
   });
 
   it("reports the address of an unreachable server", async () => {
-    const impatient = await server.open({ requestMs: 1_000 });
+    const shortTimeoutTransport = await server.open({ requestMs: 1_000 });
     server.stop();
     await assert.rejects(
-      impatient.send(request),
+      shortTimeoutTransport.send(request),
       errorWith(
         "KubernetesUnavailable",
         "create Secret shop/creds: ECONNREFUSED",

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import * as february from "../../../provider/models/cosi-2020-02/kinds";
-import * as july from "../../../provider/models/cosi-2020-07/kinds";
+import * as model202002 from "../../../provider/models/cosi-2020-02/kinds";
+import * as model202007 from "../../../provider/models/cosi-2020-07/kinds";
 import * as deployment from "../../../provider/models/deployment/kinds";
 
 describe("the kinds of an API model with a custom group", () => {
   for (const [name, { modelNameOf, groupOfModel, kindsOfModel }] of Object.entries({
-    february,
-    july,
+    february: model202002,
+    july: model202007,
     deployment,
   })) {
     it(`belong to that group and to no other model (${name})`, () => {

@@ -26,9 +26,9 @@ describe("changing a Driver's contract through the plugin", () => {
   };
 
   it("is rejected for an existing bucket and access [GRPC-015]", async () => {
-    const said = await failuresOf("Bucket", { driver }, { driver: newer });
+    const messages = await failuresOf("Bucket", { driver }, { driver: newer });
     assertCode(
-      said.join(),
+      messages.join(),
       "InvalidArgument",
       /driver .*contract cosi\.v1alpha1/,
       /bucket one-\w+ /,

@@ -9,7 +9,7 @@ import {
   DriverDeleteBucketRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { readRecord } from "../../../provider/util/values";
-import { answers, obligingDriver, paths } from "../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import type { Properties } from "../../support/lifecycle";
 import { failedResourceOf, FakeEngine, ProviderHost } from "../../support/provider-host";
@@ -50,11 +50,11 @@ describe("a run with the plugin and the host of dynamic providers", function () 
   let reference: unknown;
 
   before(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     folder = fs.mkdtempSync(path.join(os.tmpdir(), "run-"));
     [first, second] = await Promise.all([startRun(folder), startRun(folder)]);
     const store = { endpoint: driver.endpoint, retryBudgetSeconds: 0.01, maxConcurrentCalls: 1 };
-    reference = (await first.plugin.make(urn("Driver", "store"), store)).outputs["reference"];
+    reference = (await first.plugin.checkAndCreate(urn("Driver", "store"), store)).outputs["reference"];
   });
   after(async () => {
     await Promise.all([first.stop(), second.stop()]);
@@ -65,14 +65,14 @@ describe("a run with the plugin and the host of dynamic providers", function () 
   const bucket = (name: string) => ({ driver: reference, name, deletionPolicy: "Delete" });
 
   it("keeps a bucket with the policy Delete that moves to or from a component, and deletes one that is removed", async () => {
-    const core = await first.plugin.make(urn("Bucket", "inward"), bucket("inward"));
+    const core = await first.plugin.checkAndCreate(urn("Bucket", "inward"), bucket("inward"));
     const children = [
       await first.child("outward", bucket("outward")),
       await first.child("gone", bucket("gone")),
     ];
 
     await second.child("inward", bucket("inward"));
-    await second.plugin.make(urn("Bucket", "outward"), bucket("outward"));
+    await second.plugin.checkAndCreate(urn("Bucket", "outward"), bucket("outward"));
     await second.plugin.delete(urn("Bucket", "inward"), core);
     for (const { id, outputs } of children) await second.host.delete(id, outputs);
     const deleted = driver.calls.filter((call) => call.path === paths.delete);
@@ -89,7 +89,7 @@ describe("a run with the plugin and the host of dynamic providers", function () 
     });
     await Promise.all([
       second.child("one", bucket("one")),
-      second.plugin.make(urn("Bucket", "two"), bucket("two")),
+      second.plugin.checkAndCreate(urn("Bucket", "two"), bucket("two")),
     ]);
     assert.equal(Math.max(...driver.calls.map(({ inFlight }) => inFlight)), 1);
   });

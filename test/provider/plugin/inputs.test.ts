@@ -32,7 +32,7 @@ async function failuresOf(type: string, inputs: Properties, olds: Properties = {
 }
 
 /** Invalid untyped inputs and their expected errors. */
-const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp])[] = [
+const wrong: readonly (readonly [type: string, inputs: Properties, message: RegExp])[] = [
   [
     "Driver",
     { command: ["cosi-driver-s3"], env: { S3_SECRET_ACCESS_KEY: hush } },
@@ -147,12 +147,12 @@ describe("inputs of an untyped program", () => {
     beginRun();
   });
 
-  for (const [type, inputs, said] of wrong) {
+  for (const [type, inputs, pattern] of wrong) {
     it(`are validated against the schema: ${type} with ${inWords(inputs)}`, async () => {
       const failures = await failuresOf(type, inputs);
       assert.equal(failures.length, 1, failures.join("\n"));
       assertCode(failures.join(), "InvalidArgument");
-      assert.match(failures.join().replace("[InvalidArgument] ", ""), said);
+      assert.match(failures.join().replace("[InvalidArgument] ", ""), pattern);
       assert.doesNotMatch(failures.join(), new RegExp(hush));
     });
   }

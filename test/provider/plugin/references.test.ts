@@ -16,7 +16,7 @@ const kinds = Object.fromEntries(
 
 interface Checked {
   readonly inputs: Properties;
-  readonly said: string[];
+  readonly messages: string[];
 }
 
 async function checked(
@@ -26,7 +26,7 @@ async function checked(
 ): Promise<Checked> {
   const urn = `urn:pulumi:dev::shop::cosi:index:${type}::one`;
   const { inputs, failures } = await check(ctx, kinds[type], urn, olds, program);
-  return { inputs, said: failures.map(({ reason }) => reason) };
+  return { inputs, messages: failures.map(({ reason }) => reason) };
 }
 
 /** Valid inputs for a resource. */
@@ -35,8 +35,8 @@ async function inputsOf(
   program: Properties,
   olds: Properties = {},
 ): Promise<Properties> {
-  const { inputs, said } = await checked(type, program, olds);
-  assert.deepEqual(said, []);
+  const { inputs, messages } = await checked(type, program, olds);
+  assert.deepEqual(messages, []);
   return inputs;
 }
 
@@ -109,11 +109,11 @@ describe("a reference", () => {
 
     it(`to that Driver's bucket reaches an access through YAML: ${what}`, async () => {
       const driver = await driverReference(program);
-      const made = { bucketId: "photos-id", bucketInfo: null };
+      const created = { bucketId: "photos-id", bucketInfo: null };
       let bucket: unknown;
       // Captures the warning about its name.
       await printed(async () => {
-        bucket = await referenceOf("Bucket", { driver, name: secret("photos") }, made);
+        bucket = await referenceOf("Bucket", { driver, name: secret("photos") }, created);
       });
       const inputs = await inputsOf("BucketAccess", { bucket: throughYaml(bucket) });
       const { name, bucketId, driver: itsDriver } = inputs["bucket"] as Properties;
@@ -149,8 +149,8 @@ describe("a reference", () => {
     const driver = (await driverReference({ command, environment: { KEY: unknown } })) as Properties;
     const inPart = secret({ ...(driver["value"] as Properties), driverName: unknown, seed: unknown });
     for (const given of [unknown, secret(unknown), inPart]) {
-      const { inputs, said } = await checked("Bucket", { driver: given });
-      assert.deepEqual(said, []);
+      const { inputs, messages } = await checked("Bucket", { driver: given });
+      assert.deepEqual(messages, []);
       assert.notEqual(inputs["driver"], undefined);
     }
   });
@@ -196,10 +196,10 @@ describe("a reference that has lost its secret fields", () => {
   ] as const) {
     const given = isSecretOutput(Object.values(Object.values(inputs)[0] ?? {}).at(-1)) ? ", marked" : "";
     it(`is rejected: ${lost.replaceAll("\\", "")} of a ${type}${given}`, async () => {
-      const { said } = await checked(type, inputs);
-      assert.equal(said.length, 1, said.join("\n"));
+      const { messages } = await checked(type, inputs);
+      assert.equal(messages.length, 1, messages.join("\n"));
       const reason = `InvalidArgument.* \\(${lost} is empty\\).* the cosi:${ofWhom},`;
-      assert.match(said.join(), new RegExp(reason));
+      assert.match(messages.join(), new RegExp(reason));
     });
   }
 
@@ -289,7 +289,7 @@ describe("the warning that a plugin resource's secret name appears in plain text
   const database = { ...driver, contract: "deployment.v1alpha1" };
   const bucket = { name: "photos-1", bucketId: "photos-id", driver };
 
-  for (const [type, inputs, said] of [
+  for (const [type, inputs, pattern] of [
     ["Bucket", { driver, name: secret("hush") }, /^warning: bucket one: name is marked as secret/],
     ["Bucket", { driver, existingBucketId: secret("hush") }, /one: existingBucketId is marked as secret/],
     ["Deployment", { driver: database, name: secret("hush") }, /^warning: deployment one: name is marked/],
@@ -306,7 +306,7 @@ describe("the warning that a plugin resource's secret name appears in plain text
         first = await inputsOf(type, inputs);
       });
       assert.equal(lines.length, 1, lines.join("\n"));
-      assert.match(lines.join(), said);
+      assert.match(lines.join(), pattern);
       assert.ok(!("nameIsSecret" in first));
       beginRun();
       const again = await printed(() => inputsOf(type, inputs, first));

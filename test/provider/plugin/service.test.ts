@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import * as grpc from "@grpc/grpc-js";
 import { isSecretOutput } from "../../../provider/util/values";
 import { contractsUnderTest } from "../../support/contracts-under-test";
-import { obligingController, paths as julyPaths, provisioner } from "../../support/cosi-2020-07";
-import { answers, driverName, obligingDriver, paths, secretKey } from "../../support/cosi-v1alpha1";
+import { alwaysOkController, paths as paths202007, provisioner } from "../../support/cosi-2020-07";
+import { answers, driverName, alwaysOkDriver, paths, secretKey } from "../../support/cosi-v1alpha1";
 import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import type { Properties } from "../../support/lifecycle";
@@ -48,23 +48,27 @@ describe("the plugin's provider protocol", function () {
 
   // Use a separate socket per test, so that runs do not share resources.
   beforeEach(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
   });
   afterEach(() => {
     driver.stop();
   });
 
   const makeDriver = (inputs: Properties = {}): Promise<PluginResource> =>
-    plugin.make(store, { endpoint: driver.endpoint, ...waits, ...inputs });
+    plugin.checkAndCreate(store, { endpoint: driver.endpoint, ...waits, ...inputs });
 
   const makeBucket = async (inputs: Properties = {}): Promise<PluginResource> => {
     const { outputs } = await makeDriver();
-    return plugin.make(photos, { driver: outputs["reference"], deletionPolicy: "Delete", ...inputs });
+    return plugin.checkAndCreate(photos, {
+      driver: outputs["reference"],
+      deletionPolicy: "Delete",
+      ...inputs,
+    });
   };
 
   const makeAccess = async (inputs: Properties = {}): Promise<PluginResource> => {
     const { outputs } = await makeBucket();
-    return plugin.make(readers, { bucket: outputs["reference"], ...inputs });
+    return plugin.checkAndCreate(readers, { bucket: outputs["reference"], ...inputs });
   };
 
   it("advertises support for secrets, previews, output values and resource references", async () => {
@@ -93,7 +97,7 @@ describe("the plugin's provider protocol", function () {
       await next.delete(photos, olds);
       assert.deepEqual(driver.bodies("DriverDeleteBucket"), []);
       assert.match(
-        engine.told
+        engine.logs
           .splice(0)
           .map((line) => line.message)
           .join(),
@@ -133,7 +137,7 @@ describe("the plugin's provider protocol", function () {
 
   it("manages the lifecycle of a driver, a bucket and an access through the contract's RPCs", async () => {
     const bucket = await makeBucket();
-    const access = await plugin.make(readers, { bucket: bucket.outputs["reference"] });
+    const access = await plugin.checkAndCreate(readers, { bucket: bucket.outputs["reference"] });
     assert.equal(access.outputs["bucketName"], bucket.id);
     assert.equal(access.outputs["endpoint"], "http://127.0.0.1:9");
     // Destroy needs a new run. A run never deletes what it created, so that renamed resources keep their buckets.
@@ -211,31 +215,33 @@ describe("the plugin's provider protocol", function () {
     const { outputs } = await plugin.read(readers, access);
     assert.deepEqual(outputs["endpoint"], secret(signed));
     driver.on(paths.grant, () => answers.granted("other-id", { ...keys, endpoint: "https://s3" }));
-    const other = await plugin.make(urn("BucketAccess", "other"), { bucket: access.inputs["bucket"] });
+    const other = await plugin.checkAndCreate(urn("BucketAccess", "other"), {
+      bucket: access.inputs["bucket"],
+    });
     assert.equal(other.outputs["endpoint"], "https://s3");
   });
 
   it("marks a bucket info URL with a password as secret, including in the reference [GRPC-084]", async () => {
     const endpoint = "https://app:hunter2hunter2@store.example.com";
-    const july = await obligingController()
-      .on(julyPaths.create, () =>
+    const driver202007 = await alwaysOkController()
+      .on(paths202007.create, () =>
         message([1, message([1, "photos"], [2, message([4, message([1, { endpoint }])])], [3, provisioner])]),
       )
       .start();
     try {
-      const created = await plugin.make(urn("Driver", "july"), {
-        endpoint: july.endpoint,
+      const created = await plugin.checkAndCreate(urn("Driver", "july"), {
+        endpoint: driver202007.endpoint,
         ...waits,
         contract: "cosi-2020-07",
         driverName: provisioner,
       });
-      const bucket = await plugin.make(urn("Bucket", "july-photos"), {
+      const bucket = await plugin.checkAndCreate(urn("Bucket", "july-photos"), {
         driver: created.outputs["reference"],
         name: "photos",
       });
       const { reference } = bucket.outputs;
       assert.ok(isSecretOutput(reference) && JSON.stringify(reference).includes(endpoint));
-      const access = await plugin.make(urn("BucketAccess", "july-rw"), { bucket: reference });
+      const access = await plugin.checkAndCreate(urn("BucketAccess", "july-rw"), { bucket: reference });
       const { bucketInfo } = access.inputs["bucket"] as Properties;
       assert.ok(isSecretOutput(bucketInfo));
       assert.deepEqual(bucketInfo, bucket.outputs["bucketInfo"]);
@@ -245,7 +251,7 @@ describe("the plugin's provider protocol", function () {
         assert.ok(!marked(state).includes("hunter2"), marked(state));
       }
     } finally {
-      july.stop();
+      driver202007.stop();
     }
   });
 
@@ -371,14 +377,14 @@ describe("the plugin's provider protocol", function () {
   it("drops the old entry of a recreated resource without a call, and reports what remains and what to do", async () => {
     const { outputs } = await makeBucket();
     const twice = urn("BucketAccess", "photos-twice");
-    const access = await plugin.make(twice, { bucket: outputs["reference"] });
-    const again = await plugin.make(twice, { bucket: outputs["reference"] });
+    const access = await plugin.checkAndCreate(twice, { bucket: outputs["reference"] });
+    const again = await plugin.checkAndCreate(twice, { bucket: outputs["reference"] });
     assert.equal(again.id, access.id);
-    engine.told.length = 0;
+    engine.logs.length = 0;
     const calls = driver.paths().length;
     await plugin.delete(twice, access);
     assert.equal(driver.paths().length, calls);
-    const warnings = engine.told.filter(({ message }) => message.includes("nothing was replaced"));
+    const warnings = engine.logs.filter(({ message }) => message.includes("nothing was replaced"));
     assert.equal(warnings.length, 1);
     assert.deepEqual([warnings[0]?.severity, warnings[0]?.urn], ["WARNING", twice]);
     assert.match(warnings[0]?.message ?? "", /old account is unchanged.*deleteBeforeReplace/);
@@ -388,35 +394,35 @@ describe("the plugin's provider protocol", function () {
     const access = await makeAccess();
     const kept = urn("Bucket", "kept");
     const { outputs } = await makeDriver();
-    const bucket = await plugin.make(kept, { driver: outputs["reference"] });
-    await plugin.make(kept, { driver: outputs["reference"] });
-    engine.told.length = 0;
+    const bucket = await plugin.checkAndCreate(kept, { driver: outputs["reference"] });
+    await plugin.checkAndCreate(kept, { driver: outputs["reference"] });
+    engine.logs.length = 0;
     await plugin.delete(kept, bucket);
     await plugin.delete(urn("BucketAccess", "photos-other"), access);
     assert.deepEqual(
-      engine.told.filter(({ message }) => message.includes("nothing was replaced")),
+      engine.logs.filter(({ message }) => message.includes("nothing was replaced")),
       [],
     );
   });
 
   it("creates first, and reports no gap, when a bucket and its access move to another Driver", async () => {
-    const other = await obligingDriver().start();
+    const other = await alwaysOkDriver().start();
     const next = await PluginProcess.start(engine);
     async function move(resource: string, olds: PluginResource, news: Properties): Promise<PluginResource> {
       const { inputs } = await next.check(resource, news, olds.inputs);
       const { replaces, deleteBeforeReplace } = await next.diff(resource, olds, inputs);
       assert.deepEqual([replaces.length, deleteBeforeReplace], [1, false]);
-      return next.make(resource, news);
+      return next.checkAndCreate(resource, news);
     }
     try {
       const bucket = await makeBucket({ name: "photos", deletionPolicy: "Retain" });
-      const access = await plugin.make(readers, { bucket: bucket.outputs["reference"] });
+      const access = await plugin.checkAndCreate(readers, { bucket: bucket.outputs["reference"] });
       const { outputs } = await makeDriver({ endpoint: other.endpoint });
-      engine.told.length = 0;
+      engine.logs.length = 0;
       const copy = await move(photos, bucket, { driver: outputs["reference"], name: "photos" });
       await move(readers, access, { bucket: copy.outputs["reference"] });
       await next.delete(photos, { ...bucket, outputs: { ...bucket.outputs, deletionPolicy: "Delete" } });
-      assert.doesNotMatch(JSON.stringify(engine.told), /AccessInterrupted|nothing was replaced/);
+      assert.doesNotMatch(JSON.stringify(engine.logs), /AccessInterrupted|nothing was replaced/);
     } finally {
       other.stop();
       await next.kill();
@@ -425,7 +431,7 @@ describe("the plugin's provider protocol", function () {
 
   it("logs the stack of an unexpected error", async () => {
     await assert.rejects(plugin.read("broken", { id: "a", inputs: {}, outputs: {} }), /not a resource URN/);
-    assert.match(JSON.stringify(engine.told), /at parseUrn/);
+    assert.match(JSON.stringify(engine.logs), /at parseUrn/);
   });
 
   it("rejects reading an unmanaged bucket and explains how to adopt it", async () => {
@@ -450,13 +456,13 @@ describe("the plugin's provider protocol", function () {
   });
 
   it("stores a create with an unknown outcome, preserving secrets, and completes it in the next update", async () => {
-    const lost = await obligingDriver()
+    const lost = await alwaysOkDriver()
       .on(paths.create, (_body, earlier) =>
         earlier < 3 ? { code: grpc.status.UNAVAILABLE, message: "gone" } : answers.created("photos-id"),
       )
       .start();
     try {
-      const { outputs } = await plugin.make(store, {
+      const { outputs } = await plugin.checkAndCreate(store, {
         endpoint: lost.endpoint,
         ...waits,
         retryBudgetSeconds: 0.001,
@@ -464,7 +470,7 @@ describe("the plugin's provider protocol", function () {
       const inputs = { driver: outputs["reference"], parameters: { word: secret("hidden word") } };
       let failed: ReturnType<typeof failedResourceOf>;
       try {
-        await plugin.make(photos, inputs);
+        await plugin.checkAndCreate(photos, inputs);
       } catch (error) {
         failed = failedResourceOf(error);
       }
@@ -525,21 +531,21 @@ describe("the plugin's provider protocol", function () {
 
   it("manages the lifecycle of a deployment and its access", async () => {
     const { deployment: contract } = contractsUnderTest;
-    const postgres = await contract.obligingDriver().start();
+    const postgres = await contract.alwaysOkDriver().start();
     const destroy = await PluginProcess.start(engine);
     try {
       const orders = urn("Deployment", "orders");
       const writer = urn("DeploymentAccess", "orders-rw");
-      const { outputs } = await plugin.make(urn("Driver", "postgres"), {
+      const { outputs } = await plugin.checkAndCreate(urn("Driver", "postgres"), {
         endpoint: postgres.endpoint,
         contract: "deployment.v1alpha1",
         ...waits,
       });
-      const deployment = await plugin.make(orders, {
+      const deployment = await plugin.checkAndCreate(orders, {
         driver: outputs["reference"],
         deletionPolicy: "Delete",
       });
-      const access = await plugin.make(writer, { deployment: deployment.outputs["reference"] });
+      const access = await plugin.checkAndCreate(writer, { deployment: deployment.outputs["reference"] });
       assert.equal(access.outputs["deploymentName"], deployment.id);
       assert.ok(JSON.stringify(access.outputs["credentials"]).includes(secretKey));
       const again = await plugin.check(
@@ -597,7 +603,7 @@ describe("the plugin's provider protocol", function () {
 
   it("generates secretData in place", async () => {
     const bucket = (await makeBucket()).outputs["reference"];
-    const before = await plugin.make(readers, { bucket });
+    const before = await plugin.checkAndCreate(readers, { bucket });
     const { inputs } = await plugin.check(
       readers,
       { bucket, secretKeys: { KEY: "secretAccessKey" } },
@@ -617,17 +623,17 @@ describe("the plugin's process", function () {
 
   it("logs warnings and call traces to the engine under their resource before responding", async () => {
     const engine = await new RecordingEngine().start();
-    const driver = await obligingDriver().start();
+    const driver = await alwaysOkDriver().start();
     const plugin = await PluginProcess.start(engine, undefined, { PULUMI_COSI_TRACE: "1" });
     try {
-      const { outputs } = await plugin.make(store, { endpoint: driver.endpoint, ...waits });
-      const [call] = engine.told;
-      assert.deepEqual([engine.told.length, call?.severity, call?.urn], [1, "INFO", store]);
+      const { outputs } = await plugin.checkAndCreate(store, { endpoint: driver.endpoint, ...waits });
+      const [call] = engine.logs;
+      assert.deepEqual([engine.logs.length, call?.severity, call?.urn], [1, "INFO", store]);
       assert.match(call?.message ?? "", /^rpc \/cosi.v1alpha1.Identity\/DriverGetInfo OK /);
-      const bucket = await plugin.make(photos, { driver: outputs["reference"] });
-      engine.told.length = 0;
+      const bucket = await plugin.checkAndCreate(photos, { driver: outputs["reference"] });
+      engine.logs.length = 0;
       await plugin.check(readers, { bucket: bucket.outputs["reference"], authenticationType: "KEY" });
-      assert.deepEqual(engine.told, [
+      assert.deepEqual(engine.logs, [
         {
           severity: "WARNING",
           urn: readers,
@@ -648,10 +654,10 @@ describe("the plugin's process", function () {
     try {
       await plugin.check(store, { endpoint: "unix:///run/cosi/cosi.sock" });
       engine.kill();
-      for (let waited = 0; plugin.runs && waited < 10_000; waited += 50) {
+      for (let waited = 0; plugin.isRunning && waited < 10_000; waited += 50) {
         await new Promise((resolve) => setTimeout(resolve, 50));
       }
-      assert.equal(plugin.runs, false);
+      assert.equal(plugin.isRunning, false);
     } finally {
       await plugin.kill();
     }

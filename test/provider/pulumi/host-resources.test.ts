@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { answers, obligingDriver, paths, secretKey } from "../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths, secretKey } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import type { Properties } from "../../support/lifecycle";
 import { FakeEngine, ProviderHost } from "../../support/provider-host";
@@ -36,7 +36,7 @@ describe("resources in Pulumi's dynamic provider host", function () {
   });
 
   beforeEach(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
   });
   afterEach(() => {
     driver.stop();

@@ -3,7 +3,7 @@ import * as http from "node:http";
 import type { AddressInfo } from "node:net";
 import { status } from "@grpc/grpc-js";
 import { sleep } from "../../../provider/driver/call/retry";
-import { answers, driverName, obligingDriver, paths, secretKey } from "../../support/cosi-v1alpha1";
+import { answers, driverName, alwaysOkDriver, paths, secretKey } from "../../support/cosi-v1alpha1";
 import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { wire, type Properties } from "../../support/lifecycle";
@@ -40,7 +40,7 @@ describe("Pulumi's host of dynamic providers", function () {
   beforeEach(async () => {
     engine = await new FakeEngine().start();
     host = await ProviderHost.start(engine);
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
   });
 
   afterEach(async () => {
@@ -218,10 +218,10 @@ describe("Pulumi's host of dynamic providers", function () {
       assert.ok(details.startsWith(text), details);
       assert.ok(!/undefined|\n {4}at /.test(details), details);
     }
-    const impatient = { ...driverReference(driver.endpoint), retryBudgetSeconds: 0.05 };
+    const shortTimeouts = { ...driverReference(driver.endpoint), retryBudgetSeconds: 0.05 };
     for (const code of [...Array.from({ length: 16 }, (_, n) => n + 1), 77]) {
       driver.on(paths.create, () => ({ code, message: "bad luck" }));
-      const news = { ...inputs, driver: impatient };
+      const news = { ...inputs, driver: shortTimeouts };
       const error: unknown = await host.create(news).catch((thrown: unknown) => thrown);
       const text = String(error instanceof Error && "details" in error ? error.details : error);
       const errorCode = code === status.ALREADY_EXISTS ? "BucketAlreadyExists" : "DriverCallFailed";
@@ -314,7 +314,7 @@ describe("Pulumi's host of dynamic providers", function () {
     await host.check({}, bucketInputs());
     assert.deepEqual(driver.calls, []);
     engine.kill();
-    await eventually("the host has ended", () => !host.runs);
+    await eventually("the host has ended", () => !host.isRunning);
   });
 
   it("leaves no driver, no host and no folder, however the run ends [GRPC-107]", async () => {
@@ -331,7 +331,7 @@ describe("Pulumi's host of dynamic providers", function () {
         if (end === "the engine stops it") await host.kill("SIGINT");
         else if (end === "it is killed") await host.kill("SIGKILL");
         else engine.kill();
-        await eventually(`nothing is left after ${end}`, () => !host.runs && !stub.remains());
+        await eventually(`nothing is left after ${end}`, () => !host.isRunning && !stub.remains());
       } finally {
         stub.dispose();
       }
@@ -346,9 +346,9 @@ describe("Pulumi's host of dynamic providers", function () {
       await host.configure({});
       const { inputs } = await host.check({}, bucketInputs());
       await host.create(inputs);
-      assert.ok(host.runs);
+      assert.ok(host.isRunning);
       engine.kill();
-      await eventually("the host has exited", () => !host.runs);
+      await eventually("the host has exited", () => !host.isRunning);
     } finally {
       tracer.kill();
     }
@@ -376,6 +376,6 @@ describe("Pulumi's host of dynamic providers", function () {
     await host.configure({});
     await host.check({}, bucketInputs());
     await sleep(1_000);
-    assert.ok(host.runs);
+    assert.ok(host.isRunning);
   });
 });

@@ -88,8 +88,8 @@ describe("the inputs of a program", () => {
   });
 
   it("reach the provider as declared", async () => {
-    const said = Object.entries(await inputsOf(props)).filter(([, value]) => value !== undefined);
-    assert.deepEqual(decodeState(await inputsOf(programInputs(props))), Object.fromEntries(said));
+    const given = Object.entries(await inputsOf(props)).filter(([, value]) => value !== undefined);
+    assert.deepEqual(decodeState(await inputsOf(programInputs(props))), Object.fromEntries(given));
   });
 
   it("report an error only in the property that failed", async () => {
@@ -132,8 +132,8 @@ describe("the inputs of a program", () => {
 });
 
 describe("a property in ignoreChanges", () => {
-  const program = async (said: Properties, ignored: string[] = []): Promise<Properties> =>
-    inputsOf(programInputs({ logicalName: "photos", ...said }, ignored));
+  const program = async (given: Properties, ignored: string[] = []): Promise<Properties> =>
+    inputsOf(programInputs({ logicalName: "photos", ...given }, ignored));
 
   it("keeps its old value even if internal, wherever the state stores it", async () => {
     const [own, none] = [{ ownDeletionPolicy: true }, {}];
@@ -159,11 +159,11 @@ describe("a property in ignoreChanges", () => {
 
   it("uses the program's value on create, as unlisted properties do", async () => {
     const news = await program({ ownDeletionPolicy: true }, ["ownDeletionPolicy"]);
-    const said = { logicalName: "photos", ownDeletionPolicy: true };
-    assert.deepEqual(checkedInputs(news, {}), said);
+    const given = { logicalName: "photos", ownDeletionPolicy: true };
+    assert.deepEqual(checkedInputs(news, {}), given);
     assert.deepEqual(checkedInputs(news, { logicalName: "photos" }), { logicalName: "photos" });
     const plain = await program({ ownDeletionPolicy: true });
-    assert.deepEqual(checkedInputs(plain, { logicalName: "photos" }), said);
+    assert.deepEqual(checkedInputs(plain, { logicalName: "photos" }), given);
   });
 });
 
@@ -210,15 +210,15 @@ describe("stored inputs", () => {
       __kubernetes: marked,
       __objects: { claim: { uid: "u1" }, kubernetes: marked },
     });
-    const said = { __internal: "{'objects':{'kubernetes':{'kubeconfig':'k'},'model':'m'},'owner':'o'}" };
+    const declared = { __internal: "{'objects':{'kubernetes':{'kubeconfig':'k'},'model':'m'},'owner':'o'}" };
     const hidden = { objects: { model: "m", kubernetes: marked }, owner: secretOutput("o") };
     const kept = {
       __internal: "{'objects':{'model':'m'}}",
       __objects: { kubernetes: marked },
       __owner: secretOutput("o"),
     };
-    assert.deepEqual(encodeInputs<Properties>(hidden, said), kept);
-    assert.deepEqual(encodeOutputs<Properties>(hidden, said), kept);
+    assert.deepEqual(encodeInputs<Properties>(hidden, declared), kept);
+    assert.deepEqual(encodeOutputs<Properties>(hidden, declared), kept);
   });
 
   it("keep the program's serialized string even if it is empty", () => {

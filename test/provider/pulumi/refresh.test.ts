@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { programInputs } from "../../../provider/pulumi/program-inputs";
 import { holdsSecret, isRecord, isSecretOutput } from "../../../provider/util/values";
 import { Lifecycle, wire, type Properties } from "../../support/lifecycle";
-import { julyDefaultClassProvider as provider } from "../../support/providers";
+import { defaultClassProvider202007 as provider } from "../../support/providers";
 
 /** A resource's stored state. */
 interface State {
@@ -37,7 +37,7 @@ describe("a refresh of a resource that stores a target", () => {
     return new Promise((resolve) => pulumi.output(inputs).apply(resolve));
   };
 
-  const made = async (news: Properties): Promise<State> => {
+  const create = async (news: Properties): Promise<State> => {
     const { inputs } = await resource.check({}, news);
     return { inputs, outputs: (await resource.create(news)).outputs };
   };
@@ -61,7 +61,7 @@ describe("a refresh of a resource that stores a target", () => {
   ] as const) {
     it(`shows no diff when repeated, nor does the next preview: ${what}`, async () => {
       const news = await program(kubeconfig);
-      let state = await made(news);
+      let state = await create(news);
       for (let times = 0; times < 3; times++) {
         state = await refreshed(state);
         requireClosed(state);
@@ -72,7 +72,7 @@ describe("a refresh of a resource that stores a target", () => {
 
   it("shows no diff and exposes no secret for outputs from an early version", async () => {
     const news = await program(pulumi.secret(text));
-    const { inputs, outputs } = await made(news);
+    const { inputs, outputs } = await create(news);
     const { __internal, __recorded, ...own } = outputs;
     assert.ok(__internal !== undefined && __recorded !== undefined);
     const hidden = { owner: "o/p/s", model: "cosi-2020-07", schemaVersion: 1 };
@@ -88,7 +88,7 @@ describe("a refresh of a resource that stores a target", () => {
 
   it("shows no diff if an early version wrote secret wrappers into serialized inputs", async () => {
     const news = await program(path);
-    const { inputs, outputs } = await made(news);
+    const { inputs, outputs } = await create(news);
     const mark = "{'4dabf18193072939515e22adb298388d':'1b47061264138c4ac30d75fd1eb44270','value':";
     const __kubernetes = String(inputs["__kubernetes"]).replace(`'${path}'`, `${mark}'${path}'}`);
     assert.ok(__kubernetes.includes(mark));

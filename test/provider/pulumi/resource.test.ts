@@ -14,7 +14,7 @@ const secretValue = "t0ken-of-the-driver";
 
 describe("the resource classes", () => {
   const seen = new Map<string, Record<string, unknown>>();
-  let made: { readonly driver: Driver; readonly bucket: Bucket; readonly access: BucketAccess };
+  let created: { readonly driver: Driver; readonly bucket: Bucket; readonly access: BucketAccess };
 
   before(async () => {
     await pulumi.runtime.setMocks({
@@ -28,7 +28,7 @@ describe("the resource classes", () => {
     const driver = new Driver("store", { command: ["cosi-driver-s3"], environment });
     const bucket = new Bucket("photos", { driver, parameters: { tier: "gold" }, deletionPolicy: "Delete" });
     const access = new BucketAccess("photos-rw", { bucket, endpoint: "https://s3", protocol: "S3" });
-    made = { driver, bucket, access };
+    created = { driver, bucket, access };
     await new Promise((resolve) => access.urn.apply(resolve));
   });
 
@@ -36,7 +36,7 @@ describe("the resource classes", () => {
     wire(seen.get(`pulumi-nodejs:dynamic/cosi:${type}`) ?? assert.fail(`no ${type}`));
 
   it("create no outputs for internal or omitted properties", () => {
-    const { driver, bucket, access } = made;
+    const { driver, bucket, access } = created;
     const unread = ["drift", "schemaVersion", "__schemaVersion", "adopted", "lostClaim", "granted"];
     const leftOut = ["defaultRegion", "existingAccount"];
     for (const resource of [driver, bucket, access]) {

@@ -9,18 +9,18 @@ import { beginRun, closeConnections } from "../../support/run";
 
 /** A rejection is final for the current run. The next run sends the program's current inputs. */
 forEachContract("after a rejection", (contract) => {
-  const { bucket, access, obligingDriver, driverReference, say, ids } = contract;
+  const { bucket, access, alwaysOkDriver, driverReference, translate: say, ids } = contract;
   let driver: FakeDriver;
   let ofBucket: (changes?: Properties) => Properties;
   let ofAccess: (changes?: Properties) => Properties;
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     ofBucket = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
-    const ofIt = { bucketName: "photos-1", bucketId: "photos-1" };
-    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...ofIt, ...changes });
+    const bucketRef = { bucketName: "photos-1", bucketId: "photos-1" };
+    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...bucketRef, ...changes });
   });
 
   afterEach(async () => {

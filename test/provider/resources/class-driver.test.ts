@@ -27,7 +27,7 @@ const proposal = { ...common, model: "cosi-2020-07:cosi.io" };
 const bucket = {
   provider: new Lifecycle(bucketProvider),
   inputs: { logicalName: "photos", name: "uid-1", bucketClassName: "gold", objects: proposal },
-  made: { bucketId: "uid-1", bucketInfo: null, adopted: false, drift: null },
+  created: { bucketId: "uid-1", bucketInfo: null, adopted: false, drift: null },
 };
 const access = {
   provider: new Lifecycle(accessProvider),
@@ -44,19 +44,19 @@ const access = {
       secretName: "keys",
     },
   },
-  made: { accountId: "bucketaccess-web-shop", granted: { protocol: "S3", secrets: {} }, drift: null },
+  created: { accountId: "bucketaccess-web-shop", granted: { protocol: "S3", secrets: {} }, drift: null },
 };
 
 describe("a 2020-07-08 class whose driver changes", () => {
   beforeEach(beginRun);
 
-  for (const [what, { provider, inputs, made }] of Object.entries({ bucket, access })) {
+  for (const [what, { provider, inputs, created }] of Object.entries({ bucket, access })) {
     it(`does not move an existing ${what} [K07-059]`, async () => {
       const { inputs: olds } = await provider.check({}, { ...inputs, driver: here });
       beginRun();
       const { inputs: news } = await provider.check(olds, { ...inputs, driver: elsewhere });
       assert.deepEqual(news["driver"], here);
-      const { changes, replaces } = await provider.diff({ ...olds, ...made }, news);
+      const { changes, replaces } = await provider.diff({ ...olds, ...created }, news);
       assert.deepEqual([changes, replaces], [false, []]);
     });
 
@@ -93,7 +93,7 @@ describe("a 2020-07-08 class whose driver changes", () => {
       assert.equal(unmoved.changes, false);
       const { inputs: news } = await provider.check(olds, { ...inputs, driver: elsewhere });
       assert.deepEqual(news["driver"], moved);
-      const { changes, replaces } = await provider.diff({ ...olds, ...made }, news);
+      const { changes, replaces } = await provider.diff({ ...olds, ...created }, news);
       assert.deepEqual([changes, replaces], [true, []]);
       assert.equal(ctx.drivers.current(here).endpoint, moved.endpoint);
     });
@@ -182,7 +182,7 @@ describe("an input specific to the 2020-07-08 contract", () => {
         driver: here,
         ...change,
       });
-      const { replaces } = await access.provider.diff({ ...olds, ...access.made }, news);
+      const { replaces } = await access.provider.diff({ ...olds, ...access.created }, news);
       assert.deepEqual(replaces, [Object.keys(change)[0]]);
     }
   });

@@ -8,13 +8,13 @@ import { beginRun, closeConnections } from "../../support/run";
 const buckets = 20;
 
 forEachContract("calls for different buckets", (contract) => {
-  const { bucket, obligingDriver, driverReference, ids } = contract;
+  const { bucket, alwaysOkDriver, driverReference, ids } = contract;
 
   beforeEach(beginRun);
   afterEach(closeConnections);
 
   it(`run concurrently against a driver that responds only after all have arrived ${ids("[GRPC-038]", "[DEP-036]")}`, async () => {
-    const driver = obligingDriver();
+    const driver = alwaysOkDriver();
     const arrived = (path: string) => driver.calls.filter((call) => call.path === path).length;
     // Sequential calls would block until their deadline.
     const together = (path: string, answer: (body: Buffer) => Answer) => {
@@ -30,13 +30,13 @@ forEachContract("calls for different buckets", (contract) => {
     await driver.start();
     try {
       const reference = driverReference(driver.endpoint);
-      const made = await Promise.all(
+      const created = await Promise.all(
         Array.from({ length: buckets }, (_, index) =>
           bucket.create({ driver: reference, logicalName: `b${index}`, deletionPolicy: "Delete" }),
         ),
       );
       beginRun();
-      await Promise.all(made.map(({ outputs }) => bucket.delete(outputs)));
+      await Promise.all(created.map(({ outputs }) => bucket.delete(outputs)));
       for (const path of [paths.create, paths.delete]) {
         const calls = driver.calls.filter((call) => call.path === path);
         assert.equal(calls.length, buckets, "no call was repeated");

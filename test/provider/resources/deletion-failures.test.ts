@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { DriverDeleteBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { idsWith, TestedDriver } from "../../cli/conformance/support/tested-driver";
-import { answers, driverName, obligingDriver, paths, s3Secrets } from "../../support/cosi-v1alpha1";
+import { answers, driverName, alwaysOkDriver, paths, s3Secrets } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
@@ -19,7 +19,7 @@ import { useFakeClock } from "../../support/fake-clock";
 
 const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);
-const impatient = { connectTimeoutSeconds: 0.2, retryBudgetSeconds: 0.2 };
+const shortTimeouts = { connectTimeoutSeconds: 0.2, retryBudgetSeconds: 0.2 };
 
 describe("failures when deleting buckets and accesses", () => {
   let driver: FakeDriver;
@@ -28,11 +28,11 @@ describe("failures when deleting buckets and accesses", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     ofBucket = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
-    const ofIt = { bucketName: "photos-1", bucketId: "photos-1" };
-    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...ofIt, ...changes });
+    const bucketRef = { bucketName: "photos-1", bucketId: "photos-1" };
+    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...bucketRef, ...changes });
   });
 
   afterEach(async () => {
@@ -90,7 +90,7 @@ describe("failures when deleting buckets and accesses", () => {
   });
 
   it("deleting an access does not call an unrelated driver [CASE-P06]", async () => {
-    const other = await obligingDriver("other.example.com").start();
+    const other = await alwaysOkDriver("other.example.com").start();
     try {
       const reference = driverReference(other.endpoint, { driverName: "other.example.com", seed: "other" });
       const mine = await access.create(ofAccess());
@@ -112,9 +112,9 @@ describe("failures when deleting buckets and accesses", () => {
     useFakeClock();
     driver.kill();
     const store = new Lifecycle(driverProvider);
-    const reference = { driver: driverReference(driver.endpoint, impatient) };
+    const reference = { driver: driverReference(driver.endpoint, shortTimeouts) };
     for (const creating of [
-      store.create({ ...quickSettings(driver.endpoint), ...impatient, logicalName: "store" }),
+      store.create({ ...quickSettings(driver.endpoint), ...shortTimeouts, logicalName: "store" }),
       bucket.create(ofBucket({ ...reference, deletionPolicy: "Delete" })),
       access.create(ofAccess(reference)),
     ]) {
@@ -134,7 +134,7 @@ describe("failures when deleting buckets and accesses", () => {
     assert.ok(away !== undefined);
     try {
       const inputsAt = ({ fake }: StrictDriver, n: number): Properties => ({
-        driver: driverReference(fake.endpoint, { seed: `seed-${n}`, ...impatient }),
+        driver: driverReference(fake.endpoint, { seed: `seed-${n}`, ...shortTimeouts }),
         logicalName: `shard-${n}`,
         deletionPolicy: "Delete",
       });

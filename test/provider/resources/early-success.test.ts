@@ -4,13 +4,13 @@ import { forEachContract } from "../../support/contracts-under-test";
 import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
-import { lost, type StrictDriver } from "../../support/strict-driver";
+import { lostResponse, type StrictDriver } from "../../support/strict-driver";
 
 const taken = { code: status.ALREADY_EXISTS, message: "taken" };
 
 /** A driver that applies a call, loses the response and reports the retry as already done. */
 forEachContract("a response that refers to an earlier attempt", (contract) => {
-  const { bucket, access, strictDriver, driverReference, say, ids } = contract;
+  const { bucket, access, strictDriver, driverReference, translate: say, ids } = contract;
   const alreadyExists = say(/^\[\w+AlreadyExists\] .*\nDriverCreateBucket: ALREADY_EXISTS /);
   let driver: StrictDriver;
   let ofBucket: (changes?: Properties) => Properties;
@@ -22,8 +22,8 @@ forEachContract("a response that refers to an earlier attempt", (contract) => {
     driver.refusesKnownNames = true;
     const reference = driverReference(driver.fake.endpoint);
     ofBucket = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
-    const ofIt = { bucketName: "photos-1", bucketId: "photos-1" };
-    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...ofIt, ...changes });
+    const bucketRef = { bucketName: "photos-1", bucketId: "photos-1" };
+    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...bucketRef, ...changes });
   });
 
   afterEach(async () => {
@@ -33,7 +33,7 @@ forEachContract("a response that refers to an earlier attempt", (contract) => {
 
   /** The state after an `up` whose only attempt took effect but lost its response. */
   async function lostCreate(changes: Properties): Promise<Properties> {
-    driver.answer("create", lost);
+    driver.answer("create", lostResponse);
     const once = { ...driverReference(driver.fake.endpoint), retryBudgetSeconds: 0.001 };
     const failed = await failedResource(
       bucket.create(ofBucket({ deletionPolicy: "Delete", driver: once, ...changes })),
@@ -42,7 +42,7 @@ forEachContract("a response that refers to an earlier attempt", (contract) => {
   }
 
   it(`completes a create with a computed name, using the name as ID, with a warning ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
-    driver.answer("create", lost);
+    driver.answer("create", lostResponse);
     let outputs: Properties = {};
     const lines = await printed(async () => {
       ({ outputs } = await bucket.create(ofBucket({ logicalName: "computed", deletionPolicy: "Delete" })));
@@ -58,7 +58,7 @@ forEachContract("a response that refers to an earlier attempt", (contract) => {
   });
 
   it(`fails a create with an explicit name and explains the possible cause and how to adopt ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
-    driver.answer("create", lost);
+    driver.answer("create", lostResponse);
     const news = ofBucket({ name: "mine" });
     const failed = await failedResource(bucket.create(news));
     assert.match(failed.message, alreadyExists);
@@ -98,7 +98,7 @@ forEachContract("a response that refers to an earlier attempt", (contract) => {
   });
 
   it(`fails a grant and explains the possible cause and remedy ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
-    driver.answer("grant", lost);
+    driver.answer("grant", lostResponse);
     const news = ofAccess({ name: "reader" });
     const failed = await failedResource(access.create(news));
     assertCode(
@@ -118,8 +118,8 @@ forEachContract("a response that refers to an earlier attempt", (contract) => {
     const granted = await access.create(ofAccess({ logicalName: "done" }));
     beginRun();
     for (const [first, repeat] of [
-      [lost, undefined],
-      [lost, taken],
+      [lostResponse, undefined],
+      [lostResponse, taken],
       [{ code: status.UNKNOWN, message: "?" }, undefined],
     ] as const) {
       driver.answer("revoke", first, repeat);
@@ -134,7 +134,21 @@ forEachContract("a response that refers to an earlier attempt", (contract) => {
   });
 
   it("completes a create that an earlier run attempted and stored [OS1-060]", async () => {
-    driver.answer("create", lost, lost, lost, lost, lost, lost, lost, lost, lost, lost, lost, lost);
+    driver.answer(
+      "create",
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+      lostResponse,
+    );
     const brief = { ...driverReference(driver.fake.endpoint), retryBudgetSeconds: 0.05 };
     const news = ofBucket({ driver: brief, logicalName: "later" });
     const failed = await failedResource(bucket.create(news));
@@ -152,7 +166,7 @@ forEachContract("a response that refers to an earlier attempt", (contract) => {
     ["an empty map stands for none", { parameters: {} }],
   ] as const) {
     it(`completes a create with a computed name even if ${what} ${ids("[GRPC-039]", "[DEP-038]")}`, async () => {
-      driver.answer("create", lost);
+      driver.answer("create", lostResponse);
       const brief = { ...driverReference(driver.fake.endpoint), retryBudgetSeconds: 0.001 };
       const failed = await failedResource(bucket.create(ofBucket({ driver: brief, logicalName: what })));
       const olds = wire(failed.properties);

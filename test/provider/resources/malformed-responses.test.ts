@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
-import { answers, driverName, obligingDriver, paths, s3Secrets } from "../../support/cosi-v1alpha1";
+import { answers, driverName, alwaysOkDriver, paths, s3Secrets } from "../../support/cosi-v1alpha1";
 import { assertCode } from "../../support/errors";
 import type { Answer, FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
@@ -37,7 +37,7 @@ describe("a malformed response", () => {
     rejections.push(reason);
   };
   let fake: FakeDriver;
-  let made: Properties;
+  let newlyCreated: Properties;
   let granted: Properties;
 
   const settings = () => ({ ...quickSettings(fake.endpoint), firstRetryDelayMilliseconds: 1 });
@@ -57,7 +57,7 @@ describe("a malformed response", () => {
     getInfo: async () => (await driver.create({ ...settings(), logicalName: "d" })).outputs,
     create: async () => (await bucket.create(bucketInputs())).outputs,
     grant: async () => (await access.create(accessInputs())).outputs,
-    delete: async () => (await bucket.delete(made), {}),
+    delete: async () => (await bucket.delete(newlyCreated), {}),
     revoke: async () => (await access.delete(granted), {}),
   };
 
@@ -90,9 +90,9 @@ describe("a malformed response", () => {
   before(async () => {
     process.on("unhandledRejection", noteRejection);
     beginRun();
-    fake = await obligingDriver().start();
+    fake = await alwaysOkDriver().start();
     for (const rpc of ["create", "grant"] as const) fake.on(paths[rpc], () => fineAnswers()[rpc]);
-    made = (await bucket.create(bucketInputs())).outputs;
+    newlyCreated = (await bucket.create(bucketInputs())).outputs;
     granted = (await access.create(accessInputs())).outputs;
   });
   after(async () => {

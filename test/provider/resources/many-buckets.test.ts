@@ -5,7 +5,7 @@ import { answers, paths } from "../../support/cosi-v1alpha1";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { lost, StrictDriver } from "../../support/strict-driver";
+import { lostResponse, StrictDriver } from "../../support/strict-driver";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const bucket = new Lifecycle(bucketProvider);
@@ -30,10 +30,10 @@ describe("many buckets of one class", () => {
 
   it("50 concurrent buckets are created once each, and 10 faults during destroy leave no orphan [CASE-C36]", async () => {
     const make = async (n: number) => {
-      const made = await bucket.create(ofBucket(n));
-      const { name: bucketName, bucketId, driver: reference } = made.outputs;
+      const created = await bucket.create(ofBucket(n));
+      const { name: bucketName, bucketId, driver: reference } = created.outputs;
       const ofAccess = { driver: reference, logicalName: `claim-${n}-rw`, bucketName, bucketId };
-      return { bucket: made.outputs, access: (await access.create(ofAccess)).outputs };
+      return { bucket: created.outputs, access: (await access.create(ofAccess)).outputs };
     };
     const all = await Promise.all(Array.from({ length: 50 }, (_, n) => make(n)));
     assert.deepEqual([driver.buckets.size, driver.accounts.size], [50, 50]);
@@ -47,7 +47,7 @@ describe("many buckets of one class", () => {
       const { bucketId } = DriverDeleteBucketRequest.decode(body);
       if (refused.has(bucketId)) return { code: status.PERMISSION_DENIED, message: "not now" };
       const gone = !driver.buckets.delete(bucketId);
-      if (losing.delete(bucketId)) return lost;
+      if (losing.delete(bucketId)) return lostResponse;
       return gone ? { code: status.NOT_FOUND, message: "no such bucket" } : answers.deleted();
     });
     const destroy = async (entries: typeof all) => {

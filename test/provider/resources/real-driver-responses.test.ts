@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
-import { answers, obligingDriver, paths } from "../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
@@ -27,11 +27,11 @@ describe("responses seen from real drivers", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     ofBucket = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
-    const ofIt = { bucketName: "photos-1", bucketId: "photos-1" };
-    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...ofIt, ...changes });
+    const bucketRef = { bucketName: "photos-1", bucketId: "photos-1" };
+    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...bucketRef, ...changes });
   });
 
   afterEach(async () => {
@@ -195,10 +195,10 @@ describe("responses seen from real drivers", () => {
       strict.answer("create", plain, plain);
       strict.answer("grant", plain, plain);
       const created = await bucket.create(ofBucket({ driver: reference, deletionPolicy: "Delete" }));
-      const ofMade = { bucketName: created.id, bucketId: created.outputs["bucketId"], driver: reference };
+      const bucketRef = { bucketName: created.id, bucketId: created.outputs["bucketId"], driver: reference };
       let granted: Properties = {};
       const lines = await printed(async () => {
-        granted = (await access.create(ofAccess(ofMade))).outputs;
+        granted = (await access.create(ofAccess(bucketRef))).outputs;
       });
       assert.deepEqual(strict.rpcs(), ["Create", "Create", "Create", "Grant", "Grant", "Grant"]);
       assert.deepEqual([strict.buckets.size, strict.accounts.size], [1, 1]);

@@ -8,7 +8,7 @@ import type { StrictDriver } from "../../support/strict-driver";
 const given = { deletionPolicy: "Delete", protectData: false };
 
 forEachContract("a replacement, at a driver with strict rules for names", (contract) => {
-  const { bucket, access, strictDriver, driverReference, say, ids } = contract;
+  const { bucket, access, strictDriver, driverReference, translate: say, ids } = contract;
   let driver: StrictDriver;
   let reference: Properties;
   let inputs: (changes?: Properties) => Properties;
@@ -79,11 +79,11 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
 
     it(`leaves one account under ${what} when its parameters or its type change, or with --replace ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const created = await bucket.create(inputs());
-      const ofIt = { bucketName: created.id, bucketId: created.outputs["bucketId"] };
+      const bucketRef = { bucketName: created.id, bucketId: created.outputs["bucketId"] };
       const news = (changes: Properties = {}) => ({
         driver: reference,
         logicalName: "photos-rw",
-        ...ofIt,
+        ...bucketRef,
         ...named,
         ...changes,
       });
@@ -100,11 +100,11 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
 
   it(`of a resource renamed without an alias sends no Delete, and drops the old entry with a warning ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const { outputs } = await bucket.create(inputs({ name: "shared" }));
-    const ofIt = { bucketName: "shared", bucketId: "shared", driver: reference, name: "shared-rw" };
-    const granted = await access.create({ ...ofIt, logicalName: "rw" });
+    const bucketRef = { bucketName: "shared", bucketId: "shared", driver: reference, name: "shared-rw" };
+    const granted = await access.create({ ...bucketRef, logicalName: "rw" });
     beginRun();
     await bucket.create(inputs({ name: "shared", logicalName: "pictures" }));
-    await access.create({ ...ofIt, logicalName: "pictures-rw" });
+    await access.create({ ...bucketRef, logicalName: "pictures-rw" });
     const lines = await printed(async () => {
       await access.delete(granted.outputs);
       await bucket.delete(outputs);
@@ -190,14 +190,14 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
 
   it(`is not needed for a new socket path, which updates without a create, grant, revoke or delete ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
     const created = await bucket.create(inputs());
-    const ofIt = { logicalName: "rw", bucketName: created.id, bucketId: created.id };
-    const granted = await access.create({ driver: reference, ...ofIt });
+    const bucketRef = { logicalName: "rw", bucketName: created.id, bucketId: created.id };
+    const granted = await access.create({ driver: reference, ...bucketRef });
     beginRun();
     const calls = driver.rpcs().length;
     const moved = { ...reference, endpoint: "unix:///run/elsewhere.sock" };
     for (const [resource, olds, news] of [
       [bucket, created.outputs, inputs({ driver: moved })],
-      [access, granted.outputs, { driver: moved, ...ofIt }],
+      [access, granted.outputs, { driver: moved, ...bucketRef }],
     ] as const) {
       const { inputs: checked } = await resource.check(olds, news);
       assert.deepEqual(await resource.diff(olds, checked), { changes: true, replaces: [] });

@@ -11,18 +11,18 @@ import type { Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 
 forEachContract("what is sent over the life of a bucket and its accesses", (contract) => {
-  const { bucket, access, obligingDriver, driverReference, say, ids } = contract;
+  const { bucket, access, alwaysOkDriver, driverReference, translate: say, ids } = contract;
   let driver: FakeDriver;
   let ofBucket: (changes?: Properties) => Properties;
   let ofAccess: (changes?: Properties) => Properties;
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     ofBucket = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
-    const ofIt = { bucketName: "photos-1", bucketId: "photos-1" };
-    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...ofIt, ...changes });
+    const bucketRef = { bucketName: "photos-1", bucketId: "photos-1" };
+    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...bucketRef, ...changes });
   });
 
   afterEach(async () => {
@@ -35,20 +35,20 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
   it(`has the create and grant parameters in the contexts, even after the classes change ${ids("[GRPC-034] [CASE-C37]", "[DEP-033]")}`, async () => {
     const gold = { bucketClassName: "gold", parameters: { tier: "1", " k ": "" }, deletionPolicy: "Delete" };
     const keys = { bucketAccessClassName: "keys", parameters: { mode: "ro" }, authenticationType: "Key" };
-    const made = (await bucket.create(ofBucket(gold))).outputs;
+    const created = (await bucket.create(ofBucket(gold))).outputs;
     const granted = (await access.create(ofAccess(keys))).outputs;
     for (const edited of [{ tier: "2", more: "x" }, undefined]) {
       beginRun();
       const ofClass = { parameters: edited, deletionPolicy: "Retain" };
-      const news = (await bucket.check(made, ofBucket({ ...gold, ...ofClass }))).inputs;
-      assert.deepEqual(await bucket.diff(made, news), { changes: false, replaces: [] });
+      const news = (await bucket.check(created, ofBucket({ ...gold, ...ofClass }))).inputs;
+      assert.deepEqual(await bucket.diff(created, news), { changes: false, replaces: [] });
       const ofKeys = { parameters: edited, authenticationType: "IAM" };
       const newAccess = (await access.check(granted, ofAccess({ ...keys, ...ofKeys }))).inputs;
       assert.deepEqual(await access.diff(granted, newAccess), { changes: false, replaces: [] });
     }
     beginRun();
     await access.delete(granted);
-    await bucket.delete(made);
+    await bucket.delete(created);
     const [revoke] = sent("DriverRevokeBucketAccess").map((body) =>
       DriverRevokeBucketAccessRequest.decode(body),
     );
@@ -59,14 +59,14 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
 
   it(`has every required field set, with and without user inputs ${ids("[GRPC-045]", "[DEP-042]")}`, async () => {
     for (const named of [{}, { name: "n" }]) {
-      const made = await bucket.create(ofBucket({ ...named, deletionPolicy: "Delete" }));
-      const ofIt = { bucketName: made.id, bucketId: made.outputs["bucketId"], ...named };
+      const created = await bucket.create(ofBucket({ ...named, deletionPolicy: "Delete" }));
+      const bucketRef = { bucketName: created.id, bucketId: created.outputs["bucketId"], ...named };
       for (const authenticationType of ["Key", "IAM", undefined]) {
-        const granted = await access.create(ofAccess({ ...ofIt, authenticationType }));
+        const granted = await access.create(ofAccess({ ...bucketRef, authenticationType }));
         beginRun();
         await access.delete(granted.outputs);
       }
-      await bucket.delete(made.outputs);
+      await bucket.delete(created.outputs);
     }
     const old = await bucket.create(ofBucket({ logicalName: "old", existingBucketId: "old-1" }));
     const granted = await access.create(ofAccess({ bucketName: old.id, bucketId: old.outputs["bucketId"] }));
@@ -95,19 +95,20 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
     for (const seed of ["first", "second", "first"]) {
       const reference = driverReference(driver.endpoint, { seed });
       beginRun();
-      const made = (await bucket.create(ofBucket({ driver: reference, deletionPolicy: "Delete" }))).outputs;
+      const created = (await bucket.create(ofBucket({ driver: reference, deletionPolicy: "Delete" })))
+        .outputs;
       const granted = (await access.create(ofAccess({ driver: reference }))).outputs;
       beginRun();
       await access.delete(granted);
-      await bucket.delete(made);
-      const said = driver.calls.map(({ path, metadata }) => [
+      await bucket.delete(created);
+      const sentMetadata = driver.calls.map(({ path, metadata }) => [
         path.split("/")[2],
         metadata["pulumi-cosi-owner"],
       ]);
-      const [, owner] = said.find(([rpc]) => rpc === "DriverCreateBucket") ?? [];
+      const [, owner] = sentMetadata.find(([rpc]) => rpc === "DriverCreateBucket") ?? [];
       assert.match(String(owner), /^[0-9a-f]{32}$/);
       assert.deepEqual(
-        said.filter(([, value]) => value !== undefined),
+        sentMetadata.filter(([, value]) => value !== undefined),
         [
           ["DriverCreateBucket", owner],
           ["DriverGrantBucketAccess", owner],

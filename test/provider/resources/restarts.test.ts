@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as net from "node:net";
 import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { sleep } from "../../../provider/driver/call/retry";
-import { answers, obligingDriver, paths } from "../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../support/cosi-v1alpha1";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -39,7 +39,7 @@ describe("driver and provider restarts", () => {
   });
 
   it("the provider waits out a stale socket, a late driver and a restart during a call [CASE-C28]", async () => {
-    const driver = obligingDriver();
+    const driver = alwaysOkDriver();
     try {
       await leaveStaleSocket(driver.socket);
       driver.on(paths.create, async (body, earlier) => {
@@ -72,7 +72,7 @@ describe("driver and provider restarts", () => {
     try {
       const reference = driverReference(driver.fake.endpoint);
       const ofBucket = { driver: reference, logicalName: "photos" };
-      const made = await bucket.create(ofBucket);
+      const created = await bucket.create(ofBucket);
       const ofAccess = (outputs: Properties): Properties => ({
         driver: reference,
         logicalName: "photos-rw",
@@ -80,7 +80,7 @@ describe("driver and provider restarts", () => {
         bucketId: outputs["bucketId"],
         bucketInfo: outputs["bucketInfo"],
       });
-      const nameWithout = (await access.check({}, ofAccess(made.outputs))).inputs["name"];
+      const nameWithout = (await access.check({}, ofAccess(created.outputs))).inputs["name"];
 
       const restart = async (): Promise<void> => {
         driver.fake.kill();
@@ -88,15 +88,15 @@ describe("driver and provider restarts", () => {
         await driver.start();
       };
       await restart();
-      const again = await bucket.check(made.outputs, ofBucket);
-      assert.deepEqual(await bucket.diff(made.outputs, again.inputs), { changes: false, replaces: [] });
-      const granted = await access.create(ofAccess(made.outputs));
+      const again = await bucket.check(created.outputs, ofBucket);
+      assert.deepEqual(await bucket.diff(created.outputs, again.inputs), { changes: false, replaces: [] });
+      const granted = await access.create(ofAccess(created.outputs));
       assert.equal(granted.id, nameWithout);
 
       await restart();
       const calls = driver.fake.calls.length;
       const read = await access.read(granted.outputs);
-      const { inputs } = await access.check(read.inputs, ofAccess(made.outputs));
+      const { inputs } = await access.check(read.inputs, ofAccess(created.outputs));
       assert.deepEqual(await access.diff(read.outputs, inputs), { changes: false, replaces: [] });
       assert.deepEqual(read.outputs, granted.outputs);
       assert.equal(read.outputs["accessKeyId"], "AK-1");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { status } from "@grpc/grpc-js";
-import { obligingDriver, paths } from "../../support/cosi-v1alpha1";
+import { alwaysOkDriver, paths } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -32,7 +32,7 @@ describe("secret parameters that were copied from a class", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
   });
 
   afterEach(async () => {

@@ -59,7 +59,7 @@ interface Outcome {
 }
 
 forEachContract("each code on each RPC", (contract) => {
-  const { bucket, access, obligingDriver, driverReference, say, ids } = contract;
+  const { bucket, access, alwaysOkDriver, driverReference, translate: say, ids } = contract;
   /** The column's expected warning, if any. */
   const codeWarning: Partial<Record<Rpc, RegExp>> = {
     grant: /^warning: access grant-.*: credentials may exist at driver fake\.example\.com$/,
@@ -79,7 +79,7 @@ forEachContract("each code on each RPC", (contract) => {
   after(() => process.off("unhandledRejection", noteRejection));
   beforeEach(async () => {
     beginRun();
-    fake = await obligingDriver().start();
+    fake = await alwaysOkDriver().start();
     reference = driverReference(fake.endpoint);
   });
   afterEach(async () => {
@@ -223,9 +223,9 @@ forEachContract("each code on each RPC", (contract) => {
 
     it(`is never treated as the response to the following call ${ids("[GRPC-063]", "[DEP-054]")}`, async () => {
       name = "guarded";
-      const made = (await bucket.create(bucketInputs())).outputs;
+      const created = (await bucket.create(bucketInputs())).outputs;
       const granted = (await access.create({ ...accessInputs(), revokeNotFound: "ignore" })).outputs;
-      const unknownBucket = { ...made, bucketId: null, bucketInfo: null };
+      const unknownBucket = { ...created, bucketId: null, bucketInfo: null };
       const unknownAccess = { ...granted, accountId: null, granted: null };
       for (const code of final) {
         await closeConnections();
@@ -233,7 +233,7 @@ forEachContract("each code on each RPC", (contract) => {
         fake.on(paths.getInfo, () => ({ code, message: "who knows" }));
         fake.calls.length = 0;
         for (const [lifecycle, outputs] of [
-          [bucket, made],
+          [bucket, created],
           [access, granted],
           [bucket, unknownBucket],
           [access, unknownAccess],

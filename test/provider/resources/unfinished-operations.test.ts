@@ -7,13 +7,13 @@ import { answers } from "../../support/cosi-v1alpha1";
 import { errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
-import { lost, type StrictDriver } from "../../support/strict-driver";
+import { lostResponse, type StrictDriver } from "../../support/strict-driver";
 
 const denied = { code: status.PERMISSION_DENIED, message: "not yours" };
 const rejected = { code: status.INVALID_ARGUMENT, message: "never created" };
 
 forEachContract("what an earlier run left unfinished", (contract) => {
-  const { bucket, access, strictDriver, driverReference, say, ids } = contract;
+  const { bucket, access, strictDriver, driverReference, translate: say, ids } = contract;
   let driver: StrictDriver;
   let reference: DriverReference;
   let ofBucket: (changes?: Properties) => Properties;
@@ -26,8 +26,8 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     // One attempt per call, so a lost response leaves the outcome unknown.
     reference = driverReference(driver.fake.endpoint, { retryBudgetSeconds: 0.001 });
     ofBucket = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
-    const ofIt = { bucketName: "b1", bucketId: "b1" };
-    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...ofIt, ...changes });
+    const bucketRef = { bucketName: "b1", bucketId: "b1" };
+    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...bucketRef, ...changes });
   });
 
   afterEach(async () => {
@@ -42,7 +42,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     });
 
   it("a create is repeated to recover the ID and delete the bucket under Delete, and reported under Retain [OS1-074]", async () => {
-    driver.answer("create", lost);
+    driver.answer("create", lostResponse);
     const news = ofBucket({ deletionPolicy: "Delete" });
     const failed = await failedResource(bucket.create(news));
     beginRun();
@@ -51,7 +51,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     assert.equal(new Set(driver.fake.bodies("DriverCreateBucket")).size, 1);
     assert.deepEqual([...driver.buckets.keys()], ["b1"]);
 
-    driver.answer("create", lost);
+    driver.answer("create", lostResponse);
     const retained = await failedResource(bucket.create(ofBucket({ logicalName: "retained" })));
     const before = driver.rpcs().length;
     beginRun();
@@ -61,7 +61,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
   });
 
   it(`a grant is repeated to recover the account, then revoked ${ids("[GRPC-055] [OS1-074]", "[DEP-049]")}`, async () => {
-    driver.answer("grant", lost);
+    driver.answer("grant", lostResponse);
     const failed = await failedResource(access.create(ofAccess()));
     assert.equal(driver.accounts.size, 1);
     beginRun();
@@ -74,7 +74,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
   it("an access that was never granted leaves no entry and needs no Revoke [OS1-074]", async () => {
     driver.answer("grant", rejected);
     await assert.rejects(access.create(ofAccess()), (error: unknown) => !("properties" in Object(error)));
-    driver.answer("grant", lost, rejected);
+    driver.answer("grant", lostResponse, rejected);
     const failed = await failedResource(access.create(ofAccess()));
     beginRun();
     await access.delete(wire(failed.properties));
@@ -107,7 +107,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
   });
 
   it(`an account recovered by a repeated grant is reported if its revoke fails ${ids("[GRPC-055]", "[DEP-049]")}`, async () => {
-    driver.answer("grant", lost, answers.granted("acct/7"));
+    driver.answer("grant", lostResponse, answers.granted("acct/7"));
     driver.answer("revoke", denied);
     const failed = await failedResource(access.create(ofAccess({ name: "reader" })));
     beginRun();

@@ -4,8 +4,8 @@ import { beginRun, ctx } from "../../support/run";
 import {
   claimBindingProvider as claimBinding,
   deploymentRequestBindingProvider as deploymentBinding,
-  julyRequestBindingProvider as julyBinding,
-  februaryContentBindingProvider as februaryBinding,
+  requestBindingProvider202007 as binding202007,
+  contentBindingProvider202002 as binding202002,
   claimProvider as objectBucketClaim,
 } from "../../support/providers";
 
@@ -28,9 +28,9 @@ const tellers: Record<string, (olds: Properties, news: Properties) => Promise<un
       { ...news, model: "deployment-v1alpha1:platform.plural.sh", request: claim },
     ),
   "the proposal of 2020-07": (olds, news) =>
-    new Lifecycle(julyBinding).check({ ...olds, request: claim }, { ...news, request: claim }),
+    new Lifecycle(binding202007).check({ ...olds, request: claim }, { ...news, request: claim }),
   "the proposal of 2020-02": (olds, news) =>
-    new Lifecycle(februaryBinding).check({ ...olds, bucket: claim }, { ...news, bucket: claim }),
+    new Lifecycle(binding202002).check({ ...olds, bucket: claim }, { ...news, bucket: claim }),
   "objectbucket.io": (olds, news) => {
     const names = { namespace: claim.namespace, name: claim.name };
     const id = `${claim.namespace}/${claim.name}/${claim.uid}/new/bucket-1`;

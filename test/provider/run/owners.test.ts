@@ -91,7 +91,7 @@ describe("the owner sent to a driver", () => {
     it(`differs for ${what} on another driver`, async () => {
       const { outputs } = await resource.create(inputs(first, { name: "mine" }));
       const other = { ...at(second), driverName: "other.example.com" };
-      await driver.becomes(other.driverName);
+      await driver.restartAs(other.driverName);
       await closeConnections();
       beginRun();
       const news = inputs(second, { name: "mine", driver: other });
@@ -129,9 +129,9 @@ describe("the owner sent to a driver", () => {
       beginRun();
       // With --replace, which skips diff.
       await resource.check(state, news);
-      const made = (await resource.create(news)).outputs;
+      const created = (await resource.create(news)).outputs;
       beginRun();
-      const diff = await resource.diff(made, (await resource.check(made, news)).inputs);
+      const diff = await resource.diff(created, (await resource.check(created, news)).inputs);
       assert.deepEqual(diff, { changes: false, replaces: [] });
     }
     assert.equal(new Set(asked().map(([, owner]) => owner)).size, 1);

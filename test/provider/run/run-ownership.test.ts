@@ -12,7 +12,7 @@ import { answers, paths } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
-import { lost, type Script, type StrictDriver } from "../../support/strict-driver";
+import { lostResponse, type Script, type StrictDriver } from "../../support/strict-driver";
 
 const unknown = pulumi.runtime.unknownValue;
 const rejected: Script = [{ code: status.PERMISSION_DENIED, message: "not now" }];
@@ -20,7 +20,7 @@ const deleting = { deletionPolicy: "Delete", protectData: false };
 const otherSeed = "ab".repeat(16);
 
 forEachContract("what a run owns", (contract) => {
-  const { bucket, access, endpointVariable, strictDriver, driverReference, say, ids } = contract;
+  const { bucket, access, endpointVariable, strictDriver, driverReference, translate: say, ids } = contract;
   let driver: StrictDriver;
   let reference: DriverReference;
   let ofBucket: (changes?: Properties) => Properties;
@@ -38,12 +38,12 @@ forEachContract("what a run owns", (contract) => {
       ...deleting,
       ...changes,
     });
-    const ofIt = { bucketName: "b1", bucketId: "b1" };
+    const bucketRef = { bucketName: "b1", bucketId: "b1" };
     ofAccess = (changes = {}) => ({
       driver: reference,
       logicalName: "old",
       name: "reader",
-      ...ofIt,
+      ...bucketRef,
       ...changes,
     });
   });
@@ -59,7 +59,7 @@ forEachContract("what a run owns", (contract) => {
    */
   async function failedBucket(changes: Properties = {}): Promise<Properties> {
     driver.fake.on(paths.create, (body, earlier) =>
-      earlier === 0 ? lost : answers.created(`eu/${DriverCreateBucketRequest.decode(body).name}`),
+      earlier === 0 ? lostResponse : answers.created(`eu/${DriverCreateBucketRequest.decode(body).name}`),
     );
     const failed = await failedResource(bucket.create(ofBucket(changes)));
     beginRun();
@@ -114,7 +114,7 @@ forEachContract("what a run owns", (contract) => {
   });
 
   it(`includes a failed access's recovered account that another access uses: no Revoke ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
-    driver.answer("grant", answers.granted("shared"), lost, answers.granted("shared"));
+    driver.answer("grant", answers.granted("shared"), lostResponse, answers.granted("shared"));
     const kept = (await access.create(ofAccess({ logicalName: "kept", name: "kept" }))).outputs;
     const gone = wire((await failedResource(access.create(ofAccess()))).properties);
     beginRun();
@@ -136,7 +136,7 @@ forEachContract("what a run owns", (contract) => {
   });
 
   for (const [what, script, name, isRejected] of [
-    ["has no known outcome", [lost], "doubted", false],
+    ["has no known outcome", [lostResponse], "doubted", false],
     ["is definitely rejected", rejected, "refused", true],
   ] as const) {
     it(`includes the name that a renamed resource requests if its call ${what}: no Delete or Revoke ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {

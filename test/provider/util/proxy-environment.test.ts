@@ -78,7 +78,7 @@ describe("the proxy of the environment", () => {
         await send({ "proxy-url": ofKubeconfig?.url });
       });
       assert.deepEqual(
-        proxies.map(({ asked }) => asked),
+        proxies.map(({ requested: asked }) => asked),
         [["api.internal.example:6443"], ["api.internal.example:6443"]],
       );
     } finally {

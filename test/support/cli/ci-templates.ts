@@ -192,14 +192,14 @@ export interface GitHubComment {
 const bot = "github-actions[bot]";
 
 /** A program's output and exit code. */
-interface Ended {
+interface ProcessResult {
   readonly out: string;
   readonly err: string;
   readonly code: number;
 }
 
 /** Puts the package's CLI where npm links it in a checkout, or a stub with the given result. */
-export function linkCli(checkout: string, stub?: Ended): void {
+export function linkCli(checkout: string, stub?: ProcessResult): void {
   const script =
     stub === undefined
       ? `exec "${process.execPath}" "${cli}" "$@"\n`

@@ -4,7 +4,7 @@ import {
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { answers, driverName, obligingDriver, paths } from "../cosi-v1alpha1";
+import { answers, driverName, alwaysOkDriver, paths } from "../cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../fake-driver";
 
 export interface ProvisionerCall {
@@ -16,17 +16,17 @@ export interface ProvisionerCall {
 }
 
 /** A hook that runs during a call and can replace the OK response. */
-export type Meanwhile = (call: ProvisionerCall) => Promise<Answer | undefined>;
+export type CallHook = (call: ProvisionerCall) => Promise<Answer | undefined>;
 
 /** A fake driver that returns OK, records the order of calls, and runs a hook during each. */
 export class WatchedDriver {
   /** The `received` and `answered` events in order, such as `answered revoke photos photos-rw`. */
   readonly events: string[] = [];
   readonly fake: FakeDriver;
-  meanwhile: Meanwhile = () => Promise.resolve(undefined);
+  duringCall: CallHook = () => Promise.resolve(undefined);
 
   constructor(name: string = driverName) {
-    this.fake = obligingDriver(name)
+    this.fake = alwaysOkDriver(name)
       .on(paths.create, (body) => {
         const { name: bucket } = DriverCreateBucketRequest.decode(body);
         return this.#answer({ rpc: "create", bucket }, answers.created(bucket));
@@ -66,7 +66,7 @@ export class WatchedDriver {
   async #answer(call: ProvisionerCall, ok: Answer): Promise<Answer> {
     const text = [call.rpc, call.bucket, ...(call.account === undefined ? [] : [call.account])].join(" ");
     this.events.push(`received ${text}`);
-    const other = await this.meanwhile(call);
+    const other = await this.duringCall(call);
     this.events.push(`${other === undefined ? "answered" : "refused"} ${text}`);
     return other ?? ok;
   }

@@ -26,7 +26,7 @@ export class ExampleServers {
     const [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: true })]);
     const admin = new StoreAdmin(store);
     const other = admin.name();
-    await admin.makeBucket(other);
+    await admin.createBucket(other);
     await admin.put(other, "plan");
     return new ExampleServers(store, admin, cluster, other, await admin.users());
   }
@@ -58,7 +58,7 @@ export class ExampleServers {
   /** Creates a bucket whose object "2019" contains "old". */
   async existingBucket(): Promise<string> {
     const bucket = this.admin.name();
-    await this.admin.makeBucket(bucket);
+    await this.admin.createBucket(bucket);
     await this.admin.put(bucket, "2019", "old");
     return bucket;
   }

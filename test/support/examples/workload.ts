@@ -46,17 +46,17 @@ export class ExampleWorkload {
   }
 
   /** Asserts that reads and writes are denied. */
-  async isKeptOut(bucket: string, key: string): Promise<void> {
+  async assertDenied(bucket: string, key: string): Promise<void> {
     await assert.rejects(this.#client.get(bucket, key), { name: "AccessDenied" });
-    await this.mayNotWrite(bucket);
+    await this.assertCannotWrite(bucket);
   }
 
-  async mayNotWrite(bucket: string): Promise<void> {
+  async assertCannotWrite(bucket: string): Promise<void> {
     await assert.rejects(this.#client.put(bucket, "intruder"), { name: "AccessDenied" });
   }
 
   /** Asserts that the keys are no longer valid. */
-  async hasDeadKeys(bucket: string, key: string): Promise<void> {
+  async assertKeysRevoked(bucket: string, key: string): Promise<void> {
     await assert.rejects(this.#client.get(bucket, key), { name: "InvalidAccessKeyId" });
   }
 }

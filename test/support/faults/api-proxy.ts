@@ -23,7 +23,7 @@ export interface ApiPoint extends ApiWrite {
 }
 
 /** An API server error: a status code and its `Status` object. */
-export interface Refusal {
+export interface Rejection {
   readonly code: number;
   readonly reason: string;
   readonly message: string;
@@ -33,7 +33,7 @@ export interface Refusal {
  * A hook for a write. Returning a value replaces the response, throwing closes the connection, and a promise
  * delays the write.
  */
-export type AtApiPoint = (point: ApiPoint) => Refusal | undefined | Promise<Refusal | undefined>;
+export type AtApiPoint = (point: ApiPoint) => Rejection | undefined | Promise<Rejection | undefined>;
 
 /**
  * A proxy for a real API server, with hooks before and after every write. Reads and dry runs pass through.
@@ -101,7 +101,7 @@ export class ApiProxy {
     { method, url, rawHeaders }: IncomingMessage,
     body: Buffer,
     response: ServerResponse,
-    done: () => Refusal | undefined | Promise<Refusal | undefined> = () => undefined,
+    done: () => Rejection | undefined | Promise<Rejection | undefined> = () => undefined,
   ): Promise<void> {
     const onward = https.request(new URL(url ?? "/", this.plane.server), {
       method,
@@ -129,7 +129,7 @@ function isCollection(url: string): boolean {
   return /^\/(api|apis\/[^/]+)\/[^/]+(\/namespaces\/[^/]+)?\/[^/?]+(\?|$)/.test(url);
 }
 
-function refuse(response: ServerResponse, { code, reason, message }: Refusal): void {
+function refuse(response: ServerResponse, { code, reason, message }: Rejection): void {
   const status = { kind: "Status", apiVersion: "v1", status: "Failure", reason, message, code };
   response.writeHead(code, { "content-type": "application/json" }).end(JSON.stringify(status));
 }

@@ -3,7 +3,7 @@ import { requireCreatable } from "../../../provider/kubernetes/dry-run";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 import { validatingBindingKind, validatingPolicyKind } from "./admission-kinds";
-import { untilHeeded } from "./policy-propagation";
+import { untilInEffect } from "./policy-propagation";
 
 /** The policy's denial message. */
 export const deniedText = "not in production";
@@ -43,7 +43,7 @@ export async function deny(
     spec: { policyName: name, validationActions: ["Deny"] },
   });
   const until = (denied: boolean): Promise<void> =>
-    untilHeeded(
+    untilInEffect(
       `the policy ${name} ${denied ? "works" : "is gone"}`,
       async () => (await isDenied(client, operation, kind, reference)) === denied,
     );

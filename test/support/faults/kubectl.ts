@@ -7,7 +7,7 @@ export function kubectlCommands(message: string): string[] {
 }
 
 /** Emulates the few kubectl commands that error messages suggest. */
-export async function doKubectl(
+export async function emulateKubectl(
   client: KubernetesClient,
   kinds: readonly KubernetesKind[],
   command: string,

@@ -1,14 +1,18 @@
 import assert from "node:assert/strict";
-import type { ApiProxy, Refusal } from "./api-proxy";
+import type { ApiProxy, Rejection } from "./api-proxy";
 import { textOf } from "./write-faults";
 
 /** A proxy's response while the API server restarts. */
-const unavailable: Refusal = { code: 503, reason: "ServiceUnavailable", message: "the server is restarted" };
+const unavailable: Rejection = {
+  code: 503,
+  reason: "ServiceUnavailable",
+  message: "the server is restarted",
+};
 
 /**
  * An error that leaves the outcome of a write unknown. It is retried for less time than {@link unavailable}.
  */
-const broken: Refusal = { code: 500, reason: "InternalError", message: "the store did not answer" };
+const broken: Rejection = { code: 500, reason: "InternalError", message: "the store did not answer" };
 
 /** The number of attempts for a write that always fails with {@link broken}. */
 export const allAttempts = 5;
@@ -20,7 +24,7 @@ export const allAttempts = 5;
  * @param times The number of responses to drop.
  * @returns A function that removes the fault.
  */
-export function loseAnswer(api: ApiProxy, request: RegExp, times = 1): () => void {
+export function loseResponse(api: ApiProxy, request: RegExp, times = 1): () => void {
   let lost = 0;
   api.at = (point) => {
     if (point.stage === "before" || lost === times || !request.test(textOf(point))) return undefined;

@@ -1,10 +1,10 @@
 import type { KubernetesKind } from "../../../provider/kubernetes/object";
 import type { Cluster } from "../kubernetes/shared-cluster";
 import { mutatingKinds } from "./admission-kinds";
-import { untilHeeded } from "./policy-propagation";
+import { untilInEffect } from "./policy-propagation";
 
 /** A field that a policy removes from objects of one kind. */
-export interface TakenOff {
+export interface RemovedField {
   readonly kind: KubernetesKind;
   /** An expression that selects the objects. */
   readonly where: string;
@@ -17,12 +17,12 @@ export interface TakenOff {
 /**
  * Runs `during` while a MutatingAdmissionPolicy removes a field from written objects.
  *
- * @param heeded Probes whether adding or removing the policy has taken effect, which is not immediate.
+ * @param isInEffect Probes whether adding or removing the policy has taken effect, which is not immediate.
  */
 export async function withPolicy(
   { client }: Cluster,
-  { kind, where, pointer, has }: TakenOff,
-  heeded: () => Promise<boolean>,
+  { kind, where, pointer, has }: RemovedField,
+  isInEffect: () => Promise<boolean>,
   during: () => Promise<void>,
 ): Promise<void> {
   const { mutatingPolicyKind, mutatingBindingKind } = await mutatingKinds();
@@ -57,11 +57,11 @@ export async function withPolicy(
   });
   try {
     await client.create(mutatingBindingKind, { metadata: { name }, spec: { policyName: name } });
-    await untilHeeded(`the policy ${name} works`, heeded);
+    await untilInEffect(`the policy ${name} works`, isInEffect);
     await during();
   } finally {
     await client.delete(mutatingBindingKind, { name });
     await client.delete(mutatingPolicyKind, { name });
-    await untilHeeded(`the policy ${name} is gone`, async () => !(await heeded()));
+    await untilInEffect(`the policy ${name} is gone`, async () => !(await isInEffect()));
   }
 }

@@ -6,8 +6,8 @@ import { setTimeout as pause } from "node:timers/promises";
  * @param what Describes the condition in the error.
  * @throws Error after 30 seconds.
  */
-export async function untilHeeded(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  for (const deadline = Date.now() + 30_000; !(await isSo());) {
+export async function untilInEffect(what: string, isInEffect: () => Promise<boolean>): Promise<void> {
+  for (const deadline = Date.now() + 30_000; !(await isInEffect());) {
     if (Date.now() > deadline) throw new Error(`the API server does not heed it: ${what}`);
     await pause(100);
   }

@@ -31,8 +31,11 @@ export function programObject(
     check: (_olds: Properties, news: Properties) => Promise.resolve({ inputs: news }),
     diff: () => Promise.resolve({ changes: false }),
     create: async (news: Properties) => {
-      const made = await createOwned(cluster, kind, { ...referenceOf(news), spec: news["spec"] as object });
-      return { id: made.metadata.name, outs: { ...news, uid: made.metadata.uid } };
+      const created = await createOwned(cluster, kind, {
+        ...referenceOf(news),
+        spec: news["spec"] as object,
+      });
+      return { id: created.metadata.name, outs: { ...news, uid: created.metadata.uid } };
     },
     delete: async (_id: string, outputs: Properties) => {
       await client.delete(kind, referenceOf(outputs));

@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { requireCreatable } from "../../../provider/kubernetes/dry-run";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
-import { untilHeeded } from "./policy-propagation";
+import { untilInEffect } from "./policy-propagation";
 
 const quotaKind: KubernetesKind = { apiVersion: "v1", kind: "ResourceQuota", plural: "resourcequotas" };
 
@@ -16,10 +16,10 @@ export async function fillQuota(client: KubernetesClient, namespace: string): Pr
   const hard = { "count/secrets": "1" };
   await client.create(quotaKind, { metadata: reference, spec: { hard } });
   await client.patchStatus(quotaKind, reference, { hard, used: hard });
-  await untilHeeded(`the quota of ${namespace}`, () => isFull(client, namespace));
+  await untilInEffect(`the quota of ${namespace}`, () => isFull(client, namespace));
   return async () => {
     await client.delete(quotaKind, reference);
-    await untilHeeded(`no quota of ${namespace}`, async () => !(await isFull(client, namespace)));
+    await untilInEffect(`no quota of ${namespace}`, async () => !(await isFull(client, namespace)));
   };
 }
 

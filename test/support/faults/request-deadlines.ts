@@ -13,7 +13,7 @@ export class RequestDeadlines {
   });
 
   /** Expires all in-flight requests. */
-  pass(): void {
+  expire(): void {
     for (const controller of this.#open) controller.abort(new DOMException("too late", "TimeoutError"));
     this.#open.clear();
   }

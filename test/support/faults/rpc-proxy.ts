@@ -28,7 +28,7 @@ export type AtRpcPoint = (point: RpcPoint) => Answer | undefined | Promise<Answe
 /** A proxy for a real driver, with hooks before and after every call. */
 export class RpcProxy {
   /** The server that clients connect to. It records all calls. */
-  readonly front = new FakeDriver();
+  readonly server = new FakeDriver();
   at: AtRpcPoint = () => undefined;
   readonly #driver: grpc.Client;
 
@@ -42,30 +42,30 @@ export class RpcProxy {
       "grpc.max_reconnect_backoff_ms": 100,
     });
     for (const [rpc, path] of Object.entries(rpcPaths) as [RpcName, string][]) {
-      this.front.on(path, async (body, earlier) => {
+      this.server.on(path, async (body, earlier) => {
         // Until the first `await`, the last recorded call is this one.
-        const beside = ownMetadata(this.front.calls.at(-1)?.metadata ?? {});
+        const beside = ownMetadata(this.server.calls.at(-1)?.metadata ?? {});
         const instead = await this.at({ rpc, stage: "before", earlier });
         if (instead !== undefined) return instead;
         const answer = await this.#forward(path, body, beside);
-        const told = answer instanceof Uint8Array ? { reply: answer } : {};
-        return (await this.at({ rpc, stage: "after", earlier, ...told })) ?? answer;
+        const withReply = answer instanceof Uint8Array ? { reply: answer } : {};
+        return (await this.at({ rpc, stage: "after", earlier, ...withReply })) ?? answer;
       });
     }
   }
 
   get endpoint(): string {
-    return this.front.endpoint;
+    return this.server.endpoint;
   }
 
   async start(): Promise<this> {
-    await this.front.start();
+    await this.server.start();
     return this;
   }
 
   stop(): void {
     this.#driver.close();
-    this.front.stop();
+    this.server.stop();
   }
 
   #forward(path: string, body: Buffer, beside: grpc.Metadata): Promise<Answer> {

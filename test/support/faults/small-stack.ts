@@ -27,8 +27,8 @@ export interface RunResult {
   readonly message: string;
   readonly warnings: readonly string[];
   /** Start and end times, in epoch milliseconds. */
-  readonly began: number;
-  readonly ended: number;
+  readonly startedAt: number;
+  readonly endedAt: number;
 }
 
 /**
@@ -36,7 +36,7 @@ export interface RunResult {
  *
  * @param what Context for the assertion message.
  */
-export function assertEnded({ stoppedAt, message }: RunResult, what = ""): void {
+export function assertSucceeded({ stoppedAt, message }: RunResult, what = ""): void {
   assert.deepEqual(
     { stoppedAt, message },
     { stoppedAt: undefined, message: "" },
@@ -146,7 +146,7 @@ export class SmallStack {
   ): Promise<RunResult> {
     await closeConnections();
     beginRun();
-    const began = Date.now();
+    const startedAt = Date.now();
     let stopped = { stoppedAt: undefined as string | undefined, message: "" };
     const warnings = await printed(async () => {
       for (const resource of resources) {
@@ -166,7 +166,7 @@ export class SmallStack {
         }
       }
     });
-    return { ...stopped, warnings, began, ended: Date.now() };
+    return { ...stopped, warnings, startedAt, endedAt: Date.now() };
   }
 }
 

@@ -5,7 +5,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 
 /** A fault to apply to a response. */
-export interface Treatment {
+export interface ResponseFault {
   /** How many bytes of the response to forward. Its length varies from call to call, with header compression. */
   readonly forward: (length: number) => number;
   /** What happens to the connection after those bytes. */
@@ -25,7 +25,7 @@ export class SocketProxy {
   readonly endpoint = `unix://${this.#path}`;
   readonly #open = new Set<net.Socket>();
   readonly #server: net.Server;
-  #treatment: Treatment | undefined;
+  #fault: ResponseFault | undefined;
   #callers: net.Socket[] = [];
 
   /** @param target Path of the driver's socket. */
@@ -49,13 +49,13 @@ export class SocketProxy {
   }
 
   /** Applies a fault once, to the next response of the driver. */
-  treat(treatment: Treatment): void {
-    this.#treatment = treatment;
+  failNextResponse(fault: ResponseFault): void {
+    this.#fault = fault;
   }
 
   /** Restores normal forwarding for new connections. */
-  heal(): void {
-    this.#treatment = undefined;
+  restore(): void {
+    this.#fault = undefined;
   }
 
   /** Sends bytes to all callers, as if they came from the driver. */
@@ -79,23 +79,23 @@ export class SocketProxy {
     }
     caller.pipe(driver);
     let broken = false;
-    let treatment: Treatment | undefined;
+    let responseFault: ResponseFault | undefined;
     const response: Buffer[] = [];
     onFrames(driver, (frame) => {
       if (broken) return;
-      if (response.length === 0) treatment = this.#treatment;
+      if (response.length === 0) responseFault = this.#fault;
       const type = frame.readUInt8(3);
       // Frames such as PING can arrive at any time, and are no part of a response.
-      if (treatment === undefined || (type !== HEADERS && type !== DATA)) {
+      if (responseFault === undefined || (type !== HEADERS && type !== DATA)) {
         caller.write(frame);
         return;
       }
       response.push(frame);
       if ((frame.readUInt8(4) & END_STREAM) === 0) return;
-      this.#treatment = undefined;
+      this.#fault = undefined;
       broken = true;
       const whole = Buffer.concat(response);
-      const { forward, fault } = treatment;
+      const { forward, fault } = responseFault;
       caller.write(whole.subarray(0, forward(whole.length)), () => {
         if (fault === "cut") caller.destroy();
       });

@@ -1,13 +1,13 @@
-import type { ApiPoint, Refusal } from "./api-proxy";
+import type { ApiPoint, Rejection } from "./api-proxy";
 
 /** The API server's response to an unauthorized request. */
-export const forbidden: Refusal = {
+export const forbidden: Rejection = {
   code: 403,
   reason: "Forbidden",
   message: 'User "deployer" cannot do this in this namespace',
 };
 
-export const conflict: Refusal = {
+export const conflict: Rejection = {
   code: 409,
   reason: "Conflict",
   message: "Operation cannot be fulfilled: the object has been modified; please apply your changes",

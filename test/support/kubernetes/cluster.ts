@@ -9,7 +9,7 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
-import { kindsOf as kindsOfFebruary } from "../../../provider/models/cosi-2020-02/kinds";
+import { kindsOf as kindsOf202002 } from "../../../provider/models/cosi-2020-02/kinds";
 import { kindsOf } from "../../../provider/models/cosi-2020-07/kinds";
 import { defaultGroup, kindsOf as kindsOfDeployment } from "../../../provider/models/deployment/kinds";
 import {
@@ -37,25 +37,25 @@ export const objectStorageKinds: readonly KubernetesKind[] = [
   bucketAccessKind,
 ];
 
-const july = kindsOf("cosi.io");
+const kinds202007 = kindsOf("cosi.io");
 
 /** The kinds of the COSI proposal of 2020-07-08. */
-export const proposalKinds: readonly KubernetesKind[] = [
-  july.bucketClass,
-  july.bucketAccessClass,
-  july.bucketRequest,
-  july.bucket,
-  july.bucketAccessRequest,
-  july.bucketAccess,
+export const objectKinds202007: readonly KubernetesKind[] = [
+  kinds202007.bucketClass,
+  kinds202007.bucketAccessClass,
+  kinds202007.bucketRequest,
+  kinds202007.bucket,
+  kinds202007.bucketAccessRequest,
+  kinds202007.bucketAccess,
 ];
 
-const february = kindsOfFebruary("cosi.io");
+const kinds202002 = kindsOf202002("cosi.io");
 
 /** The kinds of the COSI proposal of 2020-02-27. */
-export const februaryKinds: readonly KubernetesKind[] = [
-  february.bucketClass,
-  february.bucket,
-  february.bucketContent,
+export const objectKinds202002: readonly KubernetesKind[] = [
+  kinds202002.bucketClass,
+  kinds202002.bucket,
+  kinds202002.bucketContent,
 ];
 
 const deployment = kindsOfDeployment(defaultGroup);
@@ -126,12 +126,12 @@ export class Cluster {
 
   /** All objects except Secrets, as text by kind. */
   async textOfAllButSecrets(): Promise<Record<string, string>> {
-    const entries = [...objectStorageKinds, ...proposalKinds, ...deploymentKinds, ...otherKinds].map(
+    const entries = [...objectStorageKinds, ...objectKinds202007, ...deploymentKinds, ...otherKinds].map(
       async (kind) =>
         [`${kind.kind} of ${kind.apiVersion}`, JSON.stringify(await this.client.list(kind))] as const,
     );
     // The other 2020-02 kinds share their names with the 2020-07 kinds.
-    const contents = await this.client.list(february.bucketContent);
+    const contents = await this.client.list(kinds202002.bucketContent);
     const text = JSON.stringify(contents.map(withoutIdentity));
     return { ...Object.fromEntries(await Promise.all(entries)), "BucketContent of cosi.io/v1alpha1": text };
   }

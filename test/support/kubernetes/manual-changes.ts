@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 
 /** Force-deletes an object by removing its finalizers first. */
-export async function removeByHand(
+export async function forceDelete(
   client: KubernetesClient,
   kind: KubernetesKind,
   reference: ObjectReference,

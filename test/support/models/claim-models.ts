@@ -1,5 +1,5 @@
-import { FebruaryWorkflow } from "./cosi-2020-02/workflow";
-import { ProposalWorkflow } from "./cosi-2020-07/workflow";
+import { Workflow202002 } from "./cosi-2020-02/workflow";
+import { Workflow202007 } from "./cosi-2020-07/workflow";
 import { DeploymentWorkflow } from "./deployment/workflow";
 import { ClaimWorkflow } from "./objectbucket/workflow";
 import { Workflow } from "./objectstorage/workflow";
@@ -30,7 +30,7 @@ export const models = [
     id: "bucketName",
   },
   {
-    workflow: ProposalWorkflow,
+    workflow: Workflow202007,
     policy: "releasePolicy",
     classType: "cosi20200708.BucketClass",
     classArgs: 'protocol: "s3"',
@@ -38,7 +38,7 @@ export const models = [
     claimArgs: 'bucketClass: source, protocol: "s3"',
   },
   {
-    workflow: FebruaryWorkflow,
+    workflow: Workflow202002,
     policy: "releasePolicy",
     classType: "cosi20200227.BucketClass",
     classArgs: 'supportedProtocols: ["s3"]',

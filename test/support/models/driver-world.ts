@@ -65,7 +65,7 @@ export class DriverWorld {
   }
 
   /** Counts the driver's buckets and valid access keys. */
-  holds(): { buckets: number; keys: number } {
+  counts(): { buckets: number; keys: number } {
     return { buckets: this.driver.buckets.size, keys: this.driver.liveKeys().length };
   }
 }

@@ -6,17 +6,17 @@ import {
   bucketClaimKind,
   bucketKind,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { kinds as february } from "./cosi-2020-02/crds";
-import { kinds as july } from "./cosi-2020-07/crds";
-import { FebruaryWorld } from "./cosi-2020-02/world";
-import { ProposalWorld } from "./cosi-2020-07/world";
+import { kinds as kinds202002 } from "./cosi-2020-02/crds";
+import { kinds as kinds202007 } from "./cosi-2020-07/crds";
+import { World202002 } from "./cosi-2020-02/world";
+import { World202007 } from "./cosi-2020-07/world";
 import { RequestWorld } from "./deployment/world";
 import { ClaimWorld as ObjectBucketWorld } from "./objectbucket/world";
 import { ClaimWorld } from "./objectstorage/world";
 import type { SmallStack } from "../faults/small-stack";
 
 /** A stack and its namespace. */
-export interface Made {
+export interface StackFixture {
   readonly stack: SmallStack;
   readonly namespace: string;
 }
@@ -29,14 +29,14 @@ export interface World {
     rpcs(): readonly string[];
     forget(): void;
   };
-  make(): Promise<Made>;
+  createStack(): Promise<StackFixture>;
   reset(): void;
   stop(): Promise<void>;
-  assertNothingLeft(made: Made): Promise<void>;
+  assertNothingLeft(fixture: StackFixture): Promise<void>;
 }
 
 /** An object whose annotations record the owner of a bucket or account. */
-export interface MarkedObject {
+export interface AnnotatedObject {
   readonly kind: KubernetesKind;
   /** Defaults to the name of the cluster-scoped object in the state. */
   readonly name?: string;
@@ -49,11 +49,11 @@ export interface MarkedObject {
 /** A reference to a namespaced object, or to the cluster-scoped object named in the state. */
 export function referenceOf(
   { nameInCluster }: ModelWorld,
-  made: Made,
-  { name }: MarkedObject,
+  fixture: StackFixture,
+  { name }: AnnotatedObject,
 ): ObjectReference {
-  if (name !== undefined) return { namespace: made.namespace, name };
-  const found = nameInCluster?.(made.stack);
+  if (name !== undefined) return { namespace: fixture.namespace, name };
+  const found = nameInCluster?.(fixture.stack);
   if (found === undefined) throw new Error("the state does not tell the name");
   return { name: found };
 }
@@ -62,34 +62,36 @@ export function referenceOf(
 export interface ModelWorld {
   readonly model: string;
   readonly start: () => Promise<World>;
-  readonly objects: readonly MarkedObject[];
+  readonly objects: readonly AnnotatedObject[];
   /** Reads the name of the cluster-scoped object from the state. */
   readonly nameInCluster?: (stack: SmallStack) => string;
   /** The package's resources that are deleted only after another resource has checked ownership. */
-  readonly unasked: readonly string[];
+  readonly uncheckedResources: readonly string[];
 }
 
 const deployment = kindsOf(defaultGroup);
 
 /** Adapts a fixture to the common interface for creating stacks. */
-function worldOf<Stack extends Made>(
-  known: Omit<World, "make" | "assertNothingLeft"> & { assertNothingLeft(made: Stack): Promise<void> },
+function worldOf<Stack extends StackFixture>(
+  known: Omit<World, "createStack" | "assertNothingLeft"> & {
+    assertNothingLeft(created: Stack): Promise<void>;
+  },
   make: () => Promise<Stack>,
 ): World {
-  const stacks = new Map<Made, Stack>();
+  const stacks = new Map<StackFixture, Stack>();
   return {
     driver: known.driver,
-    make: async () => {
-      const made = await make();
-      stacks.set(made, made);
-      return made;
+    createStack: async () => {
+      const created = await make();
+      stacks.set(created, created);
+      return created;
     },
     reset: () => {
       known.reset();
     },
     stop: () => known.stop(),
-    assertNothingLeft: async (made) => {
-      const stack = stacks.get(made);
+    assertNothingLeft: async (fixture) => {
+      const stack = stacks.get(fixture);
       if (stack === undefined) throw new Error("this stack is another world's");
       await known.assertNothingLeft(stack);
     },
@@ -110,7 +112,7 @@ export const modelWorlds: readonly ModelWorld[] = [
       { kind: bucketClaimKind, name: "photos", stopsAt: "bucket", sent: ["revoke"] },
     ],
     nameInCluster: (stack) => String(stack.outputs("binding")["bucketName"]),
-    unasked: [],
+    uncheckedResources: [],
   },
   {
     model: "Deployment Interface",
@@ -124,28 +126,28 @@ export const modelWorlds: readonly ModelWorld[] = [
       { kind: deployment.deploymentRequest, name: "orders", stopsAt: "deployment", sent: ["revoke"] },
     ],
     nameInCluster: (stack) => String(stack.outputs("binding")["deploymentName"]),
-    unasked: [],
+    uncheckedResources: [],
   },
   {
     model: "COSI proposal of 2020-07-08",
     start: async () => {
-      const started = await ProposalWorld.start();
+      const started = await World202007.start();
       return worldOf(started, () => started.stack());
     },
     objects: [
-      { kind: july.bucketAccessRequest, name: "web", stopsAt: "binding", sent: [] },
-      { kind: july.bucketRequest, name: "photos", stopsAt: "bucket", sent: ["revoke"] },
+      { kind: kinds202007.bucketAccessRequest, name: "web", stopsAt: "binding", sent: [] },
+      { kind: kinds202007.bucketRequest, name: "photos", stopsAt: "bucket", sent: ["revoke"] },
     ],
-    unasked: ["source", "copy"],
+    uncheckedResources: ["source", "copy"],
   },
   {
     model: "COSI proposal of 2020-02-27",
     start: async () => {
-      const started = await FebruaryWorld.start();
+      const started = await World202002.start();
       return worldOf(started, () => started.stack("greenfield"));
     },
-    objects: [{ kind: february.bucket, name: "photos", stopsAt: "binding", sent: [] }],
-    unasked: [],
+    objects: [{ kind: kinds202002.bucket, name: "photos", stopsAt: "binding", sent: [] }],
+    uncheckedResources: [],
   },
   {
     model: "objectbucket.io/v1alpha1",
@@ -154,6 +156,6 @@ export const modelWorlds: readonly ModelWorld[] = [
       return worldOf(started, () => started.stack("greenfield"));
     },
     objects: [{ kind: objectBucketClaimKind, name: "photos", stopsAt: "binding", sent: [] }],
-    unasked: ["secret", "configMap"],
+    uncheckedResources: ["secret", "configMap"],
   },
 ];

@@ -1,5 +1,5 @@
 import type { Cluster } from "../kubernetes/shared-cluster";
-import type { When } from "../call-script";
+import type { CallStage } from "../call-script";
 import { quickProgram } from "../programs/program";
 import type { Answer, FakeDriver } from "../fake-driver";
 import { Stack } from "../stack";
@@ -9,7 +9,7 @@ import type { Timeline } from "./timeline";
 export interface RecordingDriver {
   readonly fake: FakeDriver;
   forget(): void;
-  on(when: When, moment: (call: { readonly rpc: Rpc }) => Promise<Answer | undefined>): () => void;
+  on(when: CallStage, moment: (call: { readonly rpc: Rpc }) => Promise<Answer | undefined>): () => void;
 }
 
 /** The fixture parts common to all API models. */

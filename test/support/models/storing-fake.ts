@@ -1,4 +1,4 @@
-import { CallScript, type Moment, type When } from "../call-script";
+import { CallScript, type CallHook, type CallStage } from "../call-script";
 import { FakeDriver, type Answer, type RecordedCall } from "../fake-driver";
 
 /** Contract-independent RPC names. */
@@ -44,13 +44,13 @@ export abstract class StoringFake<Requests extends RequestsByRpc> {
   }
 
   /** Adds a hook to every call. Returns a function that removes it. */
-  on(when: When, moment: Moment<CallOf<Requests>>): () => void {
+  on(when: CallStage, moment: CallHook<CallOf<Requests>>): () => void {
     return this.#script.on(when, moment);
   }
 
   /** Queues responses for the next calls of an RPC. Those calls have no effect. */
-  refuse(rpc: Rpc, ...given: readonly Answer[]): void {
-    this.#script.refuse(rpc, ...given);
+  reject(rpc: Rpc, ...given: readonly Answer[]): void {
+    this.#script.reject(rpc, ...given);
   }
 
   /** The recorded calls, in order. */

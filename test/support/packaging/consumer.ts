@@ -2,10 +2,10 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { provideConsumers, type Consumers } from "../../../tools/consumers/provide-consumers";
 import { createRunFolder } from "../../../tools/local/run-folder";
-import { pack, runProgram, type Ended, type Tarball } from "./installed-package";
+import { pack, runProgram, type ProcessResult, type Tarball } from "./installed-package";
 import { packageManager, type ManagerName, type PackageManager } from "./package-manager";
 import { compilerSettings, type ModuleSystem } from "./programs";
-import { registryInReach } from "./registry";
+import { reachableRegistry } from "./registry";
 
 /** The tarball in a folder outside the repository, and the settings for installing it. */
 export interface Published {
@@ -34,7 +34,7 @@ export interface Consumer {
   /** Writes a program to the subfolder `name` and returns its path. */
   write(name: string, program: Program): string;
   /** Compiles a program to `out/` with the compiler of the project. */
-  compile(name: string): Promise<Ended>;
+  compile(name: string): Promise<ProcessResult>;
 }
 
 let published: Promise<Published> | undefined;
@@ -64,7 +64,7 @@ export function consumerWith(name: ManagerName, typescript: string): Promise<Con
 
 async function publish(): Promise<Published> {
   const { path: folder } = await createRunFolder("published");
-  const registry = await registryInReach(folder);
+  const registry = await reachableRegistry(folder);
   const consumers = await provideConsumers();
   return { folder, registry, consumers, tarball: await pack(folder) };
 }

@@ -6,7 +6,7 @@ import { tools } from "../../../tools/toolchain/tools";
 const repository = path.join(__dirname, "..", "..", "..");
 
 /** The result of a process. */
-export interface Ended {
+export interface ProcessResult {
   readonly code: number;
   /** Standard output and standard error. */
   readonly text: string;
@@ -22,7 +22,7 @@ export function runProgram(
     /** Milliseconds until the program is killed. Unlimited by default. */
     readonly timeout?: number;
   },
-): Promise<Ended & { readonly stdout: string }> {
+): Promise<ProcessResult & { readonly stdout: string }> {
   return new Promise((resolve) => {
     execFile(program, args, { ...options, maxBuffer: 64 * 1024 * 1024 }, (error, stdout, stderr) => {
       const code = error === null ? 0 : typeof error.code === "number" ? error.code : 1;

@@ -5,11 +5,11 @@ import { npm } from "./installed-package";
  *
  * @throws Error if it does not respond, because installs would hang for minutes.
  */
-export async function registryInReach(folder: string): Promise<string> {
+export async function reachableRegistry(folder: string): Promise<string> {
   const registry = (await npm(["config", "get", "registry"], folder)).trim();
-  const impatient = ["--fetch-retries=1", "--fetch-timeout=20000", "--prefer-online"];
+  const shortTimeouts = ["--fetch-retries=1", "--fetch-timeout=20000", "--prefer-online"];
   try {
-    await npm(["view", "@pulumi/pulumi", "version", ...impatient], folder);
+    await npm(["view", "@pulumi/pulumi", "version", ...shortTimeouts], folder);
   } catch (error) {
     throw new Error(
       "the package registry that npm is configured with does not answer, and the tests of the published form " +

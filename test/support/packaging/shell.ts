@@ -5,7 +5,7 @@ import { provideConsumers } from "../../../tools/consumers/provide-consumers";
 import { tools } from "../../../tools/toolchain/tools";
 import { runProgram } from "./installed-package";
 import { withoutNpmSettings } from "./package-manager";
-import { registryInReach } from "./registry";
+import { reachableRegistry } from "./registry";
 
 /** The version whose plugin the toolchain has. */
 export const pinnedKubernetes = `@pulumi/kubernetes@${tools["pulumi-resource-kubernetes"].version}`;
@@ -31,7 +31,7 @@ export function withoutProjectBins(PATH = ""): string {
 export async function npm12Shell(): Promise<Shell> {
   const { npm12: bin } = await provideConsumers();
   const variables = {
-    npm_config_registry: await registryInReach(os.tmpdir()),
+    npm_config_registry: await reachableRegistry(os.tmpdir()),
     // Pulumi runs with another HOME.
     npm_config_cache: process.env["npm_config_cache"] ?? path.join(os.homedir(), ".npm"),
     npm_config_prefer_offline: "true",

@@ -12,8 +12,8 @@ export function diagnostics(text: string): string {
 
 /** The RPC names, in order, in the output of a command run with PULUMI_COSI_TRACE=1. */
 export function tracedRpcs(text: string): string[] {
-  const said = diagnostics(text) || text;
-  return [...said.matchAll(/\brpc \/[\w.]+\/(\w+) /g)].flatMap(([, name]) =>
+  const message = diagnostics(text) || text;
+  return [...message.matchAll(/\brpc \/[\w.]+\/(\w+) /g)].flatMap(([, name]) =>
     name === undefined ? [] : [name],
   );
 }

@@ -1,5 +1,5 @@
-import * as february from "../../../provider/models/cosi-2020-02/kinds";
-import * as july from "../../../provider/models/cosi-2020-07/kinds";
+import * as model202002 from "../../../provider/models/cosi-2020-02/kinds";
+import * as model202007 from "../../../provider/models/cosi-2020-07/kinds";
 import * as deployment from "../../../provider/models/deployment/kinds";
 import * as objectbucket from "../../../provider/models/objectbucket/kinds";
 import * as objectstorage from "../../../provider/models/objectstorage-v1alpha1/kinds";
@@ -16,8 +16,8 @@ export const definitions = [
   objectstorage.modelName,
   objectbucket.modelName,
   deployment.modelNameOf(deployment.defaultGroup),
-  july.modelNameOf("july.cosi.io"),
-  february.modelNameOf("february.cosi.io"),
+  model202007.modelNameOf("july.cosi.io"),
+  model202002.modelNameOf("february.cosi.io"),
 ].flatMap(crdsOf);
 
 /** Starts one fake driver per contract. */

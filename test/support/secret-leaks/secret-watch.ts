@@ -14,7 +14,7 @@ export interface WatchedCommand {
 }
 
 /** Where the commands of a stack run. */
-export interface WatchedPlace {
+export interface WatchedEnvironment {
   /** The HOME of every process in the run. */
   readonly home: string;
   readonly temporary: string;
@@ -42,10 +42,10 @@ const asked = "--show-secrets";
  * With `--debug` or log level 11, the Pulumi SDK prints the engine's response for every resource of any
  * package in plain text. Source: @pulumi/pulumi, runtime/resource.ts.
  */
-const answersOfEngine = /^.*\bRegisterResource RPC finished: .*$/gm;
+const engineResponses = /^.*\bRegisterResource RPC finished: .*$/gm;
 
-export function withoutAnswersOfEngine(text: string): string {
-  return text.replaceAll(answersOfEngine, "");
+export function withoutEngineResponses(text: string): string {
+  return text.replaceAll(engineResponses, "");
 }
 
 /**
@@ -68,15 +68,15 @@ export class SecretWatch {
   readonly #given = new Set<string>();
   #commands = 0;
 
-  constructor(private readonly place: WatchedPlace) {
+  constructor(private readonly place: WatchedEnvironment) {
     this.#processes = new ProcessWatch(`HOME=${place.home}`, place.temporary);
-    this.know("the passphrase", place.passphrase);
-    this.know("the fake driver's secret key", secretKey);
-    this.know("the fake driver's access key", s3Secrets()["accessKeyID"] ?? "");
+    this.registerSecret("the passphrase", place.passphrase);
+    this.registerSecret("the fake driver's secret key", secretKey);
+    this.registerSecret("the fake driver's access key", s3Secrets()["accessKeyID"] ?? "");
   }
 
   /** Registers a secret that is in neither the state nor a Secret. */
-  know(name: string, secret: string): void {
+  registerSecret(name: string, secret: string): void {
     if (secret.length < shortestSecret || this.#secrets.some((known) => known.secret === secret)) return;
     this.#secrets.push({ name, secret, scanner: new SecretScanner({ [name]: secret }) });
   }
@@ -121,7 +121,7 @@ export class SecretWatch {
     ]);
     const printed = Object.entries(this.#printed).map(([command, text]): [string, string] => [
       command,
-      withoutAnswersOfEngine(text()),
+      withoutEngineResponses(text()),
     ]);
     const texts = {
       ...Object.fromEntries(printed),
@@ -180,7 +180,7 @@ export class SecretWatch {
         if (keys.join(".").endsWith(".bucketRecord.ownership.owners")) continue;
         if (keys.includes("environment") || /(^|\.)(inputs|outputs|driver)\.s3\./.test(keys.join(".")))
           this.#ofDrivers.add(secret);
-        this.know(`${keys.slice(-4).join(".")} of the state (${this.#secrets.length})`, secret);
+        this.registerSecret(`${keys.slice(-4).join(".")} of the state (${this.#secrets.length})`, secret);
       }
     }
   }
@@ -190,7 +190,7 @@ export class SecretWatch {
     if (texts === undefined) return;
     this.#objects = texts.open;
     for (const secret of texts.hidden.filter((text) => !accountId.test(text)))
-      this.know(`of a Secret (${this.#secrets.length})`, secret);
+      this.registerSecret(`of a Secret (${this.#secrets.length})`, secret);
   }
 }
 

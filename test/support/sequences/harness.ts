@@ -10,12 +10,12 @@ import type { Sequence, Step } from "./sequence";
 import { Session } from "./session";
 import { TestCluster } from "./stores/test-cluster";
 import { TestStore, type Backend } from "./stores/test-store";
-import { Violation, Witness } from "./invariant-checker";
+import { Violation, InvariantChecker } from "./invariant-checker";
 
 export interface Outcome {
   /** The steps that were performed, up to the one that failed. */
   readonly sequence: Sequence;
-  readonly runs: Witness["runs"];
+  readonly runs: InvariantChecker["runs"];
   /** The violated invariant, or "error" if the test itself could not continue. */
   readonly failure?: { readonly invariant: string; readonly message: string };
 }
@@ -29,7 +29,7 @@ export function endings({ runs }: Outcome): string[] {
 }
 
 /** Two stores of each kind and an API server, on which sequences run one after another. */
-export class SequenceBench {
+export class SequenceHarness {
   /** By position and kind. */
   readonly #stores = new Map<string, Promise<TestStore>>();
   readonly #fakeCluster = new FakeApiServer();
@@ -70,13 +70,13 @@ export class SequenceBench {
     const hasPods = !isReal && steps.some(({ operation }) => operation in holderOperations);
     const fakes = [first, second].filter((store) => store instanceof MemoryStore);
     const timeline = hasPods ? new Timeline(this.#fakeCluster, fakes) : undefined;
-    const witness = new Witness({ first, second }, cluster, timeline && new KeyHistory(timeline));
+    const checker = new InvariantChecker({ first, second }, cluster, timeline && new KeyHistory(timeline));
     const sessions = {
-      staging: new Session("staging", staging, witness),
-      production: new Session("production", production, witness),
+      staging: new Session("staging", staging, checker),
+      production: new Session("production", production, checker),
     };
     const performed: Step[] = [];
-    const outcome = { sequence: { backends, steps: performed }, runs: witness.runs };
+    const outcome = { sequence: { backends, steps: performed }, runs: checker.runs };
     const ending = (["staging", "production"] as const).map((stack): Step => ({
       stack,
       operation: "destroy",

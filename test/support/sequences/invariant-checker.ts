@@ -19,7 +19,7 @@ import {
   wasLost,
   type Address,
   type Command,
-  type Handout,
+  type KeyLocation,
   type Key,
   type Observation,
   type Run,
@@ -50,7 +50,7 @@ type Values = Readonly<
 >;
 
 /** Watches the stores during one sequence, remembers who created what, and checks each run. */
-export class Witness {
+export class InvariantChecker {
   readonly stacks: StackModel[] = [];
   readonly creators = new Map<Address, StackName>();
   /** Every run so far. */
@@ -82,7 +82,7 @@ export class Witness {
     const keys = this.keyHistory?.endRun({ stack, command, result, stateAfter });
     this.runs.push({ command, result, keys });
     const secrets = await this.#secrets();
-    const handouts = this.handouts(stack, stateAfter, secrets);
+    const keyLocations = this.keyLocations(stack, stateAfter, secrets);
     const { before, after } = await this.#observe(stack.name, secrets);
     // Pulumi cannot record that a delete may have succeeded, so the run must say so.
     for (const [, name = ""] of result.output.matchAll(
@@ -106,7 +106,7 @@ export class Witness {
       before,
       after,
       stateAfter,
-      handouts,
+      keyLocations,
       keys,
       ...history,
     };
@@ -124,7 +124,8 @@ export class Witness {
     recordPolicies(run);
     for (const account of after.accounts) {
       // The user now knows about the account and must delete it.
-      const isAbandoned = isReported(run, account) && !handouts.some(({ key }) => key.account === account);
+      const isAbandoned =
+        isReported(run, account) && !keyLocations.some(({ key }) => key.account === account);
       if (
         isAbandoned &&
         (isConclusive(run) || command.confirmsLoss) &&
@@ -159,14 +160,14 @@ export class Witness {
   }
 
   /** Reads the stores and the cluster, without trying keys or remembering anything. */
-  async look(): Promise<Observation> {
+  async read(): Promise<Observation> {
     return { ...(await observeStores(this.stores)), secrets: await this.#secrets(), rights: new Map() };
   }
 
   /** The stack has imported an older state, which knows nothing of the changes since. */
   recordImport(stack: StackModel): void {
     const { accounts, buckets } = this.observation;
-    const known = this.handouts(stack, stack.state).filter(({ place }) => place !== "Secret");
+    const known = this.keyLocations(stack, stack.state).filter(({ place }) => place !== "Secret");
     for (const { key } of known) {
       // The key was revoked or reissued since. Only `verifyCredentials` would notice.
       if (Object.keys(this.observation.rights.get(key) ?? {}).length === 0) key.isDeleted = true;
@@ -191,12 +192,12 @@ export class Witness {
   }
 
   /** The keys in the outputs of a stack's accesses, in its workloads, and in its Secrets as the API server has them. */
-  handouts(
+  keyLocations(
     stack: StackModel,
     state: readonly StateResource[],
     secrets = this.observation.secrets,
-  ): Handout[] {
-    const handouts: Handout[] = [];
+  ): KeyLocation[] {
+    const keyLocations: KeyLocation[] = [];
     for (const { urn, outputs } of state.filter(({ isComplete }) => isComplete)) {
       const access = urn.split("::").at(-1) ?? "";
       if (urn.includes(":AppDatabase") || [workloadName("database"), workloadName("reader")].includes(access))
@@ -204,11 +205,11 @@ export class Witness {
       if (urn.includes("cosi:BucketAccess::")) {
         const { endpoint, accessKeyId, accessSecretKey: secretAccessKey } = outputs;
         const key = this.#key(stack, access, { ...roleIn(outputs), endpoint, accessKeyId, secretAccessKey });
-        handouts.push({ access, place: "outputs", key });
+        keyLocations.push({ access, place: "outputs", key });
       } else if (urn.includes(":Workload::")) {
         const spec = outputs["spec"] as Values & { access: string };
         const key = this.#key(stack, spec.access, { ...spec, ...roleIn(spec) });
-        handouts.push({ access: spec.access, place: "workload", key });
+        keyLocations.push({ access: spec.access, place: "workload", key });
       } else if (urn.includes(":Secret::")) {
         const data = secrets.get(`${String(outputs["namespace"])}/${String(outputs["name"])}`);
         if (
@@ -223,10 +224,10 @@ export class Witness {
           roleId: data["roleId"],
           roleArn: data["AWS_ROLE_ARN"],
         });
-        handouts.push({ access, place: "Secret", key, bucket: data["BUCKET_NAME"] ?? "" });
+        keyLocations.push({ access, place: "Secret", key, bucket: data["BUCKET_NAME"] ?? "" });
       }
     }
-    return handouts;
+    return keyLocations;
   }
 
   #key(stack: StackModel, access: string, values: Values): Key {

@@ -290,7 +290,7 @@ export const holderOperations = {
   ),
   wait: operation("admin", { holders: 5 }, { hours: ["13", "25", "25"] }, (session, args) =>
     session.changeTimeline((timeline) => {
-      timeline.pass(Number(args.hours) * 3_600_000);
+      timeline.advance(Number(args.hours) * 3_600_000);
     }),
   ),
 } satisfies Record<string, Operation>;

@@ -33,7 +33,7 @@ import {
   type StackName,
 } from "./model/world";
 import { recordedOwner, type Documents, type TestStore } from "./stores/test-store";
-import type { Witness } from "./invariant-checker";
+import type { InvariantChecker } from "./invariant-checker";
 
 /** What follows a failed command. A retry that fails too is followed by a revert. */
 export type Reaction = "revert" | "retry" | "edit";
@@ -55,7 +55,7 @@ export class Session {
   constructor(
     name: StackName,
     private readonly executor: StackExecutor,
-    private readonly witness: Witness,
+    private readonly checker: InvariantChecker,
   ) {
     const program: Program = { store: "first", usesShell: false, buckets: [], renames: 0 };
     const memory = {
@@ -64,7 +64,7 @@ export class Session {
       retained: new Set<Address>(),
     };
     this.model = { name, program, inForce: [], state: [], hasImported: false, ...memory, hazards: new Map() };
-    witness.stacks.push(this.model);
+    checker.stacks.push(this.model);
   }
 
   get program(): Program {
@@ -76,19 +76,19 @@ export class Session {
   }
 
   get hasFakePods(): boolean {
-    return this.witness.keyHistory !== undefined;
+    return this.checker.keyHistory !== undefined;
   }
 
   /** @returns False if the change has no effect or makes the program invalid. It is then discarded. */
   edit(change: (program: Program) => void): boolean {
     const program = structuredClone(this.program);
     change(program);
-    const { backend } = this.witness.stores[program.store];
+    const { backend } = this.checker.stores[program.store];
     // Plain S3 has no accounts.
     if (backend === "plain")
       for (const bucket of program.buckets) Object.assign(bucket, { isApp: false, accesses: {} });
     if (JSON.stringify(program) === JSON.stringify(this.program) || !isValid(program)) return false;
-    if (hasRoles(program) && this.witness.stores[program.store].oidc === undefined) return false;
+    if (hasRoles(program) && this.checker.stores[program.store].oidc === undefined) return false;
     // A transfer is observed through the ownership tag, which only MinIO has.
     if (backend !== "minio" && program.buckets.some(({ takesFrom }) => takesFrom !== undefined)) return false;
     this.model.program = program;
@@ -105,11 +105,11 @@ export class Session {
   async run(command: Command, then: Reaction = "revert"): Promise<boolean> {
     if (!this.#applies(command)) return false;
     this.#hasNews = false;
-    const { model, witness } = this;
+    const { model, checker } = this;
     const start = {
-      before: witness.observation,
+      before: checker.observation,
       state: model.state,
-      handouts: witness.handouts(model, model.state),
+      keyLocations: checker.keyLocations(model, model.state),
     };
     const wasComplete = model.inForce.length === 1 && !this.#isStateOld;
     // Repeating `--replace` would replace the resource twice.
@@ -131,7 +131,7 @@ export class Session {
     const failed = [run];
     const [, override] = /PULUMI_COSI_ACCEPT_STORE=([\w,]+)/.exec(run.result.output) ?? [];
     if (command.acceptStore && override !== undefined && run.result.status === "failed") {
-      this.witness.acceptStore(this.model);
+      this.checker.acceptStore(this.model);
       run = await this.#runOnce(command, {}, { PULUMI_COSI_ACCEPT_STORE: override });
       failed.push(run);
     }
@@ -172,7 +172,7 @@ export class Session {
     if (backup === undefined || programs.some(({ store }) => store !== this.program.store)) return false;
     await backup.restore();
     Object.assign(this.model, { state: backup.state, inForce: backup.inForce, hasImported: true });
-    this.witness.recordImport(this.model);
+    this.checker.recordImport(this.model);
     this.#isStateOld = true;
     this.#hasNews = true;
     return this.run({ command: "up", refresh: true, skipPreview: true }, then);
@@ -180,10 +180,10 @@ export class Session {
 
   /** Like {@link run}, while the stores return earlier settings to the drivers. */
   async runWithStaleReads(command: Command, seed: number): Promise<boolean> {
-    const fronts = Object.values(this.witness.stores).flatMap(({ front }) => front ?? []);
-    for (const front of fronts) front.fallBehind(seed);
+    const fronts = Object.values(this.checker.stores).flatMap(({ proxy }) => proxy ?? []);
+    for (const proxy of fronts) proxy.startStaleReads(seed);
     return this.run(command).finally(() => {
-      for (const front of fronts) front.settle();
+      for (const proxy of fronts) proxy.settle();
     });
   }
 
@@ -202,20 +202,20 @@ export class Session {
 
   /** The owner of a bucket in the program's store, as the user would look it up. */
   recordedOwner(bucket: string): string | undefined {
-    return recordedOwner(this.witness.observation.buckets.get(`${this.program.store}/${bucket}`));
+    return recordedOwner(this.checker.observation.buckets.get(`${this.program.store}/${bucket}`));
   }
 
   async createBucket(address: Address, documents: Documents): Promise<boolean> {
-    if (this.witness.observation.buckets.has(address)) return false;
+    if (this.checker.observation.buckets.has(address)) return false;
     const [store, bucket] = partsOf(address);
-    await this.witness.stores[store].createBucket(bucket);
-    await this.witness.stores[store].configure(bucket, documents);
+    await this.checker.stores[store].createBucket(bucket);
+    await this.checker.stores[store].configure(bucket, documents);
     return this.#administered();
   }
 
   /** Creates a Secret in those of the stack's namespaces that lack it. */
   async createSecret(name: string): Promise<boolean> {
-    const { cluster, observation } = this.witness;
+    const { cluster, observation } = this.checker;
     for (const namespace of [this.model.name, `${this.model.name}-other`]) {
       if (!observation.secrets.has(`${namespace}/${name}`))
         await cluster?.createSecret(namespace, name, existingData);
@@ -229,13 +229,13 @@ export class Session {
   ): Promise<boolean> {
     const address = this.#existingBucket(slot);
     if (address === undefined) return false;
-    await change(this.witness.stores[partsOf(address)[0]], partsOf(address)[1]);
+    await change(this.checker.stores[partsOf(address)[0]], partsOf(address)[1]);
     return this.#administered();
   }
 
   /** Copies the stack's buckets to the other store, without their accounts. The tags include MinIO's ownership record. */
   async copyBuckets(withTags: boolean): Promise<void> {
-    const { stores, observation, creators } = this.witness;
+    const { stores, observation, creators } = this.checker;
     const target = otherStore(this.program.store);
     for (const bucket of this.program.buckets) {
       const address = addressOf(this.program, bucket, this.model.state);
@@ -251,11 +251,11 @@ export class Session {
 
   async deleteAccount(slot: Slot): Promise<boolean> {
     const name = bucketIn(this.program, slot)?.accesses.main?.name;
-    const key = this.witness
-      .handouts(this.model, this.model.state)
+    const key = this.checker
+      .keyLocations(this.model, this.model.state)
       .find(({ access }) => access === name)?.key;
-    if (key === undefined || !this.witness.observation.accounts.has(key.account)) return false;
-    const store = this.witness.stores[partsOf(key.account)[0]];
+    if (key === undefined || !this.checker.observation.accounts.has(key.account)) return false;
+    const store = this.checker.stores[partsOf(key.account)[0]];
     await (key.role ? store.deleteRole(key.accessKeyId) : store.deleteAccount(key.accessKeyId));
     key.isDeleted = true;
     return this.#administered();
@@ -268,14 +268,14 @@ export class Session {
     const secret = access && secretOf(state, place, access);
     if (secret === undefined || (kind === "annotated" && inForce.length > 1)) return false;
     const workload = state.find(({ urn }) => urn.endsWith(`::${workloadName(place)}`));
-    const application = this.witness.keyHistory?.timeline.start(kind, secret, workload);
+    const application = this.checker.keyHistory?.timeline.start(kind, secret, workload);
     if (application !== undefined) application.stalls = stalls;
     return application !== undefined;
   }
 
   changeTimeline(change: (timeline: Timeline) => void): boolean {
-    if (this.witness.keyHistory === undefined) return false;
-    change(this.witness.keyHistory.timeline);
+    if (this.checker.keyHistory === undefined) return false;
+    change(this.checker.keyHistory.timeline);
     this.#hasNews = true;
     return true;
   }
@@ -283,11 +283,11 @@ export class Session {
   #existingBucket(slot: Slot): Address | undefined {
     const bucket = bucketIn(this.program, slot);
     const address = bucket && addressOf(this.program, bucket, this.model.state);
-    return address && this.witness.observation.buckets.has(address) ? address : undefined;
+    return address && this.checker.observation.buckets.has(address) ? address : undefined;
   }
 
   async #administered(): Promise<true> {
-    await this.witness.recordAdministration();
+    await this.checker.recordAdministration();
     this.#hasNews = true;
     return true;
   }
@@ -343,7 +343,7 @@ export class Session {
 
   /** Returns a function that restores the state, the stores and the cluster; `undefined` if they are real. */
   #snapshot(): (() => Promise<void>) | undefined {
-    const [restoreStores, restoreState] = [this.witness.snapshot(), this.executor.backUp()];
+    const [restoreStores, restoreState] = [this.checker.snapshot(), this.executor.backUp()];
     if (restoreStores === undefined) return undefined;
     return () => {
       restoreStores();
@@ -356,7 +356,7 @@ export class Session {
     const goForward = this.#snapshot();
     await goBack();
     const { status } = await this.executor.run(this.#invocation(command, {}));
-    const after = await this.witness.look();
+    const after = await this.checker.read();
     await goForward?.();
     return { status, after };
   }
@@ -366,11 +366,11 @@ export class Session {
     history: Pick<Run, "retries" | "reverts"> = {},
     variables: Record<string, string> = {},
   ): Promise<Run> {
-    const { model, witness } = this;
-    witness.keyHistory?.beginRun(command);
+    const { model, checker } = this;
+    checker.keyHistory?.beginRun(command);
     const result = await this.executor.run(this.#invocation(command, variables));
     const stateAfter = (await this.executor.state()).map(withParentInName);
-    const run = await witness.check(model, command, result, stateAfter, history);
+    const run = await checker.check(model, command, result, stateAfter, history);
     const hadEffect =
       !isDeepStrictEqual(comparable(model.state), comparable(stateAfter)) ||
       !isDeepStrictEqual(run.before, run.after);
@@ -392,7 +392,7 @@ export class Session {
 
   #invocation(given: Command, variables: Record<string, string>): Invocation {
     const { name, program, inForce } = this.model;
-    const { stores, cluster } = this.witness;
+    const { stores, cluster } = this.checker;
     const { command, target, replace, role, killAfter, stepFault, outage } = given;
     const shell = stores[given.wrongShell ? otherStore(program.store) : program.store];
     const targeted = [program, ...inForce].flatMap((each) => bucketIn(each, target) ?? []);

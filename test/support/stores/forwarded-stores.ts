@@ -29,14 +29,14 @@ export class LocalPort {
   }
 
   /** @returns The local port. */
-  leadTo(target: number | undefined): number {
+  forwardTo(target: number | undefined): number {
     this.#target = target;
     for (const socket of this.#sockets) socket.destroy();
     return (this.#server.address() as net.AddressInfo).port;
   }
 
   stop(): void {
-    this.leadTo(undefined);
+    this.forwardTo(undefined);
     this.#server.close();
   }
 }
@@ -62,7 +62,7 @@ async function startObjectStore(product: "minio" | "garage"): Promise<ForwardedS
   const { admin } = started;
   const store = admin ? started : { ...started, accessKeyId: "root-user" };
   const through = (port: LocalPort, url: string) =>
-    `http://127.0.0.1:${port.leadTo(Number(new URL(url).port))}`;
+    `http://127.0.0.1:${port.forwardTo(Number(new URL(url).port))}`;
   return {
     forward: (data, adminPort) =>
       driverEnvironment({
@@ -92,7 +92,7 @@ async function startDatabaseServer(): Promise<ForwardedStore> {
   const server = await startLocalPostgres();
   const contents = await PostgresContents.of(server);
   return {
-    forward: (data) => ({ ...server.environment, PGPORT: String(data.leadTo(server.port)) }),
+    forward: (data) => ({ ...server.environment, PGPORT: String(data.forwardTo(server.port)) }),
     buckets: () => contents.databases(),
     accounts: () => contents.logins(),
     async assertWorks(access) {

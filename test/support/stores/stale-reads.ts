@@ -45,7 +45,7 @@ export class StaleReads<Response> {
   }
 
   /** Makes the next reads return the value from before the last update. @param documents - matches `bucket subresource`. */
-  relapse(documents: RegExp, pending: readonly boolean[]): void {
+  serveStale(documents: RegExp, pending: readonly boolean[]): void {
     for (const [key, document] of this.#documents)
       if (documents.test(key))
         Object.assign(document, { earlier: document.beforeUpdate, pending: [...pending] });

@@ -21,11 +21,11 @@ export interface StoreDriver {
 }
 
 /**
- * @param options.fateOf - Puts proxies in front of the store's endpoints, and decides about each request.
+ * @param options.actionFor - Puts proxies in front of the store's endpoints, and decides about each request.
  */
 export async function startStoreDriver(
   store: LocalStore,
-  { env, fateOf }: { readonly env?: Params; readonly fateOf?: FaultProxy["fateOf"] } = {},
+  { env, actionFor }: { readonly env?: Params; readonly actionFor?: FaultProxy["actionFor"] } = {},
 ): Promise<StoreDriver> {
   const folders = makeFolders();
   const proxies: FaultProxy[] = [];
@@ -36,8 +36,8 @@ export async function startStoreDriver(
   const variables = { ...driverEnvironment(store), ...env };
   for (const name of ["S3_DRIVER_S3_ENDPOINT", "S3_DRIVER_ADMIN_ENDPOINT"]) {
     const endpoint = variables[name];
-    if (fateOf === undefined || endpoint === undefined) continue;
-    const proxy = Object.assign(await startFaultProxy(endpoint), { fateOf });
+    if (actionFor === undefined || endpoint === undefined) continue;
+    const proxy = Object.assign(await startFaultProxy(endpoint), { actionFor });
     proxies.push(proxy);
     variables[name] = proxy.endpoint;
     variables["S3_DRIVER_CLIENT_ENDPOINT"] = store.endpoint;

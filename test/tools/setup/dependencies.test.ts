@@ -15,8 +15,8 @@ const LOCK = {
 
 describe("dependency installation", () => {
   const folder = temporaryFolder();
-  const said: string[] = [];
-  const install = () => installDependencies(folder(), (text) => said.push(text));
+  const messages: string[] = [];
+  const install = () => installDependencies(folder(), (text) => messages.push(text));
   const calls = async () =>
     (await readFile(join(folder(), "calls"), "utf8").catch(() => "")).split("\n").length - 1;
   let npm: string | undefined;
@@ -32,7 +32,7 @@ describe("dependency installation", () => {
     );
 
   beforeEach(async () => {
-    said.length = 0;
+    messages.length = 0;
     npm = process.env["npm_execpath"];
     process.env["npm_execpath"] = join(folder(), "npm.js");
     await writeNpm();

@@ -63,7 +63,7 @@ describe("the soak command line", () => {
 });
 
 describe("random soak points", () => {
-  const all = allPoints("up", { dump, passages: [call, { ...call, stage: "after" }] });
+  const all = allPoints("up", { dump, events: [call, { ...call, stage: "after" }] });
 
   it("are unique and determined by the seed", () => {
     const picked = pickPoints(all, 7, 9);
@@ -83,7 +83,7 @@ describe("random soak points", () => {
   });
 
   it("do not kill the driver in commands that never call it", () => {
-    const victims = allPoints("refresh", { dump, passages: [read] }).map((text) => parsePoint(text).victim);
+    const victims = allPoints("refresh", { dump, events: [read] }).map((text) => parsePoint(text).victim);
     assert.deepEqual(victims, ["all", "cli", "host", "interrupt", "interrupt twice"]);
   });
 });

@@ -68,7 +68,7 @@ describe("a tool installed from its release", () => {
     const built = new ToolCache(cache(), join(folder(), "modules"));
     await built.add(
       tool,
-      (made) => writeFile(join(made, tool.name), "built"),
+      (created) => writeFile(join(created, tool.name), "built"),
       () => undefined,
     );
     const source = cacheSource(built, new ReleaseCache(cache()));
@@ -100,13 +100,13 @@ describe("a tool installed from its release", () => {
     const damaged = Buffer.from(file);
     damaged.writeUInt8(damaged.readUInt8(1000) ^ 1, 1000);
     server().files.set(ARCHIVE, damaged);
-    const { find, said } = sourceUnderTest(cache());
+    const { find, messages } = sourceUnderTest(cache());
     const answer = await find(tool);
     assert.equal(
       reasonOf(answer),
       `${server().url}${ARCHIVE} is damaged: its sha256 sum is ${sha256(damaged)}, but the release says ${sha256(file)}`,
     );
-    assert.match(said.join("\n"), /no release of cosi-fake-tool 1\.2\.3: .* is damaged/);
+    assert.match(messages.join("\n"), /no release of cosi-fake-tool 1\.2\.3: .* is damaged/);
     assert.deepEqual(
       (await leftInCache()).filter((name) => !name.includes(".lock.past-")),
       [],
@@ -191,7 +191,7 @@ describe("a tool installed from its release", () => {
     server().files.delete(ARCHIVE);
     const built = new ToolCache(cache(), join(folder(), "modules"));
     const { source } = sourceUnderTest(cache());
-    const said: string[] = [];
+    const messages: string[] = [];
     const environment = {
       ...process.env,
       PATH: [join(folder(), "bin"), process.env["PATH"]].join(delimiter),
@@ -201,16 +201,16 @@ describe("a tool installed from its release", () => {
       source,
       goBuildSource(built, environment),
     ];
-    const provided = await provideFrom(sources, tool, (line) => said.push(line));
+    const provided = await provideFrom(sources, tool, (line) => messages.push(line));
     assert.equal(provided.source, "built");
-    assert.match(said[1] ?? "", /^no release of cosi-fake-tool 1\.2\.3: .* 404/);
-    assert.match(said[2] ?? "", /^building cosi-fake-tool 1\.2\.3 from its Go module/);
+    assert.match(messages[1] ?? "", /^no release of cosi-fake-tool 1\.2\.3: .* 404/);
+    assert.match(messages[2] ?? "", /^building cosi-fake-tool 1\.2\.3 from its Go module/);
   });
 
   it("is unavailable if no release is published", async () => {
-    const { find, said } = sourceUnderTest(cache());
+    const { find, messages } = sourceUnderTest(cache());
     assert.deepEqual(await find(fakeTool), { reason: "nobody publishes it" });
-    assert.deepEqual(said, []);
+    assert.deepEqual(messages, []);
   });
 
   describe("with a mirror", () => {

@@ -1,10 +1,10 @@
 import { paths as cosiPaths } from "../../../support/cosi-v1alpha1";
 
 /** Contracts whose messages are those of cosi.v1alpha1 under other names. */
-export type SpokenContract = "cosi.v1alpha1" | "deployment.v1alpha1" | "database.v1alpha1";
+export type ServedContract = "cosi.v1alpha1" | "deployment.v1alpha1" | "database.v1alpha1";
 
 /** The names that a contract uses. They are duplicated here to detect mistakes in the package's own tables. */
-export interface Speech {
+export interface ContractNames {
   readonly object: string;
   readonly idField: string;
   readonly endpointVariable: string;
@@ -12,7 +12,7 @@ export interface Speech {
   readonly statusPath: string | undefined;
 }
 
-export const speeches: Readonly<Record<SpokenContract, Speech>> = {
+export const contractNames: Readonly<Record<ServedContract, ContractNames>> = {
   "cosi.v1alpha1": {
     object: "bucket",
     idField: "bucket_id",

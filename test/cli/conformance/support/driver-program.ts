@@ -13,12 +13,12 @@ import { ServerCredentials } from "@grpc/grpc-js";
 import { paths } from "../../../support/cosi-v1alpha1";
 import { MemoryDriver } from "./memory-driver";
 import { serve } from "./serve";
-import { speeches, type SpokenContract } from "./contract-messages";
+import { contractNames, type ServedContract } from "./contract-messages";
 
 const exitConfig = 78;
-const contract: SpokenContract =
+const contract: ServedContract =
   process.env["FAKE_CONTRACT"] === "deployment.v1alpha1" ? "deployment.v1alpha1" : "cosi.v1alpha1";
-const { endpointVariable } = speeches[contract];
+const { endpointVariable } = contractNames[contract];
 
 function fail(reason: string): never {
   process.stderr.write(`fake driver: ${reason}\n`);
@@ -70,7 +70,7 @@ function restore(driver: MemoryDriver, file: string): void {
 }
 
 /** A faulty driver that persists no state, does not check for another listener and logs too much. */
-async function careless(driver: MemoryDriver, socket: string): Promise<void> {
+async function serveFaulty(driver: MemoryDriver, socket: string): Promise<void> {
   fs.rmSync(socket, { force: true });
   fs.writeFileSync(`${socket}.pid`, String(process.pid));
   const log = fs.createWriteStream(path.join(process.env["TMPDIR"] ?? os.tmpdir(), "driver.log"));
@@ -84,7 +84,7 @@ async function careless(driver: MemoryDriver, socket: string): Promise<void> {
   });
 }
 
-async function careful(driver: MemoryDriver, socket: string): Promise<void> {
+async function serveCorrectly(driver: MemoryDriver, socket: string): Promise<void> {
   await freePath(socket);
   const file = process.env["FAKE_STATE"];
   if (file !== undefined) restore(driver, file);
@@ -112,7 +112,7 @@ async function main(): Promise<void> {
   if (process.env["FAKE_FAULT"] === "hands out its own password")
     driver.password = process.env["FAKE_PASSWORD"];
   if (process.env["FAKE_FAULT"] === "careless") {
-    return careless(
+    return serveFaulty(
       driver,
       endpoint.replace("unix://", "") || path.join(os.tmpdir(), `lost-${process.pid}.sock`),
     );
@@ -120,7 +120,7 @@ async function main(): Promise<void> {
   if (!endpoint.startsWith("unix:///") || !endpoint.endsWith(".sock")) {
     return fail(`${endpointVariable} must be unix:///<path>.sock`);
   }
-  return careful(driver, endpoint.slice("unix://".length));
+  return serveCorrectly(driver, endpoint.slice("unix://".length));
 }
 
 void main();

@@ -9,39 +9,39 @@ export class FakeStore {
   /** `bucket/key` of each object. */
   readonly objects = new Set<string>();
   /** Buckets created with granted keys. */
-  readonly made = new Set<string>();
+  readonly created = new Set<string>();
   /** Buckets that were deleted with their objects. */
-  readonly dropped = new Set<string>();
+  readonly deleted = new Set<string>();
   /** Returns false for a bucket that is reported as missing to every key. */
-  knows: (bucket: string) => boolean = () => true;
+  isVisible: (bucket: string) => boolean = () => true;
   /** Every key may create buckets. */
-  letsMakeBuckets = false;
+  allowsCreateBucket = false;
   /** Every key may delete buckets created with granted keys. */
-  letsRemoveBuckets = false;
+  allowsDeleteBucket = false;
   /** The number of bucket deletions that fail before one succeeds. */
   busyRemovals = 0;
   /**
    * Simulates eventual consistency: the number of initial requests for which a key is unknown. Lists and object reads
    * are counted separately, because different nodes may serve them.
    */
-  learnsAfter = 0;
+  keyDelayRequests = 0;
   /** Keys may put and delete objects, and neither list nor read. */
   isWriteOnly = false;
   /** Keys may list and read, and put nothing. */
   isReadOnly = false;
   /** Bucket creation succeeds but returns an error. */
-  losesAnswers = false;
+  losesResponses = false;
   /** Returns true for requests that get no response, as if dropped by a firewall. */
   isSilent: (method: string, object: string) => boolean = () => false;
   /** Overrides the response to bucket creation. */
-  saysToMakers: ((keyId: string) => string) | undefined;
+  createBucketResponse: ((keyId: string) => string) | undefined;
   /** Overwritten and deleted objects are kept as versions. */
   keepsVersions = false;
   /** Keys may delete versions permanently. */
-  letsRemoveVersions = true;
+  allowsDeleteVersions = true;
   readonly #versions = new Map<string, Set<string>>();
   #lastVersion = 0;
-  readonly #asked = new Map<string, number>();
+  readonly #requestCounts = new Map<string, number>();
   readonly #server = createServer((request, response) => {
     request.resume();
     this.#answer(request.method ?? "", request.url ?? "", request.headers.authorization ?? "", response);
@@ -64,7 +64,7 @@ export class FakeStore {
 
   /** Deletes a bucket with its objects. */
   drop(bucket: string): void {
-    this.dropped.add(bucket);
+    this.deleted.add(bucket);
     this.empty(bucket);
   }
 
@@ -88,15 +88,15 @@ export class FakeStore {
       refuse(response, 403, "InvalidAccessKeyId");
       return;
     }
-    if (key === "" && method === "PUT" && this.saysToMakers !== undefined) {
-      refuse(response, 400, "InvalidRequest", this.saysToMakers(keyId));
+    if (key === "" && method === "PUT" && this.createBucketResponse !== undefined) {
+      refuse(response, 400, "InvalidRequest", this.createBucketResponse(keyId));
       return;
     }
     if (key === "" && (method === "PUT" || method === "DELETE")) {
-      this.#makeOrRemove(method, bucket, allowed === "*", response);
+      this.#createOrDelete(method, bucket, allowed === "*", response);
       return;
     }
-    if (!this.knows(bucket)) {
+    if (!this.isVisible(bucket)) {
       refuse(response, 404, "NoSuchBucket");
       return;
     }
@@ -104,7 +104,7 @@ export class FakeStore {
       refuse(response, 403, "AccessDenied");
       return;
     }
-    if (this.dropped.has(bucket)) {
+    if (this.deleted.has(bucket)) {
       refuse(response, 404, "NoSuchBucket");
       return;
     }
@@ -114,7 +114,7 @@ export class FakeStore {
     }
     const object = `${bucket}/${key}`;
     const version = searchParams.get("versionId");
-    if (version !== null && !this.letsRemoveVersions) {
+    if (version !== null && !this.allowsDeleteVersions) {
       refuse(response, 403, "AccessDenied");
       return;
     }
@@ -150,22 +150,27 @@ export class FakeStore {
   }
 
   #isLate(question: string): boolean {
-    const asked = this.#asked.get(question) ?? 0;
-    this.#asked.set(question, asked + 1);
-    return asked < this.learnsAfter;
+    const asked = this.#requestCounts.get(question) ?? 0;
+    this.#requestCounts.set(question, asked + 1);
+    return asked < this.keyDelayRequests;
   }
 
-  #makeOrRemove(method: "PUT" | "DELETE", bucket: string, isMighty: boolean, response: ServerResponse): void {
-    const lets = method === "PUT" ? this.letsMakeBuckets : this.letsRemoveBuckets;
+  #createOrDelete(
+    method: "PUT" | "DELETE",
+    bucket: string,
+    isMighty: boolean,
+    response: ServerResponse,
+  ): void {
+    const lets = method === "PUT" ? this.allowsCreateBucket : this.allowsDeleteBucket;
     if (!lets && !isMighty) refuse(response, 403, "AccessDenied");
     else if (method === "PUT") {
-      this.made.add(bucket);
-      if (this.losesAnswers) refuse(response, 500, "InternalError");
+      this.created.add(bucket);
+      if (this.losesResponses) refuse(response, 500, "InternalError");
       else response.writeHead(200).end();
     } else if (this.busyRemovals > 0) {
       this.busyRemovals--;
       refuse(response, 500, "InternalError");
-    } else if (this.made.delete(bucket)) response.writeHead(204).end();
+    } else if (this.created.delete(bucket)) response.writeHead(204).end();
     else refuse(response, 404, "NoSuchBucket");
   }
 }

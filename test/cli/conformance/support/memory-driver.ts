@@ -17,7 +17,7 @@ import {
   DriverGetDeploymentStatusResponse,
 } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import { paths } from "../../../support/cosi-v1alpha1";
-import { speeches, type Speech, type SpokenContract } from "./contract-messages";
+import { contractNames, type ContractNames, type ServedContract } from "./contract-messages";
 
 /** A deviation from the specification. */
 export type Fault =
@@ -59,7 +59,7 @@ export interface KeyStore {
 }
 
 /** The error of a rejected call. */
-export class Refusal extends Error {
+export class Rejection extends Error {
   constructor(
     readonly code: status,
     message: string,
@@ -100,17 +100,17 @@ export class MemoryDriver {
   /** A password for all accounts, to simulate a driver that returns its own. */
   password: string | undefined;
   /** Whether the deployment status RPC is implemented. */
-  tellsStatus = false;
-  readonly speech: Speech;
+  reportsStatus = false;
+  readonly names: ContractNames;
   readonly #sharedKey = newKey();
   #ids = 0;
 
   constructor(
     public faults: ReadonlySet<Fault> = new Set(),
     private readonly store: KeyStore = nowhere,
-    private readonly contract: SpokenContract = "cosi.v1alpha1",
+    private readonly contract: ServedContract = "cosi.v1alpha1",
   ) {
-    this.speech = speeches[contract];
+    this.names = contractNames[contract];
   }
 
   /** Handles one of the five RPCs, identified by its cosi.v1alpha1 path. @throws Refusal */
@@ -135,7 +135,7 @@ export class MemoryDriver {
   status(body: Uint8Array): Uint8Array {
     const { deploymentId } = DriverGetDeploymentStatusRequest.decode(body);
     if (!this.state.buckets.has(deploymentId) && !this.#has("status of what is gone")) {
-      throw new Refusal(status.NOT_FOUND, `${this.speech.object} ${deploymentId} does not exist`);
+      throw new Rejection(status.NOT_FOUND, `${this.names.object} ${deploymentId} does not exist`);
     }
     return DriverGetDeploymentStatusResponse.encode(
       DriverGetDeploymentStatusResponse.fromPartial({
@@ -152,12 +152,13 @@ export class MemoryDriver {
     const behindId = this.#has("cuts names behind ids");
     const name = behindId ? cut(sent) : this.#kept(sent);
     this.#checkMap("parameters", parameters);
-    if (!/^[a-z0-9.-]+$/.test(name)) throw new Refusal(status.INVALID_ARGUMENT, `name ${name} is not valid`);
+    if (!/^[a-z0-9.-]+$/.test(name))
+      throw new Rejection(status.INVALID_ARGUMENT, `name ${name} is not valid`);
     const known = this.state.buckets.get(name);
     const wanted = canonical(parameters);
     const equalIsRefused = this.#has("ALREADY_EXISTS on an equal create");
     if (known !== undefined && (known !== wanted || equalIsRefused)) {
-      throw new Refusal(status.ALREADY_EXISTS, `${this.speech.object} ${name} exists with other parameters`);
+      throw new Rejection(status.ALREADY_EXISTS, `${this.names.object} ${name} exists with other parameters`);
     }
     this.state.buckets.set(name, wanted);
     this.onChange();
@@ -173,31 +174,31 @@ export class MemoryDriver {
   }
 
   #delete({ bucketId, deleteContext }: DriverDeleteBucketRequest): Uint8Array {
-    this.#id(this.speech.idField, bucketId);
+    this.#id(this.names.idField, bucketId);
     this.#checkMap("delete_context", deleteContext);
     const name = this.#nameOf(bucketId);
     if (this.#has("failed delete"))
-      throw new Refusal(status.PERMISSION_DENIED, `${this.speech.object} ${bucketId} is locked`);
+      throw new Rejection(status.PERMISSION_DENIED, `${this.names.object} ${bucketId} is locked`);
     if (this.#has("delete of a bucket with objects")) this.store.drop(name);
     if (!this.store.isEmpty(name)) {
       if (this.#has("objects gone with a delete that is refused")) this.store.empty(name);
-      throw new Refusal(status.FAILED_PRECONDITION, `${this.speech.object} ${name} is not empty`);
+      throw new Rejection(status.FAILED_PRECONDITION, `${this.names.object} ${name} is not empty`);
     }
     const was = this.state.buckets.delete(name);
     this.onChange();
     if (!was && this.#has("NOT_FOUND on a repeated delete")) {
-      throw new Refusal(status.NOT_FOUND, `${this.speech.object} ${bucketId} does not exist`);
+      throw new Rejection(status.NOT_FOUND, `${this.names.object} ${bucketId} does not exist`);
     }
     return DriverDeleteBucketResponse.encode({}).finish();
   }
 
   #grant(request: DriverGrantBucketAccessRequest): Uint8Array {
     const { bucketId, authenticationType, parameters } = request;
-    this.#id(this.speech.idField, bucketId);
+    this.#id(this.names.idField, bucketId);
     required("name", request.name);
     const name = this.#kept(request.name);
     if (authenticationType !== 1 && !this.#has("every type is granted")) {
-      throw new Refusal(
+      throw new Rejection(
         status.INVALID_ARGUMENT,
         `authentication_type ${String(authenticationType)} is not offered`,
       );
@@ -205,14 +206,14 @@ export class MemoryDriver {
     this.#checkMap("parameters", parameters);
     const bucket = this.#nameOf(bucketId);
     if (!this.state.buckets.has(bucket) && !this.#has("grants on missing buckets")) {
-      throw new Refusal(status.NOT_FOUND, `${this.speech.object} ${bucketId} does not exist`);
+      throw new Rejection(status.NOT_FOUND, `${this.names.object} ${bucketId} does not exist`);
     }
     const known = this.state.accounts.get(name);
     const wanted = canonical(parameters);
     if (known !== undefined && (known.bucketId !== bucketId || known.parameters !== wanted)) {
-      throw new Refusal(
+      throw new Rejection(
         status.ALREADY_EXISTS,
-        `account ${name} exists for another ${this.speech.object} or with other parameters`,
+        `account ${name} exists for another ${this.names.object} or with other parameters`,
       );
     }
     const shared = this.#has("shared credentials");
@@ -252,12 +253,12 @@ export class MemoryDriver {
   }
 
   #revoke({ bucketId, accountId, revokeAccessContext }: DriverRevokeBucketAccessRequest): Uint8Array {
-    this.#id(this.speech.idField, bucketId);
+    this.#id(this.names.idField, bucketId);
     this.#id("account_id", accountId);
     this.#checkMap("revoke_access_context", revokeAccessContext);
     const name = this.#has("over-limit ids") ? accountId.replace(/x+$/, "") : accountId;
     if (this.#has("NOT_FOUND on a revoke without its bucket") && !this.state.buckets.has(bucketId)) {
-      throw new Refusal(status.NOT_FOUND, `${this.speech.object} ${bucketId} does not exist`);
+      throw new Rejection(status.NOT_FOUND, `${this.names.object} ${bucketId} does not exist`);
     }
     const account = this.state.accounts.get(name);
     if (account !== undefined && !this.#has("revoke that does nothing")) {
@@ -279,7 +280,7 @@ export class MemoryDriver {
 
   /** IDs that the driver issued itself may exceed the contract's length limit. */
   #id(field: string, id: string): void {
-    if (id === "") throw new Refusal(status.INVALID_ARGUMENT, `${field} is missing`);
+    if (id === "") throw new Rejection(status.INVALID_ARGUMENT, `${field} is missing`);
     if (Buffer.byteLength(id) > 128 && !this.#has("over-limit ids")) throw tooLarge(field);
   }
 
@@ -296,13 +297,13 @@ export class MemoryDriver {
     if (this.#has("unknown parameters are taken")) return;
     for (const key of map.keys()) {
       if (!knownKeys.has(key))
-        throw new Refusal(status.INVALID_ARGUMENT, `${field}: the key ${key} is not known`);
+        throw new Rejection(status.INVALID_ARGUMENT, `${field}: the key ${key} is not known`);
     }
   }
 }
 
 function required(field: string, value: string): void {
-  if (value === "") throw new Refusal(status.INVALID_ARGUMENT, `${field} is missing`);
+  if (value === "") throw new Rejection(status.INVALID_ARGUMENT, `${field} is missing`);
   if (Buffer.byteLength(value) > 128) throw tooLarge(field);
 }
 
@@ -310,8 +311,8 @@ function cut(name: string): string {
   return name.slice(0, 60);
 }
 
-function tooLarge(field: string): Refusal {
-  return new Refusal(status.INVALID_ARGUMENT, `${field} is too large`);
+function tooLarge(field: string): Rejection {
+  return new Rejection(status.INVALID_ARGUMENT, `${field} is too large`);
 }
 
 function canonical(map: ReadonlyMap<string, string>): string {

@@ -1,9 +1,9 @@
 import * as grpc from "@grpc/grpc-js";
 import { paths } from "../../../support/cosi-v1alpha1";
-import { Refusal, type MemoryDriver } from "./memory-driver";
+import { Rejection, type MemoryDriver } from "./memory-driver";
 
 /** Response bytes, an error, or no response. */
-export type Outcome = Uint8Array | Refusal | "silence";
+export type Outcome = Uint8Array | Rejection | "silence";
 
 const verbs = ["getInfo", "create", "delete", "grant", "revoke"] as const;
 
@@ -20,13 +20,13 @@ export async function serve(
   intercept: Interceptor = () => undefined,
 ): Promise<grpc.Server> {
   const server = new grpc.Server();
-  const { speech } = driver;
+  const { names } = driver;
   const served: (readonly [spoken: string, path: string])[] = verbs.map((verb) => [
-    speech.paths[verb],
+    names.paths[verb],
     paths[verb],
   ]);
-  if (driver.tellsStatus && speech.statusPath !== undefined) {
-    served.push([speech.statusPath, speech.statusPath]);
+  if (driver.reportsStatus && names.statusPath !== undefined) {
+    served.push([names.statusPath, names.statusPath]);
   }
   for (const [spoken, path] of served) {
     const definition = {
@@ -65,14 +65,14 @@ async function outcomeOf(
   try {
     const instead = await intercept(path, body);
     if (instead !== undefined) return instead;
-    return path === driver.speech.statusPath ? driver.status(body) : driver.answer(path, body);
+    return path === driver.names.statusPath ? driver.status(body) : driver.answer(path, body);
   } catch (error) {
-    if (error instanceof Refusal) return error;
+    if (error instanceof Rejection) return error;
     throw error;
   }
 }
 
-function errorOf({ faults }: MemoryDriver, { code, message }: Refusal): Partial<grpc.StatusObject> {
+function errorOf({ faults }: MemoryDriver, { code, message }: Rejection): Partial<grpc.StatusObject> {
   const metadata = new grpc.Metadata();
   if (faults.has("status details")) metadata.set("grpc-status-details-bin", Buffer.from([8, code]));
   return { code, details: faults.has("empty message") ? "" : message, metadata };

@@ -8,15 +8,15 @@ import type { Report, ReportLine } from "../../../../cli/conformance/report";
 import { runConformance, type RunHooks } from "../../../../cli/conformance/run";
 import { FakeStore } from "./fake-store";
 import { MemoryDriver, type Fault } from "./memory-driver";
-import type { SpokenContract } from "./contract-messages";
+import type { ServedContract } from "./contract-messages";
 import { trialScript } from "./trial-script";
 import { options } from "./options";
 import { serve, type Interceptor } from "./serve";
 
 /** The contract that a driver serves. */
-interface Speaking {
-  readonly contract?: SpokenContract;
-  readonly tellsStatus?: boolean;
+interface ContractOptions {
+  readonly contract?: ServedContract;
+  readonly reportsStatus?: boolean;
 }
 
 /** An in-memory driver on a socket, with a store that accepts its keys. */
@@ -28,18 +28,18 @@ export class TestedDriver {
   private constructor(
     readonly driver: MemoryDriver,
     readonly store: FakeStore,
-    private readonly contract: SpokenContract,
+    private readonly contract: ServedContract,
     private server?: Server,
   ) {}
 
   static async start(
     faults: readonly Fault[] = [],
     intercept?: Interceptor,
-    { contract = "cosi.v1alpha1", tellsStatus = false }: Speaking = {},
+    { contract = "cosi.v1alpha1", reportsStatus = false }: ContractOptions = {},
   ): Promise<TestedDriver> {
     const store = await new FakeStore().start();
     const tested = new TestedDriver(new MemoryDriver(new Set(faults), store, contract), store, contract);
-    tested.driver.tellsStatus = tellsStatus;
+    tested.driver.reportsStatus = reportsStatus;
     tested.server = await serve(tested.driver, tested.socket, intercept);
     return tested;
   }
@@ -51,7 +51,7 @@ export class TestedDriver {
   }
 
   /** Options that make a run test the granted credentials. */
-  looking(): Partial<ConformanceOptions> {
+  credentialCheckOptions(): Partial<ConformanceOptions> {
     if (this.contract === "cosi.v1alpha1") return { checkCredentials: true };
     return { tryCredentials: trialScript(this.#folder) };
   }

@@ -4,7 +4,7 @@ import { Calls, type Explain } from "../../../../drivers/common/calls/calls";
 import { DriverError } from "../../../../drivers/common/driver-error";
 import { createLog } from "../../../../drivers/common/log";
 import { type DriverServer, startServer } from "../../../../drivers/common/server/driver-server";
-import { refusal } from "../support/calls";
+import { rejectionOf } from "../support/calls";
 import { type Folders, makeFolders } from "../support/folders";
 import { RawClient } from "../support/raw-client";
 
@@ -73,7 +73,7 @@ describe("driver calls", () => {
   ] as const) {
     it(`return an error message with ${what} [GRPC-058] [DEP-052]`, async () => {
       explain = () => new DriverError("invalid-argument", `"${text}" is none`);
-      const { details } = await refusal(send(), status.INVALID_ARGUMENT);
+      const { details } = await rejectionOf(send(), status.INVALID_ARGUMENT);
       assert.equal(details, `"${told}" is none`);
     });
   }
@@ -82,7 +82,7 @@ describe("driver calls", () => {
     explain = () => {
       throw new Error("no words for it");
     };
-    const { details } = await refusal(send(), status.INTERNAL);
+    const { details } = await rejectionOf(send(), status.INTERNAL);
     assert.match(details, /^Call finished, but its result could not be sent/);
     assert.match(logLines.at(-1) ?? "", /"reply failed","rpc":"Call","reason":"no words for it"/);
   });

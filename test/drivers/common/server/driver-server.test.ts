@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once, EventEmitter } from "node:events";
 import { existsSync } from "node:fs";
 import { startServer } from "../../../../drivers/common/server/driver-server";
-import { refusal } from "../support/calls";
+import { rejectionOf } from "../support/calls";
 import { makeFolders } from "../support/folders";
 import { RawClient } from "../support/raw-client";
 
@@ -47,7 +47,7 @@ describe("a driver that is stopped while a call is in flight", () => {
       await begun;
       const stopped = server.stop(once(work, "end"));
       for (const client of [old, fresh]) {
-        await refusal(client.call(PATH, Buffer.from("late").toString("hex")), status.UNAVAILABLE);
+        await rejectionOf(client.call(PATH, Buffer.from("late").toString("hex")), status.UNAVAILABLE);
       }
       work.emit("end");
       assert.equal(await inFlight, Buffer.from("ok").toString("hex"));

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 export type Params = Readonly<Record<string, string>>;
 
 /** Asserts that a call fails with the code, and returns the error. */
-export async function refusal(call: Promise<unknown>, code: status): Promise<ServiceError> {
+export async function rejectionOf(call: Promise<unknown>, code: status): Promise<ServiceError> {
   const outcome = await call.then(
     (response) => ({ response }),
     (error: unknown) => ({ error }),

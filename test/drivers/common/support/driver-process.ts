@@ -9,7 +9,7 @@ const ROOT = resolve(__dirname, "../../../..");
 export type Program = "s3" | "postgres";
 
 /** How a process exited. */
-export interface End {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
@@ -23,14 +23,14 @@ export interface StartOptions {
 }
 
 /** Returns a `through` wrapper that sets the umask, which is per process. */
-export function underUmask(octal: string): readonly [string, ...string[]] {
+export function withUmask(octal: string): readonly [string, ...string[]] {
   return ["/bin/sh", "-c", `umask ${octal}; exec "$@"`, "sh"];
 }
 
 /** Runs the driver as users do, in a separate process with only the given environment and the compile cache. */
 export class DriverProcess {
   readonly pid: number;
-  readonly ended: Promise<End>;
+  readonly exited: Promise<ExitStatus>;
   readonly #child: ChildProcess;
   #stderr = "";
   #stdout = "";
@@ -57,7 +57,7 @@ export class DriverProcess {
     this.#child.stdout?.on("data", (data: Buffer) => (this.#stdout += data.toString()));
     this.#child.stderr?.on("data", (data: Buffer) => (this.#stderr += data.toString()));
     this.pid = this.#child.pid ?? 0;
-    this.ended = new Promise((resolve) => {
+    this.exited = new Promise((resolve) => {
       // "close" comes after "exit", once both streams are read to their end.
       this.#child.once("close", (code, signal) => {
         resolve({ code, signal });
@@ -74,9 +74,9 @@ export class DriverProcess {
   }
 
   /** Sends a signal and waits for the process to exit. */
-  async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<End> {
+  async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<ExitStatus> {
     this.#child.kill(signal);
-    return this.ended;
+    return this.exited;
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -89,8 +89,8 @@ export class DriverProcess {
  * @param answer - resolves once it does.
  * @throws Error with the driver's output if it exits first.
  */
-export async function untilAnswers(driver: DriverProcess, answer: Promise<unknown>): Promise<void> {
-  const early = driver.ended.then(({ code, signal }) => {
+export async function untilResponds(driver: DriverProcess, answer: Promise<unknown>): Promise<void> {
+  const early = driver.exited.then(({ code, signal }) => {
     throw new Error(`the driver ended (${String(code ?? signal)}): ${driver.stderr}`);
   });
   early.catch(() => undefined);

@@ -4,7 +4,7 @@ import { readFileSync, readdirSync, readlinkSync } from "node:fs";
 const LISTEN = "0A";
 
 /** Lists a process's listening TCP sockets, as kernel table rows, and the paths of its open files. */
-export function openOf(pid: number): {
+export function openHandlesOf(pid: number): {
   readonly sockets: number;
   readonly listeners: readonly string[];
   readonly files: readonly string[];

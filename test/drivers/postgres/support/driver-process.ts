@@ -1,4 +1,4 @@
-import { DriverProcess, type StartOptions, untilAnswers } from "../../common/support/driver-process";
+import { DriverProcess, type StartOptions, untilResponds } from "../../common/support/driver-process";
 import { DriverClient } from "./driver-client";
 
 /** A running driver and its client. */
@@ -13,7 +13,7 @@ export async function startDriver(socket: string, options: StartOptions): Promis
   const driver = new DriverProcess("postgres", { ...options, env });
   const client = new DriverClient(socket);
   try {
-    await untilAnswers(driver, client.getInfo());
+    await untilResponds(driver, client.getInfo());
   } catch (error) {
     client.close();
     throw error;

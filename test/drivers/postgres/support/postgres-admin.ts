@@ -47,7 +47,7 @@ export class PostgresAdmin {
   }
 
   /** Runs a statement as a user. Returns the server's error code, or undefined on success. */
-  async obstacle(login: Login, text = "SELECT 1"): Promise<string | undefined> {
+  async errorCodeOf(login: Login, text = "SELECT 1"): Promise<string | undefined> {
     return this.queryAs(login, text).then(
       () => undefined,
       (error: unknown) =>
@@ -69,7 +69,7 @@ export class PostgresAdmin {
   }
 
   /** Takes a snapshot of a database and its roles, to check that a call changed nothing. */
-  async look(name: string): Promise<unknown> {
+  async snapshot(name: string): Promise<unknown> {
     const database = await this.query(
       `SELECT d.*, shobj_description(oid, 'pg_database') FROM pg_database d WHERE datname = '${name}'`,
     );

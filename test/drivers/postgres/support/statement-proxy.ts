@@ -6,13 +6,13 @@ import { setTimeout as sleep } from "node:timers/promises";
  * How the proxy handles a statement: forward it, delay it until a promise resolves, or drop all connections. The drop
  * happens before execution, during it, or between execution and the response.
  */
-export type Fate = "pass" | "lost before" | "lost during" | "lost after" | Promise<void>;
+export type ProxyAction = "pass" | "lost before" | "lost during" | "lost after" | Promise<void>;
 
 /** An unencrypted fault-injecting proxy between a driver and a server. */
 export interface StatementProxy {
   readonly port: number;
   /** Called for each statement, in order. */
-  fateOf: (statement: string) => Fate;
+  actionFor: (statement: string) => ProxyAction;
   /** Whether to discard the client's Terminate message and all later traffic on that connection. */
   silentAtEnd: boolean;
   /** Resolves when the connections have been lost. */
@@ -66,7 +66,7 @@ export async function startStatementProxy(serverPort: number): Promise<Statement
         if (silent) return;
         work = work.then(async () => {
           const statement = statementIn(frame);
-          const fate = statement === undefined ? "pass" : proxy.fateOf(statement);
+          const fate = statement === undefined ? "pass" : proxy.actionFor(statement);
           if (fate === "lost before") {
             lose();
             return;
@@ -91,7 +91,7 @@ export async function startStatementProxy(serverPort: number): Promise<Statement
   const address = server.address();
   const proxy: StatementProxy = {
     port: typeof address === "object" && address !== null ? address.port : 0,
-    fateOf: () => "pass",
+    actionFor: () => "pass",
     silentAtEnd: false,
     loss: async () => {
       while (!lost) await sleep(5);

@@ -62,7 +62,7 @@ describe("a bucket whose listing exceeds the driver's memory", function () {
       },
     });
     try {
-      await client.deleteToTheEnd("photos");
+      await client.deleteUntilDone("photos");
       assert.equal(removals, PAGES);
       const peak = Number(/VmHWM:\s+(\d+) kB/.exec(readFileSync(`/proc/${driver.pid}/status`, "utf8"))?.[1]);
       assert.ok(peak <= MEMORY_MIB * 1024, `${peak} KiB`);

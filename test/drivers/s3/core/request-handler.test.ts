@@ -62,7 +62,7 @@ describe("requests of the S3 driver", () => {
         await assert.rejects(head(`https://${host}`, { HTTPS_PROXY: proxy.url }), {
           message: /certificate of https:\S+ is for another host.*S3_DRIVER_S3_ENDPOINT/,
         });
-        assert.deepEqual(proxy.asked, [host]);
+        assert.deepEqual(proxy.requested, [host]);
       } finally {
         proxy.stop();
         await store.stop();
@@ -113,7 +113,7 @@ describe("requests of the S3 driver", () => {
 
     it("are never sent if there are no credentials: the driver exits with status 78", async () => {
       const driver = new DriverProcess(options());
-      assert.equal((await driver.ended).code, 78);
+      assert.equal((await driver.exited).code, 78);
       assert.match(driver.stderr, /^cosi-driver-s3: AWS_ACCESS_KEY_ID: is not set.*AWS_PROFILE\n$/);
     });
   });

@@ -182,7 +182,7 @@ describe("the S3 driver, on a fake store that returns earlier values [DATA-017]"
     await create();
     await update("tags", { tags: { team: "web" } });
     restart();
-    stale.relapse(/tagging/, times(2, true, true));
+    stale.serveStale(/tagging/, times(2, true, true));
     await update("emptyOnDelete", { emptyOnDelete: true }, { tags: { team: "web" } });
     assert.equal(photos().tags?.["team"], "web");
   });
@@ -190,7 +190,7 @@ describe("the S3 driver, on a fake store that returns earlier values [DATA-017]"
   it("does not erase the record that an earlier process wrote", async () => {
     await create();
     restart();
-    stale.relapse(/tagging/, times(5, true));
+    stale.serveStale(/tagging/, times(5, true));
     assert.match(await outcomeOf(update("tags", { tags: { team: "web" } })), /^unavailable/);
     await update("tags", { tags: { team: "web" } });
     assert.deepEqual([photos().tags?.["team"], photos().tags?.["cosi-owner"]], ["web", "aa"]);
@@ -200,7 +200,7 @@ describe("the S3 driver, on a fake store that returns earlier values [DATA-017]"
     await create({ emptyOnDelete: "true" });
     photos().keys.push("object");
     await update("emptyOnDelete", { emptyOnDelete: false });
-    stale.relapse(/tagging/, times(3, true));
+    stale.serveStale(/tagging/, times(3, true));
     assert.match(await outcomeOf(driver.buckets.delete("photos")), /not empty/);
     assert.deepEqual(photos().keys, ["object"]);
   });

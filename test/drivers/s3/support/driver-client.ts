@@ -9,9 +9,9 @@ import {
   IdentityClient,
   ProvisionerClient,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { isServiceError, type Params, promised, refusal, within } from "../../common/support/calls";
+import { isServiceError, type Params, promised, rejectionOf, within } from "../../common/support/calls";
 
-export { type Params, refusal };
+export { type Params, rejectionOf as refusal };
 
 /** A plain gRPC client without product logic. */
 export class DriverClient {
@@ -43,7 +43,7 @@ export class DriverClient {
   }
 
   /** Retries the delete while the driver reports that it is in progress. */
-  async deleteToTheEnd(bucketId: string): Promise<void> {
+  async deleteUntilDone(bucketId: string): Promise<void> {
     for (let aborted = true; aborted;) {
       aborted = await this.delete(bucketId).then(
         () => false,

@@ -1,12 +1,12 @@
 import {
   DriverProcess as AnyDriverProcess,
   type StartOptions,
-  untilAnswers,
+  untilResponds,
 } from "../../common/support/driver-process";
 import { DriverClient } from "./driver-client";
 
 export { type Folders, makeFolders } from "../../common/support/folders";
-export { type StartOptions, underUmask } from "../../common/support/driver-process";
+export { type StartOptions, withUmask } from "../../common/support/driver-process";
 
 /** Runs the driver as users do, in a separate process with only the given environment. */
 export class DriverProcess extends AnyDriverProcess {
@@ -26,7 +26,7 @@ export async function startDriver(
   });
   const client = new DriverClient(socket);
   try {
-    await untilAnswers(driver, client.getInfo());
+    await untilResponds(driver, client.getInfo());
   } catch (error) {
     client.close();
     throw error;

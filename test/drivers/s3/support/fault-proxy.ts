@@ -8,12 +8,12 @@ import { type Answer, type StoreRequest, storeError } from "./fake-store";
  * How the proxy handles a request: forward it, fail it without forwarding, forward it and drop the response, or delay
  * it until a promise resolves.
  */
-export type Fate = "pass" | "refuse" | "lose reply" | Promise<void>;
+export type ProxyAction = "pass" | "refuse" | "lose reply" | Promise<void>;
 
 /** A fault-injecting proxy between driver and store. */
 export interface FaultProxy {
   readonly endpoint: string;
-  fateOf: (request: StoreRequest) => Fate;
+  actionFor: (request: StoreRequest) => ProxyAction;
   stop(): Promise<void>;
 }
 
@@ -21,14 +21,14 @@ const FAULT: Answer = storeError(500, "InternalError", "injected");
 
 /** Starts a proxy in front of a store. The signatures stay valid, as the Host header goes through unchanged. */
 export async function startFaultProxy(storeEndpoint: string): Promise<FaultProxy> {
-  const proxy: Pick<FaultProxy, "fateOf"> = { fateOf: () => "pass" };
+  const proxy: Pick<FaultProxy, "actionFor"> = { actionFor: () => "pass" };
   const { hostname, port } = new URL(storeEndpoint);
   const listener: RequestListener = (message, response) => {
     void buffer(message).then(async (body) => {
       const { method = "", url = "", rawHeaders } = message;
       const text = body.toString();
       const action = new URLSearchParams(text).get("Action") ?? undefined;
-      const fate = proxy.fateOf({ method, url, action, body: text });
+      const fate = proxy.actionFor({ method, url, action, body: text });
       const fail = () => {
         response
           .writeHead(FAULT.status)

@@ -113,12 +113,12 @@ function s3(named: Partial<DeleteBucketRequest_ProtocolS3>): {
 }
 
 function s3Of<Told>({
-  Protocol: told,
+  Protocol: reported,
 }: {
   Protocol?: { $case: "S3"; value: Told } | { $case: "AzureBlob" | "Gcs" } | undefined;
 }): Told {
-  if (told?.$case === "S3") return told.value;
-  throw new Error(`the reply is of protocol ${told?.$case ?? "none"}`);
+  if (reported?.$case === "S3") return reported.value;
+  throw new Error(`the reply is of protocol ${reported?.$case ?? "none"}`);
 }
 
 function toMap(values: Readonly<Record<string, string>> = {}): Map<string, string> {

@@ -53,7 +53,7 @@ export class StoreAdmin {
     return `${this.#prefix}-${++this.#count}`;
   }
 
-  async makeBucket(name: string, tags: Readonly<Record<string, string>> = {}): Promise<void> {
+  async createBucket(name: string, tags: Readonly<Record<string, string>> = {}): Promise<void> {
     await this.s3.send(new CreateBucketCommand({ Bucket: name }));
     const TagSet = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
     if (TagSet.length > 0) {

@@ -19,7 +19,7 @@ export class StoreUser {
     readonly s3: S3Client,
   ) {}
 
-  static async make(admin: StoreAdmin, name: string): Promise<StoreUser> {
+  static async create(admin: StoreAdmin, name: string): Promise<StoreUser> {
     await admin.iam.send(new CreateUserCommand({ UserName: name }));
     const { AccessKey: key } = await admin.iam.send(new CreateAccessKeyCommand({ UserName: name }));
     if (!key?.AccessKeyId || !key.SecretAccessKey) throw new Error("the store told no key");
@@ -32,7 +32,7 @@ export class StoreUser {
   }
 
   /** Grants access to a bucket through a user policy. */
-  async letInto(bucket: string): Promise<void> {
+  async grantAccessTo(bucket: string): Promise<void> {
     const arn = `arn:aws:s3:::${bucket}`;
     const PolicyDocument = JSON.stringify({
       Version: "2012-10-17",
@@ -46,7 +46,7 @@ export class StoreUser {
   }
 
   /** Whether the user may list a bucket and write to it. */
-  async mayUse(bucket: string): Promise<boolean> {
+  async canUse(bucket: string): Promise<boolean> {
     try {
       await this.s3.send(new ListObjectsV2Command({ Bucket: bucket }));
       await this.s3.send(new PutObjectCommand({ Bucket: bucket, Key: this.name, Body: "text" }));

@@ -8,7 +8,7 @@ import {
   DriverRevokeBucketAccessRequest,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { reviewOf } from "../../../support/cli/review";
-import { obligingDriver, paths, secretKey } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, paths, secretKey } from "../../../support/cosi-v1alpha1";
 import { quickProgram } from "../../../support/programs/program";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { linkPlugin } from "../../../support/linked-plugin";
@@ -87,7 +87,7 @@ for (const [language, head] of Object.entries(heads)) {
 
     before(async () => {
       const [here, there] = await Promise.all(
-        ["here.example.com", "there.example.com"].map((name) => obligingDriver(name).start()),
+        ["here.example.com", "there.example.com"].map((name) => alwaysOkDriver(name).start()),
       );
       assert.ok(here !== undefined && there !== undefined);
       drivers = [here, there];
@@ -96,7 +96,7 @@ for (const [language, head] of Object.entries(heads)) {
         { ...quickProgram, HERE: here.endpoint, THERE: there.endpoint },
       );
       linkPlugin(stack);
-      stack.know("the account's key", secretKey);
+      stack.registerSecret("the account's key", secretKey);
       const reviewed = async (): Promise<Review> => {
         const preview = await stack.succeed([
           "preview",

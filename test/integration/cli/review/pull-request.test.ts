@@ -122,8 +122,10 @@ describe("a pull request that would delete the photos of a shop in production", 
     assert.equal(calls.grant.length, objects("credential-minted").length);
     assert.deepEqual(flow.driver.rpcs(), ["revoke", "delete", "create", "grant"]);
     assert.deepEqual([...(calls.create[0]?.parameters ?? [])], [["tier", "cold"]]);
-    const said = new Set(findings.map(({ secret }) => secret).filter((secret) => secret !== undefined));
-    assert.deepEqual([...said], [`${flow.namespace}/photos`]);
+    const reportedSecrets = new Set(
+      findings.map(({ secret }) => secret).filter((secret) => secret !== undefined),
+    );
+    assert.deepEqual([...reportedSecrets], [`${flow.namespace}/photos`]);
     const secrets = await flow.cluster.client.list(secretKind, { namespace: flow.namespace });
     assert.deepEqual(secrets.map(({ metadata }) => metadata.name).sort(), ["invoices", "photos"]);
   });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { StoringHandler } from "../../../support/models/cosi-2020-02/storing-handler";
 import { provisioner } from "../../../support/cosi-2020-07";
 import { StoringController } from "../../../support/models/cosi-2020-07/storing-controller";
-import { obligingDriver } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { quickProgram } from "../../../support/programs/program";
 import { assertCode } from "../../../support/errors";
 import { Stack } from "../../../support/stack";
@@ -27,7 +27,7 @@ ${rest}
 
   it("is rejected in preview and up, and destroy with the old contract revokes every key [GRPC-015]", async () => {
     const driver = new StoringController();
-    obligingDriver(own, driver.fake);
+    alwaysOkDriver(own, driver.fake);
     await driver.start();
     const older = `contract: "cosi-2020-07", driverName: "${provisioner}"`;
     const both = `
@@ -56,7 +56,7 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
       await stack.up();
       assert.deepEqual([driver.rpcs().at(-1), driver.accounts.size], ["revoke", 0]);
       assert.ok(!driver.fake.paths().includes("DriverRevokeBucketAccess"));
-      assert.deepEqual(await madeIn(stack), []);
+      assert.deepEqual(await createdIn(stack), []);
     } finally {
       driver.fake.stop();
     }
@@ -64,7 +64,7 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
 
   it("can be replaced by a second Driver, which adopts the bucket and regrants the revoked access [GRPC-015]", async () => {
     const driver = new StoringHandler();
-    obligingDriver(own, driver.fake);
+    alwaysOkDriver(own, driver.fake);
     await driver.start();
     const older = `contract: "cosi-2020-02", driverName: "${own}"`;
     try {
@@ -96,7 +96,7 @@ export const key = new cosi.BucketAccess("photos-rw", { bucket: photos }).accoun
 });
 
 /** The buckets and accesses in the state. */
-async function madeIn(stack: Stack): Promise<string[]> {
+async function createdIn(stack: Stack): Promise<string[]> {
   const { resources } = await stack.state();
   return resources.map(({ type }) => type).filter((type) => /:(Bucket|BucketAccess)$/.test(type));
 }

@@ -9,7 +9,7 @@ import { WatchedDriver } from "../../../support/drivers/watched-driver";
 import { assertCode } from "../../../support/errors";
 import { Stack } from "../../../support/stack";
 import { StubDriver } from "../../../support/stub-driver";
-import { TlsFront } from "../../../support/tls-proxy";
+import { TlsProxy } from "../../../support/tls-proxy";
 
 const traced = { PULUMI_COSI_TRACE: "1" };
 const calls = [
@@ -42,7 +42,7 @@ describe("driver connections", function () {
     const authority = new CertificateAuthority();
     const certificates = [authority.issue(["client"]), authority.issue(["client"])];
     let driver: WatchedDriver;
-    let front: TlsFront;
+    let proxy: TlsProxy;
     let stack: Stack;
     /** Output by command name. */
     const printed: Record<string, string> = {};
@@ -50,12 +50,12 @@ describe("driver connections", function () {
     before(async () => {
       driver = await new WatchedDriver().start();
       const options = { ...authority.issue(["localhost"]), ca: authority.cert, requestCert: true };
-      front = await new TlsFront(driver.fake.socket, options).start();
+      proxy = await new TlsProxy(driver.fake.socket, options).start();
       stack = await Stack.create({ source: program }, { ...quickProgram, ...traced });
     });
     after(async () => {
       await stack.remove();
-      front.stop();
+      proxy.stop();
       driver.fake.stop();
     });
 
@@ -66,7 +66,7 @@ describe("driver connections", function () {
     };
 
     it("up rejects an unknown CA without an RPC [GRPC-085]", async () => {
-      const stranger = { ...machine(front.endpoint()), CA: new CertificateAuthority("another").cert };
+      const stranger = { ...machine(proxy.endpoint()), CA: new CertificateAuthority("another").cert };
       const text = await stack.fail(["up", "--yes", "--skip-preview"], stranger);
       assertCode(text, "DriverTlsFailed", /dns:\/\/\/localhost:\d+ was rejected/, "tls.caFile");
       assert.ok(!hasStackTrace(text));
@@ -78,20 +78,20 @@ describe("driver connections", function () {
       // Pulumi's own calls go to 127.0.0.1, and would go to the proxy, too.
       const dead = "http://127.0.0.1:9";
       const proxies = { http_proxy: dead, https_proxy: dead, grpc_proxy: dead, no_proxy: "127.0.0.1" };
-      printed["up"] = await stack.up({ ...machine(front.endpoint()), ...proxies });
+      printed["up"] = await stack.up({ ...machine(proxy.endpoint()), ...proxies });
       assert.deepEqual(driver.fake.paths(), calls.slice(0, 3));
       assert.deepEqual(new Set(driver.fake.calls.map((call) => call.authority)), new Set(["localhost"]));
-      assert.match(printed["up"], new RegExp(`attempt 1 at ${front.endpoint()} `));
+      assert.match(printed["up"], new RegExp(`attempt 1 at ${proxy.endpoint()} `));
     });
 
     it("a preview is empty on every machine, whatever its COSI_ENDPOINT [GRPC-085]", async () => {
-      for (const endpoint of [front.endpoint(), "unix:///nowhere.sock"]) {
+      for (const endpoint of [proxy.endpoint(), "unix:///nowhere.sock"]) {
         assert.deepEqual(await stack.plannedSteps(machine(endpoint)), [], endpoint);
       }
     });
 
     it("a renewed client certificate is an update with no call for bucket and access", async () => {
-      const renewed = machine(front.endpoint(), 1);
+      const renewed = machine(proxy.endpoint(), 1);
       printed["the preview"] = await stack.succeed(["preview", "--diff"], renewed);
       assert.match(printed["the preview"], /~ 3 to update/);
       assert.doesNotMatch(printed["the preview"], /to replace|to create|to delete/);
@@ -115,7 +115,7 @@ describe("driver connections", function () {
 
     it("destroy, which runs no program, has all it needs in the state [GRPC-085]", async () => {
       driver.forget();
-      const text = await stack.destroy({ COSI_ENDPOINT: front.endpoint() });
+      const text = await stack.destroy({ COSI_ENDPOINT: proxy.endpoint() });
       assert.deepEqual(driver.fake.paths(), calls.slice(3));
       assert.deepEqual(tracedRpcs(text), calls.slice(3));
     });

@@ -35,7 +35,7 @@ describe("a program with a wrong key or backend for MinIO", function () {
           PULUMI_NODEJS_TRANSPILE_ONLY: "true",
         },
       );
-      stack.know("the administrator's secret", store.secretAccessKey);
+      stack.registerSecret("the administrator's secret", store.secretAccessKey);
       const output = await stack.fail(["up", "--yes", "--skip-preview", "--continue-on-error"]);
       assert.match(output, /cannot create bucket "key-.*127\.0\.0\.1.*Correct WRONG_ACCESS_KEY_ID/);
       assert.match(

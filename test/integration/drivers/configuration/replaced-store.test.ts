@@ -130,7 +130,7 @@ for (const product of ["minio", "garage", "postgres"] as const) {
 
     it("destroys without the store only if it is confirmed as gone and does not respond", async () => {
       const [old, state, restore] = [await key(), await stack.state(), stack.backUp()];
-      for (const port of ports) port.leadTo(undefined);
+      for (const port of ports) port.forwardTo(undefined);
       assert.match(await succeed({ command: "refresh" }), /could not be checked/);
       assert.deepEqual(await stack.state(), state);
       const variables = advisedVariable(

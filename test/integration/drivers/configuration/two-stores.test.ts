@@ -48,8 +48,8 @@ describe("a program with two typed stores", function () {
         S3_DRIVER_BACKEND: "ceph",
       },
     );
-    stack.know("MinIO's secret key", secretAccessKey);
-    stack.know("Garage's admin token", admin.token);
+    stack.registerSecret("MinIO's secret key", secretAccessKey);
+    stack.registerSecret("Garage's admin token", admin.token);
 
     await stack.succeed(["up", "--yes", "--diff"]);
     const keys = (await stack.outputs())["keys"] as StoreAccess[];

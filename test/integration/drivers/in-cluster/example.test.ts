@@ -80,7 +80,7 @@ describe("examples/driver-in-pod, with a fake driver in place of Ceph's image", 
     assert.equal(kubelet.execs.length, 1);
 
     const whileDeployed: string[] = [];
-    driver.meanwhile = async (rpc) => {
+    driver.beforeResponse = async (rpc) => {
       if ((await deployment()) !== undefined) whileDeployed.push(rpc);
     };
     await stack.destroy();

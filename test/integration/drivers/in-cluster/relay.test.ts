@@ -33,7 +33,7 @@ const drivers = new Lifecycle(inCurrentRun(driverProvider));
 const buckets = new Lifecycle(inCurrentRun(bucketProvider));
 const accesses = new Lifecycle(inCurrentRun(accessProvider));
 const target = { bucket: "photos", subject: "bucket photos", driverName };
-const impatient = { connectTimeoutSeconds: 0.2, retryBudgetSeconds: 1 };
+const shortTimeouts = { connectTimeoutSeconds: 0.2, retryBudgetSeconds: 1 };
 
 describe("a driver in a Pod, through a real API server, a fake kubelet and real socat", function () {
   this.timeout(120_000);
@@ -92,8 +92,8 @@ describe("a driver in a Pod, through a real API server, a fake kubelet and real 
 
   /** Cuts the stream after the next call has taken effect and before its response. */
   function cutDuringNextCall(prepare?: () => Promise<unknown>): void {
-    driver.meanwhile = async () => {
-      driver.meanwhile = () => Promise.resolve();
+    driver.beforeResponse = async () => {
+      driver.beforeResponse = () => Promise.resolve();
       await prepare?.();
       kubelet.cut();
     };
@@ -224,12 +224,12 @@ describe("a driver in a Pod, through a real API server, a fake kubelet and real 
   it("reports a missing or unready Pod", async () => {
     await addPod({ name: "unrelated", labels: { app: "web" } });
     await assert.rejects(
-      connect({}, impatient).identity(),
+      connect({}, shortTimeouts).identity(),
       errorWith("DriverPodNotReady", "app=driver", namespace),
     );
     await addPod({ waiting: "ImagePullBackOff" });
     await assert.rejects(
-      connect({}, impatient).identity(),
+      connect({}, shortTimeouts).identity(),
       errorWith("DriverPodNotReady", "first: ImagePullBackOff"),
     );
     assert.deepEqual(kubelet.execs, []);
@@ -278,7 +278,7 @@ describe("a driver in a Pod, through a real API server, a fake kubelet and real 
       });
       const connection = connect({ kubeconfig: kubeconfigWith("cluster", "proxy-url", proxy.url) });
       assert.equal((await connection.identity())?.name, driverName);
-      assert.notEqual(proxy.asked.length, 0);
+      assert.notEqual(proxy.requested.length, 0);
     }
   });
 
@@ -307,8 +307,8 @@ describe("a driver in a Pod, through a real API server, a fake kubelet and real 
     const plugin = await PluginProcess.start(engine);
     try {
       const urn = (type: string) => `urn:pulumi:dev::shop::cosi:index:${type}::photos`;
-      const { outputs } = await plugin.make(urn("Driver"), { pod: settings().pod });
-      await plugin.make(urn("Bucket"), { driver: outputs["reference"], name: "photos" });
+      const { outputs } = await plugin.checkAndCreate(urn("Driver"), { pod: settings().pod });
+      await plugin.checkAndCreate(urn("Bucket"), { driver: outputs["reference"], name: "photos" });
       assert.deepEqual([...driver.buckets.keys()], ["photos"]);
       assert.equal(kubelet.execs.length, 1);
     } finally {

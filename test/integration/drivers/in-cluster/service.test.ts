@@ -25,7 +25,7 @@ import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { declarationsOf, runInventory } from "../../../support/stores/inventory";
 import { assertDenied, assertWorks, inventory, keyOf } from "../../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../../support/stores/start-or-skip";
-import { TlsFront } from "../../../support/tls-proxy";
+import { TlsProxy } from "../../../support/tls-proxy";
 import {
   asNobody,
   cluster as sharedCluster,
@@ -36,7 +36,7 @@ import {
 const drivers = new Lifecycle(driverProvider);
 const buckets = new Lifecycle(bucketProvider);
 const labels = { app: "store" };
-const impatient = { connectTimeoutSeconds: 0.1 };
+const shortTimeouts = { connectTimeoutSeconds: 0.1 };
 const portOf = (url: string) => Number(new URL(url).port);
 
 describe("a store behind a Service, through a real API server and a fake kubelet", function () {
@@ -245,14 +245,14 @@ describe("a store behind a Service, through a real API server and a fake kubelet
     it("verifies the certificate against the Service's name, without a proxy", async () => {
       const authority = new CertificateAuthority();
       const host = `store.${namespace}.svc.cluster.local`;
-      const front = await new TlsFront(portOf(store.endpoint), {
+      const proxy = await new TlsProxy(portOf(store.endpoint), {
         ...authority.issue([host]),
         ALPNProtocols: ["http/1.1"],
       }).start();
       cleanups.push(() => {
-        front.stop();
+        proxy.stop();
       });
-      await addPod({ ports: { 9000: front.port } });
+      await addPod({ ports: { 9000: proxy.port } });
       const caFile = path.join(store.folder, "ca.pem");
       fs.writeFileSync(caFile, authority.cert);
       const secure = (clusterDomain?: string) =>
@@ -283,7 +283,7 @@ describe("a store behind a Service, through a real API server and a fake kubelet
     it("names a wrong Service, port, cluster, Secret or key", async () => {
       await addPod({ name: "broken", waiting: "CrashLoopBackOff" });
       await assert.rejects(
-        createDriver(s3(), impatient),
+        createDriver(s3(), shortTimeouts),
         errorWith("ServiceNotReady", "broken: CrashLoopBackOff"),
       );
       await Promise.all([addPod(), addService("external", { selector: null })]);
@@ -300,7 +300,7 @@ describe("a store behind a Service, through a real API server and a fake kubelet
         ],
         [s3({}, { secretAccessKeyKey: "empty" }), "StoreSecretInvalid", "secretAccessKeyKey"],
       ] as const)
-        await assert.rejects(createDriver(settings, impatient), errorWith(code, text));
+        await assert.rejects(createDriver(settings, shortTimeouts), errorWith(code, text));
     });
 
     it("names a port on which the Pod does not listen", async () => {
@@ -322,7 +322,7 @@ describe("a store behind a Service, through a real API server and a fake kubelet
       await cluster.client.delete(secretKind, { namespace, name: "root" });
       const destroy = async () => {
         beginRun();
-        const stored = { driver: reference({ ...driver, ...impatient }) };
+        const stored = { driver: reference({ ...driver, ...shortTimeouts }) };
         await new Lifecycle(bucketAccessProvider).delete({ ...access.outputs, ...stored });
         await buckets.delete({ ...bucket.outputs, ...stored });
       };
@@ -403,9 +403,9 @@ describe("a store behind a Service, through a real API server and a fake kubelet
       const plugin = await PluginProcess.start(engine);
       try {
         const urn = (type: string) => `urn:pulumi:dev::shop::cosi:index:${type}::photos`;
-        const { outputs } = await plugin.make(urn("Driver"), driver);
+        const { outputs } = await plugin.checkAndCreate(urn("Driver"), driver);
         assert.ok(JSON.stringify(outputs["reference"]).includes(String(cluster.client.clusterUid)));
-        await plugin.make(urn("Bucket"), { driver: outputs["reference"], name: "from-plugin" });
+        await plugin.checkAndCreate(urn("Bucket"), { driver: outputs["reference"], name: "from-plugin" });
         assert.ok((await administratorOf(store).buckets()).includes("from-plugin"));
       } finally {
         await plugin.kill();

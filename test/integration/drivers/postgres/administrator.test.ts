@@ -6,23 +6,23 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "pg";
 import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
-import { refusal } from "../../../drivers/common/support/calls";
+import { rejectionOf } from "../../../drivers/common/support/calls";
 import { lockNumber } from "../../../drivers/postgres/support/lock-number";
 import { PostgresAdmin, loginOf } from "../../../drivers/postgres/support/postgres-admin";
 import { CertificateAuthority } from "../../../support/certificate-authority";
-import { coreAt, Setting } from "./fixture";
+import { coreAt, Fixture } from "./fixture";
 
 describe("the administrator of the PostgreSQL driver", function () {
   this.timeout(180_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: PostgresAdmin;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
+    fixture = await Fixture.start();
+    admin = fixture.admin;
   });
 
-  after(() => setting.stop());
+  after(() => fixture.stop());
 
   /** Creates a role with a password for a driver to use. */
   async function makeRole(attributes: string): Promise<Record<string, string>> {
@@ -32,14 +32,14 @@ describe("the administrator of the PostgreSQL driver", function () {
   }
 
   it("is never the account that it revokes", async () => {
-    const { client } = await setting.startDriver({});
+    const { client } = await fixture.startDriver({});
     const [deployment, account] = [admin.name(), admin.name()];
     await client.create(deployment);
     const granted = await client.grant(deployment, account);
-    const mistaken = await setting.startDriver(
+    const mistaken = await fixture.startDriver(
       Object.fromEntries(granted.credentials.get("postgres")?.secrets ?? []),
     );
-    const { details } = await refusal(
+    const { details } = await rejectionOf(
       mistaken.client.revoke(deployment, account),
       status.FAILED_PRECONDITION,
     );
@@ -51,7 +51,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     it(`needs only CREATEDB and CREATEROLE for a deployment's lifecycle, from version 16 also with ${inherit}`, async () => {
       const [row] = await admin.query("SELECT current_setting('server_version_num')::int AS version");
       const attributes = Number(row?.["version"]) >= 160_000 ? inherit : "INHERIT";
-      const { client } = await setting.startDriver(await makeRole(`CREATEDB CREATEROLE ${attributes}`));
+      const { client } = await fixture.startDriver(await makeRole(`CREATEDB CREATEROLE ${attributes}`));
       const deployment = admin.name();
       await client.create(deployment, { extensions: "citext" });
       await client.create(deployment, { extensions: "citext" });
@@ -76,12 +76,15 @@ describe("the administrator of the PostgreSQL driver", function () {
       );
       await admin.queryAs(reader, "SELECT * FROM t, app.t");
       const again = loginOf(await client.grant(deployment, writer.user, { mode: "readwrite" }));
-      assert.equal(await admin.obstacle(writer), "28P01");
+      assert.equal(await admin.errorCodeOf(writer), "28P01");
       const open = await admin.connect(again);
       await client.revoke(deployment, writer.user);
       await assert.rejects(open.query("SELECT 1"));
-      assert.equal(await admin.obstacle(reader, "SELECT * FROM t"), undefined);
-      assert.equal(await admin.obstacle(keeper, "DROP TABLE t CASCADE; DROP SCHEMA app CASCADE"), undefined);
+      assert.equal(await admin.errorCodeOf(reader, "SELECT * FROM t"), undefined);
+      assert.equal(
+        await admin.errorCodeOf(keeper, "DROP TABLE t CASCADE; DROP SCHEMA app CASCADE"),
+        undefined,
+      );
       await client.revoke(deployment, reader.user);
       await client.revoke(deployment, keeper.user);
       await client.delete(deployment);
@@ -96,12 +99,12 @@ describe("the administrator of the PostgreSQL driver", function () {
       `GRANT CONNECT ON DATABASE postgres TO "${role["PGUSER"] ?? ""}"; REVOKE CONNECT ON DATABASE postgres FROM PUBLIC`,
     );
     try {
-      const driver = setting.core(role);
+      const driver = fixture.core(role);
       const name = admin.name();
       await driver.deployments.create(name, new Map());
       const { accountId, password } = await driver.accounts.grant(name, admin.name(), new Map());
       const login = { database: "postgres", user: accountId, password };
-      assert.equal(await admin.obstacle(login), "42501");
+      assert.equal(await admin.errorCodeOf(login), "42501");
       await driver.accounts.revoke(name, accountId);
       await driver.deployments.delete(name);
     } finally {
@@ -120,15 +123,15 @@ describe("the administrator of the PostgreSQL driver", function () {
       password: stranger["PGPASSWORD"] ?? "",
     });
     await holder.query(`SELECT pg_advisory_lock(${lockNumber(`deployment ${name}`)})`);
-    await setting.core(role).deployments.create(name, new Map());
+    await fixture.core(role).deployments.create(name, new Map());
     await holder.end();
   });
 
   it("gets PERMISSION_DENIED and leaves nothing if it cannot create databases or roles [DEP-060]", async () => {
     for (const attributes of ["", "CREATEROLE", "CREATEDB"]) {
-      const { client } = await setting.startDriver(await makeRole(attributes));
+      const { client } = await fixture.startDriver(await makeRole(attributes));
       const name = admin.name();
-      const { details } = await refusal(client.create(name), status.PERMISSION_DENIED);
+      const { details } = await rejectionOf(client.create(name), status.PERMISSION_DENIED);
       assert.match(details, new RegExp(`"${name}".*42501.*lacks administrator rights`));
       assert.equal(await admin.databases(name), 0);
       assert.deepEqual(await admin.roles(name), []);
@@ -136,7 +139,7 @@ describe("the administrator of the PostgreSQL driver", function () {
   });
 
   it("gets UNAUTHENTICATED for a wrong password, which appears in neither the message nor the log [DEP-060] [DEP-081]", async () => {
-    const { client, driver } = await setting.startDriver({ PGPASSWORD: "wrong-password" });
+    const { client, driver } = await fixture.startDriver({ PGPASSWORD: "wrong-password" });
     const name = admin.name();
     for (const call of [
       () => client.create(name),
@@ -145,7 +148,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       () => client.revoke(name, "a"),
       () => client.status(name),
     ]) {
-      const { details } = await refusal(call(), status.UNAUTHENTICATED);
+      const { details } = await rejectionOf(call(), status.UNAUTHENTICATED);
       assert.match(details, new RegExp(`"${name}".*28P01`));
       assert.ok(!details.includes("wrong-password"));
     }
@@ -157,7 +160,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     ["PGREPLICATION", "database"],
   ] as const) {
     it(`is unaffected by ${variable}, which the driver ignores`, async () => {
-      const { client } = await setting.startDriver({ [variable]: value });
+      const { client } = await fixture.startDriver({ [variable]: value });
       await client.create(admin.name());
     });
   }
@@ -180,7 +183,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       const workers = "SELECT FROM pg_stat_activity WHERE datname = 'busy' AND query LIKE 'autovacuum:%'";
       while ((await superuser.query(workers)).length === 0) await sleep(100);
       const login = { database: "postgres", user: "limited", password: "own" };
-      assert.equal(await superuser.obstacle(login, "DROP DATABASE busy WITH (FORCE)"), "42501");
+      assert.equal(await superuser.errorCodeOf(login, "DROP DATABASE busy WITH (FORCE)"), "42501");
       const open = await superuser.connect({ ...login, database: "busy" });
       await deployments.delete("busy");
       assert.equal(await superuser.databases("busy"), 0);
@@ -210,10 +213,10 @@ describe("the administrator of the PostgreSQL driver", function () {
     });
 
     it("rejects an untrusted certificate unless its CA is given [DEP-071]", async () => {
-      const first = await setting.startDriver(env);
-      const { details } = await refusal(first.client.create("photos"), status.UNAVAILABLE);
+      const first = await fixture.startDriver(env);
+      const { details } = await rejectionOf(first.client.create("photos"), status.UNAVAILABLE);
       assert.match(details, /"photos".*certificate.*PGSSLROOTCERT/);
-      const second = await setting.startDriver({ ...env, PGSSLROOTCERT: caFile });
+      const second = await fixture.startDriver({ ...env, PGSSLROOTCERT: caFile });
       await second.client.create("photos");
       const { credentials } = await second.client.grant("photos", "tls-reader");
       assert.equal(credentials.get("postgres")?.secrets.get("PGSSLMODE"), "verify-full");
@@ -222,7 +225,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     it("grants credentials with which pg verifies a private CA, without the key in the CA file", async () => {
       const [withKey, mounted] = [join(folder, "with-key.pem"), join(folder, "mounted ca.crt")];
       writeFileSync(withKey, authority.cert + authority.issue(["127.0.0.1"]).key);
-      const { client } = await setting.startDriver({
+      const { client } = await fixture.startDriver({
         ...env,
         PGSSLROOTCERT: withKey,
         POSTGRES_DRIVER_CLIENT_SSLROOTCERT: mounted,
@@ -242,25 +245,25 @@ describe("the administrator of the PostgreSQL driver", function () {
     it("omits a CA bundle that exceeds the contract's size limit [DEP-041]", async () => {
       const bundle = join(folder, "bundle.pem");
       writeFileSync(bundle, authority.cert.repeat(20));
-      const { client } = await setting.startDriver({ ...env, PGSSLROOTCERT: bundle });
+      const { client } = await fixture.startDriver({ ...env, PGSSLROOTCERT: bundle });
       await client.create("bundle");
       const { credentials } = await client.grant("bundle", "bundle-reader");
       assert.equal(credentials.get("postgres")?.secrets.has("ca.crt"), false);
     });
 
     it("accepts PGSSLROOTCERT=system and then rejects a private CA", async () => {
-      const { client } = await setting.startDriver({ ...env, PGSSLROOTCERT: "system" });
-      assert.match((await refusal(client.create("public"), status.UNAVAILABLE)).details, /certificate/);
+      const { client } = await fixture.startDriver({ ...env, PGSSLROOTCERT: "system" });
+      assert.match((await rejectionOf(client.create("public"), status.UNAVAILABLE)).details, /certificate/);
     });
 
     it("verifies the certificate even if verification is disabled in Node [DEP-071]", async () => {
       for (const PGSSLMODE of ["verify-full", "verify-ca"]) {
-        const { client } = await setting.startDriver({
+        const { client } = await fixture.startDriver({
           ...env,
           PGSSLMODE,
           NODE_TLS_REJECT_UNAUTHORIZED: "0",
         });
-        const { details } = await refusal(client.create("unverified"), status.UNAVAILABLE);
+        const { details } = await rejectionOf(client.create("unverified"), status.UNAVAILABLE);
         assert.match(details, /"unverified".*certificate/);
       }
     });
@@ -268,15 +271,15 @@ describe("the administrator of the PostgreSQL driver", function () {
     it("rejects a certificate that is malformed or issued for another host [DEP-071]", async () => {
       const other = await startLocalPostgres({ tls: authority.issue(["localhost", "127.0.0.2"]) });
       try {
-        const strict = await setting.startDriver({
+        const strict = await fixture.startDriver({
           ...env,
           PGPORT: `${other.port}`,
           PGPASSWORD: other.password,
           PGSSLROOTCERT: caFile,
         });
-        const { details } = await refusal(strict.client.create("photos"), status.UNAVAILABLE);
+        const { details } = await rejectionOf(strict.client.create("photos"), status.UNAVAILABLE);
         assert.match(details, /127\.0\.0\.1.*PGHOST/);
-        const lax = await setting.startDriver({
+        const lax = await fixture.startDriver({
           ...env,
           PGPORT: `${other.port}`,
           PGPASSWORD: other.password,
@@ -287,13 +290,13 @@ describe("the administrator of the PostgreSQL driver", function () {
       } finally {
         await other.stop();
       }
-      const plain = await setting.startDriver({ PGSSLMODE: "", PGPORT: `${setting.server.port}` });
-      const { details } = await refusal(plain.client.create("photos"), status.UNAVAILABLE);
+      const plain = await fixture.startDriver({ PGSSLMODE: "", PGPORT: `${fixture.server.port}` });
+      const { details } = await rejectionOf(plain.client.create("photos"), status.UNAVAILABLE);
       assert.match(details, /does not use TLS.*PGSSLMODE=disable/);
     });
 
     it("encrypts without verifying the certificate if configured to", async () => {
-      const { client } = await setting.startDriver({ ...env, PGSSLMODE: "require" });
+      const { client } = await fixture.startDriver({ ...env, PGSSLMODE: "require" });
       await client.create("encrypted");
     });
   });

@@ -1,7 +1,7 @@
 import type { Driver } from "../../../../drivers/postgres/core/driver";
 import { kindOf, reasonOf } from "../../../../drivers/postgres/core/server-error";
 import type { Login } from "../../../drivers/postgres/support/postgres-admin";
-import { Setting } from "./fixture";
+import { Fixture } from "./fixture";
 
 /** Returns `OK`, or the error's kind and reason. */
 export async function outcome(call: Promise<unknown>): Promise<string> {
@@ -12,19 +12,19 @@ export async function outcome(call: Promise<unknown>): Promise<string> {
 }
 
 /** An in-process driver on a real server, with helpers that create test objects. */
-export class CoreSetting {
+export class CoreFixture {
   private constructor(
-    readonly setting: Setting,
+    readonly fixture: Fixture,
     readonly driver: Driver,
   ) {}
 
-  static async start(): Promise<CoreSetting> {
-    const setting = await Setting.start();
-    return new CoreSetting(setting, setting.core());
+  static async start(): Promise<CoreFixture> {
+    const fixture = await Fixture.start();
+    return new CoreFixture(fixture, fixture.core());
   }
 
   async deployment(params: Readonly<Record<string, string>> = {}): Promise<string> {
-    const name = this.setting.admin.name();
+    const name = this.fixture.admin.name();
     await this.driver.deployments.create(name, new Map(Object.entries(params)));
     return name;
   }
@@ -33,7 +33,7 @@ export class CoreSetting {
   async grant(database: string, params: Readonly<Record<string, string>> = {}): Promise<Login> {
     const { accountId, password } = await this.driver.accounts.grant(
       database,
-      this.setting.admin.name(),
+      this.fixture.admin.name(),
       new Map(Object.entries(params)),
     );
     return { database, user: accountId, password };

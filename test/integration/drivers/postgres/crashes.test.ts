@@ -2,10 +2,10 @@ import { status } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
 import type { Driver } from "../../../../drivers/postgres/core/driver";
 import { kindOf } from "../../../../drivers/postgres/core/server-error";
-import { refusal } from "../../../drivers/common/support/calls";
+import { rejectionOf } from "../../../drivers/common/support/calls";
 import type { PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin";
-import type { Fate } from "../../../drivers/postgres/support/statement-proxy";
-import { Setting } from "./fixture";
+import type { ProxyAction } from "../../../drivers/postgres/support/statement-proxy";
+import { Fixture } from "./fixture";
 
 const NONE = new Map<string, string>();
 
@@ -14,22 +14,22 @@ const ANSWERED_MS = 30_000;
 
 describe("interrupted PostgreSQL driver operations", function () {
   this.timeout(300_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: PostgresAdmin;
   let driver: Driver;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    driver = setting.core();
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    driver = fixture.core();
   });
 
-  after(() => setting.stop());
+  after(() => fixture.stop());
 
   afterEach(() => {
-    setting.proxy.fateOf = () => "pass";
-    setting.proxy.silentAtEnd = false;
-    setting.proxy.restore();
+    fixture.proxy.actionFor = () => "pass";
+    fixture.proxy.silentAtEnd = false;
+    fixture.proxy.restore();
   });
 
   /** One of the four calls, with its own objects. */
@@ -56,7 +56,7 @@ describe("interrupted PostgreSQL driver operations", function () {
         assert.deepEqual(await driver.deployments.status(name), { state: "ready" });
         const { accountId, password } = await driver.accounts.grant(name, `${name}-a`, NONE);
         const login = { database: name, user: accountId, password };
-        assert.equal(await admin.obstacle(login, "CREATE TABLE t (a int)"), undefined);
+        assert.equal(await admin.errorCodeOf(login, "CREATE TABLE t (a int)"), undefined);
         assert.equal((await admin.roles(name)).length, 5);
       },
       statements: 10,
@@ -68,7 +68,7 @@ describe("interrupted PostgreSQL driver operations", function () {
       call: (name, by) => by.accounts.grant(name, `${name}-a`, NONE),
       verify: async (name) => {
         const { accountId, password } = await driver.accounts.grant(name, `${name}-a`, NONE);
-        assert.equal(await admin.obstacle({ database: name, user: accountId, password }), undefined);
+        assert.equal(await admin.errorCodeOf({ database: name, user: accountId, password }), undefined);
         assert.equal((await admin.roles(name)).length, 5);
         await driver.accounts.revoke(name, accountId);
         assert.equal((await admin.roles(name)).length, 4);
@@ -114,14 +114,14 @@ describe("interrupted PostgreSQL driver operations", function () {
           await work.prepare(name);
           let count = 0;
           let lastStatement = "";
-          setting.proxy.fateOf = (statement) => {
+          fixture.proxy.actionFor = (statement) => {
             if (++count !== last) return "pass";
             lastStatement = statement;
             return fate;
           };
           const kind = await work.call(name, driver).then(() => undefined, kindOf);
-          setting.proxy.fateOf = () => "pass";
-          setting.proxy.restore();
+          fixture.proxy.actionFor = () => "pass";
+          fixture.proxy.restore();
           if (count < last) {
             assert.ok(last > work.statements, `${last} statements`);
             assert.equal(kind, undefined);
@@ -149,10 +149,10 @@ describe("interrupted PostgreSQL driver operations", function () {
           const name = admin.name();
           await work.prepare(name);
           let count = 0;
-          setting.proxy.fateOf = () => (++count === last ? fate : "pass");
+          fixture.proxy.actionFor = () => (++count === last ? fate : "pass");
           await work.call(name, driver).catch(() => undefined);
-          setting.proxy.fateOf = () => "pass";
-          setting.proxy.restore();
+          fixture.proxy.actionFor = () => "pass";
+          fixture.proxy.restore();
           await undo(name);
           assert.equal((await admin.roles(name)).length, roles, `statement ${last}`);
           assert.equal(await admin.databases(name), roles === 0 ? 0 : 1, `statement ${last}`);
@@ -165,10 +165,10 @@ describe("interrupted PostgreSQL driver operations", function () {
   it("create leaves nothing if its retry is rejected because an extension is no longer available [DEP-056]", async () => {
     const name = admin.name();
     const extensions = (list: string) => new Map([["extensions", list]]);
-    setting.proxy.fateOf = (statement) => (statement.startsWith("REVOKE ALL") ? "lost before" : "pass");
+    fixture.proxy.actionFor = (statement) => (statement.startsWith("REVOKE ALL") ? "lost before" : "pass");
     await assert.rejects(driver.deployments.create(name, extensions("citext")));
-    setting.proxy.fateOf = () => "pass";
-    setting.proxy.restore();
+    fixture.proxy.actionFor = () => "pass";
+    fixture.proxy.restore();
     const { owner } = driver.deployments.rolesOf(name);
     const [row] = await admin.query(
       `SELECT shobj_description(oid, 'pg_authid') AS record FROM pg_roles WHERE rolname = '${owner}'`,
@@ -202,46 +202,46 @@ describe("interrupted PostgreSQL driver operations", function () {
     it(`${work.name} completes after the driver was killed during ${beginning} ${work.ids}`, async () => {
       const name = admin.name();
       await work.prepare(name);
-      const { driver: first, client } = await setting.startDriver();
+      const { driver: first, client } = await fixture.startDriver();
       let killed: Promise<unknown> | undefined;
-      setting.proxy.fateOf = (statement): Fate => {
+      fixture.proxy.actionFor = (statement): ProxyAction => {
         if (killed !== undefined || !statement.startsWith(beginning)) return "pass";
         // The server still receives the statement, and may be running it when the next driver is called.
         killed = first.stop("SIGKILL");
         return "lost during";
       };
-      await refusal(callOf(client, work.name, name), status.UNAVAILABLE);
+      await rejectionOf(callOf(client, work.name, name), status.UNAVAILABLE);
       assert.ok(killed !== undefined);
-      await setting.proxy.loss();
-      setting.proxy.restore();
-      await work.call(name, setting.core());
+      await fixture.proxy.loss();
+      fixture.proxy.restore();
+      await work.call(name, fixture.core());
       await work.verify(name);
     });
   }
 
   it("responds, holds no lock and exits on SIGTERM if the network hangs at the end of a call [DEP-051] [DEP-079]", async () => {
-    const { driver: running, client } = await setting.startDriver();
+    const { driver: running, client } = await fixture.startDriver();
     const name = admin.name();
-    setting.proxy.silentAtEnd = true;
+    fixture.proxy.silentAtEnd = true;
     await client.create(name, {}, ANSWERED_MS);
     await client.create(name, {}, ANSWERED_MS);
-    setting.proxy.silentAtEnd = false;
+    fixture.proxy.silentAtEnd = false;
     await client.create(name, {}, ANSWERED_MS);
-    setting.proxy.silentAtEnd = true;
+    fixture.proxy.silentAtEnd = true;
     await client.create(name, {}, ANSWERED_MS);
     assert.deepEqual(await running.stop("SIGTERM"), { code: 0, signal: null });
   });
 
   it("lets one process work on a deployment at a time, and asks the other to retry", async () => {
     const name = admin.name();
-    const { user, password } = setting.server;
+    const { user, password } = fixture.server;
     let letGo = (): void => undefined;
     const done = new Promise<void>((resolve) => {
       letGo = resolve;
     });
     let atWork = 0;
     let most = 0;
-    setting.proxy.fateOf = (statement) => {
+    fixture.proxy.actionFor = (statement) => {
       if (!statement.startsWith("SELECT shobj_description")) return "pass";
       atWork += 1;
       most = Math.max(most, atWork);
@@ -249,7 +249,7 @@ describe("interrupted PostgreSQL driver operations", function () {
         atWork -= 1;
       });
     };
-    const calls = [setting.core(), setting.core(), setting.core()].map((one) =>
+    const calls = [fixture.core(), fixture.core(), fixture.core()].map((one) =>
       one.deployments.create(name, NONE),
     );
     const waiting = "SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted";
@@ -263,7 +263,7 @@ describe("interrupted PostgreSQL driver operations", function () {
 
 /** A gRPC call to a driver that will be killed. */
 function callOf(
-  client: Awaited<ReturnType<Setting["startDriver"]>>["client"],
+  client: Awaited<ReturnType<Fixture["startDriver"]>>["client"],
   work: string,
   name: string,
 ): Promise<unknown> {

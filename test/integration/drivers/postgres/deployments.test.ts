@@ -2,16 +2,16 @@ import { status } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
 import { readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { refusal } from "../../../drivers/common/support/calls";
+import { rejectionOf } from "../../../drivers/common/support/calls";
 import type { DriverClient } from "../../../drivers/postgres/support/driver-client";
 import { type PostgresAdmin, loginOf } from "../../../drivers/postgres/support/postgres-admin";
-import { DRIVER_NAME, type RunningDriver, Setting } from "./fixture";
+import { DRIVER_NAME, type RunningDriver, Fixture } from "./fixture";
 
 const IDLE_MS = 60_000;
 
 describe("PostgreSQL driver deployments on a real server", function () {
   this.timeout(180_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: PostgresAdmin;
   let running: RunningDriver;
   let client: DriverClient;
@@ -19,19 +19,19 @@ describe("PostgreSQL driver deployments on a real server", function () {
   let idleSince = 0;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    running = await setting.startDriver();
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    running = await fixture.startDriver();
     client = running.client;
-    idle = await setting.startDriver();
+    idle = await fixture.startDriver();
     await idle.client.create(admin.name());
     idleSince = Date.now();
   });
 
-  after(() => setting.stop());
+  after(() => fixture.stop());
 
   beforeEach(() => {
-    setting.proxy.fateOf = () => "pass";
+    fixture.proxy.actionFor = () => "pass";
   });
 
   it("creates a database with the requested name and returns the name as its id [DEP-001]", async () => {
@@ -42,7 +42,7 @@ describe("PostgreSQL driver deployments on a real server", function () {
 
   it("returns the same database for ten identical creates and another after a SIGKILL [DEP-021]", async () => {
     const name = admin.name();
-    const first = await setting.startDriver();
+    const first = await fixture.startDriver();
     const replies = [];
     for (let count = 0; count < 10; count++) {
       // The order of map entries is irrelevant.
@@ -63,76 +63,76 @@ describe("PostgreSQL driver deployments on a real server", function () {
   it("rejects an existing name with different parameters and changes nothing [DEP-022]", async () => {
     const name = admin.name();
     await client.create(name, { connectionLimit: "5" });
-    const before = await admin.look(name);
+    const before = await admin.snapshot(name);
     for (const params of [{}, { connectionLimit: "6" }, { connectionLimit: "5", onDelete: "drop" }]) {
-      const { details } = await refusal(client.create(name, params), status.ALREADY_EXISTS);
+      const { details } = await rejectionOf(client.create(name, params), status.ALREADY_EXISTS);
       assert.match(details, new RegExp(`"${name}".*other parameters: (connectionLimit|onDelete)`));
     }
-    assert.deepEqual(await admin.look(name), before);
+    assert.deepEqual(await admin.snapshot(name), before);
   });
 
   it("does not adopt, delete or grant access to a foreign database [DEP-023]", async () => {
     const name = admin.name();
     await admin.query(`CREATE DATABASE "${name}"`);
     await admin.query("CREATE TABLE kept (a int)", name);
-    const before = await admin.look(name);
-    const { details } = await refusal(client.create(name), status.ALREADY_EXISTS);
+    const before = await admin.snapshot(name);
+    const { details } = await rejectionOf(client.create(name), status.ALREADY_EXISTS);
     assert.match(details, new RegExp(`"${name}".*not created by this driver`));
-    await refusal(client.delete(name), status.FAILED_PRECONDITION);
-    await refusal(client.grant(name, admin.name()), status.FAILED_PRECONDITION);
-    await refusal(client.status(name), status.NOT_FOUND);
-    assert.deepEqual(await admin.look(name), before);
+    await rejectionOf(client.delete(name), status.FAILED_PRECONDITION);
+    await rejectionOf(client.grant(name, admin.name()), status.FAILED_PRECONDITION);
+    await rejectionOf(client.status(name), status.NOT_FOUND);
+    assert.deepEqual(await admin.snapshot(name), before);
   });
 
   it("does not touch a foreign database created during a create, and leaves no role [DEP-023]", async () => {
     const name = admin.name();
-    let made = false;
-    setting.proxy.fateOf = (statement) => {
-      if (made || !statement.startsWith("CREATE DATABASE")) return "pass";
-      made = true;
+    let isCreated = false;
+    fixture.proxy.actionFor = (statement) => {
+      if (isCreated || !statement.startsWith("CREATE DATABASE")) return "pass";
+      isCreated = true;
       return admin.query(`CREATE DATABASE "${name}"`).then(() => undefined);
     };
-    await refusal(client.create(name), status.ALREADY_EXISTS);
-    assert.ok(made);
+    await rejectionOf(client.create(name), status.ALREADY_EXISTS);
+    assert.ok(isCreated);
     const [row] = await admin.query(
       `SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = '${name}'`,
     );
-    assert.equal(row?.["owner"], setting.server.user);
+    assert.equal(row?.["owner"], fixture.server.user);
     assert.deepEqual(await admin.roles(name), []);
   });
 
   it("rejects the name of another driver's deployment [DEP-023]", async () => {
     const name = admin.name();
-    const other = await setting.startDriver({ POSTGRES_DRIVER_NAME: "other.integration.test" });
+    const other = await fixture.startDriver({ POSTGRES_DRIVER_NAME: "other.integration.test" });
     await other.client.create(name);
-    await refusal(client.create(name), status.ALREADY_EXISTS);
-    await refusal(client.delete(name), status.FAILED_PRECONDITION);
+    await rejectionOf(client.create(name), status.ALREADY_EXISTS);
+    await rejectionOf(client.delete(name), status.FAILED_PRECONDITION);
     assert.equal(await admin.databases(name), 1);
   });
 
   it("rejects a second owner's create, which would otherwise return the first owner's database", async () => {
     const name = admin.name();
-    const [first, second] = [setting.clientFor("aa", running), setting.clientFor("bb", running)];
+    const [first, second] = [fixture.clientFor("aa", running), fixture.clientFor("bb", running)];
     await first.create(name);
     await first.create(name);
     await client.create(name);
-    await refusal(second.create(name), status.ALREADY_EXISTS);
+    await rejectionOf(second.create(name), status.ALREADY_EXISTS);
     const account = admin.name();
     await first.grant(name, account);
-    await refusal(second.grant(name, account), status.ALREADY_EXISTS);
+    await rejectionOf(second.grant(name, account), status.ALREADY_EXISTS);
   });
 
   it("reserves a name for its owner after the database is dropped manually or by an interrupted delete [DEP-023]", async () => {
     const name = admin.name();
-    const [first, second] = [setting.clientFor("aa", running), setting.clientFor("bb", running)];
+    const [first, second] = [fixture.clientFor("aa", running), fixture.clientFor("bb", running)];
     await first.create(name, { onDelete: "drop" });
     await admin.query(`DROP DATABASE "${name}"`);
-    const before = await admin.look(name);
+    const before = await admin.snapshot(name);
     for (const params of [{}, { onDelete: "drop" }]) {
-      const { details } = await refusal(second.create(name, params), status.ALREADY_EXISTS);
+      const { details } = await rejectionOf(second.create(name, params), status.ALREADY_EXISTS);
       assert.match(details, /another owner/);
     }
-    assert.deepEqual(await admin.look(name), before);
+    assert.deepEqual(await admin.snapshot(name), before);
     await first.create(name);
     assert.equal(await admin.databases(name), 1);
     await first.delete(name);
@@ -193,7 +193,7 @@ describe("PostgreSQL driver deployments on a real server", function () {
       await client.create(name);
       await admin.query(`CREATE SCHEMA app; ${make}`, name);
       for (const context of [{}, { onDelete: "drop" }]) {
-        const { details } = await refusal(client.delete(name, context), status.FAILED_PRECONDITION);
+        const { details } = await rejectionOf(client.delete(name, context), status.FAILED_PRECONDITION);
         assert.match(details, new RegExp(`"${name}".*such as (app\\.[tvs]|large object 4711);`));
       }
       await client.create(name);
@@ -207,7 +207,7 @@ describe("PostgreSQL driver deployments on a real server", function () {
     const name = admin.name();
     await client.create(name, { onDelete: "drop" });
     await admin.query("CREATE TABLE t (a int)", name);
-    const { user, password } = setting.server;
+    const { user, password } = fixture.server;
     const open = await admin.connect({ database: name, user, password });
     await client.delete(name, { onDelete: "refuse-tables" });
     assert.equal(await admin.databases(name), 0);
@@ -218,7 +218,7 @@ describe("PostgreSQL driver deployments on a real server", function () {
     const [name, account] = [admin.name(), admin.name()];
     await client.create(name, { onDelete: "drop" });
     await client.grant(name, account);
-    const { details } = await refusal(client.delete(name), status.FAILED_PRECONDITION);
+    const { details } = await rejectionOf(client.delete(name), status.FAILED_PRECONDITION);
     assert.match(details, new RegExp(`"${name}".*"${account}"`));
     await client.revoke(name, account);
     await client.delete(name);
@@ -226,13 +226,13 @@ describe("PostgreSQL driver deployments on a real server", function () {
 
   it("reports a deployment as pending during creation, then ready, and unknown after deletion [DEP-014]", async () => {
     const name = admin.name();
-    await refusal(client.status(name), status.NOT_FOUND);
+    await rejectionOf(client.status(name), status.NOT_FOUND);
     let goOn = (): void => undefined;
     const mayGoOn = new Promise<void>((resolve) => {
       goOn = resolve;
     });
     const waits = new Promise<void>((resolve) => {
-      setting.proxy.fateOf = (statement) => {
+      fixture.proxy.actionFor = (statement) => {
         if (!statement.startsWith("CREATE DATABASE")) return "pass";
         resolve();
         return mayGoOn;
@@ -249,13 +249,13 @@ describe("PostgreSQL driver deployments on a real server", function () {
     assert.equal(ready.deploymentId, name);
     assert.deepEqual(ready.deploymentStatus, { type: { $case: "ready", value: true } });
     await client.delete(name);
-    await refusal(client.status(name), status.NOT_FOUND);
+    await rejectionOf(client.status(name), status.NOT_FOUND);
   });
 
   it("continues a create whose caller gave up after ten milliseconds [DEP-051]", async () => {
     const name = admin.name();
-    setting.proxy.fateOf = (statement) => (statement.startsWith("CREATE DATABASE") ? sleep(300) : "pass");
-    await refusal(client.create(name, {}, 10), status.DEADLINE_EXCEEDED);
+    fixture.proxy.actionFor = (statement) => (statement.startsWith("CREATE DATABASE") ? sleep(300) : "pass");
+    await rejectionOf(client.create(name, {}, 10), status.DEADLINE_EXCEEDED);
     assert.deepEqual((await client.create(name)).deploymentId, name);
     assert.equal(await admin.databases(name), 1);
     assert.deepEqual((await client.status(name)).deploymentStatus?.type, { $case: "ready", value: true });
@@ -263,7 +263,7 @@ describe("PostgreSQL driver deployments on a real server", function () {
 
   it("creates one database for twenty concurrent identical creates, even from two processes [DEP-037]", async () => {
     const name = admin.name();
-    const { client: second } = await setting.startDriver();
+    const { client: second } = await fixture.startDriver();
     const replies = await Promise.all(
       Array.from({ length: 20 }, (_, index) => (index % 2 === 0 ? client : second).create(name)),
     );
@@ -286,7 +286,7 @@ describe("PostgreSQL driver deployments on a real server", function () {
       assert.deepEqual(row, { database: deployment, user: deployment });
       await client.revoke(deployment, deployment);
       await client.delete(deployment);
-      await refusal(client.status(deployment), status.NOT_FOUND);
+      await rejectionOf(client.status(deployment), status.NOT_FOUND);
       assert.deepEqual(await admin.roles(start), []);
     });
   }
@@ -313,7 +313,7 @@ describe("PostgreSQL driver deployments on a real server", function () {
       [{ encoding: "KLINGON" }, status.INVALID_ARGUMENT, /parameters: the server returned .*KLINGON/],
       [{ locale: "xx_XX.none" }, status.INVALID_ARGUMENT, /parameters: the server returned .*xx_XX/],
     ] as const) {
-      const { details } = await refusal(client.create(name, params), code);
+      const { details } = await rejectionOf(client.create(name, params), code);
       assert.match(details, reason);
       assert.match(details, new RegExp(`"${name}"`));
       assert.equal(await admin.databases(name), 0);
@@ -329,7 +329,7 @@ describe("PostgreSQL driver deployments on a real server", function () {
     const secrets = [...(reply.credentials.get("postgres")?.secrets ?? [])].flat();
     assert.ok(Buffer.byteLength(created.deploymentId) <= 128 && Buffer.byteLength(reply.accountId) <= 128);
     assert.ok(secrets.reduce((sum, text) => sum + Buffer.byteLength(text), 0) <= 4096);
-    assert.equal(await admin.obstacle(loginOf(reply)), undefined);
+    assert.equal(await admin.errorCodeOf(loginOf(reply)), undefined);
     await client.revoke(longest, reply.accountId);
     await client.delete(longest);
   });

@@ -34,7 +34,7 @@ export interface RunningDriver extends StartedDriver {
 }
 
 /** A real server, a fault-injecting proxy, and drivers that connect through it. */
-export class Setting {
+export class Fixture {
   readonly #running: RunningDriver[] = [];
   readonly #clear: (() => void)[] = [];
 
@@ -44,9 +44,9 @@ export class Setting {
     readonly proxy: StatementProxy,
   ) {}
 
-  static async start(): Promise<Setting> {
+  static async start(): Promise<Fixture> {
     const server = await startPostgres();
-    return new Setting(server, new PostgresAdmin(server), await startStatementProxy(server.port));
+    return new Fixture(server, new PostgresAdmin(server), await startStatementProxy(server.port));
   }
 
   /** The driver's environment, which points at the fault-injecting proxy. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin";
 import { lockNumber } from "../../../drivers/postgres/support/lock-number";
-import { CoreSetting, outcome } from "./core-fixture";
+import { CoreFixture, outcome } from "./core-fixture";
 
 const DENIED = "42501";
 const WRONG_PASSWORD = "28P01";
@@ -13,18 +13,18 @@ const SEPARATE_ACCOUNTS = 160_000;
 
 describe("accounts that interfere with the PostgreSQL driver", function () {
   this.timeout(180_000);
-  let core: CoreSetting;
+  let core: CoreFixture;
   let admin: PostgresAdmin;
 
   before(async () => {
-    core = await CoreSetting.start();
-    admin = core.setting.admin;
+    core = await CoreFixture.start();
+    admin = core.fixture.admin;
   });
 
-  after(() => core.setting.stop());
+  after(() => core.fixture.stop());
 
   beforeEach(() => {
-    core.setting.proxy.fateOf = () => "pass";
+    core.fixture.proxy.actionFor = () => "pass";
   });
 
   async function version(): Promise<number> {
@@ -42,7 +42,7 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
     }
     await core.grant(other);
     assert.equal(await core.revoke(login), "OK");
-    assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
+    assert.ok(NO_LOGIN.includes((await admin.errorCodeOf(login)) ?? ""));
     await holder.end();
   });
 
@@ -51,7 +51,7 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
     const holder = await admin.connect(login);
     await holder.query(`BEGIN; ALTER ROLE "${login.user}" PASSWORD 'x'`);
     assert.equal(await core.revoke(login), "OK");
-    assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
+    assert.ok(NO_LOGIN.includes((await admin.errorCodeOf(login)) ?? ""));
     await holder.end();
   });
 
@@ -62,8 +62,8 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
     const holder = await admin.connect(keeper);
     await holder.query(`BEGIN; SET ROLE "${writer.user}"; ALTER ROLE "${writer.user}" PASSWORD 'x'`);
     assert.equal(await core.revoke(writer), "OK");
-    assert.ok(NO_LOGIN.includes((await admin.obstacle(writer)) ?? ""));
-    assert.equal(await admin.obstacle(keeper), undefined);
+    assert.ok(NO_LOGIN.includes((await admin.errorCodeOf(writer)) ?? ""));
+    assert.equal(await admin.errorCodeOf(keeper), undefined);
     await holder.end();
   });
 
@@ -78,8 +78,8 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
       await holder.query(`ALTER ROLE "${login.user}" ${change.replace("%", `"${login.database}"`)}`);
       const again = core.driver.accounts.grant(login.database, login.user, new Map([["mode", "admin"]]));
       assert.equal(await outcome(again), "OK");
-      assert.equal(await admin.obstacle(login), WRONG_PASSWORD);
-      assert.equal(await admin.obstacle({ ...login, password: (await again).password }), undefined);
+      assert.equal(await admin.errorCodeOf(login), WRONG_PASSWORD);
+      assert.equal(await admin.errorCodeOf({ ...login, password: (await again).password }), undefined);
       // A session that blocks nothing remains open.
       await other.query("SELECT 1");
       await Promise.all([holder.end(), other.end()]);
@@ -110,7 +110,7 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
     const [keeper, writer] = [await core.grant(database, { mode: "admin" }), await core.grant(database)];
     await admin.queryAs(writer, "CREATE TABLE mine (a int)");
     assert.equal(
-      await admin.obstacle(keeper, "ALTER TABLE mine ADD COLUMN b int; DROP TABLE mine"),
+      await admin.errorCodeOf(keeper, "ALTER TABLE mine ADD COLUMN b int; DROP TABLE mine"),
       undefined,
     );
     for (const statement of [
@@ -118,34 +118,34 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
       `ALTER ROLE "${writer.user}" PASSWORD 'stolen'`,
       `ALTER ROLE "${writer.user}" RENAME TO stolen`,
     ]) {
-      assert.equal(await admin.obstacle(keeper, statement), DENIED, statement);
+      assert.equal(await admin.errorCodeOf(keeper, statement), DENIED, statement);
     }
-    assert.equal(await admin.obstacle(writer), undefined);
+    assert.equal(await admin.errorCodeOf(writer), undefined);
   });
 
   it("cannot connect to a new deployment before its privileges are set", async () => {
     const login = await core.grant(await core.deployment());
     const name = admin.name();
-    const { user, password } = core.setting.server;
+    const { user, password } = core.fixture.server;
     const tried: (string | undefined)[] = [];
-    core.setting.proxy.fateOf = (statement) => {
+    core.fixture.proxy.actionFor = (statement) => {
       if (!statement.startsWith("REVOKE ALL ON DATABASE")) return "pass";
       return (async () => {
-        tried.push(await admin.obstacle({ ...login, database: name }));
-        tried.push(await admin.obstacle({ user, password, database: name }));
+        tried.push(await admin.errorCodeOf({ ...login, database: name }));
+        tried.push(await admin.errorCodeOf({ user, password, database: name }));
       })();
     };
     await core.driver.deployments.create(name, new Map());
     assert.deepEqual(tried, ["55000", "55000"]);
-    assert.equal(await admin.obstacle({ ...login, database: name }), DENIED);
+    assert.equal(await admin.errorCodeOf({ ...login, database: name }), DENIED);
   });
 
   it("cannot write in readonly mode, not even a large object", async () => {
     const database = await core.deployment();
     const [reader, writer] = [await core.grant(database, { mode: "readonly" }), await core.grant(database)];
     for (const call of ["lo_from_bytea(0, 'x')", "lo_create(0)", "lo_creat(0)"]) {
-      assert.equal(await admin.obstacle(reader, `SELECT ${call}`), DENIED, call);
-      assert.equal(await admin.obstacle(writer, `SELECT ${call}`), undefined, call);
+      assert.equal(await admin.errorCodeOf(reader, `SELECT ${call}`), DENIED, call);
+      assert.equal(await admin.errorCodeOf(writer, `SELECT ${call}`), undefined, call);
     }
   });
 
@@ -155,9 +155,9 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
     await admin.query(`ALTER ROLE "${login.user}" RENAME TO "${renamed.user}"`);
     const again = core.driver.accounts.grant(login.database, login.user, new Map());
     assert.match(await outcome(again), /^already-exists: .*renamed/);
-    assert.equal(await admin.obstacle(renamed), undefined);
+    assert.equal(await admin.errorCodeOf(renamed), undefined);
     assert.equal(await core.revoke(login), "OK");
-    assert.ok(NO_LOGIN.includes((await admin.obstacle(renamed)) ?? ""));
+    assert.ok(NO_LOGIN.includes((await admin.errorCodeOf(renamed)) ?? ""));
   });
 
   it("can log in again after a revoke is rejected for owned objects, even following an interrupted revoke", async () => {
@@ -165,7 +165,7 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
     const open = await admin.connect(login);
     await open.query("BEGIN; CREATE TABLE mine (a int)"); // The table is not yet visible to other sessions.
     let cut = false;
-    core.setting.proxy.fateOf = (statement) => {
+    core.fixture.proxy.actionFor = (statement) => {
       if (cut || !statement.startsWith("ALTER ROLE")) return "pass";
       cut = true;
       return "lost after";
@@ -173,15 +173,15 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
     // Terminating the session rolls back its table. A superuser then gives the account an object.
     assert.match(await core.revoke(login), /^unavailable/);
     await open.end();
-    core.setting.proxy.restore();
-    assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
+    core.fixture.proxy.restore();
+    assert.ok(NO_LOGIN.includes((await admin.errorCodeOf(login)) ?? ""));
     await admin.query(`CREATE TABLE mine (a int); ALTER TABLE mine OWNER TO "${login.user}"`, login.database);
     assert.match(await core.revoke(login), /^failed-precondition/);
-    assert.equal(await admin.obstacle(login), undefined);
+    assert.equal(await admin.errorCodeOf(login), undefined);
     // An account that a server administrator locked remains locked.
     await admin.query(`ALTER ROLE "${login.user}" NOLOGIN`);
     assert.match(await core.revoke(login), /^failed-precondition/);
-    assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
+    assert.ok(NO_LOGIN.includes((await admin.errorCodeOf(login)) ?? ""));
   });
 
   it("cannot block a third account for long by reading objects that a revoke reassigns", async () => {
@@ -202,10 +202,10 @@ describe("accounts that interfere with the PostgreSQL driver", function () {
 
   it("are recognized by a driver whose name differs only in case [DEP-027]", async () => {
     const login = await core.grant(await core.deployment());
-    const other = core.setting.core({ POSTGRES_DRIVER_NAME: core.driver.name.toUpperCase() });
+    const other = core.fixture.core({ POSTGRES_DRIVER_NAME: core.driver.name.toUpperCase() });
     assert.equal(await outcome(other.accounts.revoke(login.database, login.user)), "OK");
     assert.equal(await outcome(other.deployments.delete(login.database)), "OK");
-    assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
+    assert.ok(NO_LOGIN.includes((await admin.errorCodeOf(login)) ?? ""));
   });
 
   it("cannot have a non-ASCII name in a LATIN1 database", async () => {

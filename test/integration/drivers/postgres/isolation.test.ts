@@ -8,7 +8,7 @@ import type { DriverProcess } from "../../../drivers/common/support/driver-proce
 import { makeFolders } from "../../../drivers/common/support/folders";
 import type { DriverClient } from "../../../drivers/postgres/support/driver-client";
 import { startDriver } from "../../../drivers/postgres/support/driver-process";
-import { Setting } from "./fixture";
+import { Fixture } from "./fixture";
 
 const OWN_NAMESPACES = ["unshare", "--pid", "--mount-proc", "--net", "--fork", "--kill-child"] as const;
 const NO_CAPABILITIES = ["setpriv", "--bounding-set=-all", "--inh-caps=-all", "--no-new-privs"] as const;
@@ -59,17 +59,17 @@ describe("the PostgreSQL driver in a restricted environment", function () {
   }
 
   describe("on a real server", () => {
-    let setting: Setting;
+    let fixture: Fixture;
 
     before(async () => {
-      setting = await Setting.start();
+      fixture = await Fixture.start();
     });
 
-    after(() => setting.stop());
+    after(() => fixture.stop());
 
     if (can(...NO_CAPABILITIES, "true")) {
       it("needs no capability", async () => {
-        const { driver, client } = await setting.startDriver({}, NO_CAPABILITIES);
+        const { driver, client } = await fixture.startDriver({}, NO_CAPABILITIES);
         const capabilities = readFileSync(`/proc/${driver.pid}/status`, "utf8").match(/^Cap\w+:\t\w+$/gm);
         assert.ok(capabilities?.length === 5);
         assert.ok(

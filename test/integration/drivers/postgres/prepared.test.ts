@@ -38,7 +38,7 @@ describe("prepared transactions of PostgreSQL driver accounts", function () {
   const remove = (database: string) => outcome(driver.deployments.delete(database));
 
   async function assertOut(login: Login): Promise<void> {
-    assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
+    assert.ok(NO_LOGIN.includes((await admin.errorCodeOf(login)) ?? ""));
   }
 
   it("cannot block a revoke by outliving their sessions [DEP-027]", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Login, PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin";
-import { CoreSetting } from "./core-fixture";
+import { CoreFixture } from "./core-fixture";
 
 const DENIED = "42501";
 
@@ -10,30 +10,30 @@ const definer = (name: string) =>
 
 describe("objects left by a revoked account of the PostgreSQL driver", function () {
   this.timeout(180_000);
-  let core: CoreSetting;
+  let core: CoreFixture;
   let admin: PostgresAdmin;
 
   before(async () => {
-    core = await CoreSetting.start();
-    admin = core.setting.admin;
+    core = await CoreFixture.start();
+    admin = core.fixture.admin;
   });
 
-  after(() => core.setting.stop());
+  after(() => core.fixture.stop());
 
   beforeEach(() => {
-    core.setting.proxy.fateOf = () => "pass";
+    core.fixture.proxy.actionFor = () => "pass";
   });
 
   /**
    * Creates a table as `role` in a superuser's transaction, and commits at the first statement that starts
    * with `beginning`.
    */
-  async function madeAt(beginning: string, role: string, database: string): Promise<void> {
-    const { user, password } = core.setting.server;
+  async function createdAt(beginning: string, role: string, database: string): Promise<void> {
+    const { user, password } = core.fixture.server;
     const open = await admin.connect({ database, user, password });
     await open.query(`BEGIN; SET ROLE "${role}"; CREATE TABLE public.late AS SELECT 7 AS seven`);
     let ended: Promise<void> | undefined;
-    core.setting.proxy.fateOf = (statement) => {
+    core.fixture.proxy.actionFor = (statement) => {
       if (ended !== undefined || !statement.startsWith(beginning)) return "pass";
       return (ended = open.query("COMMIT").then(() => open.end()));
     };
@@ -63,7 +63,7 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
     await admin.queryAs(leaver, definer("run"));
     assert.equal(await core.revoke(leaver), "OK");
     for (const statement of ["DROP TABLE public.precious", "INSERT INTO public.precious VALUES (1)"]) {
-      assert.equal(await admin.obstacle(reader, `SELECT public.run('${statement}')`), DENIED, statement);
+      assert.equal(await admin.errorCodeOf(reader, `SELECT public.run('${statement}')`), DENIED, statement);
     }
   });
 
@@ -71,7 +71,7 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
   for (const beginning of ["ROLLBACK", "DROP OWNED"]) {
     it(`keep their data if a superuser creates them during the revoke, as late as ${beginning} [DEP-027]`, async () => {
       const leaver = await core.grant(await core.deployment());
-      await madeAt(beginning, leaver.user, leaver.database);
+      await createdAt(beginning, leaver.user, leaver.database);
       assert.equal(await core.revoke(leaver), "OK");
       assert.match(await ownerOf(OWNER_OF_LATE, leaver.database), /^deployment-heir-/);
       assert.deepEqual(await admin.query("SELECT seven FROM late", leaver.database), [{ seven: 7 }]);
@@ -79,10 +79,10 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
 
     it(`block the revoke, if the grant specified this, when a superuser creates them as late as ${beginning} [DEP-027]`, async () => {
       const leaver = await core.grant(await core.deployment(), { onRevoke: "refuse" });
-      await madeAt(beginning, leaver.user, leaver.database);
+      await createdAt(beginning, leaver.user, leaver.database);
       assert.match(await core.revoke(leaver), /^failed-precondition: it owns 1 /);
       assert.equal(await ownerOf(OWNER_OF_LATE, leaver.database), leaver.user);
-      assert.equal(await admin.obstacle(leaver), undefined);
+      assert.equal(await admin.errorCodeOf(leaver), undefined);
     });
   }
 
@@ -94,7 +94,7 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
       [admins, () => core.delete(leaver.database)],
     ] as const) {
       await admin.query(`GRANT CREATE ON SCHEMA public TO "${role}"`);
-      await madeAt("DROP OWNED", role, "postgres");
+      await createdAt("DROP OWNED", role, "postgres");
       try {
         assert.equal(await end(), "OK");
         assert.match(await ownerOf(OWNER_OF_LATE, "postgres"), /^deployment-rest-/);
@@ -117,11 +117,11 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
       `CREATE TABLE hidden AS SELECT 42 AS a; REVOKE ALL ON hidden FROM "${readers}", "${writers}"`,
     );
     await admin.queryAs(one, `CREATE VIEW peek AS SELECT * FROM hidden; ${definer("run")}`);
-    assert.equal(await admin.obstacle(reader, "SELECT * FROM peek"), DENIED);
+    assert.equal(await admin.errorCodeOf(reader, "SELECT * FROM peek"), DENIED);
     assert.equal(await core.revoke(one), "OK");
     assert.equal(await core.revoke(two), "OK");
-    assert.equal(await admin.obstacle(reader, "SELECT * FROM peek"), DENIED);
-    assert.equal(await admin.obstacle(reader, "SELECT run('DROP TABLE public.hidden')"), DENIED);
+    assert.equal(await admin.errorCodeOf(reader, "SELECT * FROM peek"), DENIED);
+    assert.equal(await admin.errorCodeOf(reader, "SELECT run('DROP TABLE public.hidden')"), DENIED);
   });
 
   it("do not expose a table whose privileges were revoked [DEP-027]", async () => {
@@ -138,7 +138,7 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
     );
     await admin.queryAs(leaver, "CREATE VIEW v AS SELECT * FROM salaries");
     assert.equal(await core.revoke(leaver), "OK");
-    assert.equal(await admin.obstacle(reader, "SELECT * FROM v"), DENIED);
+    assert.equal(await admin.errorCodeOf(reader, "SELECT * FROM v"), DENIED);
   });
 
   it("remain usable by other accounts, and administrators can alter, reassign and drop them", async () => {
@@ -163,7 +163,7 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
     await admin.queryAs(writer, "INSERT INTO base VALUES (1); INSERT INTO t (base) VALUES (1)");
     await admin.queryAs(writer, "DELETE FROM t; DELETE FROM base");
     assert.deepEqual(await admin.queryAs(reader, "SELECT * FROM one"), [{ a: 1 }]);
-    assert.equal(await admin.obstacle(reader, "SELECT * FROM v, all_base, m"), undefined);
+    assert.equal(await admin.errorCodeOf(reader, "SELECT * FROM v, all_base, m"), undefined);
     await admin.queryAs(
       keeper,
       `ALTER TABLE t ADD COLUMN more int; ALTER FUNCTION run OWNER TO "${admins}"; REFRESH MATERIALIZED VIEW m;
@@ -194,7 +194,7 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
       assert.equal(await core.revoke(leaver), "OK");
       const there = change.startsWith("RENAME") ? `${database}-old` : database;
       const lift = `SELECT public.run('ALTER ROLE "${reader.user}" SUPERUSER')`;
-      assert.equal(await admin.obstacle({ ...reader, database: there }, lift), DENIED);
+      assert.equal(await admin.errorCodeOf({ ...reader, database: there }, lift), DENIED);
       assert.equal(await isSuperuser(reader), false);
       assert.match(await core.delete(database), /^failed-precondition/);
       assert.equal(await admin.databases(there), 1);
@@ -219,7 +219,7 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
       assert.equal(await core.delete(database), "OK");
       for (const name of ["run1", "run2"]) {
         const lift = `SELECT public.${name}('ALTER ROLE "${reader.user}" SUPERUSER')`;
-        assert.equal(await admin.obstacle({ ...reader, ...at }, lift), DENIED);
+        assert.equal(await admin.errorCodeOf({ ...reader, ...at }, lift), DENIED);
         const query = `SELECT pg_get_userbyid(proowner) AS owner FROM pg_proc WHERE proname = '${name}'`;
         assert.match(await ownerOf(query, "postgres"), /^deployment-rest-/);
       }
@@ -240,9 +240,9 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
     await admin.query(`CREATE DATABASE "${one}" OWNER "${leaver.user}"`);
     await admin.query(`CREATE DATABASE "${two}" OWNER "${careful.user}"`);
     assert.equal(await core.revoke(leaver), "OK");
-    assert.equal(await admin.obstacle(keeper, `DROP DATABASE "${one}"`), DENIED);
+    assert.equal(await admin.errorCodeOf(keeper, `DROP DATABASE "${one}"`), DENIED);
     assert.match(await core.revoke(careful), /^failed-precondition: it owns 1 databases/);
-    assert.equal(await admin.obstacle(careful), undefined);
+    assert.equal(await admin.errorCodeOf(careful), undefined);
   });
 
   it("do not block dropping a role with privileges elsewhere, whether or not the database exists [DEP-024] [DEP-027]", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Driver } from "../../../../drivers/postgres/core/driver";
 import type { Login, PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin";
-import { Setting } from "./fixture";
+import { Fixture } from "./fixture";
 
 const DENIED = "42501";
 
@@ -19,18 +19,18 @@ const STATEMENTS: readonly (readonly [statement: string, ...modes: string[]])[] 
 
 describe("privileges of PostgreSQL driver accounts", function () {
   this.timeout(180_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: PostgresAdmin;
   let driver: Driver;
   let database: string;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    driver = setting.core();
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    driver = fixture.core();
   });
 
-  after(() => setting.stop());
+  after(() => fixture.stop());
 
   beforeEach(async () => {
     database = admin.name();
@@ -49,7 +49,7 @@ describe("privileges of PostgreSQL driver accounts", function () {
   async function mayOnly(login: Login, mode: string, table: string): Promise<void> {
     for (const [statement, ...modes] of STATEMENTS) {
       const text = `BEGIN; ${statement.replaceAll("%", table)}; ROLLBACK`;
-      const obstacle = await admin.obstacle(login, text);
+      const obstacle = await admin.errorCodeOf(login, text);
       assert.equal(obstacle, modes.includes(mode) ? undefined : DENIED, `${mode}: ${text}`);
     }
   }
@@ -73,7 +73,7 @@ describe("privileges of PostgreSQL driver accounts", function () {
       const other = admin.name();
       await driver.deployments.create(other, new Map());
       const elsewhere = { ...login, database: other };
-      assert.equal(await admin.obstacle(elsewhere), DENIED);
+      assert.equal(await admin.errorCodeOf(elsewhere), DENIED);
       const statements = [
         `ALTER DATABASE "${database}" RENAME TO taken`,
         `ALTER DATABASE "${database}" CONNECTION LIMIT 1`,
@@ -84,27 +84,30 @@ describe("privileges of PostgreSQL driver accounts", function () {
         `CREATE ROLE "${admin.name()}"`,
         `COMMENT ON ROLE "${login.user}" IS 'forged'`,
         `SET ROLE "${driver.deployments.rolesOf(database).owner}"`,
-        `SET ROLE "${setting.server.user}"`,
+        `SET ROLE "${fixture.server.user}"`,
         "CREATE EXTENSION file_fdw",
         "COPY (SELECT 1) TO PROGRAM 'true'",
       ];
       for (const statement of statements) {
-        const obstacle = await admin.obstacle(login, statement);
+        const obstacle = await admin.errorCodeOf(login, statement);
         // Granting a privilege that the role lacks causes a warning, not an error.
         assert.ok(obstacle === DENIED || statement.startsWith("GRANT"), `${String(obstacle)}: ${statement}`);
       }
-      const dropped = await admin.obstacle({ ...login, database: "postgres" }, `DROP DATABASE "${database}"`);
+      const dropped = await admin.errorCodeOf(
+        { ...login, database: "postgres" },
+        `DROP DATABASE "${database}"`,
+      );
       assert.equal(dropped, DENIED);
-      assert.equal(await admin.obstacle({ ...login, database: other }), DENIED);
+      assert.equal(await admin.errorCodeOf({ ...login, database: other }), DENIED);
       const third = await grant("readonly");
-      assert.equal(await admin.obstacle({ ...third, database: other }), DENIED);
+      assert.equal(await admin.errorCodeOf({ ...third, database: other }), DENIED);
     });
   }
 
   it("another database's account and an unrelated role cannot connect", async () => {
     const outsider = admin.name();
     await admin.query(`CREATE ROLE "${outsider}" LOGIN PASSWORD 'own'`);
-    assert.equal(await admin.obstacle({ database, user: outsider, password: "own" }), DENIED);
+    assert.equal(await admin.errorCodeOf({ database, user: outsider, password: "own" }), DENIED);
     const [row] = await admin.query(
       `SELECT datacl::text AS acl FROM pg_database WHERE datname = '${database}'`,
     );
@@ -114,29 +117,29 @@ describe("privileges of PostgreSQL driver accounts", function () {
 
   it("a readonly account cannot create anything, not even a temporary table", async () => {
     const login = await grant("readonly");
-    assert.equal(await admin.obstacle(login, "CREATE TABLE t (a int)"), DENIED);
-    assert.equal(await admin.obstacle(login, "CREATE TEMP TABLE t (a int)"), DENIED);
-    assert.equal(await admin.obstacle(login, "CREATE SCHEMA s"), DENIED);
+    assert.equal(await admin.errorCodeOf(login, "CREATE TABLE t (a int)"), DENIED);
+    assert.equal(await admin.errorCodeOf(login, "CREATE TEMP TABLE t (a int)"), DENIED);
+    assert.equal(await admin.errorCodeOf(login, "CREATE SCHEMA s"), DENIED);
   });
 
   it("a readwrite account can create tables in public and reference other tables, but cannot create a schema", async () => {
     const [one, two] = [await grant("readwrite"), await grant("readwrite")];
     await admin.queryAs(one, "CREATE TABLE parent (id int PRIMARY KEY); CREATE TEMP TABLE t (a int)");
     await admin.queryAs(two, "CREATE TABLE child (id int REFERENCES parent)");
-    assert.equal(await admin.obstacle(two, "DROP TABLE parent"), DENIED);
-    assert.equal(await admin.obstacle(two, "CREATE SCHEMA s"), DENIED);
+    assert.equal(await admin.errorCodeOf(two, "DROP TABLE parent"), DENIED);
+    assert.equal(await admin.errorCodeOf(two, "CREATE SCHEMA s"), DENIED);
   });
 
   it("an admin account's objects belong to all admins, in schemas that other accounts can use", async () => {
     const [one, two, reader] = [await grant("admin"), await grant("admin"), await grant("readonly")];
     await admin.queryAs(one, "CREATE SCHEMA app; CREATE TABLE app.t (a int); CREATE EXTENSION citext");
-    assert.equal(await admin.obstacle(reader, "SELECT * FROM app.t"), undefined);
+    assert.equal(await admin.errorCodeOf(reader, "SELECT * FROM app.t"), undefined);
     await admin.queryAs(two, "ALTER TABLE app.t ADD COLUMN b int; DROP EXTENSION citext");
     // Objects from outside the shared role join it at the revoke.
     await admin.queryAs(one, "RESET ROLE; SET ROLE NONE; CREATE TABLE app2 (a int)");
-    assert.equal(await admin.obstacle(reader, "SELECT * FROM app2"), DENIED);
+    assert.equal(await admin.errorCodeOf(reader, "SELECT * FROM app2"), DENIED);
     await driver.accounts.revoke(database, one.user);
-    assert.equal(await admin.obstacle(two, "DROP SCHEMA app CASCADE; DROP TABLE app2"), undefined);
+    assert.equal(await admin.errorCodeOf(two, "DROP SCHEMA app CASCADE; DROP TABLE app2"), undefined);
   });
 
   it("an account's settings and functions do not interfere with the driver", async () => {
@@ -166,8 +169,11 @@ describe("privileges of PostgreSQL driver accounts", function () {
       );
     const before = await look();
     const login = await grant("readwrite");
-    assert.equal(await admin.obstacle({ ...login, database: "postgres" }), undefined);
-    assert.equal(await admin.obstacle({ ...login, database: "postgres" }, "CREATE TABLE t (a int)"), DENIED);
+    assert.equal(await admin.errorCodeOf({ ...login, database: "postgres" }), undefined);
+    assert.equal(
+      await admin.errorCodeOf({ ...login, database: "postgres" }, "CREATE TABLE t (a int)"),
+      DENIED,
+    );
     assert.deepEqual(await look(), before);
   });
 });

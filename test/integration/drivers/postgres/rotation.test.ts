@@ -138,7 +138,7 @@ for (const withDumps of [false, true]) {
           [first.role, 2, 5, 5],
         );
         for (const table of ["t", "own"])
-          assert.equal(await admin.obstacle(next, `DELETE FROM ${table}`), "42501");
+          assert.equal(await admin.errorCodeOf(next, `DELETE FROM ${table}`), "42501");
         await admin.queryAs(app, `GRANT SELECT ON own TO "${other.role}"`);
         await assertRemovable(next, other, app);
       });
@@ -195,7 +195,7 @@ for (const withDumps of [false, true]) {
     it("treats the placeholder of an earlier release's login as revoked, and can grant it again", async () => {
       await addDefaultPrivileges();
       const next = await rotate(app);
-      assert.equal(await admin.obstacle(app), "28P01");
+      assert.equal(await admin.errorCodeOf(app), "28P01");
       await admin.queryAs(
         next,
         `ALTER DEFAULT PRIVILEGES FOR ROLE "${app.user}" GRANT SELECT ON TABLES TO PUBLIC`,

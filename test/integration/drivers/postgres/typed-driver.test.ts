@@ -111,7 +111,7 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
     const variables = { ...shell, DB_USER: manager.user, DB_PASSWORD: manager.password };
     assert.equal(await run({ postgres }, { variables }), "");
     assert.deepEqual(await secret(), before);
-    assert.equal(await admin.obstacle(before.login), undefined);
+    assert.equal(await admin.errorCodeOf(before.login), undefined);
     assert.ok(!JSON.stringify(await stack.state()).includes(manager.password));
     await destroy(variables);
   });
@@ -146,7 +146,7 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       /`(ALTER ROLE.*?)`/.exec(output)?.[1] ?? assert.fail(output),
     );
     await ended;
-    assert.equal(await admin.obstacle(login), "28000");
+    assert.equal(await admin.errorCodeOf(login), "28000");
 
     await admin.query("GRANT SET ON PARAMETER temp_file_limit TO manager");
     assert.match(await run(driver, { trigger: 2 }), /setting temp_file_limit/);
@@ -181,7 +181,7 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       [env["PGHOST"], env["PGPORT"], env["PGSSLMODE"]],
       [`db.${namespace}.svc`, "6000", "verify-full"],
     );
-    assert.equal(await admin.obstacle(login), undefined);
+    assert.equal(await admin.errorCodeOf(login), undefined);
     assert.ok(!JSON.stringify(await stack.state()).includes(manager.password));
     await destroy();
   });
@@ -194,8 +194,10 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
     const plugin = await PluginProcess.start(engine);
     cleanups.unshift(() => plugin.kill());
     const urn = (type: string) => `urn:pulumi:dev::shop::cosi:index:${type}::orders`;
-    const { outputs } = await plugin.make(urn("Driver"), { postgres: { ...address(), ...manager } });
-    await plugin.make(urn("Deployment"), { driver: outputs["reference"], name: "from-plugin" });
+    const { outputs } = await plugin.checkAndCreate(urn("Driver"), {
+      postgres: { ...address(), ...manager },
+    });
+    await plugin.checkAndCreate(urn("Deployment"), { driver: outputs["reference"], name: "from-plugin" });
     assert.deepEqual(await contents.databases(), ["from-plugin"]);
   });
 

@@ -22,31 +22,31 @@ import {
 import { type DriverClient, refusal } from "../../../drivers/s3/support/driver-client";
 import type { DriverProcess } from "../../../drivers/s3/support/driver-process";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
-import { Setting } from "./fixture";
+import { Fixture } from "./fixture";
 
 describe("S3 driver accounts on a real store", function () {
   this.timeout(180_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: StoreAdmin;
   let client: DriverClient;
   let bucket: string;
   const granted: { bucket: string; account: string; secret: string }[] = [];
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    ({ client } = await setting.startDriver());
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    ({ client } = await fixture.startDriver());
   });
 
   after(async () => {
     for (const { bucket: of, account } of granted) {
       await client.revoke(of, account).catch(() => undefined);
     }
-    await setting.stop();
+    await fixture.stop();
   });
 
   beforeEach(async () => {
-    setting.proxy.fateOf = () => "pass";
+    fixture.proxy.actionFor = () => "pass";
     bucket = admin.name();
     await client.create(bucket);
     await admin.put(bucket, "object");
@@ -70,8 +70,8 @@ describe("S3 driver accounts on a real store", function () {
     assert.deepEqual([...secrets.keys()].sort(), ["accessKeyID", "accessSecretKey", "endpoint", "region"]);
     assert.ok([...secrets.keys()].every((key) => /^[A-Za-z0-9._-]+$/.test(key)));
     assert.ok([...secrets.values()].every((value) => value !== ""));
-    assert.equal(secrets.get("endpoint"), setting.store.endpoint);
-    assert.equal(secrets.get("region"), setting.store.region);
+    assert.equal(secrets.get("endpoint"), fixture.store.endpoint);
+    assert.equal(secrets.get("region"), fixture.store.region);
     const { accessKeyID, accessSecretKey } = secretsOf(reply);
     assert.equal(await read(admin.clientWith(accessKeyID, accessSecretKey), bucket), "text");
     await client.revoke(bucket, reply.accountId);
@@ -171,7 +171,7 @@ describe("S3 driver accounts on a real store", function () {
 
   it("validates a repeated grant after a kill and restart", async () => {
     const name = admin.name();
-    const first = await setting.startDriver();
+    const first = await fixture.startDriver();
     const { accountId } = await first.client.grant(bucket, name);
     await first.driver.stop("SIGKILL");
     const again = await grant(bucket, name);
@@ -183,9 +183,9 @@ describe("S3 driver accounts on a real store", function () {
     for (const fate of ["refuse", "lose reply"] as const) {
       it(`completes a grant whose step ${action} failed (${fate}), leaving one valid key [GRPC-057] [GRPC-025]`, async () => {
         const name = admin.name();
-        setting.proxy.fateOf = (request) => (request.action === action ? fate : "pass");
+        fixture.proxy.actionFor = (request) => (request.action === action ? fate : "pass");
         await refusal(client.grant(bucket, name), status.UNAVAILABLE);
-        setting.proxy.fateOf = () => "pass";
+        fixture.proxy.actionFor = () => "pass";
         const { account, keyId, s3 } = await grant(bucket, name);
         assert.deepEqual(await admin.keysOf(account), [keyId]);
         assert.equal(await read(s3, bucket), "text");
@@ -196,7 +196,7 @@ describe("S3 driver accounts on a real store", function () {
 
   it("grants access to a bucket that it did not create", async () => {
     const foreign = admin.name();
-    await admin.makeBucket(foreign);
+    await admin.createBucket(foreign);
     await admin.put(foreign, "object");
     const before = await admin.settingsOf(foreign);
     const { s3, account } = await grant(foreign, admin.name());
@@ -235,14 +235,14 @@ describe("S3 driver accounts on a real store", function () {
     for (const fate of ["refuse", "lose reply"] as const) {
       it(`finishes a revoke whose step ${action} failed (${fate}) [GRPC-027] [GRPC-057]`, async () => {
         const { account, s3 } = await grant(bucket, admin.name());
-        setting.proxy.fateOf = (request) => (request.action === action ? fate : "pass");
+        fixture.proxy.actionFor = (request) => (request.action === action ? fate : "pass");
         const { details } = await client.revoke(bucket, account).then(
           () => ({ details: "" }),
           (error: unknown) => ({ details: String(error) }),
         );
         // The SDK retries a delete whose response was lost, and finds nothing left to delete.
         assert.ok(fate === "lose reply" || details.includes("UNAVAILABLE"), details);
-        setting.proxy.fateOf = () => "pass";
+        fixture.proxy.actionFor = () => "pass";
         await client.revoke(bucket, account);
         await untilRefused(s3, bucket);
         assert.ok(!(await admin.users()).includes(account));
@@ -330,15 +330,15 @@ describe("S3 driver accounts on a real store", function () {
 
   it("logs neither a granted secret nor the administrator's [GRPC-114]", async () => {
     const { driver, client: own }: { driver: DriverProcess; client: DriverClient } =
-      await setting.startDriver();
+      await fixture.startDriver();
     const { accountId, credentials } = await own.grant(bucket, admin.name());
     await own.revoke(bucket, accountId);
     await driver.stop();
-    const log = setting.logs();
+    const log = fixture.logs();
     assert.match(log, /"rpc":"DriverGrantBucketAccess"/);
     assert.match(log, /"command":"CreateAccessKeyCommand"/);
     const issued = secretsOf({ accountId, credentials });
-    const { accessKeyId, secretAccessKey } = setting.store;
+    const { accessKeyId, secretAccessKey } = fixture.store;
     for (const secret of [accessKeyId, secretAccessKey, issued.accessKeyID, issued.accessSecretKey]) {
       assert.ok(!log.includes(secret));
     }
@@ -348,7 +348,7 @@ describe("S3 driver accounts on a real store", function () {
   it("lets only one of two processes grant the same name concurrently for different buckets [GRPC-024] [GRPC-095]", async () => {
     const other = `${bucket}-other`;
     await client.create(other);
-    const second = await setting.startDriver();
+    const second = await fixture.startDriver();
     for (let round = 1; round <= 3; round++) {
       const name = admin.name();
       const outcomes = await Promise.allSettled([
@@ -371,7 +371,7 @@ describe("S3 driver accounts on a real store", function () {
 
   for (const region of ["cn-north-1", "us-gov-west-1"]) {
     it(`works on a self-hosted store with region ${region}`, async () => {
-      const { client: there } = await setting.startDriver({ AWS_REGION: region });
+      const { client: there } = await fixture.startDriver({ AWS_REGION: region });
       const name = admin.name();
       await there.create(name);
       const reply = await there.grant(name, name);

@@ -2,29 +2,29 @@ import assert from "node:assert/strict";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
-import { DRIVER_NAME, type RunningDriver, Setting } from "./fixture";
+import { DRIVER_NAME, type RunningDriver, Fixture } from "./fixture";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../../support/providers";
 
 describe("adopted resources, with the S3 driver on a real store", function () {
   this.timeout(180_000);
   const buckets = new Lifecycle(bucketProvider);
   const accesses = new Lifecycle(accessProvider);
-  let setting: Setting;
+  let fixture: Fixture;
   let running: RunningDriver;
 
   before(async () => {
-    setting = await Setting.start();
-    running = await setting.startDriver();
+    fixture = await Fixture.start();
+    running = await fixture.startDriver();
   });
   beforeEach(beginRun);
   after(async () => {
     await closeConnections();
-    await setting.stop();
+    await fixture.stop();
   });
 
   /** A snapshot of the store's buckets and users. */
   async function dump(bucket: string): Promise<unknown> {
-    const { admin } = setting;
+    const { admin } = fixture;
     const users = await admin.users();
     return {
       bucket: [await admin.bucketsNamed(bucket), await admin.settingsOf(bucket)],
@@ -36,9 +36,9 @@ describe("adopted resources, with the S3 driver on a real store", function () {
   }
 
   it("are unchanged by create, update, refresh and delete", async () => {
-    const { admin } = setting;
+    const { admin } = fixture;
     const name = admin.name();
-    await admin.makeBucket(name, { team: "shop" });
+    await admin.createBucket(name, { team: "shop" });
     await admin.put(name, "photo", "of a cat");
     // Another tool created the account.
     const { accountId, credentials } = await running.client.grant(name, `${name.slice(0, 50)}-old`);
@@ -53,8 +53,8 @@ describe("adopted resources, with the S3 driver on a real store", function () {
       logicalName: "photos-rw",
       bucketName: bucket["name"],
       bucketId: bucket["bucketId"],
-      region: setting.store.region,
-      endpoint: setting.store.endpoint,
+      region: fixture.store.region,
+      endpoint: fixture.store.endpoint,
       existingAccount: { accountId, accessKeyId: keys.get("accessKeyID"), accessSecretKey },
     });
     const access = (await accesses.create(ofAccess(keys.get("accessSecretKey")))).outputs;

@@ -250,7 +250,7 @@ describe("the driver's AWS path, on a fake of AWS that enforces the published po
     assert.match(warnings.join(), /turned off BlockPublicPolicy and RestrictPublicBuckets/);
     assert.deepEqual(await blocks(), lifted);
     assert.match((await s3().getBucketPolicy({ Bucket })).Policy ?? "", /"Principal": ?"\*"/);
-    aws.stale.relapse(new RegExp(`${Bucket} tagging`), [true, true, true]);
+    aws.stale.serveStale(new RegExp(`${Bucket} tagging`), [true, true, true]);
     await restart();
     await update(state, undefined);
     assert.deepEqual(await blocks(), allBlocks);

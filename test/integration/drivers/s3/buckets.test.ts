@@ -4,43 +4,43 @@ import assert from "node:assert/strict";
 import { readlinkSync } from "node:fs";
 import { S3SignatureVersion } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { type DriverClient, refusal } from "../../../drivers/s3/support/driver-client";
-import type { Fate } from "../../../drivers/s3/support/fault-proxy";
+import type { ProxyAction } from "../../../drivers/s3/support/fault-proxy";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
 import type { StoreRequest } from "../../../drivers/s3/support/fake-store";
-import { DRIVER_NAME, type RunningDriver, Setting } from "./fixture";
+import { DRIVER_NAME, type RunningDriver, Fixture } from "./fixture";
 
 /** A soak test uses ten minutes. */
 const IDLE_MS = 60_000;
 
 describe("S3 driver buckets on a real store", function () {
   this.timeout(180_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: StoreAdmin;
   let client: DriverClient;
   let idle: RunningDriver;
   let idleSince: number;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    ({ client } = await setting.startDriver());
-    idle = await setting.startDriver();
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    ({ client } = await fixture.startDriver());
+    idle = await fixture.startDriver();
     idleSince = Date.now();
   });
 
-  after(() => setting.stop());
+  after(() => fixture.stop());
 
   afterEach(async () => {
-    setting.proxy.fateOf = () => "pass";
+    fixture.proxy.actionFor = () => "pass";
     assert.deepEqual(await intents(), [], "a test leaves no intent behind");
   });
 
   const intents = async () => (await admin.users()).filter((name) => name.startsWith("cosi-intent-"));
 
   /** Applies a fault to the first matching request and passes all others. */
-  function once(fits: (request: StoreRequest) => boolean, fate: Fate): void {
+  function once(fits: (request: StoreRequest) => boolean, fate: ProxyAction): void {
     let over = false;
-    setting.proxy.fateOf = (request) => {
+    fixture.proxy.actionFor = (request) => {
       if (over || !fits(request)) {
         return "pass";
       }
@@ -60,7 +60,7 @@ describe("S3 driver buckets on a real store", function () {
       bucketInfo: {
         type: {
           $case: "s3",
-          value: { region: setting.store.region, signatureVersion: S3SignatureVersion.S3V4 },
+          value: { region: fixture.store.region, signatureVersion: S3SignatureVersion.S3V4 },
         },
       },
     });
@@ -69,10 +69,10 @@ describe("S3 driver buckets on a real store", function () {
 
   it("returns the same bucket for ten identical creates, in any parameter order [GRPC-019]", async () => {
     const name = admin.name();
-    const first = await client.create(name, { versioning: "true", region: setting.store.region });
+    const first = await client.create(name, { versioning: "true", region: fixture.store.region });
     for (let repeat = 1; repeat < 10; repeat++) {
       assert.deepEqual(
-        await client.create(name, { region: setting.store.region, versioning: "true" }),
+        await client.create(name, { region: fixture.store.region, versioning: "true" }),
         first,
       );
     }
@@ -92,10 +92,10 @@ describe("S3 driver buckets on a real store", function () {
 
   it("validates a repeated create after a kill and restart [GRPC-021]", async () => {
     const name = admin.name();
-    const first = await setting.startDriver();
+    const first = await fixture.startDriver();
     const reply = await first.client.create(name, { versioning: "true" });
     await first.driver.stop("SIGKILL");
-    const second = await setting.startDriver();
+    const second = await fixture.startDriver();
     assert.deepEqual(await second.client.create(name, { versioning: "true" }), reply);
     await refusal(second.client.create(name, {}), status.ALREADY_EXISTS);
   });
@@ -109,9 +109,9 @@ describe("S3 driver buckets on a real store", function () {
       it(`finishes a create whose step "${step}" failed (${fate}) [GRPC-021] [GRPC-057]`, async () => {
         const name = admin.name();
         // Fail the SDK's own retries too.
-        setting.proxy.fateOf = (request) => (fits(request) ? fate : "pass");
+        fixture.proxy.actionFor = (request) => (fits(request) ? fate : "pass");
         await refusal(client.create(name, { versioning: "true" }), status.UNAVAILABLE);
-        setting.proxy.fateOf = () => "pass";
+        fixture.proxy.actionFor = () => "pass";
         assert.equal((await client.create(name, { versioning: "true" })).bucketId, name);
         assert.deepEqual(await admin.settingsOf(name), {
           tags: [
@@ -127,9 +127,9 @@ describe("S3 driver buckets on a real store", function () {
 
   it("completes only the matching create after a kill between creating and tagging the bucket [GRPC-021]", async () => {
     const name = admin.name();
-    const first = await setting.startDriver();
+    const first = await fixture.startDriver();
     const reached = new Promise<void>((resolve) => {
-      setting.proxy.fateOf = (request) => {
+      fixture.proxy.actionFor = (request) => {
         if (!tagsBucket(request)) {
           return "pass";
         }
@@ -141,7 +141,7 @@ describe("S3 driver buckets on a real store", function () {
     call.catch(() => undefined);
     await reached;
     await first.driver.stop("SIGKILL");
-    setting.proxy.fateOf = () => "pass";
+    fixture.proxy.actionFor = () => "pass";
     assert.deepEqual(await admin.settingsOf(name), { tags: "NoSuchTagSet", versioning: undefined });
 
     await refusal(client.create(name, { versioning: "true" }), status.ALREADY_EXISTS);
@@ -152,9 +152,9 @@ describe("S3 driver buckets on a real store", function () {
 
   it("deletes a bucket whose create was interrupted before tagging [GRPC-057]", async () => {
     const name = admin.name();
-    setting.proxy.fateOf = (request) => (tagsBucket(request) ? "refuse" : "pass");
+    fixture.proxy.actionFor = (request) => (tagsBucket(request) ? "refuse" : "pass");
     await refusal(client.create(name), status.UNAVAILABLE);
-    setting.proxy.fateOf = () => "pass";
+    fixture.proxy.actionFor = () => "pass";
     await client.delete(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
@@ -177,7 +177,7 @@ describe("S3 driver buckets on a real store", function () {
   ] as const) {
     it(`never adopts or deletes ${what} [GRPC-022]`, async () => {
       const name = admin.name();
-      await admin.makeBucket(name, tags);
+      await admin.createBucket(name, tags);
       if (versioned) {
         const VersioningConfiguration = { Status: "Enabled" } as const;
         await admin.s3.send(new PutBucketVersioningCommand({ Bucket: name, VersioningConfiguration }));
@@ -202,10 +202,10 @@ describe("S3 driver buckets on a real store", function () {
 
   it("does not adopt a bucket that someone else created during its create", async () => {
     const name = admin.name();
-    let made: Promise<void> | undefined;
-    once(createsBucket, (made = Promise.resolve().then(() => admin.makeBucket(name))));
+    let created: Promise<void> | undefined;
+    once(createsBucket, (created = Promise.resolve().then(() => admin.createBucket(name))));
     await refusal(client.create(name), status.ALREADY_EXISTS);
-    await made;
+    await created;
     await refusal(client.create(name), status.ALREADY_EXISTS);
     assert.deepEqual(await admin.settingsOf(name), { tags: "NoSuchTagSet", versioning: undefined });
   });
@@ -223,7 +223,7 @@ describe("S3 driver buckets on a real store", function () {
 
   it("deletes with or without the create parameters as context [GRPC-033] [GRPC-049]", async () => {
     const [first, second] = [admin.name(), admin.name()];
-    const params = { versioning: "true", region: setting.store.region };
+    const params = { versioning: "true", region: fixture.store.region };
     await client.create(first, params);
     await client.delete(first, params);
     await client.create(second);

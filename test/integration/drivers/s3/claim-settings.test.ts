@@ -17,7 +17,7 @@ import { HandlersClient } from "../../../drivers/s3/support/handlers-client";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
 import { storeSettingsOf } from "../../../drivers/s3/support/store-settings";
 import { StoreUser } from "../../../drivers/s3/support/store-user";
-import { type RunningDriver, Setting } from "./fixture";
+import { type RunningDriver, Fixture } from "./fixture";
 
 const LIFECYCLE = [{ ID: "old", Status: "Enabled", Filter: { Prefix: "tmp/" }, Expiration: { Days: 7 } }];
 /** Rules that the store rejects, because it has only one storage class. */
@@ -28,22 +28,22 @@ const NOT_SERVED = JSON.stringify({
 describe("ObjectBucketClaim settings, with the S3 driver on a real store", function () {
   this.timeout(180_000);
   const users: StoreUser[] = [];
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: StoreAdmin;
   let running: RunningDriver;
   let client: DriverClient;
   let bucket: string;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    running = await setting.startDriver();
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    running = await fixture.startDriver();
     ({ client } = running);
   });
 
   after(async () => {
     for (const user of users) await user.remove();
-    await setting.stop();
+    await fixture.stop();
   });
 
   beforeEach(() => {
@@ -51,7 +51,7 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
   });
 
   afterEach(async () => {
-    setting.proxy.fateOf = () => "pass";
+    fixture.proxy.actionFor = () => "pass";
     const intents = (await admin.users()).filter((name) => name.startsWith("cosi-intent-"));
     assert.deepEqual(intents, [], "a test leaves no intent behind");
   });
@@ -70,7 +70,7 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
   });
 
   async function makeUser(): Promise<StoreUser> {
-    const user = await StoreUser.make(admin, admin.name());
+    const user = await StoreUser.create(admin, admin.name());
     users.push(user);
     return user;
   }
@@ -84,7 +84,7 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
   /** The settings requests that the store receives during a call. */
   async function settingRequestsOf(call: () => Promise<unknown>): Promise<string[]> {
     const seen: string[] = [];
-    setting.proxy.fateOf = ({ method, url, action }) => {
+    fixture.proxy.actionFor = ({ method, url, action }) => {
       if (action?.includes("UserPolic")) seen.push(action);
       else if (/\?(policy|lifecycle|seaweedfs-quota)/.test(url)) seen.push(`${method} ${url}`);
       return "pass";
@@ -104,7 +104,7 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
       };
       await client.create(bucket, params);
       assert.deepEqual(await settingsOf(), { policy: policyOf(bucket), lifecycle: LIFECYCLE, quota: 4096 });
-      assert.equal(await owner.mayUse(bucket), true);
+      assert.equal(await owner.canUse(bucket), true);
       const s3 = await grant(bucket, params);
       await s3.send(new PutObjectCommand({ Bucket: bucket, Key: "mine", Body: "text" }));
       const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket }));
@@ -112,7 +112,7 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
         Contents.map(({ Key }) => Key),
         ["mine", owner.name],
       );
-      const open = await fetch(`${setting.store.endpoint}/${bucket}/mine`);
+      const open = await fetch(`${fixture.store.endpoint}/${bucket}/mine`);
       assert.equal(await open.text(), "text", "the policy opens the bucket");
     });
 
@@ -143,11 +143,11 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
 
     it("fail with a retryable error while the rollback cannot complete [CASE-P10]", async () => {
       const params = { bucketLifecycle: NOT_SERVED };
-      setting.proxy.fateOf = ({ method, url }) =>
+      fixture.proxy.actionFor = ({ method, url }) =>
         method === "DELETE" && !url.includes("?") ? "refuse" : "pass";
       const { details } = await refusal(client.create(bucket, params), status.UNAVAILABLE);
       assert.match(details, /501 NotImplemented.*was created, and the driver cannot delete it: .*injected/);
-      setting.proxy.fateOf = () => "pass";
+      fixture.proxy.actionFor = () => "pass";
       assert.equal(await admin.bucketsNamed(bucket), 1);
       await refusal(client.create(bucket, params), status.INVALID_ARGUMENT);
       assert.equal(await admin.bucketsNamed(bucket), 0);
@@ -165,9 +165,9 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
         for (const fate of ["refuse", "lose reply"] as const) {
           bucket = admin.name();
           const own = { ...params, bucketPolicy: JSON.stringify(policyOf(bucket)) };
-          setting.proxy.fateOf = (request) => (fits(request) ? fate : "pass");
+          fixture.proxy.actionFor = (request) => (fits(request) ? fate : "pass");
           await refusal(client.create(bucket, own), status.UNAVAILABLE);
-          setting.proxy.fateOf = () => "pass";
+          fixture.proxy.actionFor = () => "pass";
           await client.create(bucket, own);
           assert.deepEqual(await settingsOf(), {
             policy: policyOf(bucket),
@@ -192,8 +192,11 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
       const other = admin.name();
       await client.create(other);
       const { accountId } = await client.grant(other, admin.name());
-      const made = await refusal(client.create(bucket, { bucketOwner: accountId }), status.INVALID_ARGUMENT);
-      assert.match(made.details, /is managed by driver "s3\.integration\.test"/);
+      const createError = await refusal(
+        client.create(bucket, { bucketOwner: accountId }),
+        status.INVALID_ARGUMENT,
+      );
+      assert.match(createError.details, /is managed by driver "s3\.integration\.test"/);
       assert.equal(await admin.bucketsNamed(bucket), 0);
       await client.revoke(other, accountId);
     });
@@ -243,7 +246,7 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
       assert.deepEqual(await settingRequestsOf(() => client.create(bucket)), []);
       assert.deepEqual(await settingsOf(), before);
       assert.ok(before.quota !== undefined && before.lifecycle !== undefined);
-      assert.equal(await owner.mayUse(bucket), true);
+      assert.equal(await owner.canUse(bucket), true);
     });
 
     it("are removed individually and idempotently by an empty string", async () => {
@@ -261,7 +264,7 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
       }
       for (let repeat = 0; repeat < 2; repeat++) await client.create(bucket, { bucketOwner: "" });
       assert.deepEqual(await owner.policies(), {});
-      assert.equal(await owner.mayUse(bucket), false);
+      assert.equal(await owner.canUse(bucket), false);
       await client.create(bucket, { maxObjects: "", bucketMaxObjects: "" });
     });
   });
@@ -270,12 +273,12 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
     it("give the owner full access until the bucket is deleted, and keep the user and its other permissions [CASE-P15] [OBC-119]", async () => {
       const [owner, elsewhere] = [await makeUser(), admin.name()];
       await client.create(elsewhere);
-      await owner.letInto(elsewhere);
+      await owner.grantAccessTo(elsewhere);
       const [policies, keys] = [await owner.policies(), await admin.keysOf(owner.name)];
       const tags = await admin.tagsOfUser(owner.name);
 
       await client.create(bucket, { bucketOwner: owner.name, emptyOnDelete: "true", bucketMaxSize: "1G" });
-      assert.deepEqual([await owner.mayUse(bucket), await owner.mayUse(elsewhere)], [true, true]);
+      assert.deepEqual([await owner.canUse(bucket), await owner.canUse(elsewhere)], [true, true]);
       const { [`cosi-owner-${bucket}`]: given, ...others } = await owner.policies();
       assert.deepEqual(others, policies);
       const written = await settingRequestsOf(() =>
@@ -288,14 +291,14 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
       assert.deepEqual(await owner.policies(), policies);
       assert.deepEqual(await admin.keysOf(owner.name), keys);
       assert.deepEqual(await admin.tagsOfUser(owner.name), tags);
-      assert.equal(await owner.mayUse(elsewhere), true);
+      assert.equal(await owner.canUse(elsewhere), true);
     });
 
     it("do not let the owner access or create other buckets", async () => {
       const [owner, other] = [await makeUser(), admin.name()];
       await client.create(other);
       await client.create(bucket, { bucketOwner: owner.name });
-      assert.equal(await owner.mayUse(other), false);
+      assert.equal(await owner.canUse(other), false);
       for (const request of [
         () => owner.s3.send(new CreateBucketCommand({ Bucket: admin.name() })),
         () => owner.s3.send(new DeleteBucketCommand({ Bucket: other })),
@@ -308,9 +311,9 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
       const [first, second] = [await makeUser(), await makeUser()];
       await client.create(bucket, { bucketOwner: first.name });
       await client.create(bucket, { bucketOwner: second.name });
-      assert.deepEqual([await first.mayUse(bucket), await second.mayUse(bucket)], [false, true]);
+      assert.deepEqual([await first.canUse(bucket), await second.canUse(bucket)], [false, true]);
       await refusal(client.delete(bucket), status.FAILED_PRECONDITION);
-      assert.equal(await second.mayUse(bucket), true, "a bucket that is not let go keeps its owner");
+      assert.equal(await second.canUse(bucket), true, "a bucket that is not let go keeps its owner");
       await admin.remove(bucket, second.name);
       await client.delete(bucket);
       assert.deepEqual([await first.policies(), await second.policies()], [{}, {}]);

@@ -12,26 +12,26 @@ import { refusal } from "../../../drivers/s3/support/driver-client";
 import { HandlersClient } from "../../../drivers/s3/support/handlers-client";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
 import { handlerSettings } from "../../../support/cosi-2020-02";
-import { DRIVER_NAME, type RunningDriver, Setting } from "./fixture";
+import { DRIVER_NAME, type RunningDriver, Fixture } from "./fixture";
 import { ctx } from "../../../support/run";
 
 describe("the S3 driver's cosi-2020-02 contract on a real store", function () {
   this.timeout(180_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: StoreAdmin;
   let running: RunningDriver;
   let client: HandlersClient;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    running = await setting.startDriver();
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    running = await fixture.startDriver();
     client = new HandlersClient(running.socket);
   });
 
   after(async () => {
     client.close();
-    await setting.stop();
+    await fixture.stop();
   });
 
   const withKey = ({ AccessKeyId, SecretKey }: Pick<Account, "AccessKeyId" | "SecretKey">): S3Client =>
@@ -43,7 +43,7 @@ describe("the S3 driver's cosi-2020-02 contract on a real store", function () {
   /** Creates a bucket. @returns its account. */
   async function create(bucket: string, fields?: Parameters<HandlersClient["create"]>[1]): Promise<Account> {
     const { Authentication, ...told } = await client.create(bucket, fields);
-    const { region, endpoint } = setting.store;
+    const { region, endpoint } = fixture.store;
     assert.deepEqual(told, { BucketName: bucket, Region: region, Endpoint: endpoint });
     assert.ok(Authentication !== undefined);
     assert.equal(Authentication.SignatureVersion, S3SignatureVersion.V4);
@@ -55,7 +55,7 @@ describe("the S3 driver's cosi-2020-02 contract on a real store", function () {
 
   it("creates a bucket and account idempotently with one valid key, and deletes both", async () => {
     const bucket = admin.name();
-    const region = setting.store.region;
+    const region = fixture.store.region;
     const first = await create(bucket, { DriverParameters: { region } });
     await put(withKey(first), bucket);
     const again = await create(bucket, { DriverParameters: { region } });
@@ -127,7 +127,7 @@ describe("the S3 driver's cosi-2020-02 contract on a real store", function () {
 
   it("grants a new account for each call, except for calls marked as retries", async () => {
     const bucket = admin.name();
-    await admin.makeBucket(bucket);
+    await admin.createBucket(bucket);
     const [one, two] = [await client.grant(bucket), await client.grant(bucket)];
     assert.notEqual(one.UserName, two.UserName);
     const request = { "pulumi-cosi-request": "00ff" };
@@ -202,12 +202,12 @@ describe("the S3 driver's cosi-2020-02 contract on a real store", function () {
     const owned = (owner: string, request: string): CallTarget => ({ ...target, owner, request });
     try {
       const asked = { name, parameters: {}, protocol: "S3", accessMode: "wo" } as const;
-      const { reply: made } = await connection.client.createBucket(asked, owned("0a", "01"));
+      const { reply: created } = await connection.client.createBucket(asked, owned("0a", "01"));
       await assert.rejects(
         connection.client.createBucket(asked, owned("0b", "02")),
         /another owner.*\n\w+: ALREADY_EXISTS/,
       );
-      const { issued, bucketId } = made;
+      const { issued, bucketId } = created;
       assert.ok(issued !== undefined);
       const { accessKeyId = "", secretKey = "" } = issued.values;
       await put(admin.clientWith(accessKeyId, secretKey), name);
@@ -227,7 +227,7 @@ describe("the S3 driver's cosi-2020-02 contract on a real store", function () {
       assert.deepEqual([await admin.bucketsNamed(name), await usersOf(name)], [0, []]);
       const wrong = { ...target, driverName: "other.example.com" };
       await assert.rejects(connection.client.createBucket(asked, wrong), /\[WrongDriver\]/);
-      assert.ok(!setting.logs().includes(secretKey));
+      assert.ok(!fixture.logs().includes(secretKey));
     } finally {
       await connection.close();
     }

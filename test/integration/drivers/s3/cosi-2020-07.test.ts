@@ -8,7 +8,7 @@ import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
 import { controllerSettings } from "../../../support/cosi-2020-07";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
-import { DRIVER_NAME, Setting } from "./fixture";
+import { DRIVER_NAME, Fixture } from "./fixture";
 import {
   bucketAccessProvider as accessProvider,
   bucketProvider,
@@ -17,22 +17,22 @@ import {
 
 describe("the S3 driver's cosi-2020-07 contract on a real store", function () {
   this.timeout(180_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: StoreAdmin;
   let socket: string;
   let client: ControllerClient;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    ({ socket } = await setting.startDriver());
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    ({ socket } = await fixture.startDriver());
     client = new ControllerClient(socket);
   });
 
   after(async () => {
     client.close();
     await closeConnections();
-    await setting.stop();
+    await fixture.stop();
   });
 
   /** Creates a client with a grant's keys. */
@@ -62,12 +62,12 @@ describe("the S3 driver's cosi-2020-07 contract on a real store", function () {
       retryBudgetSeconds: 60,
       identityMethod: "/cosi.v1alpha1.Identity/DriverGetInfo",
     };
-    const made = await new Lifecycle(driverProvider).create({
+    const created = await new Lifecycle(driverProvider).create({
       ...settings,
       driverName,
       logicalName: "store",
     });
-    const driver = { ...settings, driverName, seed: made.outputs["seed"] };
+    const driver = { ...settings, driverName, seed: created.outputs["seed"] };
     const bucket = new Lifecycle(bucketProvider);
     const access = new Lifecycle(accessProvider);
     const name = admin.name();
@@ -76,7 +76,7 @@ describe("the S3 driver's cosi-2020-07 contract on a real store", function () {
     const bucketOf: Properties = { bucketName: name, bucketId: name, bucketInfo: outputs["bucketInfo"] };
     const granted = await access.create({ driver, logicalName: "web", ...bucketOf });
     const { accessKeyId, accessSecretKey, region } = granted.outputs;
-    assert.equal(region, setting.store.region);
+    assert.equal(region, fixture.store.region);
     const s3 = admin.clientWith(String(accessKeyId), String(accessSecretKey));
     await put(s3, name);
     await admin.remove(name, "k");
@@ -97,7 +97,7 @@ describe("the S3 driver's cosi-2020-07 contract on a real store", function () {
   it("is idempotent, and distinguishes accesses with the same name on two buckets", async () => {
     const [one, two] = [admin.name(), admin.name()];
     for (const bucket of [one, two, one]) {
-      await client.create(bucket, { driverParameters: { location: setting.store.region } });
+      await client.create(bucket, { driverParameters: { location: fixture.store.region } });
     }
     const other = client.create(one, { driverParameters: { versioning: "true" } });
     assert.match((await refusal(other, status.ALREADY_EXISTS)).details, /^CREATE_ALREADY_EXISTS: /);
@@ -148,7 +148,7 @@ describe("the S3 driver's cosi-2020-07 contract on a real store", function () {
   });
 
   it("uses the credentials in a call, and falls back to its own", async () => {
-    const { accessKeyId, secretAccessKey } = setting.store;
+    const { accessKeyId, secretAccessKey } = fixture.store;
     const right = { AccessKeyId: accessKeyId, SecretKey: secretAccessKey, UserName: "admin" };
     const wrong = { AccessKeyId: "AKNOBODY", SecretKey: "nobody" };
     const bucket = admin.name();
@@ -165,6 +165,6 @@ describe("the S3 driver's cosi-2020-07 contract on a real store", function () {
     await assert.rejects(client.delete(bucket, { secrets: wrong }), /DELETE_INVALID_CREDENTIALS/);
     await client.delete(bucket, { secrets: right });
     assert.equal(await admin.bucketsNamed(bucket), 0);
-    assert.ok(!setting.logs().includes(secretAccessKey));
+    assert.ok(!fixture.logs().includes(secretAccessKey));
   });
 });

@@ -24,27 +24,27 @@ import {
 } from "@aws-sdk/client-s3";
 import type { DriverClient } from "../../../drivers/s3/support/driver-client";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
-import { Setting } from "./fixture";
+import { Fixture } from "./fixture";
 
 describe("operations that a real store denies to an issued key", function () {
   this.timeout(180_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: StoreAdmin;
   let client: DriverClient;
   let bucket: string;
   let other: string;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    ({ client } = await setting.startDriver());
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    ({ client } = await fixture.startDriver());
     [bucket, other] = [admin.name(), admin.name()];
     for (const name of [bucket, other]) {
       await client.create(name);
       await admin.put(name, "object");
     }
   });
-  after(() => setting.stop());
+  after(() => fixture.stop());
 
   /** Returns a client with the key of a new account. */
   async function grant(accessMode: string): Promise<S3Client> {
@@ -108,9 +108,9 @@ describe("operations that a real store denies to an issued key", function () {
   it("no access can create a bucket, delete its own, or list or discover another [CASE-P16]", async () => {
     for (const mode of ["rw", "ro", "wo"]) {
       const s3 = await grant(mode);
-      const made = admin.name();
-      assert.equal(await outcome(s3.send(new CreateBucketCommand({ Bucket: made }))), "denied", mode);
-      assert.equal(await admin.bucketsNamed(made), 0);
+      const created = admin.name();
+      assert.equal(await outcome(s3.send(new CreateBucketCommand({ Bucket: created }))), "denied", mode);
+      assert.equal(await admin.bucketsNamed(created), 0);
       assert.equal(await outcome(s3.send(new DeleteBucketCommand({ Bucket: bucket }))), "denied", mode);
       assert.equal(await outcome(s3.send(new ListObjectsV2Command({ Bucket: other }))), "denied", mode);
       const { Buckets = [] } = await s3.send(new ListBucketsCommand({})).catch(() => ({ Buckets: [] }));

@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { type DriverClient, refusal } from "../../../drivers/s3/support/driver-client";
 import type { StoreRequest } from "../../../drivers/s3/support/fake-store";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
-import { Setting } from "./fixture";
+import { Fixture } from "./fixture";
 
 /** More than one page of the store's listing. */
 const MANY = 1_010;
@@ -17,20 +17,20 @@ const EMPTY_ON_DELETE = { emptyOnDelete: "true" } as const;
 
 describe("emptying a bucket on a real store", function () {
   this.timeout(300_000);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: StoreAdmin;
   let client: DriverClient;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    ({ client } = await setting.startDriver());
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    ({ client } = await fixture.startDriver());
   });
 
-  after(() => setting.stop());
+  after(() => fixture.stop());
 
   afterEach(() => {
-    setting.proxy.fateOf = () => "pass";
+    fixture.proxy.actionFor = () => "pass";
   });
 
   const removesObjects = ({ method, url }: StoreRequest) => method === "POST" && url.includes("?delete");
@@ -51,7 +51,7 @@ describe("emptying a bucket on a real store", function () {
     });
     const reached = new Promise<void>((resolve) => {
       let seen = 0;
-      setting.proxy.fateOf = (request) => {
+      fixture.proxy.actionFor = (request) => {
         if (!removesObjects(request) || seen++ < after) {
           return "pass";
         }
@@ -70,7 +70,7 @@ describe("emptying a bucket on a real store", function () {
     await manyAtOnce(MANY, (index) =>
       admin.s3.send(new CreateMultipartUploadCommand({ Bucket: name, Key: `upload-${index}` })),
     );
-    await client.deleteToTheEnd(name);
+    await client.deleteUntilDone(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
@@ -78,13 +78,13 @@ describe("emptying a bucket on a real store", function () {
     const name = await filledBucket(0, { versioning: "true" });
     await manyAtOnce(MANY, (index) => admin.put(name, `object-${index % 100}`));
     await manyAtOnce(100, (index) => admin.remove(name, `object-${index}`));
-    await client.deleteToTheEnd(name);
+    await client.deleteUntilDone(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
   it("resumes after a kill when the delete is retried [GRPC-057] [GRPC-077]", async () => {
     const name = await filledBucket(MANY);
-    const first = await setting.startDriver();
+    const first = await fixture.startDriver();
     const { reached } = holdRemoval(1);
     first.client.delete(name).catch(() => undefined);
     await reached;
@@ -92,14 +92,14 @@ describe("emptying a bucket on a real store", function () {
     const left = await admin.countContents(name);
     assert.ok(left > 0 && left < MANY, `${left} left`);
 
-    setting.proxy.fateOf = () => "pass";
-    await client.deleteToTheEnd(name);
+    fixture.proxy.actionFor = () => "pass";
+    await client.deleteUntilDone(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
   it("stops after the current step on SIGTERM, reports its progress, and resumes after a restart [GRPC-108]", async () => {
     const name = await filledBucket(3);
-    const first = await setting.startDriver();
+    const first = await fixture.startDriver();
     const { reached, release } = holdRemoval(0);
     const call = refusal(first.client.delete(name), status.UNAVAILABLE);
     await reached;
@@ -110,17 +110,17 @@ describe("emptying a bucket on a real store", function () {
     assert.deepEqual(await ended, { code: 0, signal: null });
     assert.equal(await admin.bucketsNamed(name), 1);
 
-    setting.proxy.fateOf = () => "pass";
-    await client.deleteToTheEnd(name);
+    fixture.proxy.actionFor = () => "pass";
+    await client.deleteUntilDone(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
   it("continues after its caller gives up, and a retry joins the running operation [GRPC-057] [GRPC-040]", async () => {
     const name = await filledBucket(3);
     const { reached, release } = holdRemoval(0);
-    const hold = setting.proxy.fateOf;
+    const hold = fixture.proxy.actionFor;
     let removals = 0;
-    setting.proxy.fateOf = (request) => {
+    fixture.proxy.actionFor = (request) => {
       removals += Number(removesObjects(request));
       return hold(request);
     };
@@ -175,21 +175,21 @@ describe("emptying a bucket on a real store", function () {
     for (const key of locked) {
       await hold(key, "OFF");
     }
-    await client.deleteToTheEnd(name);
+    await client.deleteUntilDone(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
   it("also deletes objects written in the meantime", async () => {
     const name = await filledBucket(3);
     let arrived = false;
-    setting.proxy.fateOf = (request) => {
+    fixture.proxy.actionFor = (request) => {
       if (!removesObjects(request) || arrived) {
         return "pass";
       }
       arrived = true;
       return admin.put(name, "a-late-object");
     };
-    await client.deleteToTheEnd(name);
+    await client.deleteUntilDone(name);
     assert.ok(arrived);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
@@ -197,15 +197,15 @@ describe("emptying a bucket on a real store", function () {
   it("gives up on a bucket under continuous writes, and reports its contents [GRPC-077]", async () => {
     const name = await filledBucket(3);
     let late = 0;
-    setting.proxy.fateOf = (request) =>
+    fixture.proxy.actionFor = (request) =>
       removesObjects(request) ? admin.put(name, `late-object-${++late}`) : "pass";
     const { details } = await refusal(client.delete(name), status.FAILED_PRECONDITION);
     assert.match(
       details,
       new RegExp(`"${name}".*objects, such as "late-object-2"; .*stop the clients that write to it`),
     );
-    setting.proxy.fateOf = () => "pass";
-    await client.deleteToTheEnd(name);
+    fixture.proxy.actionFor = () => "pass";
+    await client.deleteUntilDone(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
@@ -236,7 +236,7 @@ describe("emptying a bucket on a real store", function () {
       const { details } = await refusal(client.delete(name), status.FAILED_PRECONDITION);
       assert.match(details, /cannot list keys with control characters/);
       await admin.remove(name, "a\x01b");
-      await client.deleteToTheEnd(name);
+      await client.deleteUntilDone(name);
     });
   });
 });

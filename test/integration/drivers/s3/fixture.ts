@@ -22,7 +22,7 @@ export interface RunningDriver {
 }
 
 /** A real store, a fault-injecting proxy, and driver processes. */
-export class Setting {
+export class Fixture {
   readonly #running: RunningDriver[] = [];
   readonly #clear: (() => void)[] = [];
 
@@ -32,9 +32,9 @@ export class Setting {
     readonly proxy: FaultProxy,
   ) {}
 
-  static async start(): Promise<Setting> {
+  static async start(): Promise<Fixture> {
     const store = await startStore();
-    return new Setting(store, new StoreAdmin(store), await startFaultProxy(store.endpoint));
+    return new Fixture(store, new StoreAdmin(store), await startFaultProxy(store.endpoint));
   }
 
   /** Starts a driver with a socket of its own. */

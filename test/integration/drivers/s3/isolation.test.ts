@@ -4,7 +4,7 @@ import { readFileSync, readlinkSync } from "node:fs";
 import type { DriverClient } from "../../../drivers/s3/support/driver-client";
 import { type DriverProcess, makeFolders, startDriver } from "../../../drivers/s3/support/driver-process";
 import { provideTool } from "../../../../tools/toolchain/toolchain";
-import { Setting } from "./fixture";
+import { Fixture } from "./fixture";
 
 const OWN_NAMESPACES = ["unshare", "--pid", "--mount-proc", "--net", "--fork", "--kill-child"] as const;
 const NO_CAPABILITIES = ["setpriv", "--bounding-set=-all", "--inh-caps=-all", "--no-new-privs"] as const;
@@ -45,17 +45,17 @@ describe("the S3 driver in a restricted environment", function () {
   }
 
   describe("on a real store", () => {
-    let setting: Setting;
+    let fixture: Fixture;
 
     before(async () => {
-      setting = await Setting.start();
+      fixture = await Fixture.start();
     });
 
-    after(() => setting.stop());
+    after(() => fixture.stop());
 
     if (can(...NO_CAPABILITIES, "true")) {
       it("needs no capability [GRPC-121]", async () => {
-        const { driver, client } = await setting.startDriver({}, NO_CAPABILITIES);
+        const { driver, client } = await fixture.startDriver({}, NO_CAPABILITIES);
         const capabilities = readFileSync(`/proc/${driver.pid}/status`, "utf8").match(/^Cap\w+:\t\w+$/gm);
         assert.ok(capabilities?.length === 5);
         assert.ok(

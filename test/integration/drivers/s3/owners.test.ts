@@ -3,26 +3,26 @@ import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
 import { failedResource, Lifecycle, wire, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
-import { DRIVER_NAME, type RunningDriver, Setting } from "./fixture";
+import { DRIVER_NAME, type RunningDriver, Fixture } from "./fixture";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../../support/providers";
 
 describe("two stacks that use the same name, with the S3 driver on a real store", function () {
   this.timeout(180_000);
   const buckets = new Lifecycle(bucketProvider);
   const accesses = new Lifecycle(accessProvider);
-  let setting: Setting;
+  let fixture: Fixture;
   let admin: StoreAdmin;
   let running: RunningDriver;
 
   before(async () => {
-    setting = await Setting.start();
-    admin = setting.admin;
-    running = await setting.startDriver();
+    fixture = await Fixture.start();
+    admin = fixture.admin;
+    running = await fixture.startDriver();
   });
   beforeEach(beginRun);
   after(async () => {
     await closeConnections();
-    await setting.stop();
+    await fixture.stop();
   });
 
   /** Each stack has its own Driver resource, and therefore its own seed. */
@@ -70,10 +70,10 @@ describe("two stacks that use the same name, with the S3 driver on a real store"
 
   it("gives the first stack a bucket whose create was interrupted or named no owner", async () => {
     const half = { name: admin.name(), deletionPolicy: "Delete" };
-    setting.proxy.fateOf = ({ method, url }) =>
+    fixture.proxy.actionFor = ({ method, url }) =>
       method === "PUT" && url.includes("?tagging") ? "refuse" : "pass";
     const failed = await failedResource(buckets.create(ofStack("first", half)));
-    setting.proxy.fateOf = () => "pass";
+    fixture.proxy.actionFor = () => "pass";
     assert.equal(await admin.bucketsNamed(half.name), 1);
     beginRun();
     await assert.rejects(buckets.create(ofStack("second", half)), /ALREADY_EXISTS/);

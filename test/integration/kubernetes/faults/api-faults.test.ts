@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { FebruaryWorld } from "../../../support/models/cosi-2020-02/world";
-import { ProposalWorld } from "../../../support/models/cosi-2020-07/world";
+import { World202002 } from "../../../support/models/cosi-2020-02/world";
+import { World202007 } from "../../../support/models/cosi-2020-07/world";
 import { RequestWorld } from "../../../support/models/deployment/world";
-import type { ApiPoint, ApiProxy, AtApiPoint, Refusal } from "../../../support/faults/api-proxy";
+import type { ApiPoint, ApiProxy, AtApiPoint, Rejection } from "../../../support/faults/api-proxy";
 import { ClaimWorld } from "../../../support/models/objectstorage/world";
 import {
   describeWrite,
@@ -15,7 +15,7 @@ import {
   type Write,
 } from "../../../support/faults/recorded-writes";
 import { RequestDeadlines } from "../../../support/faults/request-deadlines";
-import { assertEnded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
 import { conflict, forbidden } from "../../../support/faults/write-faults";
 import { ClaimWorld as ObjectBucketWorld } from "../../../support/models/objectbucket/world";
 
@@ -24,22 +24,22 @@ interface Deployed {
 }
 
 /** What the suite needs of an API model's fixture. */
-interface Fixture<Case, Made extends Deployed> {
+interface Fixture<Case, StackFixture extends Deployed> {
   readonly api: ApiProxy;
   readonly driver: { rpcs(): string[]; forget(): void };
   readonly handler?: { rpcs(): string[]; forget(): void };
-  stack(ofCase: Case): Promise<Made>;
+  stack(ofCase: Case): Promise<StackFixture>;
   /** Edits the program, for `update`. */
-  edit?(made: Made): void;
-  assertBound(made: Made): Promise<void>;
-  assertNothingLeft(made: Made): Promise<void>;
+  edit?(fixture: StackFixture): void;
+  assertBound(fixture: StackFixture): Promise<void>;
+  assertNothingLeft(fixture: StackFixture): Promise<void>;
   reset(): void;
   stop(): Promise<void>;
 }
 
-interface Model<Case, Made extends Deployed> {
+interface Model<Case, StackFixture extends Deployed> {
   readonly name: string;
-  readonly start: () => Promise<Fixture<Case, Made>>;
+  readonly start: () => Promise<Fixture<Case, StackFixture>>;
   readonly cases: readonly Case[];
   readonly hasUpdate?: true;
   /**
@@ -70,7 +70,7 @@ suite({
 });
 suite({
   name: "cosi-2020-07",
-  start: () => ProposalWorld.start(),
+  start: () => World202007.start(),
   cases: ["greenfield"],
   untracked: /create-sent/,
   omitted: { stopsAt: "request", what: "PATCH buckets/status phase=Creating message" },
@@ -78,13 +78,13 @@ suite({
 });
 suite({
   name: "cosi-2020-02",
-  start: () => FebruaryWorld.start(),
+  start: () => World202002.start(),
   cases: ["greenfield", "brownfield"] as const,
   untracked: /create-sent/,
   ids: { rejected: " [K02-010]", destroyed: " [K02-117]" },
 });
 
-function suite<Case extends string, Made extends Deployed>(model: Model<Case, Made>): void {
+function suite<Case extends string, StackFixture extends Deployed>(model: Model<Case, StackFixture>): void {
   for (const ofCase of model.cases) {
     describe(`an API server that fails once (${model.name}, ${ofCase})`, function () {
       this.timeout(180_000);
@@ -93,13 +93,16 @@ function suite<Case extends string, Made extends Deployed>(model: Model<Case, Ma
   }
 }
 
-function declareTests<Case extends string, Made extends Deployed>(model: Model<Case, Made>, ofCase: Case) {
+function declareTests<Case extends string, StackFixture extends Deployed>(
+  model: Model<Case, StackFixture>,
+  ofCase: Case,
+) {
   const scenario = `${model.name} ${ofCase}`;
   const commands: Command[] = model.hasUpdate ? ["up", "update", "destroy"] : ["up", "destroy"];
   const { order = "", rejected = "", destroyed = "" } = model.ids ?? {};
-  let world: Fixture<Case, Made>;
+  let world: Fixture<Case, StackFixture>;
   let deadlines: RequestDeadlines;
-  let made: Made;
+  let fixture: StackFixture;
 
   before(async () => {
     world = await model.start();
@@ -111,7 +114,7 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
   });
   beforeEach(async () => {
     world.reset();
-    made = await world.stack(ofCase);
+    fixture = await world.stack(ofCase);
   });
 
   const rpcs = () => [...world.driver.rpcs(), ...(world.handler?.rpcs() ?? [])];
@@ -120,36 +123,36 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
   async function run(command: Command, at: AtApiPoint = () => undefined): Promise<RunResult> {
     for (const driver of [world.driver, world.handler]) driver?.forget();
     world.api.at = at;
-    const result = await (command === "destroy" ? made.stack.destroy() : made.stack.up());
+    const result = await (command === "destroy" ? fixture.stack.destroy() : fixture.stack.up());
     world.api.at = () => undefined;
     return result;
   }
 
   async function prepare(command: Command): Promise<void> {
-    if (command !== "up") assertEnded(await run("up"));
-    if (command === "update") world.edit?.(made);
+    if (command !== "up") assertSucceeded(await run("up"));
+    if (command === "update") world.edit?.(fixture);
   }
 
   /** Asserts the result of an undisturbed command, and that a destroy then leaves nothing. */
   async function assertDone(command: Command): Promise<void> {
     if (command !== "destroy") {
-      await world.assertBound(made);
-      assertEnded(await run("destroy"));
+      await world.assertBound(fixture);
+      assertSucceeded(await run("destroy"));
     }
-    await world.assertNothingLeft(made);
+    await world.assertNothingLeft(fixture);
   }
 
   /** Injects a fault into each write once, and removes the write from the set. */
   function once(writes: Set<Write>, stage: ApiPoint["stage"], fault: AtApiPoint): AtApiPoint {
     return (point) => {
-      const write = [...writes].find((each) => point.stage === stage && isWrite(each, point, made.stack));
+      const write = [...writes].find((each) => point.stage === stage && isWrite(each, point, fixture.stack));
       return write !== undefined && writes.delete(write) ? fault(point) : undefined;
     };
   }
 
   /** A server that hangs: the deadlines of all open requests expire at once. */
   function hang(): Promise<never> {
-    deadlines.pass();
+    deadlines.expire();
     return new Promise(() => undefined);
   }
 
@@ -168,7 +171,7 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
   it(`sends the recorded writes and RPCs, in order (UPDATE_TABLE=1 records them)${order}`, async () => {
     const lines: string[] = [];
     for (const command of commands) {
-      if (command === "update") world.edit?.(made);
+      if (command === "update") world.edit?.(fixture);
       let calls = 0;
       const addCalls = () => {
         for (const rpc of rpcs().slice(calls)) lines.push(`${command} | driver | call ${rpc}\n`);
@@ -177,12 +180,12 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
       const result = await run(command, (point) => {
         addCalls();
         if (point.stage === "before")
-          lines.push(`${command} | ${made.stack.running ?? ""} | ${describeWrite(point)}\n`);
+          lines.push(`${command} | ${fixture.stack.running ?? ""} | ${describeWrite(point)}\n`);
         return undefined;
       });
-      assertEnded(result);
+      assertSucceeded(result);
       addCalls();
-      await (command === "destroy" ? world.assertNothingLeft(made) : world.assertBound(made));
+      await (command === "destroy" ? world.assertNothingLeft(fixture) : world.assertBound(fixture));
     }
     if (process.env["UPDATE_TABLE"] === "1") fs.writeFileSync(recordingOf(scenario), lines.join(""));
     assert.equal(lines.join(""), fs.readFileSync(recordingOf(scenario), "utf8"));
@@ -199,7 +202,7 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
           const isOmitted = write.what === model.omitted?.what && write.stopsAt === model.omitted.stopsAt;
           if (how === rejection || !isOmitted) await failAt(command, write, how);
         }
-        assertEnded(await run(command));
+        assertSucceeded(await run(command));
         await assertDone(command);
       });
     }
@@ -216,13 +219,13 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
         };
         const result = await run(command);
         world.api.atRead = () => undefined;
-        if (reads < hanging) assertEnded(result);
+        if (reads < hanging) assertSucceeded(result);
         else if (result.stoppedAt !== undefined) assert.match(result.message, timeout, `read ${hanging}`);
         else {
           assert.ok(sent.includes(sent[hanging - 1] ?? "", hanging), `${sent[hanging - 1]} was not repeated`);
           await assertDone(command);
           world.reset();
-          made = await world.stack(ofCase);
+          fixture = await world.stack(ofCase);
           await prepare(command);
         }
       }
@@ -236,11 +239,11 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
         let stopping: Pick<Write, "what" | "stopsAt"> | undefined;
         const fault: AtApiPoint = (point) => {
           if (!point.body.includes("resourceVersion"))
-            stopping = { what: describeWrite(point), stopsAt: made.stack.running ?? "" };
+            stopping = { what: describeWrite(point), stopsAt: fixture.stack.running ?? "" };
           return conflict;
         };
         result = await run(command, once(waiting, "before", fault));
-        if (stopping === undefined) assertEnded(result);
+        if (stopping === undefined) assertSucceeded(result);
         else if (result.stoppedAt !== undefined) assertStopped(result, stopping, textOfRefusal(conflict));
       }
       assert.deepEqual([...waiting], []);
@@ -252,10 +255,10 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
     await prepare("destroy");
     for (const write of writesOf(scenario, "destroy").filter(({ sent }) => sent.length === 0)) {
       await failAt("destroy", write, rejection);
-      assertEnded(await made.stack.refresh(), write.what);
-      assertEnded(await made.stack.up(), write.what);
+      assertSucceeded(await fixture.stack.refresh(), write.what);
+      assertSucceeded(await fixture.stack.up(), write.what);
       assert.deepEqual(rpcs(), [], write.what);
-      await world.assertBound(made);
+      await world.assertBound(fixture);
     }
     await assertDone("up");
   });
@@ -269,12 +272,12 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
   ] as const) {
     it(`no run fails and no RPC is repeated if the server ${title} every write once`, async () => {
       for (const command of commands) {
-        if (command === "update") world.edit?.(made);
+        if (command === "update") world.edit?.(fixture);
         const waiting = new Set(writesOf(scenario, command));
-        assertEnded(await run(command, once(waiting, stage, fault)));
+        assertSucceeded(await run(command, once(waiting, stage, fault)));
         assert.deepEqual([...waiting], []);
         assert.deepEqual(rpcs(), rpcsOf(scenario, command));
-        await (command === "destroy" ? world.assertNothingLeft(made) : world.assertBound(made));
+        await (command === "destroy" ? world.assertNothingLeft(fixture) : world.assertBound(fixture));
       }
     });
   }
@@ -283,7 +286,7 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
     const title = `${write.stopsAt}: ${write.what}`;
     it(`destroy leaves nothing after the server rejects ${title}${destroyed}`, async () => {
       await failAt("up", write, rejection);
-      assertEnded(await run("destroy"));
+      assertSucceeded(await run("destroy"));
       await assertDone("destroy");
     });
 
@@ -296,13 +299,13 @@ function declareTests<Case extends string, Made extends Deployed>(model: Model<C
         if (write.what.startsWith("PATCH")) assert.match(message, /\[UntrackedResource\].*`pulumi up`/);
       }
       const command = needsUp ? "up" : "destroy";
-      assertEnded(await run(command));
+      assertSucceeded(await run(command));
       await assertDone(command);
     });
   }
 }
 
-function textOfRefusal({ code, reason, message }: Refusal): RegExp {
+function textOfRefusal({ code, reason, message }: Rejection): RegExp {
   return new RegExp(`: ${code} ${reason}: ${message}`);
 }
 

@@ -6,7 +6,7 @@ import { secretKind } from "../../../../provider/kubernetes/object";
 import { ClaimWorld } from "../../../support/models/objectstorage/world";
 import { deniedText, deny } from "../../../support/faults/denying-policy";
 import { fillQuota } from "../../../support/faults/quota";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { asNobody, cluster, newNamespace } from "../../../support/kubernetes/shared-cluster";
 import { openTransport } from "../../../../provider/kubernetes/transport";
 import { beginRun, ctx } from "../../../support/run";
@@ -27,10 +27,10 @@ describe("a cluster that rejects new Secrets (objectstorage.k8s.io/v1alpha1)", f
   });
 
   it("issues no key while the quota is exhausted, and up completes once quota is available", async () => {
-    const made = await world.stack();
-    const lift = await fillQuota(world.cluster.client, made.namespace);
+    const fixture = await world.stack();
+    const lift = await fillQuota(world.cluster.client, fixture.namespace);
     for (let attempt = 1; attempt <= 2; attempt += 1) {
-      const { stoppedAt, message } = await made.stack.up();
+      const { stoppedAt, message } = await fixture.stack.up();
       assert.equal(stoppedAt, "access", message);
       assert.match(
         message,
@@ -40,33 +40,33 @@ describe("a cluster that rejects new Secrets (objectstorage.k8s.io/v1alpha1)", f
       assert.deepEqual(world.driver.rpcs(), ["create"]);
     }
     await lift();
-    assertEnded(await made.stack.up());
+    assertSucceeded(await fixture.stack.up());
     assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-    await world.assertBound(made);
+    await world.assertBound(fixture);
     // An existing Secret needs no additional quota.
-    const full = await fillQuota(world.cluster.client, made.namespace);
-    assertEnded(await made.stack.up());
-    assertEnded(await made.stack.destroy());
+    const full = await fillQuota(world.cluster.client, fixture.namespace);
+    assertSucceeded(await fixture.stack.up());
+    assertSucceeded(await fixture.stack.destroy());
     await full();
-    await world.assertNothingLeft(made);
+    await world.assertNothingLeft(fixture);
   });
 
   it("reports a policy denial when the actual Secret is written, and does not lose the key", async () => {
-    const made = await world.stack();
-    const reference = { namespace: made.namespace, name: "rw-creds" };
+    const fixture = await world.stack();
+    const reference = { namespace: fixture.namespace, name: "rw-creds" };
     const lift = await deny(world.cluster.client, "CREATE", secretKind, reference);
     try {
-      const { stoppedAt, message } = await made.stack.up();
+      const { stoppedAt, message } = await fixture.stack.up();
       assert.equal(stoppedAt, "Secret", message);
       assert.ok(message.includes(deniedText), message);
     } finally {
       await lift();
     }
-    assertEnded(await made.stack.up());
+    assertSucceeded(await fixture.stack.up());
     assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-    await world.assertBound(made);
-    assertEnded(await made.stack.destroy());
-    await world.assertNothingLeft(made);
+    await world.assertBound(fixture);
+    assertSucceeded(await fixture.stack.destroy());
+    await world.assertNothingLeft(fixture);
   });
 
   it("rejects a user without permission", async () => {

@@ -7,7 +7,7 @@ import {
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { ClaimWorld, type ClaimStack } from "../../../support/models/objectstorage/world";
 import { withPolicy } from "../../../support/faults/mutating-policy";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import type { Rpc } from "../../../support/models/objectstorage/storing-driver";
 
 interface Taken {
@@ -88,7 +88,7 @@ describe("a mutating admission policy that removes the package's annotations or 
     const what = annotation === undefined ? "finalizers" : `the annotation ${annotation}`;
     it(`stops ${command} before the RPC if it removes ${what} from a ${kind.kind}`, async () => {
       const claim = await world.stack();
-      if (command === "destroy") assertEnded(await claim.stack.up());
+      if (command === "destroy") assertSucceeded(await claim.stack.up());
       world.driver.forget();
       await takingOff(claim, taken, async () => {
         const { stoppedAt, message } = await claim.stack[command]();
@@ -97,8 +97,8 @@ describe("a mutating admission policy that removes the package's annotations or 
         assert.match(message, /\[MetadataRemoved\]/);
         assert.deepEqual(world.driver.rpcs(), sent);
       });
-      if (command === "up") assertEnded(await claim.stack.up());
-      assertEnded(await claim.stack.destroy());
+      if (command === "up") assertSucceeded(await claim.stack.up());
+      assertSucceeded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
       assert.deepEqual(await bucketsOf(claim), []);
     });
@@ -133,13 +133,13 @@ describe("a mutating admission policy that removes the package's annotations or 
       },
       spec: specOf(kind, namespace),
     };
-    const heeded = async (): Promise<boolean> => {
+    const isInEffect = async (): Promise<boolean> => {
       const { metadata } = await world.cluster.client.create(kind, probe, { dryRun: true });
       const values = annotation === undefined ? metadata.finalizers : metadata.annotations?.[key];
       return values === undefined || values.length === 0;
     };
     const where = `${whose} == "${namespace}"`;
-    await withPolicy(world.cluster, { kind, where, has, pointer }, heeded, during);
+    await withPolicy(world.cluster, { kind, where, has, pointer }, isInEffect, during);
   }
 });
 

@@ -3,17 +3,17 @@ import { status } from "@grpc/grpc-js";
 import { revokeSentAnnotation } from "../../../../provider/lifecycle/pending-operation";
 import { bucketAccessKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { assertCode } from "../../../support/errors";
-import type { Refusal } from "../../../support/faults/api-proxy";
+import type { Rejection } from "../../../support/faults/api-proxy";
 import { ClaimWorld } from "../../../support/models/objectstorage/world";
 import { isWrite, writesOf, type Write } from "../../../support/faults/recorded-writes";
-import { assertEnded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
 import { conflict, forbidden, textOf } from "../../../support/faults/write-faults";
 
 const upWrites = writesOf("objectstorage greenfield", "up");
 const destroyWrites = writesOf("objectstorage greenfield", "destroy");
 
 /** API server error responses. */
-const refusals: readonly Refusal[] = [
+const refusals: readonly Rejection[] = [
   forbidden,
   conflict,
   {
@@ -45,7 +45,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
   });
 
   /** Rejects every further attempt of a write. */
-  function refuse({ stack }: { stack: SmallStack }, write: Write, refusal: Refusal): void {
+  function refuse({ stack }: { stack: SmallStack }, write: Write, refusal: Rejection): void {
     world.api.at = (point) =>
       point.stage === "before" && isWrite(write, point, stack) ? refusal : undefined;
   }
@@ -60,14 +60,14 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
       }
     }
     world.api.at = () => undefined;
-    assertEnded(await claim.stack.up());
+    assertSucceeded(await claim.stack.up());
     assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
     await world.assertBound(claim);
   });
 
   it("a rejected write stops destroy with the server's message before the next RPC, and a rerun resumes", async () => {
     const claim = await world.stack();
-    assertEnded(await claim.stack.up());
+    assertSucceeded(await claim.stack.up());
     // Simulates a driver that is not idempotent, contrary to the contract.
     const off = world.driver.on("received", ({ rpc, request }) =>
       Promise.resolve(
@@ -90,7 +90,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
       }
     }
     world.api.at = () => undefined;
-    assertEnded(await claim.stack.destroy());
+    assertSucceeded(await claim.stack.destroy());
     off();
     await world.assertNothingLeft(claim);
   });
@@ -101,7 +101,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
     )) {
       world.reset();
       const claim = await world.stack();
-      assertEnded(await claim.stack.up());
+      assertSucceeded(await claim.stack.up());
       refuse(claim, write, forbidden);
       assertRefused(await claim.stack.destroy(), write, forbidden);
       assert.deepEqual(world.driver.liveKeys(), []);
@@ -109,17 +109,17 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
       const { stoppedAt, message } = await claim.stack.up();
       assert.equal(stoppedAt, "Secret", write.what);
       assert.match(message, /\[CredentialsRevoked\].*`pulumi up --refresh`/);
-      assertEnded(await claim.stack.refresh());
-      assertEnded(await claim.stack.up());
+      assertSucceeded(await claim.stack.refresh());
+      assertSucceeded(await claim.stack.up());
       await world.assertBound(claim);
-      assertEnded(await claim.stack.destroy());
+      assertSucceeded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
     }
   });
 
   it("of the status after a rejected grant: destroy leaves nothing", async () => {
     const claim = await world.stack();
-    world.driver.refuse("grant", { code: status.PERMISSION_DENIED, message: "no keys for you" });
+    world.driver.reject("grant", { code: status.PERMISSION_DENIED, message: "no keys for you" });
     world.api.at = ({ stage, path }) =>
       stage === "before" && path.endsWith("/rw/status") ? forbidden : undefined;
     assert.match(
@@ -127,7 +127,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
       /^\[DriverCallFailed\] .*: no keys.*\nDriverGrantBucketAccess: PERMISSION_DENIED/,
     );
     world.api.at = () => undefined;
-    assertEnded(await claim.stack.destroy());
+    assertSucceeded(await claim.stack.destroy());
     await world.assertNothingLeft(claim);
   });
 
@@ -138,7 +138,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
     ] as const) {
       world.reset();
       const claim = await world.stack();
-      world.driver.refuse(rpc, { code: status.PERMISSION_DENIED, message: "not yours" });
+      world.driver.reject(rpc, { code: status.PERMISSION_DENIED, message: "not yours" });
       world.api.at = (point) =>
         point.stage === "before" && object.test(textOf(point)) && point.body.includes(`"finalizers":[]`)
           ? forbidden
@@ -152,8 +152,8 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
       );
       world.api.at = () => undefined;
       world.driver.forget();
-      assertEnded(await claim.stack.refresh());
-      assertEnded(await claim.stack.destroy());
+      assertSucceeded(await claim.stack.refresh());
+      assertSucceeded(await claim.stack.destroy());
       assert.ok(!world.driver.rpcs().includes(rpc), world.driver.rpcs().join());
       await world.assertNothingLeft(claim);
     }
@@ -161,7 +161,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
 
   it("of the status before a revoke: the revoke is not recorded as sent", async () => {
     const claim = await world.stack();
-    assertEnded(await claim.stack.up());
+    assertSucceeded(await claim.stack.up());
     const access = { namespace: claim.namespace, name: "rw" };
     const { client } = world.cluster;
     world.api.at = async ({ stage, method, path }) => {
@@ -196,20 +196,20 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
   for (const write of destroyWrites.filter(({ sent }) => sent.length === 0)) {
     it(`on destroy, ${write.what}: an up after it restores the access without an RPC`, async () => {
       const claim = await world.stack();
-      assertEnded(await claim.stack.up());
+      assertSucceeded(await claim.stack.up());
       refuse(claim, write, forbidden);
       assertRefused(await claim.stack.destroy(), write, forbidden);
       world.api.at = () => undefined;
-      assertEnded(await claim.stack.up());
+      assertSucceeded(await claim.stack.up());
       assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
       await world.assertBound(claim);
-      assertEnded(await claim.stack.destroy());
+      assertSucceeded(await claim.stack.destroy());
       await world.assertNothingLeft(claim);
     });
   }
 });
 
-function assertRefused({ stoppedAt, message }: RunResult, { stopsAt }: Write, refusal: Refusal): void {
+function assertRefused({ stoppedAt, message }: RunResult, { stopsAt }: Write, refusal: Rejection): void {
   assert.equal(stoppedAt, stopsAt, message);
   assert.ok(message.includes(`: ${refusal.code} ${refusal.reason}: ${refusal.message}`), message);
   assert.match(

@@ -10,7 +10,7 @@ import {
 import { assertCode } from "../../../support/errors";
 import type { ApiPoint } from "../../../support/faults/api-proxy";
 import { ClaimWorld } from "../../../support/models/objectstorage/world";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import type { Rpc } from "../../../support/models/objectstorage/storing-driver";
 
 /** Closes a connection instead of responding. */
@@ -116,9 +116,9 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
   /** Asserts that up and destroy succeed and send each RPC once. */
   async function assertUndisturbed(): Promise<void> {
     const claim = await world.stack();
-    assertEnded(await claim.stack.up());
+    assertSucceeded(await claim.stack.up());
     await world.assertBound(claim);
-    assertEnded(await claim.stack.destroy());
+    assertSucceeded(await claim.stack.destroy());
     await world.assertNothingLeft(claim);
     assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
   }
@@ -164,7 +164,7 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
       return undefined;
     };
     const claim = await world.stack();
-    assertEnded(await claim.stack.up());
+    assertSucceeded(await claim.stack.up());
     await world.assertBound(claim);
     for (const kind of [bucketClaimKind, bucketKind, bucketAccessKind]) {
       const objects = await client.list(kind, kind === bucketKind ? {} : { namespace: claim.namespace });
@@ -174,7 +174,7 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
         if (of === kind.kind) assert.ok(found.includes(annotation), name);
       }
     }
-    assertEnded(await claim.stack.destroy());
+    assertSucceeded(await claim.stack.destroy());
     await world.assertNothingLeft(claim);
     assert.ok(met.size >= 8, `${met.size} writes`);
     assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
@@ -183,7 +183,7 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
   for (const { what, command, write, stage, sent, next, repeated } of absences) {
     it(`an outage ${what} stops ${command} with an error, and the next ${next} completes`, async () => {
       const claim = await world.stack();
-      if (command === "destroy") assertEnded(await claim.stack.up());
+      if (command === "destroy") assertSucceeded(await claim.stack.up());
       world.driver.forget();
       world.api.at = (point) => {
         if (point.stage !== stage || !write.test(point.body)) return undefined;
@@ -202,7 +202,7 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
       world.api.at = () => undefined;
       world.api.atRead = () => undefined;
       world.driver.forget();
-      assertEnded(await claim.stack[next]());
+      assertSucceeded(await claim.stack[next]());
       assert.deepEqual(world.driver.rpcs(), repeated);
       if (next === "up") await world.assertBound(claim);
       else await world.assertNothingLeft(claim);

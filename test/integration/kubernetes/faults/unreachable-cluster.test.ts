@@ -8,9 +8,9 @@ import { administratorOf } from "../../../../tools/local/stores/administrator";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { withEnvironment } from "../../../support/environment";
 import { assertCode, errorWith } from "../../../support/errors";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { Lifecycle, printed } from "../../../support/lifecycle";
-import { ClaimBench } from "../../../support/models/objectbucket/claim-harness";
+import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
 import { bucketProvider } from "../../../support/providers";
 import { beginRun, closeConnections, ctx, inCurrentRun } from "../../../support/run";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
@@ -76,20 +76,20 @@ describe("a Secret whose cluster was deleted", function () {
 
 describe("a claim whose cluster was deleted", function () {
   this.timeout(120_000);
-  let bench: ClaimBench;
+  let harness: ClaimHarness;
 
   before(async () => {
-    bench = await ClaimBench.start();
+    harness = await ClaimHarness.start();
   });
   after(async () => {
     await closeConnections();
-    await bench.workflow.stop();
+    await harness.workflow.stop();
   });
 
   it("has its key revoked and its data retained, unless the program still declares it", async () => {
-    const { driver } = bench.workflow;
-    const stack = bench.stack("photos");
-    assertEnded(await stack.up());
+    const { driver } = harness.workflow;
+    const stack = harness.stack("photos");
+    assertSucceeded(await stack.up());
     const targets = [...stack.state().values()].map(({ outputs }) =>
       readRecord(readRecord(outputs["objects"] ?? outputs)["kubernetes"]),
     );
@@ -105,12 +105,12 @@ describe("a claim whose cluster was deleted", function () {
       errorWith("InvalidKubeconfig", "from the program"),
     );
 
-    assertEnded(await confirmed(() => stack.destroy()));
+    assertSucceeded(await confirmed(() => stack.destroy()));
     assert.deepEqual([driver.liveKeys(), driver.buckets.size], [[], 1]);
 
     // The API server is shared with other tests.
-    assertEnded(await stack.up());
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.up());
+    assertSucceeded(await stack.destroy());
   });
 });
 

@@ -3,7 +3,7 @@ import { resourceAnnotation } from "../../../../provider/kubernetes/ownership";
 import { assertCode } from "../../../support/errors";
 import { modelWorlds, referenceOf, type World } from "../../../support/models/model-worlds";
 import { restoreFromBackup } from "../../../support/faults/restore-from-backup";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { cluster } from "../../../support/kubernetes/shared-cluster";
 
 const renamed = "example:Component::renamed";
@@ -24,32 +24,32 @@ for (const api of modelWorlds) {
     after(() => world.stop());
 
     it("is unchanged when the old state entry is deleted, and only a name-based model rejects the delete", async () => {
-      const made = await world.make();
-      assertEnded(await made.stack.up());
+      const fixture = await world.createStack();
+      assertSucceeded(await fixture.stack.up());
       const { client } = await cluster();
-      const reference = referenceOf(api, made, claim);
+      const reference = referenceOf(api, fixture, claim);
       const resource = (await client.get(kind, reference))?.metadata.annotations?.[resourceAnnotation];
       await restoreFromBackup(client, kind, reference);
       const mark = (name: string | null) =>
         client.patch(kind, reference, { metadata: { annotations: { [resourceAnnotation]: name } } });
       const { metadata } = await mark(renamed);
 
-      const result = await made.stack.destroy();
+      const result = await fixture.stack.destroy();
       const left = await client.get(kind, reference);
       assert.deepEqual(
         [left?.metadata.uid, left?.metadata.finalizers, left?.metadata.deletionTimestamp],
         [metadata.uid, metadata.finalizers, undefined],
       );
       if (model.startsWith("objectbucket")) {
-        assertEnded(result);
+        assertSucceeded(result);
         await client.patch(kind, reference, { metadata: { finalizers: null } });
         await client.delete(kind, reference);
       } else {
         assertCode(result.message, "ForeignObject", `resource "${renamed}"`);
         await mark(resource ?? null);
-        assertEnded(await made.stack.destroy());
+        assertSucceeded(await fixture.stack.destroy());
       }
-      await world.assertNothingLeft(made);
+      await world.assertNothingLeft(fixture);
     });
   });
 }

@@ -16,10 +16,10 @@ import {
   finalizers,
   modelName,
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { FebruaryWorld } from "../../../support/models/cosi-2020-02/world";
+import { World202002 } from "../../../support/models/cosi-2020-02/world";
 import type { ApiProxy } from "../../../support/faults/api-proxy";
 import { ClusterProxy } from "../../../support/faults/cluster-proxy";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { Lifecycle } from "../../../support/lifecycle";
 import { ClaimWorld } from "../../../support/models/objectbucket/world";
 import { cluster, newNamespace, stackId, type Cluster } from "../../../support/kubernetes/shared-cluster";
@@ -45,7 +45,7 @@ describe("finalizers and owners that others add concurrently", function () {
   }
 
   /** Injects a write before our first matching request. @returns a function that removes the hook. */
-  function meanwhile(api: ApiProxy, request: RegExp, write: () => Promise<unknown>): () => void {
+  function writeDuring(api: ApiProxy, request: RegExp, write: () => Promise<unknown>): () => void {
     let isDone = false;
     api.at = async ({ stage, method, path }) => {
       if (isDone || stage === "after" || !request.test(`${method} ${path}`)) return undefined;
@@ -91,7 +91,7 @@ describe("finalizers and owners that others add concurrently", function () {
     const reference = { namespace, name: secretName };
     const { outputs } = await provider.create(inputs);
     const owner = await foreignOwner(namespace);
-    const found = meanwhile(proxy.api, /^PATCH \S+\/secrets\//, () =>
+    const found = writeDuring(proxy.api, /^PATCH \S+\/secrets\//, () =>
       add(secretKind, reference, { finalizers: [foreignFinalizer], ownerReferences: [owner] }),
     );
     await provider.update(outputs, { ...inputs, data: { key: "second" } });
@@ -108,42 +108,42 @@ describe("finalizers and owners that others add concurrently", function () {
 
   it("are preserved when an ObjectBucket is reconciled", async () => {
     const world = await ClaimWorld.start();
-    const made = await world.claimFor("greenfield", "update");
-    const name = objectBucketNameOf({ namespace: made.namespace, name: "photos" });
-    const found = meanwhile(world.api, /^PATCH \S+\/objectbuckets\/[^/]+$/, () =>
+    const fixture = await world.claimFor("greenfield", "update");
+    const name = objectBucketNameOf({ namespace: fixture.namespace, name: "photos" });
+    const found = writeDuring(world.api, /^PATCH \S+\/objectbuckets\/[^/]+$/, () =>
       add(objectBucketKind, { name }, { finalizers: [foreignFinalizer] }),
     );
-    assertEnded(await world.run(made, "update"));
+    assertSucceeded(await world.run(fixture, "update"));
     found();
     const { finalizers: live = [], annotations } = await metadataOf(objectBucketKind, { name });
     assert.ok(live.includes(foreignFinalizer), live.join());
-    assert.equal(annotations?.["note"], made.choice.note);
+    assert.equal(annotations?.["note"], fixture.choice.note);
     await removeFinalizers(kube.client, objectBucketKind, { name }, undefined, [foreignFinalizer]);
-    await world.assertBound(made);
-    assertEnded(await made.stack.destroy());
+    await world.assertBound(fixture);
+    assertSucceeded(await fixture.stack.destroy());
     await world.stop();
   });
 
   it("are preserved when a copied Secret is synchronized with its source", async () => {
-    const world = await FebruaryWorld.start();
-    const made = await world.stack("greenfield");
-    assertEnded(await made.stack.up());
-    const reference = { namespace: made.namespace, name: "photos-creds" };
+    const world = await World202002.start();
+    const fixture = await world.stack("greenfield");
+    assertSucceeded(await fixture.stack.up());
+    const reference = { namespace: fixture.namespace, name: "photos-creds" };
     await kube.client.patch(secretKind, reference, { data: { secretKey: "ZWRpdGVk" } });
-    assertEnded(await made.stack.refresh());
-    const owner = await foreignOwner(made.namespace);
-    const found = meanwhile(world.api, /^PATCH \S+\/secrets\/photos-creds$/, () =>
+    assertSucceeded(await fixture.stack.refresh());
+    const owner = await foreignOwner(fixture.namespace);
+    const found = writeDuring(world.api, /^PATCH \S+\/secrets\/photos-creds$/, () =>
       add(secretKind, reference, { ownerReferences: [owner] }),
     );
-    assertEnded(await made.stack.up());
+    assertSucceeded(await fixture.stack.up());
     found();
     const { ownerReferences } = await metadataOf(secretKind, reference);
     assert.ok(
       ownerReferences?.some(({ uid }) => uid === owner.uid),
       "the owner is lost",
     );
-    await world.assertBound(made);
-    assertEnded(await made.stack.destroy());
+    await world.assertBound(fixture);
+    assertSucceeded(await fixture.stack.destroy());
     await world.stop();
   });
 });

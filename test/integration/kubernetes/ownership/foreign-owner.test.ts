@@ -9,11 +9,11 @@ import { ownerAnnotation, stackIdAnnotation } from "../../../../provider/kuberne
 import {
   modelWorlds,
   referenceOf,
-  type Made,
-  type MarkedObject,
+  type StackFixture,
+  type AnnotatedObject,
   type World,
 } from "../../../support/models/model-worlds";
-import { assertEnded, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type SmallStack } from "../../../support/faults/small-stack";
 import { Lifecycle, printed } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 import { cluster, stackId } from "../../../support/kubernetes/shared-cluster";
@@ -34,7 +34,7 @@ interface Marked {
 }
 
 for (const api of modelWorlds) {
-  const { model, start, objects, unasked } = api;
+  const { model, start, objects, uncheckedResources: unasked } = api;
   describe(`objects with the recorded UID and another stack's ownership annotations (${model})`, function () {
     this.timeout(180_000);
     let world: World;
@@ -49,9 +49,9 @@ for (const api of modelWorlds) {
       world.reset();
     });
 
-    const markedOf = (made: Made, object: MarkedObject): Marked => ({
+    const markedOf = (fixture: StackFixture, object: AnnotatedObject): Marked => ({
       kind: object.kind,
-      reference: referenceOf(api, made, object),
+      reference: referenceOf(api, fixture, object),
     });
     const mark = async (marked: Marked, annotations: Record<string, string>): Promise<KubernetesObject> =>
       (await cluster()).client.patch(marked.kind, marked.reference, { metadata: { annotations } });
@@ -60,14 +60,14 @@ for (const api of modelWorlds) {
       for (const object of objects) {
         const { kind, stopsAt, sent } = object;
         it(`${kind.kind} of ${whose}: destroy stops before the RPC, loses nothing, and completes once ownership is restored`, async () => {
-          const made = await world.make();
-          assertEnded(await made.stack.up());
+          const fixture = await world.createStack();
+          assertSucceeded(await fixture.stack.up());
           const { buckets, accounts } = world.driver;
           const before = [buckets.size, accounts.size - (sent.includes("revoke") ? 1 : 0)];
           world.driver.forget();
-          const marked = markedOf(made, object);
+          const marked = markedOf(fixture, object);
           const theirs = await mark(marked, marks);
-          const { stoppedAt, message } = await made.stack.destroy();
+          const { stoppedAt, message } = await fixture.stack.destroy();
           assert.deepEqual([stoppedAt, world.driver.rpcs()], [stopsAt, sent], message);
           assert.match(message, refused);
           assert.ok(message.startsWith(`[ForeignObject] ${kind.kind} `), message);
@@ -79,26 +79,26 @@ for (const api of modelWorlds) {
           const kept = [protection, ...(sent.length === 0 ? ofAccess : [])];
           assert.deepEqual(left?.metadata.finalizers, kept);
           await mark(marked, ours);
-          assertEnded(await made.stack.destroy());
-          await world.assertNothingLeft(made);
+          assertSucceeded(await fixture.stack.destroy());
+          await world.assertNothingLeft(fixture);
         });
       }
 
       it(`of ${whose}: each resource rejects its own delete, whichever is deleted first`, async () => {
-        const made = await world.make();
-        assertEnded(await made.stack.up());
+        const fixture = await world.createStack();
+        assertSucceeded(await fixture.stack.up());
         world.driver.forget();
-        const all = objects.map((object) => markedOf(made, object));
+        const all = objects.map((object) => markedOf(fixture, object));
         for (const object of all) await mark(object, marks);
         const asked: string[] = [];
-        for (const { name, provider } of made.stack.resources()) {
+        for (const { name, provider } of fixture.stack.resources()) {
           if (name === "driver" || unasked.includes(name) || !isRecord(provider) || !("read" in provider))
             continue;
           asked.push(name);
           await closeConnections();
           beginRun();
           await printed(() =>
-            assert.rejects(deleted(made.stack, name, provider), ({ message }: Error) => {
+            assert.rejects(deleted(fixture.stack, name, provider), ({ message }: Error) => {
               assert.match(message, refused, name);
               return true;
             }),
@@ -107,8 +107,8 @@ for (const api of modelWorlds) {
         assert.ok(asked.length >= 4, asked.join());
         assert.deepEqual(world.driver.rpcs(), []);
         for (const object of all) await mark(object, ours);
-        assertEnded(await made.stack.destroy());
-        await world.assertNothingLeft(made);
+        assertSucceeded(await fixture.stack.destroy());
+        await world.assertNothingLeft(fixture);
       });
     }
   });

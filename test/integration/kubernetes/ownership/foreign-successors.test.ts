@@ -5,7 +5,7 @@ import { Lifecycle, printed, type Properties } from "../../../support/lifecycle"
 import { beginRun, closeConnections } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 import { StrictDriver } from "../../../support/strict-driver";
-import { removeByHand } from "../../../support/kubernetes/manual-changes";
+import { forceDelete } from "../../../support/kubernetes/manual-changes";
 import { cluster, newNamespace, type Cluster } from "../../../support/kubernetes/shared-cluster";
 import {
   accessInputs,
@@ -55,7 +55,7 @@ describe("a foreign BucketAccess that replaced one for which no revoke is sent",
     it(`blocks the deletion, ${title} [OS1-018]`, async () => {
       const { objects, ofBucket, outputs } = await newAccess(changes);
       const calls = driver.rpcs();
-      await removeByHand(kube.client, bucketAccessKind, objects.access);
+      await forceDelete(kube.client, bucketAccessKind, objects.access);
       await accessTo(kube, ofBucket, "rw", {});
       beginRun();
       await printed(() =>

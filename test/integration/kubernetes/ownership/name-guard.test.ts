@@ -16,7 +16,12 @@ import {
   stackId,
   type Cluster,
 } from "../../../support/kubernetes/shared-cluster";
-import { createOwned, installDefinitions, marks, owner } from "../../../support/models/objectstorage/objects";
+import {
+  createOwned,
+  installDefinitions,
+  ownerAnnotations,
+  owner,
+} from "../../../support/models/objectstorage/objects";
 import {
   deletionGuardProvider as deletionGuard,
   nameGuardProvider as provider,
@@ -88,12 +93,12 @@ describe("the name guard", function () {
   });
 
   it("accepts an object that this component wrote in a killed run", async () => {
-    await claim({ ...marks, [resourceAnnotation]: resource });
+    await claim({ ...ownerAnnotations, [resourceAnnotation]: resource });
     await guard.create(inputs);
   });
 
   it("rejects an object from a differently named component, and suggests the alias for a rename", async () => {
-    await claim({ ...marks, [resourceAnnotation]: "cosi:objectstorage:BucketClaim::pictures" });
+    await claim({ ...ownerAnnotations, [resourceAnnotation]: "cosi:objectstorage:BucketClaim::pictures" });
     await assert.rejects(
       guard.create(inputs),
       /\[ForeignObject\] .*BucketClaim::photos".* aliases: \[\{ name: "pictures" \}\]/,
@@ -102,7 +107,7 @@ describe("the name guard", function () {
 
   it("rejects an object from a same-named stack with different state, and reports both ids and how to recover", async () => {
     const other = "0b2f4f3c-6f2c-4d0e-9a57-0d2f6f0f7a11";
-    await claim({ ...marks, [stackIdAnnotation]: other, [resourceAnnotation]: resource });
+    await claim({ ...ownerAnnotations, [stackIdAnnotation]: other, [resourceAnnotation]: resource });
     await assert.rejects(
       guard.create(inputs),
       errorWith(
@@ -116,7 +121,7 @@ describe("the name guard", function () {
   });
 
   it("explains how to fix an invalid stack id", async () => {
-    await claim({ ...marks, [stackIdAnnotation]: "other", [resourceAnnotation]: resource });
+    await claim({ ...ownerAnnotations, [stackIdAnnotation]: "other", [resourceAnnotation]: resource });
     await assert.rejects(
       guard.create(inputs),
       errorWith(
@@ -139,7 +144,7 @@ describe("the name guard", function () {
   it("rejects an object that the component wrote under another parent, and suggests the alias for the move", async () => {
     const moved = (before: string, now: string) => {
       beginRun();
-      return claim({ ...marks, [resourceAnnotation]: before })
+      return claim({ ...ownerAnnotations, [resourceAnnotation]: before })
         .then(() =>
           assert.rejects(guard.create({ ...inputs, resource: now }), (error: Error) => {
             assertCode(error.message, "ForeignObject", "aliases");
@@ -162,7 +167,7 @@ describe("the name guard", function () {
 
   it("accepts an object written under an aliased parent and name when it checks again", async () => {
     const { outputs } = await guard.create(inputs);
-    await claim({ ...marks, [resourceAnnotation]: resource });
+    await claim({ ...ownerAnnotations, [resourceAnnotation]: resource });
     const now = { ...inputs, resource: `my:App$${resource}` };
     const unchanged = { ...now, copied: null, told: null };
     assert.deepEqual(await guard.diff(outputs, unchanged), { changes: false, replaces: [] });
@@ -213,7 +218,7 @@ describe("the name guard", function () {
 
   it("detects a foreign replacement on refresh and fails the next up", async () => {
     const { outputs } = await guard.create(inputs);
-    const ours = await claim({ ...marks, [resourceAnnotation]: resource });
+    const ours = await claim({ ...ownerAnnotations, [resourceAnnotation]: resource });
     const unchanged = await guard.read(outputs);
     assert.deepEqual(await guard.diff(unchanged.outputs, unchanged.inputs), { changes: false, replaces: [] });
 
@@ -247,7 +252,7 @@ describe("the name guard", function () {
       kube.client.patch(bucketClaimKind, inputs, {
         metadata: { annotations: Object.fromEntries(keys.map((key) => [key, null])) },
       });
-    const ours = () => claim({ ...marks, [resourceAnnotation]: resource });
+    const ours = () => claim({ ...ownerAnnotations, [resourceAnnotation]: resource });
 
     it("accepts it if an earlier refresh recorded its UID", async () => {
       const { outputs } = await guard.create(inputs);
@@ -322,7 +327,7 @@ describe("the name guard", function () {
         return true;
       });
       await kube.client.patch(bucketClaimKind, inputs, {
-        metadata: { annotations: { ...marks, [resourceAnnotation]: resource } },
+        metadata: { annotations: { ...ownerAnnotations, [resourceAnnotation]: resource } },
       });
       await guard.update(seen.outputs, inputs);
     });
@@ -330,7 +335,11 @@ describe("the name guard", function () {
 
   it("is updated when the stack is renamed, because the stack name identifies its object", async () => {
     const { outputs } = await guard.create(inputs);
-    await claim({ ...marks, [ownerAnnotation]: "organization/shop/renamed", [resourceAnnotation]: resource });
+    await claim({
+      ...ownerAnnotations,
+      [ownerAnnotation]: "organization/shop/renamed",
+      [resourceAnnotation]: resource,
+    });
     const renamed = { ...inputs, owner: "organization/shop/renamed", copied: null, told: null };
     assert.deepEqual(await guard.diff(outputs, renamed), { changes: true, replaces: [] });
     const after = await guard.read(await guard.update(outputs, renamed));

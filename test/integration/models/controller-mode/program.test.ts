@@ -92,7 +92,7 @@ describe("controller mode and classes by name with the Pulumi CLI", function () 
     verb: string,
     isWaiting: (access: KubernetesObject) => boolean,
   ): Promise<void> {
-    await env.controller.play("stuck");
+    await env.controller.setBehavior("stuck");
     const command = new KillableCommand(stack, [verb, "--yes", "--skip-preview"], temporary);
     while (!(await env.client.list(bucketAccessKind)).some(isWaiting)) {
       assert.equal(await Promise.race([command.ended, pause(100)]), undefined);
@@ -100,7 +100,7 @@ describe("controller mode and classes by name with the Pulumi CLI", function () 
     command.killAll();
     await command.ended;
     await stack.succeed(["cancel", "--yes"]);
-    await env.controller.play("normal");
+    await env.controller.setBehavior("normal");
   }
 
   it("keeps claims, keys and Secrets when a rename with an alias is reverted [DATA-016]", async () => {
@@ -210,7 +210,7 @@ new BucketAccess("rw", { namespace, bucketClaim, bucketAccessClassName: "keys", 
   });
 
   it("uses another stack's class and static Bucket in direct mode [OS1-005]", async () => {
-    await env.controller.play("stuck");
+    await env.controller.setBehavior("stuck");
     await env.cluster.createNamespace("team");
     const s3 = s3Client(env.store);
     await s3.createBucket({ Bucket: "archive-2019" });
@@ -237,7 +237,7 @@ new BucketAccess("rw", { namespace, bucketClaim, bucketAccessClassName: "keys", 
   });
 
   it("warns about Rook's takeover, its empty region and a class that changes to Retain", async () => {
-    await env.controller.play("normal");
+    await env.controller.setBehavior("normal");
     await env.cluster.createNamespace("rook");
     const stack = await createStack(`${header}
 const storageClass = new cosi.objectbucket.StorageClass("rook", { mode: "controller", reclaimPolicy: process.env.POLICY ?? "Delete" });

@@ -67,7 +67,7 @@ describe("controller mode with a stand-in controller", function () {
     await env.cluster.createNamespace(namespace);
     env.controller.beforeFinalizer = () => Promise.resolve();
     env.controller.drops = () => false;
-    await env.controller.play("normal");
+    await env.controller.setBehavior("normal");
     nextRun();
   });
 
@@ -129,7 +129,7 @@ describe("controller mode with a stand-in controller", function () {
     const proxy = await ApiProxy.start(env.cluster.plane, env.store.folder);
     try {
       kubeconfig = proxy.kubeconfig;
-      await env.controller.play("slow");
+      await env.controller.setBehavior("slow");
       const bucket = await create(claims, claim());
       const { outputs, raw } = await accesses.create(access());
       const key = await env.key(namespace, "creds");
@@ -220,7 +220,7 @@ describe("controller mode with a stand-in controller", function () {
   });
 
   it("explains a timeout and continues in the next update [OS1-085]", async () => {
-    await env.controller.play("failing");
+    await env.controller.setBehavior("failing");
     const error = await timeoutWith(/"bucketReady":false.*FailedCreateBucket/s, () =>
       claims.create(claim(brief)),
     );
@@ -232,7 +232,7 @@ describe("controller mode with a stand-in controller", function () {
       "the store is full",
       "sidecar",
     );
-    await env.controller.play("normal");
+    await env.controller.setBehavior("normal");
     nextRun();
     const state = await claims.update(wire(error.properties), claim());
     assert.deepEqual([state["uid"], state["ready"], calls()], [error.id, true, ["create photos"]]);
@@ -259,7 +259,7 @@ describe("controller mode with a stand-in controller", function () {
     }
     beforeEach(async () => {
       kubeconfig = await env.namespacedUser(namespace);
-      await env.controller.play("racing");
+      await env.controller.setBehavior("racing");
     });
 
     for (const [className, deletes] of [
@@ -276,7 +276,7 @@ describe("controller mode with a stand-in controller", function () {
     }
 
     it("is not repaired if its bucket could not be created", async () => {
-      await env.controller.play("failing");
+      await env.controller.setBehavior("failing");
       // Long enough for the first retry.
       const error = await failedResource(claims.create(claim({ timeoutSeconds: 2.5 })));
       assertCode(error, "ControllerTimeout", "cannot create the bucket", "may not get buckets");
@@ -339,9 +339,9 @@ describe("controller mode with a stand-in controller", function () {
 
     /** Leaves a claim that is not in the state, and that the controller has processed while nobody was watching. */
     async function interruptFirstRun(behavior: "racing" | "failing"): Promise<void> {
-      await env.controller.play("stuck");
+      await env.controller.setBehavior("stuck");
       await failedResource(claims.create(claim(brief)));
-      await env.controller.play(behavior);
+      await env.controller.setBehavior(behavior);
       await env.client.patch(
         bucketClaimKind,
         { namespace, name: "photos" },
@@ -416,10 +416,10 @@ describe("controller mode with a stand-in controller", function () {
   });
 
   it("explains the timeout of an ObjectBucketClaim and continues [OBC-110]", async () => {
-    await env.controller.play("failing");
+    await env.controller.setBehavior("failing");
     const error = await timeoutWith(/Pending.*ProvisioningFailed/s, () => obcs.create(obc(brief)));
     assertCode(error, "ControllerTimeout", "Pending", "rook-ceph.ceph.rook.io/bucket");
-    await env.controller.play("normal");
+    await env.controller.setBehavior("normal");
     assert.equal((await obcs.update(wire(error.properties), obc()))["uid"], error.id);
   });
 
@@ -427,12 +427,12 @@ describe("controller mode with a stand-in controller", function () {
     await create(claims, claim());
     const account = await create(accesses, access());
     const logs = await create(obcs, obc());
-    await env.controller.play("stuck");
+    await env.controller.setBehavior("stuck");
     await assert.rejects(
       obcs.delete({ ...logs, ...brief }),
       errorWith("ControllerTimeout", "objectbucket.io/finalizer", "Bound"),
     );
-    await env.controller.play("normal");
+    await env.controller.setBehavior("normal");
     await obcs.delete(logs);
     await env.client.patch(secretKind, { namespace, name: "creds" }, { metadata: { finalizers: [] } });
     await env.client.delete(secretKind, { namespace, name: "creds" });
@@ -602,10 +602,10 @@ describe("controller mode with a stand-in controller", function () {
       replaces: ["rotation"],
       deleteBeforeReplace: false,
     });
-    await env.controller.play("failing");
+    await env.controller.setBehavior("failing");
     const error = await timeoutWith(/FailedGrantAccess/, () => accesses.create({ ...rotated, ...brief }));
     await assert.rejects(accesses.delete(first), errorWith("RotationIncomplete"));
-    await env.controller.play("normal");
+    await env.controller.setBehavior("normal");
     nextRun();
     const second = await accesses.update(wire(error.properties), rotated);
     await assertWorks(oldKey);

@@ -10,19 +10,19 @@ import type { DriverReference } from "../../../../provider/driver/reference";
 import { CertificateAuthority } from "../../../support/certificate-authority";
 import { handlerReference, provisioner } from "../../../support/cosi-2020-02";
 import {
-  FebruarySteps,
-  keep,
+  Steps202002,
+  createResource,
   lifecycles,
   type BucketOptions,
   type BucketSteps,
 } from "../../../support/models/cosi-2020-02/steps";
-import { FebruaryWorkflow } from "../../../support/models/cosi-2020-02/workflow";
+import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
 import { StoringHandler } from "../../../support/models/cosi-2020-02/storing-handler";
 import { errorWith } from "../../../support/errors";
 import { Lifecycle } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
-import { TcpFront } from "../../../support/tcp-proxy";
-import { TlsFront } from "../../../support/tls-proxy";
+import { TcpProxy } from "../../../support/tcp-proxy";
+import { TlsProxy } from "../../../support/tls-proxy";
 import { kinds } from "../../../support/models/cosi-2020-02/crds";
 import { owner } from "../../../support/models/objectstorage/objects";
 import { driverProvider, nameGuardProvider as nameGuard } from "../../../support/providers";
@@ -34,13 +34,13 @@ const brownfield: BucketOptions = {
 
 describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
-  let workflow: FebruaryWorkflow;
-  let steps: FebruarySteps;
+  let workflow: Workflow202002;
+  let steps: Steps202002;
   let count = 0;
 
   before(async () => {
-    workflow = await FebruaryWorkflow.start();
-    steps = new FebruarySteps(workflow);
+    workflow = await Workflow202002.start();
+    steps = new Steps202002(workflow);
   });
 
   beforeEach(() => {
@@ -91,16 +91,16 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
 
   it("is selected by the class's provisioner, over a socket, TCP or TLS, including on destroy [K02-006] [K02-007] [K02-012]", async () => {
     const other = await new StoringHandler().start();
-    const tcp = await new TcpFront(other.fake.socket).start();
+    const tcp = await new TcpProxy(other.fake.socket).start();
     const authority = new CertificateAuthority();
-    const tls = await new TlsFront(other.fake.socket, authority.issue(["localhost"])).start();
+    const tls = await new TlsProxy(other.fake.socket, authority.issue(["localhost"])).start();
     const at = async (name: string, driver: DriverReference): Promise<BucketSteps> => {
       const bound = await steps.bindContent(name, {
         bucketClass: { provisioner: driver.driverName },
         inputs: { provisioner: driver.driverName },
       });
-      const made = await keep(lifecycles.bucket, { ...steps.bucketInputs(bound), driver });
-      return steps.deliver({ ...bound, made });
+      const created = await createResource(lifecycles.bucket, { ...steps.bucketInputs(bound), driver });
+      return steps.complete({ ...bound, created });
     };
     try {
       const changes = { driverName: "other.example.com" };
@@ -116,7 +116,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
         driver.requests().create.map(({ RequestBucketName }) => RequestBucketName);
       const uids = all.map(({ bucket }) => bucket.uid);
       assert.deepEqual([names(workflow.driver), names(other)], [uids.slice(0, 1), uids.slice(1)]);
-      for (const made of all) await steps.destroy(made);
+      for (const created of all) await steps.destroy(created);
       assert.deepEqual(workflow.driver.rpcs(), ["create", "delete"]);
       assert.deepEqual(other.rpcs(), ["create", "create", "delete", "delete"]);
     } finally {
@@ -140,21 +140,21 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
     const asked = workflow.driver.requests().create.map(({ RequestBucketName }) => RequestBucketName);
     assert.equal(new Set(asked).size, 50);
     assert.equal(asked.length, 50);
-    assert.equal(new Set(all.map((made) => steps.contentName(made))).size, 50);
+    assert.equal(new Set(all.map((created) => steps.contentName(created))).size, 50);
     assert.equal(
       new Set([...workflow.driver.accounts.values()].map(({ accessKeyId }) => accessKeyId)).size,
       50,
     );
-    await Promise.all(all.map((made) => steps.destroy(made)));
+    await Promise.all(all.map((created) => steps.destroy(created)));
     assert.equal(workflow.driver.buckets.size, 0);
   });
 
   it("has its errors reported with the RPC, code, message, address and Bucket [K02-112]", async () => {
     const name = `denied${count}`;
-    workflow.driver.refuse("create", { code: status.PERMISSION_DENIED, message: "no quota for AKFEB" });
+    workflow.driver.reject("create", { code: status.PERMISSION_DENIED, message: "no quota for AKFEB" });
     const bound = await steps.bindContent(name);
     const { endpoint } = workflow.driver.fake;
-    await assert.rejects(keep(lifecycles.bucket, steps.bucketInputs(bound)), (error: Error) => {
+    await assert.rejects(createResource(lifecycles.bucket, steps.bucketInputs(bound)), (error: Error) => {
       for (const part of [
         "CreateBucket",
         "PERMISSION_DENIED",

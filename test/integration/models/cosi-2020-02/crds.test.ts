@@ -5,13 +5,13 @@ import { customResourceDefinitionKind } from "../../../../provider/kubernetes/ob
 import { crdsFor } from "../../../../provider/models/cosi-2020-02/crds";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-02/kinds";
 import { protocolBlocks, protocolFields } from "../../../../provider/models/cosi-2020-02/specs";
-import { crdsFor as julyFor } from "../../../../provider/models/cosi-2020-07/crds";
-import * as july from "../../../../provider/models/cosi-2020-07/kinds";
+import { crdsFor as inputsFor202007 } from "../../../../provider/models/cosi-2020-07/crds";
+import * as model202007 from "../../../../provider/models/cosi-2020-07/kinds";
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
 import { errorWith } from "../../../support/errors";
 import { Lifecycle } from "../../../support/lifecycle";
-import { bucketSpec as julySpec } from "../../../support/models/cosi-2020-07/crds";
+import { bucketSpec as spec202007 } from "../../../support/models/cosi-2020-07/crds";
 import { owner } from "../../../support/models/objectstorage/objects";
 import {
   brownfield,
@@ -21,7 +21,7 @@ import {
   kinds,
   provisioner,
 } from "../../../support/models/cosi-2020-02/sample-objects";
-import { verdicts } from "../../../support/models/cosi-2020-02/validation-cases";
+import { validationCases } from "../../../support/models/cosi-2020-02/validation-cases";
 import { ctx } from "../../../support/run";
 import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
@@ -71,7 +71,7 @@ describe("the CRDs of the 2020-02-27 proposal", function () {
   });
 
   it("validate objects as the proposal specifies, including those from kubectl [K02-050] [K02-051] [K02-054] [K02-057] [K02-063] [K02-114]", async () => {
-    for (const { what, kind, fields, rejects } of verdicts) {
+    for (const { what, kind, fields, rejects } of validationCases) {
       const scope = kind === kinds.bucket ? { namespace: "default" } : {};
       const created = client.create(kind, { ...fields, metadata: { name: "x", ...scope } }, { dryRun: true });
       if (rejects === undefined) await assert.doesNotReject(created, what);
@@ -206,8 +206,8 @@ describe("the CRDs of the 2020-02-27 proposal", function () {
 
   /** Pairs each model with a CRD from the other. */
   const pairs = [
-    { day: "2020-02-27", model: modelNameOf, own: crdsFor, others: julyFor },
-    { day: "2020-07-08", model: july.modelNameOf, own: julyFor, others: crdsFor },
+    { day: "2020-02-27", model: modelNameOf, own: crdsFor, others: inputsFor202007 },
+    { day: "2020-07-08", model: model202007.modelNameOf, own: inputsFor202007, others: crdsFor },
   ];
   for (const { day, model, own, others } of pairs) {
     for (const kind of ["Bucket", "BucketClass"]) {
@@ -241,15 +241,15 @@ describe("the CRDs of the 2020-02-27 proposal", function () {
   }
 
   it("coexist with the 2020-07-08 CRDs under another group [K02-014]", async () => {
-    const beside = july.kindsOf("july.example.com");
-    await installed.create(inputsOf(july.modelNameOf(beside.group)));
+    const beside = model202007.kindsOf("july.example.com");
+    await installed.create(inputsOf(model202007.modelNameOf(beside.group)));
     await assert.rejects(
       installed.create(inputsOf(modelNameOf(beside.group))),
       errorWith("UnusableCrd", "february.cosi.io"),
     );
     const own = kindsOf("february.example.com");
     await installed.create(inputsOf(modelNameOf(own.group)));
-    await client.create(beside.bucket, { metadata: { name: "photos" }, spec: julySpec });
+    await client.create(beside.bucket, { metadata: { name: "photos" }, spec: spec202007 });
     const created = await client.create(own.bucket, {
       metadata: { name: "photos", namespace: "default" },
       spec: bucketSpec,

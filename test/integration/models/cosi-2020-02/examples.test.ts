@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
 import { kindsOf } from "../../../../provider/models/cosi-2020-02/kinds";
-import { februaryKinds } from "../../../support/kubernetes/cluster";
+import { objectKinds202002 } from "../../../support/kubernetes/cluster";
 import { diagnostics, tracedRpcs } from "../../../support/programs/output";
 import { ExampleServers } from "../../../support/examples/example-servers";
 import { ExampleObjects } from "../../../support/examples/objects";
@@ -32,7 +32,7 @@ describe("the static example of the COSI proposal of 2020-02-27, on a real store
   before(async () => {
     servers = await ExampleServers.start();
     const { cluster, store } = servers;
-    objects = new ExampleObjects(cluster, februaryKinds);
+    objects = new ExampleObjects(cluster, objectKinds202002);
     bucket = await servers.existingBucket();
     await cluster.createNamespace("stores");
     const { endpoint, region, accessKeyId, secretAccessKey } = store;

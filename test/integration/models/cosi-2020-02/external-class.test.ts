@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { secretKind } from "../../../../provider/kubernetes/object";
-import { FebruarySteps, specOf, type BucketSteps } from "../../../support/models/cosi-2020-02/steps";
-import { FebruaryWorkflow } from "../../../support/models/cosi-2020-02/workflow";
+import { Steps202002, specOf, type BucketSteps } from "../../../support/models/cosi-2020-02/steps";
+import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
 import { printed } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 import { kinds } from "../../../support/models/cosi-2020-02/crds";
@@ -10,12 +10,12 @@ const bucketIdentifier = { bucketName: "legacy", region: "eu-9" };
 
 describe("an external class with policy Delete for an existing bucket (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
-  let workflow: FebruaryWorkflow;
-  let steps: FebruarySteps;
+  let workflow: Workflow202002;
+  let steps: Steps202002;
 
   before(async () => {
-    workflow = await FebruaryWorkflow.start();
-    steps = new FebruarySteps(workflow);
+    workflow = await Workflow202002.start();
+    steps = new Steps202002(workflow);
   });
 
   beforeEach(() => {
@@ -41,17 +41,17 @@ describe("an external class with policy Delete for an existing bucket (COSI prop
         bucketIdentifier,
         ...(isStatic ? { provisioner: null, secretRef } : {}),
       } as const;
-      let made: BucketSteps | undefined;
+      let created: BucketSteps | undefined;
       const lines = await printed(async () => {
-        made = await steps.up(bucketCase, { bucketClass });
+        created = await steps.up(bucketCase, { bucketClass });
       });
-      assert.ok(made !== undefined);
+      assert.ok(created !== undefined);
       assert.match(lines.join("\n"), new RegExp(`releasePolicy Delete and is ${bucketCase}.* Retain`));
       const content = await workflow.cluster.client.get(kinds.bucketContent, {
-        name: steps.contentName(made),
+        name: steps.contentName(created),
       });
       assert.equal(specOf(content)["releasePolicy"], "Retain");
-      await steps.destroy(made);
+      await steps.destroy(created);
       assert.deepEqual(workflow.driver.rpcs(), calls);
     });
   }

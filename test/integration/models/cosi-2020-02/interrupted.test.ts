@@ -9,20 +9,20 @@ import {
 } from "../../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../../provider/kubernetes/ownership";
 import {
-  FebruarySteps,
-  keep,
+  Steps202002,
+  createResource,
   lifecycles,
   specOf,
   statusOf,
   type BucketOptions,
   type BucketSteps,
 } from "../../../support/models/cosi-2020-02/steps";
-import { FebruaryWorkflow } from "../../../support/models/cosi-2020-02/workflow";
+import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
 import type { Rpc } from "../../../support/models/cosi-2020-02/storing-handler";
 import { assertCode, errorWith } from "../../../support/errors";
 import { failedResource, printed, wire, type Lifecycle, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
-import { removeByHand } from "../../../support/kubernetes/manual-changes";
+import { forceDelete } from "../../../support/kubernetes/manual-changes";
 import { kinds } from "../../../support/models/cosi-2020-02/crds";
 
 /** A permanent error: the driver reports that the call had no effect. */
@@ -36,13 +36,13 @@ const retain: BucketOptions = { bucketClass: { releasePolicy: "Retain" } };
 
 describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
-  let workflow: FebruaryWorkflow;
-  let steps: FebruarySteps;
+  let workflow: Workflow202002;
+  let steps: Steps202002;
   let count = 0;
 
   before(async () => {
-    workflow = await FebruaryWorkflow.start();
-    steps = new FebruarySteps(workflow);
+    workflow = await Workflow202002.start();
+    steps = new Steps202002(workflow);
   });
 
   beforeEach(() => {
@@ -64,9 +64,10 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     namespace?: string,
   ): Promise<KubernetesObject | undefined> => workflow.cluster.client.get(kind, { name: of, namespace });
   const bucketOf = ({ bucket }: BucketSteps) => find(kinds.bucket, bucket.name, bucket.namespace);
-  const contentOf = (made: BucketSteps) => find(kinds.bucketContent, steps.contentName(made));
+  const contentOf = (created: BucketSteps) => find(kinds.bucketContent, steps.contentName(created));
   const copyOf = ({ bucket }: BucketSteps) => find(secretKind, `${bucket.name}-creds`, bucket.namespace);
-  const sourceOf = (made: BucketSteps) => find(secretKind, steps.contentName(made), workflow.sourceNamespace);
+  const sourceOf = (created: BucketSteps) =>
+    find(secretKind, steps.contentName(created), workflow.sourceNamespace);
 
   /** Starts the next `pulumi` run. */
   function nextRun(): void {
@@ -93,11 +94,11 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
   /** A Bucket whose call fails. */
   async function failedBucket(
     options: BucketOptions = {},
-  ): Promise<BucketSteps & { made: { text: string } & Kept }> {
+  ): Promise<BucketSteps & { created: { text: string } & Kept }> {
     const bound = await steps.bindContent(name(), options);
     const inputs = steps.bucketInputs(bound);
     const { outputs, text } = await failing(lifecycles.bucket, inputs);
-    return { ...bound, made: { id: "", inputs, outputs, text } };
+    return { ...bound, created: { id: "", inputs, outputs, text } };
   }
 
   interface Kept {
@@ -107,8 +108,13 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
   }
 
   /** Asserts that nothing remains of a Bucket in the driver or the cluster. */
-  async function assertNothingLeft(made: BucketSteps): Promise<void> {
-    const objects = [await bucketOf(made), await contentOf(made), await copyOf(made), await sourceOf(made)];
+  async function assertNothingLeft(created: BucketSteps): Promise<void> {
+    const objects = [
+      await bucketOf(created),
+      await contentOf(created),
+      await copyOf(created),
+      await sourceOf(created),
+    ];
     assert.deepEqual(objects, [undefined, undefined, undefined, undefined]);
     assert.equal(workflow.driver.accounts.size, 0);
   }
@@ -129,27 +135,27 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
   describe("a call that fails", () => {
     it("is reported as retrying, then as ready [K02-048] [K02-109]", async () => {
       const bound = await steps.bindContent(name());
-      workflow.driver.refuse("create", ...[1, 2].map(() => ({ code: status.UNAVAILABLE, message: "busy" })));
+      workflow.driver.reject("create", ...[1, 2].map(() => ({ code: status.UNAVAILABLE, message: "busy" })));
       const { phases, off } = recordPhases(bound);
-      const made = await steps.deliver(bound);
+      const created = await steps.complete(bound);
       off();
       assert.equal(phases.length, 3);
       assert.deepEqual(phases.slice(1), ["Retrying", "Retrying"]);
-      assert.equal(statusOf(await contentOf(made))["phase"], "Bound");
+      assert.equal(statusOf(await contentOf(created))["phase"], "Bound");
       const [first, ...others] = workflow.driver.fake.calls.map(({ body }) => body.toString("hex"));
       assert.deepEqual(others, [first, first]);
     });
 
     it("leaves the Bucket pending and the BucketContent failed, with the reason, until the next up [K02-045] [K02-047] [K02-048] [K02-049]", async () => {
-      workflow.driver.refuse("create", ...lost);
-      const { made, ...bound } = await failedBucket();
+      workflow.driver.reject("create", ...lost);
+      const { created, ...bound } = await failedBucket();
       const content = statusOf(await contentOf(bound));
       assert.equal(content["phase"], "Failed");
       assert.match(String(content["message"]), /lost.*\nCreateBucket: INTERNAL/);
       assert.equal(statusOf(await bucketOf(bound))["phase"], "Pending");
       nextRun();
-      made.outputs = await lifecycles.bucket.update(made.outputs, made.inputs);
-      await steps.deliver({ ...bound, made });
+      created.outputs = await lifecycles.bucket.update(created.outputs, created.inputs);
+      await steps.complete({ ...bound, created });
       assert.deepEqual(workflow.driver.rpcs(), ["create"]);
       assert.deepEqual(
         [statusOf(await contentOf(bound))["phase"], statusOf(await bucketOf(bound))["phase"]],
@@ -159,13 +165,13 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
 
     it("after taking effect is retried with the same name by the next up, leaving one account [K02-008] [K02-117]", async () => {
       const off = loseAnswers("create");
-      const { made, ...bound } = await failedBucket();
+      const { created, ...bound } = await failedBucket();
       off();
       assert.equal(workflow.driver.buckets.size, 1);
       const names = workflow.driver.requests().create.map(({ RequestBucketName }) => RequestBucketName);
       nextRun();
-      made.outputs = await lifecycles.bucket.update(made.outputs, made.inputs);
-      const whole = await steps.deliver({ ...bound, made });
+      created.outputs = await lifecycles.bucket.update(created.outputs, created.inputs);
+      const whole = await steps.complete({ ...bound, created });
       assert.deepEqual([...new Set(names)], [workflow.driver.requests().create[0]?.RequestBucketName]);
       assert.equal(workflow.driver.buckets.size, 1);
       assert.equal(workflow.driver.accounts.size, 1);
@@ -176,14 +182,14 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
 
     it("is recorded on the BucketContent when a killed run leaves it out of the state [K02-008]", async () => {
       const bound = await steps.bindContent(name());
-      await keep(lifecycles.bucket, steps.bucketInputs(bound));
+      await createResource(lifecycles.bucket, steps.bucketInputs(bound));
       // The bucket is not in the state, so a destroy would orphan it.
       beginRun();
       await assert.rejects(
         lifecycles.content.delete(bound.content.outputs),
         /\[UntrackedResource\].* bucket/,
       );
-      const whole = await steps.deliver(bound);
+      const whole = await steps.complete(bound);
       await steps.destroy(whole);
       await assertNothingLeft(whole);
       assert.equal(workflow.driver.buckets.size, 0);
@@ -193,22 +199,22 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
   describe("an unexpected response", () => {
     it("without a bucket name defaults to the requested name [K02-104]", async () => {
       workflow.driver.bucketNameOf = () => "";
-      const made = await steps.make(name());
+      const created = await steps.create(name());
       workflow.driver.bucketNameOf = (asked) => asked;
-      assert.equal(made.made?.outputs["bucketId"], made.bucket.uid);
+      assert.equal(created.created?.outputs["bucketId"], created.bucket.uid);
       assert.equal(
-        (specOf(await contentOf(made))["protocolS3"] as Properties)["bucketName"],
-        made.bucket.uid,
+        (specOf(await contentOf(created))["protocolS3"] as Properties)["bucketName"],
+        created.bucket.uid,
       );
     });
 
     it("with a different name sets the bucket's name from then on [K02-104]", async () => {
       workflow.driver.bucketNameOf = (asked) => `real-${asked}`;
-      const made = await steps.up(name());
+      const created = await steps.up(name());
       workflow.driver.bucketNameOf = (asked) => asked;
-      const { protocolS3 } = specOf(await contentOf(made));
-      assert.equal((protocolS3 as Properties)["bucketName"], `real-${made.bucket.uid}`);
-      await steps.destroy(made);
+      const { protocolS3 } = specOf(await contentOf(created));
+      assert.equal((protocolS3 as Properties)["bucketName"], `real-${created.bucket.uid}`);
+      await steps.destroy(created);
       assert.equal(workflow.driver.buckets.size, 0);
     });
 
@@ -223,7 +229,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
         Promise.resolve(rpc === "create" ? wrong : undefined),
       );
       const failed = await failedBucket();
-      assertCode(failed.made.text, "InvalidCreateResponse", /S3 .*returned GCS/);
+      assertCode(failed.created.text, "InvalidCreateResponse", /S3 .*returned GCS/);
       assert.equal(statusOf(await contentOf(failed))["phase"], "Failed");
       beginRun();
       await steps.destroy(failed);
@@ -239,7 +245,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
         Promise.resolve(rpc === "grant" ? wrong : undefined),
       );
       const failed = await failedBucket(brownfield);
-      assertCode(failed.made.text, "InvalidCreateResponse", /S3 .*returned none/);
+      assertCode(failed.created.text, "InvalidCreateResponse", /S3 .*returned none/);
       off();
       beginRun();
       await steps.destroy(failed);
@@ -267,7 +273,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const failed = await failedBucket();
       off();
       nextRun();
-      workflow.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "there" });
+      workflow.driver.reject("create", { code: status.ALREADY_EXISTS, message: "there" });
       await steps.destroy(failed);
       assert.deepEqual(workflow.driver.rpcs(), ["create", "delete"]);
       assert.equal(workflow.driver.buckets.size, 0);
@@ -278,7 +284,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const failed = await failedBucket();
       off();
       nextRun();
-      workflow.driver.refuse("delete", { code: status.NOT_FOUND, message: "gone" });
+      workflow.driver.reject("delete", { code: status.NOT_FOUND, message: "gone" });
       const lines = await printed(() => steps.destroy(failed));
       assert.match(lines.join("\n"), /NOT_FOUND instead of OK/);
     });
@@ -307,10 +313,10 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     });
 
     it("sends nothing if no call was sent earlier [K02-097]", async () => {
-      workflow.driver.refuse("create", denied);
+      workflow.driver.reject("create", denied);
       const bound = await steps.bindContent(name());
       await assert.rejects(
-        keep(lifecycles.bucket, steps.bucketInputs(bound)),
+        createResource(lifecycles.bucket, steps.bucketInputs(bound)),
         errorWith("DriverCallFailed", "PERMISSION_DENIED"),
       );
       nextRun();
@@ -324,9 +330,9 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     const exists = { code: status.ALREADY_EXISTS, message: "there" };
 
     it("ALREADY_EXISTS on a first create fails and adopts nothing [K02-111]", async () => {
-      workflow.driver.refuse("create", exists);
+      workflow.driver.reject("create", exists);
       const bound = await steps.bindContent(name());
-      const attempt = keep(lifecycles.bucket, steps.bucketInputs(bound));
+      const attempt = createResource(lifecycles.bucket, steps.bucketInputs(bound));
       await assert.rejects(
         attempt,
         errorWith("BucketAlreadyExists", "ALREADY_EXISTS", "cannot be adopted", "credentials"),
@@ -342,11 +348,11 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       ] as const) {
         count += 1;
         const off = loseAnswers("create");
-        const { made, ...bound } = await failedBucket(options);
+        const { created, ...bound } = await failedBucket(options);
         off();
         nextRun();
-        workflow.driver.refuse("create", exists);
-        const failure = await failedResource(lifecycles.bucket.update(made.outputs, made.inputs));
+        workflow.driver.reject("create", exists);
+        const failure = await failedResource(lifecycles.bucket.update(created.outputs, created.inputs));
         assert.match(failure.message, /\[BucketAlreadyExists\].*credentials were lost/);
         assert.match(failure.message, end);
         assert.equal(await sourceOf(bound), undefined);
@@ -355,29 +361,29 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
 
     it("NOT_FOUND on revoke is a permanent error unless the program overrides it [K02-110]", async () => {
       const gone = { code: status.NOT_FOUND, message: "no such user" };
-      const made = await steps.up(name(), retain);
-      workflow.driver.refuse("revoke", gone, gone);
+      const created = await steps.up(name(), retain);
+      workflow.driver.reject("revoke", gone, gone);
       await assert.rejects(
-        steps.destroy(made),
+        steps.destroy(created),
         errorWith("RevokeNotFound", "NOT_FOUND", 'revokeNotFound to "ignore"'),
       );
-      if (made.made === undefined) assert.fail("the bucket is not in the state any more");
-      made.made.outputs = { ...made.made.outputs, revokeNotFound: "ignore" };
-      const lines = await printed(() => steps.destroy(made));
+      if (created.created === undefined) assert.fail("the bucket is not in the state any more");
+      created.created.outputs = { ...created.created.outputs, revokeNotFound: "ignore" };
+      const lines = await printed(() => steps.destroy(created));
       assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
       workflow.driver.accounts.clear();
-      await assertNothingLeft(made);
+      await assertNothingLeft(created);
     });
 
     it("NOT_FOUND on create or grant is a permanent error [K02-110]", async () => {
       const gone = { code: status.NOT_FOUND, message: "no such bucket" };
-      workflow.driver.refuse("create", gone);
-      workflow.driver.refuse("grant", gone);
+      workflow.driver.reject("create", gone);
+      workflow.driver.reject("grant", gone);
       for (const options of [{}, brownfield]) {
         count += 1;
         const bound = await steps.bindContent(name(), options);
         await assert.rejects(
-          keep(lifecycles.bucket, steps.bucketInputs(bound)),
+          createResource(lifecycles.bucket, steps.bucketInputs(bound)),
           errorWith("DriverCallFailed", "NOT_FOUND"),
         );
       }
@@ -387,53 +393,53 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
 
   describe("a delete that fails", () => {
     it("leaves both objects with their finalizers, and the next delete resumes [K02-096]", async () => {
-      const made = await steps.up(name());
+      const created = await steps.up(name());
       nextRun();
-      workflow.driver.refuse("delete", { code: status.UNAVAILABLE, message: "busy" }, denied);
-      const { phases, off } = recordPhases(made);
-      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
+      workflow.driver.reject("delete", { code: status.UNAVAILABLE, message: "busy" }, denied);
+      const { phases, off } = recordPhases(created);
+      await assert.rejects(steps.destroy(created), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
       off();
       assert.equal(phases[1], "Retrying");
-      const content = await contentOf(made);
+      const content = await contentOf(created);
       assert.equal(statusOf(content)["phase"], "Failed");
-      for (const object of [content, await bucketOf(made)]) {
+      for (const object of [content, await bucketOf(created)]) {
         assert.deepEqual(object?.metadata.finalizers, ["cosi.io/finalizer"]);
         assert.equal(object.metadata.deletionTimestamp, undefined);
       }
-      assert.ok(made.made?.outputs["credentials"] !== undefined);
+      assert.ok(created.created?.outputs["credentials"] !== undefined);
       nextRun();
-      await steps.destroy(made);
+      await steps.destroy(created);
       assert.deepEqual(workflow.driver.rpcs(), ["delete"]);
-      await assertNothingLeft(made);
+      await assertNothingLeft(created);
     });
 
     it("is undone by an up, which rewrites both Secrets without an RPC [K02-086] [K02-093]", async () => {
-      const made = await steps.up(name());
-      const before = await copyOf(made);
+      const created = await steps.up(name());
+      const before = await copyOf(created);
       nextRun();
-      workflow.driver.refuse("delete", denied);
-      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
-      assert.deepEqual([await copyOf(made), await sourceOf(made)], [undefined, undefined]);
+      workflow.driver.reject("delete", denied);
+      await assert.rejects(steps.destroy(created), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
+      assert.deepEqual([await copyOf(created), await sourceOf(created)], [undefined, undefined]);
       nextRun();
-      await steps.deliver(made);
+      await steps.complete(created);
       assert.deepEqual(workflow.driver.rpcs(), []);
-      assert.deepEqual((await copyOf(made))?.["data"], before?.["data"]);
-      for (const object of [await bucketOf(made), await contentOf(made)]) {
+      assert.deepEqual((await copyOf(created))?.["data"], before?.["data"]);
+      for (const object of [await bucketOf(created), await contentOf(created)]) {
         const { phase, conditions = [] } = statusOf(object);
         assert.deepEqual([phase, conditions], ["Bound", []]);
       }
     });
 
     it("with an unknown outcome is not undone with keys that may be revoked", async () => {
-      const made = await steps.up(name(), retain);
+      const created = await steps.up(name(), retain);
       nextRun();
-      workflow.driver.refuse("revoke", ...lost);
-      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "INTERNAL"));
+      workflow.driver.reject("revoke", ...lost);
+      await assert.rejects(steps.destroy(created), errorWith("DriverCallFailed", "INTERNAL"));
       nextRun();
-      await assert.rejects(steps.deliver(made), errorWith("DeletionIncomplete", "kubectl annotate"));
+      await assert.rejects(steps.complete(created), errorWith("DeletionIncomplete", "kubectl annotate"));
       nextRun();
-      workflow.driver.refuse("revoke", { code: status.NOT_FOUND, message: "gone" });
-      await steps.destroy(made);
+      workflow.driver.reject("revoke", { code: status.NOT_FOUND, message: "gone" });
+      await steps.destroy(created);
     });
   });
 
@@ -442,10 +448,10 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const { client } = workflow.cluster;
       const className = `gold-${workflow.namespace}`;
       const edits = [
-        async (made: BucketSteps) => {
+        async (created: BucketSteps) => {
           await client.patch(
             kinds.bucketContent,
-            { name: steps.contentName(made) },
+            { name: steps.contentName(created) },
             { spec: { releasePolicy: "Retain" } },
           );
         },
@@ -457,49 +463,52 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
             releasePolicy: "Retain",
           });
         },
-        async (made: BucketSteps) => {
+        async (created: BucketSteps) => {
           await client.delete(kinds.bucketClass, { name: className });
-          await removeByHand(client, kinds.bucketContent, { name: steps.contentName(made) });
+          await forceDelete(client, kinds.bucketContent, { name: steps.contentName(created) });
         },
       ];
       for (const edit of edits) {
         count += 1;
         nextRun();
-        const made = await steps.up(name());
-        await edit(made);
+        const created = await steps.up(name());
+        await edit(created);
         nextRun();
-        const lines = await printed(() => steps.destroy(made));
+        const lines = await printed(() => steps.destroy(created));
         assert.deepEqual(workflow.driver.rpcs(), ["revoke"]);
-        assert.match(lines.join("\n"), new RegExp(`the bucket ${made.bucket.uid} of driver rgw.example.com`));
-        await assertNothingLeft(made);
+        assert.match(
+          lines.join("\n"),
+          new RegExp(`the bucket ${created.bucket.uid} of driver rgw.example.com`),
+        );
+        await assertNothingLeft(created);
       }
       assert.equal(workflow.driver.buckets.size, 3);
     });
 
     it("editing or deleting the class does not affect existing resources [K02-046] [K02-059] [K02-064]", async () => {
-      const made = await steps.up(name());
-      const { inputs } = made.content;
+      const created = await steps.up(name());
+      const { inputs } = created.content;
       const edited = steps.bucketClass({
         bucketIdentifier: { bucketName: "x" },
         parameters: { tier: "tin" },
       });
-      const checked = await lifecycles.content.check(made.content.outputs, {
+      const checked = await lifecycles.content.check(created.content.outputs, {
         ...inputs,
         bucketClass: edited,
       });
       assert.deepEqual(checked.failures, []);
-      assert.deepEqual(checked.inputs["bucketClass"], made.content.outputs["bucketClass"]);
-      const diff = await lifecycles.content.diff(made.content.outputs, checked.inputs);
+      assert.deepEqual(checked.inputs["bucketClass"], created.content.outputs["bucketClass"]);
+      const diff = await lifecycles.content.diff(created.content.outputs, checked.inputs);
       assert.equal(diff.changes, false);
       nextRun();
-      await steps.destroy(made);
+      await steps.destroy(created);
       const [request] = workflow.driver.requests().delete;
       assert.deepEqual(request?.DriverParameters, new Map([["tier", "gold"]]));
     });
 
     it("rejects a switch between managed and static before deleting anything [K02-064]", async () => {
-      const made = await steps.up(name());
-      const { outputs, inputs } = made.content;
+      const created = await steps.up(name());
+      const { outputs, inputs } = created.content;
       for (const [change, text] of [
         [
           { isManaged: false, bucketClass: inputs["bucketClass"] },
@@ -516,66 +525,74 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
         assert.equal(failures.length, 1, failures.join());
         assert.match(failures[0] ?? "", text);
       }
-      await steps.destroy(made);
+      await steps.destroy(created);
     });
 
     it("refresh reports a pending deletion, and destroy completes it [K02-098]", async () => {
-      const made = await steps.up(name());
+      const created = await steps.up(name());
       const { client } = workflow.cluster;
-      const { namespace, name: of } = made.bucket;
+      const { namespace, name: of } = created.bucket;
       await client.delete(kinds.bucket, { namespace, name: of });
-      await client.delete(kinds.bucketContent, { name: steps.contentName(made) });
+      await client.delete(kinds.bucketContent, { name: steps.contentName(created) });
       nextRun();
       const lines = await printed(async () => {
-        await lifecycles.content.read(made.content.outputs);
+        await lifecycles.content.read(created.content.outputs);
       });
       assert.match(lines.join("\n"), /Bucket .* terminating since .*`pulumi destroy`/);
       assert.match(lines.join("\n"), /BucketContent .* terminating since/);
       await assert.rejects(
-        lifecycles.content.update(made.content.outputs, made.content.inputs),
+        lifecycles.content.update(created.content.outputs, created.content.inputs),
         /\[ObjectTerminating\]/,
       );
-      await steps.destroy(made);
+      await steps.destroy(created);
       assert.deepEqual(workflow.driver.rpcs(), ["delete"]);
-      await assertNothingLeft(made);
+      await assertNothingLeft(created);
     });
 
     it("refresh reports changed Secrets, which are repaired from state and source without an RPC [K02-116]", async () => {
-      const made = await steps.up(name());
-      const before = await copyOf(made);
+      const created = await steps.up(name());
+      const before = await copyOf(created);
       const { client } = workflow.cluster;
       await client.delete(secretKind, { namespace: workflow.namespace, name: `${name()}-creds` });
       nextRun();
-      if (made.bound === undefined) assert.fail("nothing is bound");
-      const { outputs } = await lifecycles.binding.read(made.bound.outputs);
+      if (created.bound === undefined) assert.fail("nothing is bound");
+      const { outputs } = await lifecycles.binding.read(created.bound.outputs);
       assert.match(String(outputs["drift"]), /Secret .*-creds is missing/);
-      await lifecycles.binding.update(outputs, made.bound.inputs);
-      assert.deepEqual((await copyOf(made))?.["data"], before?.["data"]);
-      await client.delete(secretKind, { namespace: workflow.sourceNamespace, name: steps.contentName(made) });
-      assert.deepEqual(await lifecycles.source.read(made.source?.outputs ?? {}), { outputs: {}, inputs: {} });
-      await keep(lifecycles.source, steps.sourceInputs(made));
-      assert.deepEqual((await sourceOf(made))?.["data"], before?.["data"]);
+      await lifecycles.binding.update(outputs, created.bound.inputs);
+      assert.deepEqual((await copyOf(created))?.["data"], before?.["data"]);
+      await client.delete(secretKind, {
+        namespace: workflow.sourceNamespace,
+        name: steps.contentName(created),
+      });
+      assert.deepEqual(await lifecycles.source.read(created.source?.outputs ?? {}), {
+        outputs: {},
+        inputs: {},
+      });
+      await createResource(lifecycles.source, steps.sourceInputs(created));
+      assert.deepEqual((await sourceOf(created))?.["data"], before?.["data"]);
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
 
     it("Secrets made immutable are kept and are not reported as drift", async () => {
-      const made = await steps.up(name());
-      if (made.bound === undefined || made.source === undefined) assert.fail("nothing is bound");
-      const secrets = [await copyOf(made), await sourceOf(made)].filter((secret) => secret !== undefined);
+      const created = await steps.up(name());
+      if (created.bound === undefined || created.source === undefined) assert.fail("nothing is bound");
+      const secrets = [await copyOf(created), await sourceOf(created)].filter(
+        (secret) => secret !== undefined,
+      );
       for (const { metadata } of secrets) {
         const { namespace, name: of } = metadata;
         await workflow.cluster.client.patch(secretKind, { namespace, name: of }, { immutable: true });
       }
       nextRun();
       for (const [lifecycle, { outputs, inputs }] of [
-        [lifecycles.source, made.source],
-        [lifecycles.binding, made.bound],
+        [lifecycles.source, created.source],
+        [lifecycles.binding, created.bound],
       ] as const) {
         const seen = await lifecycle.read(outputs);
         assert.deepEqual(seen.outputs["drift"], []);
         await lifecycle.update(seen.outputs, inputs);
       }
-      const after = [await copyOf(made), await sourceOf(made)].map((secret) => secret?.metadata.uid);
+      const after = [await copyOf(created), await sourceOf(created)].map((secret) => secret?.metadata.uid);
       assert.deepEqual(
         after,
         secrets.map(({ metadata }) => metadata.uid),
@@ -584,8 +601,8 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     });
 
     it("up accepts a Bucket without ownership annotations if its UID is recorded", async () => {
-      const made = await steps.up(name());
-      const { namespace, name: of } = made.bucket;
+      const created = await steps.up(name());
+      const { namespace, name: of } = created.bucket;
       const mark = (value: string | null) =>
         workflow.cluster.client.patch(
           kinds.bucket,
@@ -593,10 +610,10 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
           { metadata: { annotations: { [ownerAnnotation]: value, [stackIdAnnotation]: null } } },
         );
       await mark(null);
-      await lifecycles.content.update(made.content.outputs, made.content.inputs);
+      await lifecycles.content.update(created.content.outputs, created.content.inputs);
       await mark("organization/shop/other");
       await assert.rejects(
-        lifecycles.content.update(made.content.outputs, made.content.inputs),
+        lifecycles.content.update(created.content.outputs, created.content.inputs),
         errorWith("ForeignObject", "stack organization/shop/other"),
       );
     });
@@ -605,7 +622,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const { client } = workflow.cluster;
       const secretRef = { namespace: workflow.sourceNamespace, name: `${name()}-keys` };
       await client.create(secretKind, { metadata: secretRef, data: { key: "YQ==" } });
-      const made = await steps.up(name(), {
+      const created = await steps.up(name(), {
         bucketClass: {
           provisioner: null,
           releasePolicy: "Retain",
@@ -613,23 +630,23 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
           secretRef,
         },
       });
-      if (made.bound === undefined) assert.fail("nothing is bound");
+      if (created.bound === undefined) assert.fail("nothing is bound");
       await client.patch(secretKind, secretRef, { data: { key: "Yg==", more: "Yw==" } });
-      const { outputs } = await lifecycles.binding.read(made.bound.outputs);
+      const { outputs } = await lifecycles.binding.read(created.bound.outputs);
       assert.match(String(outputs["drift"]), /data key key differs/);
-      await lifecycles.binding.update(outputs, made.bound.inputs);
-      assert.deepEqual((await copyOf(made))?.["data"], { key: "Yg==", more: "Yw==" });
+      await lifecycles.binding.update(outputs, created.bound.inputs);
+      assert.deepEqual((await copyOf(created))?.["data"], { key: "Yg==", more: "Yw==" });
     });
   });
 
   it("adds, repairs and removes secretAnnotations, and keeps those of others", async () => {
-    const made = await steps.up(name(), retain);
-    const { inputs, outputs } = made.bound ?? assert.fail("nothing is bound");
+    const created = await steps.up(name(), retain);
+    const { inputs, outputs } = created.bound ?? assert.fail("nothing is bound");
     assert.ok(!("annotations" in outputs));
     const annotated = { ...inputs, annotations: { team: "shop" } };
     assert.equal((await lifecycles.binding.diff(outputs, annotated)).changes, true);
     const updated = await lifecycles.binding.update(outputs, annotated);
-    const { metadata } = (await copyOf(made)) ?? assert.fail("no Secret");
+    const { metadata } = (await copyOf(created)) ?? assert.fail("no Secret");
     assert.deepEqual(metadata.annotations, { team: "shop" });
     await workflow.cluster.client.patch(secretKind, metadata, {
       metadata: { annotations: { team: "edited", other: "x" } },
@@ -637,25 +654,25 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     const refreshed = await lifecycles.binding.read(updated);
     assert.match(String(refreshed.outputs["drift"]), /annotation team/);
     const repaired = await lifecycles.binding.update(refreshed.outputs, annotated);
-    assert.deepEqual((await copyOf(made))?.metadata.annotations, { team: "shop", other: "x" });
+    assert.deepEqual((await copyOf(created))?.metadata.annotations, { team: "shop", other: "x" });
     await lifecycles.binding.update(repaired, inputs);
-    assert.deepEqual((await copyOf(made))?.metadata.annotations, { other: "x" });
+    assert.deepEqual((await copyOf(created))?.metadata.annotations, { other: "x" });
   });
 
   describe("a sequence of interrupted runs", () => {
     it("never restores keys after a lost revoke response, whatever the other runs did", async () => {
-      const made = await steps.up(name(), retain);
+      const created = await steps.up(name(), retain);
       nextRun();
       const off = loseAnswers("revoke");
-      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "INTERNAL"));
+      await assert.rejects(steps.destroy(created), errorWith("DriverCallFailed", "INTERNAL"));
       off();
       assert.equal(workflow.driver.accounts.size, 0);
       nextRun();
-      workflow.driver.refuse("revoke", denied);
-      await assert.rejects(steps.destroy(made), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
+      workflow.driver.reject("revoke", denied);
+      await assert.rejects(steps.destroy(created), errorWith("DriverCallFailed", "PERMISSION_DENIED"));
       nextRun();
-      await assert.rejects(steps.deliver(made), errorWith("DeletionIncomplete"));
-      assert.notEqual(statusOf(await contentOf(made))["phase"], "Bound");
+      await assert.rejects(steps.complete(created), errorWith("DeletionIncomplete"));
+      assert.notEqual(statusOf(await contentOf(created))["phase"], "Bound");
     });
 
     it("runs the create validations that the first run did not reach [K02-020] [K02-026]", async () => {
@@ -669,20 +686,20 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     });
 
     it("does not silently orphan a bucket that a killed run recreated after a delete [K02-008]", async () => {
-      const made = await steps.up(name());
+      const created = await steps.up(name());
       nextRun();
-      if (made.bound === undefined || made.source === undefined || made.made === undefined) {
+      if (created.bound === undefined || created.source === undefined || created.created === undefined) {
         assert.fail("it is not whole");
       }
-      await lifecycles.binding.delete(made.bound.outputs);
-      await lifecycles.source.delete(made.source.outputs);
-      await lifecycles.bucket.delete(made.made.outputs);
+      await lifecycles.binding.delete(created.bound.outputs);
+      await lifecycles.source.delete(created.source.outputs);
+      await lifecycles.bucket.delete(created.created.outputs);
       // This run stops before deleting the BucketContent. The next is killed before it records the bucket.
       nextRun();
-      await keep(lifecycles.bucket, made.made.inputs);
+      await createResource(lifecycles.bucket, created.created.inputs);
       nextRun();
       await assert.rejects(
-        lifecycles.content.delete(made.content.outputs),
+        lifecycles.content.delete(created.content.outputs),
         /\[UntrackedResource\].*kubectl annotate/s,
       );
     });
@@ -692,9 +709,9 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const failed = await failedBucket();
       off();
       nextRun();
-      workflow.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "there" });
+      workflow.driver.reject("create", { code: status.ALREADY_EXISTS, message: "there" });
       const lines = await printed(async () => {
-        const { inputs } = failed.made;
+        const { inputs } = failed.created;
         const { message } = await failedResource(
           lifecycles.bucket.create({ ...inputs, parameters: { tier: "tin" } }),
         );
@@ -708,7 +725,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const failed = await failedBucket();
       off();
       nextRun();
-      workflow.driver.refuse("create", { code: status.UNIMPLEMENTED, message: "unknown service" });
+      workflow.driver.reject("create", { code: status.UNIMPLEMENTED, message: "unknown service" });
       await assert.rejects(steps.destroy(failed), /contract cosi-2020-02.*\n\w+: UNIMPLEMENTED/);
       nextRun();
       await steps.destroy(failed);
@@ -722,7 +739,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const { outputs, text } = await failing(lifecycles.bucket, inputs);
       assert.match(text, /\[ObjectTerminating\]/);
       nextRun();
-      await steps.destroy({ ...bound, made: { id: "", inputs, outputs } });
+      await steps.destroy({ ...bound, created: { id: "", inputs, outputs } });
       assert.deepEqual(workflow.driver.rpcs(), []);
       await assertNothingLeft(bound);
     });
@@ -732,18 +749,18 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
       const failed = await failedBucket();
       off();
       nextRun();
-      workflow.driver.refuse("delete", ...lost);
-      await assert.rejects(lifecycles.bucket.delete(failed.made.outputs), /INTERNAL/);
+      workflow.driver.reject("delete", ...lost);
+      await assert.rejects(lifecycles.bucket.delete(failed.created.outputs), /INTERNAL/);
       nextRun();
-      failed.made.outputs = await lifecycles.bucket.update(failed.made.outputs, failed.made.inputs);
-      await steps.deliver(failed);
+      failed.created.outputs = await lifecycles.bucket.update(failed.created.outputs, failed.created.inputs);
+      await steps.complete(failed);
       assert.equal(statusOf(await contentOf(failed))["phase"], "Bound");
     });
   });
 
   it("revokes the account but keeps a bucket that another resource adopted [K02-088]", async () => {
-    const made = await steps.up(name());
-    const backend = String(made.made?.outputs["bucketId"]);
+    const created = await steps.up(name());
+    const backend = String(created.created?.outputs["bucketId"]);
     nextRun();
     const other = await steps.up(`${name()}-heir`, {
       bucketClass: {
@@ -754,7 +771,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     });
     // The new owner claims the bucket in the same run.
     const lines = await printed(async () => {
-      const { bound, source, made: bucket, content } = made;
+      const { bound, source, created: bucket, content } = created;
       if (bound === undefined || source === undefined || bucket === undefined) assert.fail("it is not whole");
       await lifecycles.binding.delete(bound.outputs);
       await lifecycles.source.delete(source.outputs);
@@ -778,15 +795,15 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
   });
 
   it("orphans no Secret after an incomplete rename [K02-029] [K02-093]", async () => {
-    const made = await steps.up(name());
-    if (made.bound === undefined) assert.fail("nothing is bound");
+    const created = await steps.up(name());
+    if (created.bound === undefined) assert.fail("nothing is bound");
     nextRun();
     const { client } = workflow.cluster;
-    const content = steps.contentName(made);
-    const there = await contentOf(made);
-    await removeByHand(client, kinds.bucketContent, { name: content });
-    const inputs = { ...made.bound.inputs, secretName: `${name()}-moved` };
-    const failure = await failedResource(lifecycles.binding.update(made.bound.outputs, inputs));
+    const content = steps.contentName(created);
+    const there = await contentOf(created);
+    await forceDelete(client, kinds.bucketContent, { name: content });
+    const inputs = { ...created.bound.inputs, secretName: `${name()}-moved` };
+    const failure = await failedResource(lifecycles.binding.update(created.bound.outputs, inputs));
     const outputs = wire(failure.properties);
     assert.deepEqual(outputs["earlierSecretNames"], [`${name()}-creds`]);
     const { metadata, spec } = there ?? assert.fail("there is no BucketContent");
@@ -794,38 +811,38 @@ describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", funct
     await client.create(kinds.bucketContent, { metadata: { name: content, annotations, finalizers }, spec });
     nextRun();
     await lifecycles.binding.update(outputs, inputs);
-    assert.equal(await copyOf(made), undefined);
+    assert.equal(await copyOf(created), undefined);
     assert.ok((await find(secretKind, `${name()}-moved`, workflow.namespace)) !== undefined);
   });
 
   it("renames the Secret without an RPC, writing the new one first [K02-029]", async () => {
-    const made = await steps.up(name());
-    if (made.bound === undefined) assert.fail("nothing is bound");
-    const before = await copyOf(made);
+    const created = await steps.up(name());
+    if (created.bound === undefined) assert.fail("nothing is bound");
+    const before = await copyOf(created);
     nextRun();
     await workflow.timeline.restart();
-    const inputs = { ...made.bound.inputs, secretName: `${name()}-moved` };
-    const diff = await lifecycles.binding.diff(made.bound.outputs, inputs);
+    const inputs = { ...created.bound.inputs, secretName: `${name()}-moved` };
+    const diff = await lifecycles.binding.diff(created.bound.outputs, inputs);
     assert.deepEqual([diff.changes, diff.replaces], [true, []]);
-    await lifecycles.binding.update(made.bound.outputs, inputs);
+    await lifecycles.binding.update(created.bound.outputs, inputs);
     const moved = await find(secretKind, `${name()}-moved`, workflow.namespace);
     assert.deepEqual(moved?.["data"], before?.["data"]);
-    assert.equal(await copyOf(made), undefined);
+    assert.equal(await copyOf(created), undefined);
     const texts = (await workflow.timeline.texts()).filter((text) => text.startsWith(`Secret ${name()}`));
     assert.deepEqual(texts, [`Secret ${name()}-moved added`, `Secret ${name()}-creds deleted`]);
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 
   it("resumes without a second call if the Secret's name was taken in the meantime [K02-026]", async () => {
-    const bound = await steps.make(name());
+    const bound = await steps.create(name());
     const { client } = workflow.cluster;
     const reference = { namespace: workflow.namespace, name: `${name()}-creds` };
     await client.create(secretKind, { metadata: reference });
-    await assert.rejects(steps.deliver(bound), errorWith("ForeignObject", "secretTimeout"));
+    await assert.rejects(steps.complete(bound), errorWith("ForeignObject", "secretTimeout"));
     assert.equal(statusOf(await bucketOf(bound))["phase"], "Pending");
     assert.equal(statusOf(await contentOf(bound))["phase"], "Ready");
     await client.delete(secretKind, reference);
-    await steps.deliver(bound);
+    await steps.complete(bound);
     assert.equal(statusOf(await bucketOf(bound))["phase"], "Bound");
     assert.deepEqual(workflow.driver.rpcs(), ["create"]);
   });

@@ -5,13 +5,8 @@ import {
   type KubernetesObject,
 } from "../../../../provider/kubernetes/object";
 import { provisioner } from "../../../support/cosi-2020-02";
-import {
-  FebruarySteps,
-  specOf,
-  statusOf,
-  type BucketSteps,
-} from "../../../support/models/cosi-2020-02/steps";
-import { FebruaryWorkflow } from "../../../support/models/cosi-2020-02/workflow";
+import { Steps202002, specOf, statusOf, type BucketSteps } from "../../../support/models/cosi-2020-02/steps";
+import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
 import { s3Of } from "../../../support/models/cosi-2020-02/storing-handler";
 import { assertInOrder } from "../../../support/models/in-order";
 import { kinds } from "../../../support/models/cosi-2020-02/crds";
@@ -26,8 +21,8 @@ const identifier = {
 
 describe("the lifecycle of a Bucket in each case (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
-  let workflow: FebruaryWorkflow;
-  let steps: FebruarySteps;
+  let workflow: Workflow202002;
+  let steps: Steps202002;
   const find = (kind: KubernetesKind, name: string, namespace?: string) =>
     workflow.cluster.client.get(kind, { name, namespace });
   const dataOf = (secret: KubernetesObject | undefined): Record<string, string> =>
@@ -40,8 +35,8 @@ describe("the lifecycle of a Bucket in each case (COSI proposal of 2020-02-27)",
   const label = provisioner;
 
   before(async () => {
-    workflow = await FebruaryWorkflow.start();
-    steps = new FebruarySteps(workflow);
+    workflow = await Workflow202002.start();
+    steps = new Steps202002(workflow);
   });
 
   after(async () => {
@@ -68,7 +63,7 @@ describe("the lifecycle of a Bucket in each case (COSI proposal of 2020-02-27)",
       });
       const bound = await steps.bindContent("photos", { bucketPrefix: "YosemitePhotos-" });
       content = steps.contentName(bound);
-      photos = await steps.deliver(bound);
+      photos = await steps.complete(bound);
       objects = {
         bucket: await find(kinds.bucket, "photos", workflow.namespace),
         content: await find(kinds.bucketContent, content),
@@ -268,7 +263,7 @@ describe("the lifecycle of a Bucket in each case (COSI proposal of 2020-02-27)",
         accessMode: "ro",
       } as const;
       legacy = await steps.up("legacy", { bucketClass });
-      const other = new FebruarySteps(workflow, await workflow.otherNamespace());
+      const other = new Steps202002(workflow, await workflow.otherNamespace());
       second = await other.up("second", { bucketClass });
     });
 
@@ -306,7 +301,7 @@ describe("the lifecycle of a Bucket in each case (COSI proposal of 2020-02-27)",
       assert.equal(workflow.driver.accounts.size, 1);
       const bound = await find(kinds.bucketContent, steps.contentName(second));
       assert.equal(statusOf(bound)["phase"], "Bound");
-      await new FebruarySteps(workflow, second.bucket.namespace).destroy(second);
+      await new Steps202002(workflow, second.bucket.namespace).destroy(second);
       assert.equal(workflow.driver.accounts.size, 0);
     });
   });

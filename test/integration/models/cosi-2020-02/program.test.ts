@@ -5,7 +5,7 @@ import {
   type KubernetesObject,
 } from "../../../../provider/kubernetes/object";
 import { specOf, statusOf } from "../../../support/models/cosi-2020-02/steps";
-import { FebruaryWorkflow } from "../../../support/models/cosi-2020-02/workflow";
+import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
 import { errors } from "../../../support/programs/output";
 import type { Stack } from "../../../support/stack";
 import { assertInOrder } from "../../../support/models/in-order";
@@ -26,7 +26,7 @@ const first: Choice = { prefix: "YosemitePhotos-", tier: "one", secretTimeout: 3
 
 describe("a program for the COSI proposal of 2020-02-27, with the real CLI and only an API server", function () {
   this.timeout(600_000);
-  let workflow: FebruaryWorkflow;
+  let workflow: Workflow202002;
   let stack: Stack;
   let firstPreview: string;
   let firstUp: string;
@@ -86,7 +86,7 @@ export const contentName = photos.contentName;
   ];
 
   before(async () => {
-    workflow = await FebruaryWorkflow.start();
+    workflow = await Workflow202002.start();
     const account = { apiVersion: "v1", kind: "ServiceAccount", plural: "serviceaccounts" };
     await workflow.cluster.client.create(account, {
       metadata: { namespace: workflow.namespace, name: "default" },
@@ -95,9 +95,9 @@ export const contentName = photos.contentName;
     ({ text: firstPreview } = await stack.run(["preview", "--diff"]));
     assert.deepEqual(workflow.driver.rpcs(), []);
     await workflow.restart();
-    const made = await stack.run(up);
-    assert.equal(made.code, 0, made.text);
-    firstUp = made.text;
+    const upResult = await stack.run(up);
+    assert.equal(upResult.code, 0, upResult.text);
+    firstUp = upResult.text;
     created = await workflow.timeline.texts();
   });
 
@@ -155,7 +155,8 @@ export const contentName = photos.contentName;
   it("keeps credentials out of the output, the state and all objects except Secrets [K02-076]", async () => {
     const accounts = [...workflow.driver.accounts.values()];
     assert.equal(accounts.length, 2);
-    for (const [index, { secretKey }] of accounts.entries()) stack.know(`secret key ${index}`, secretKey);
+    for (const [index, { secretKey }] of accounts.entries())
+      stack.registerSecret(`secret key ${index}`, secretKey);
     const { text: exported } = await stack.run(["stack", "export"]);
     const objects = await Promise.all(["photos", "old"].map((name) => find(kinds.bucket, name)));
     const plain = [firstPreview, firstUp, exported, JSON.stringify([objects, await contents()])];

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { secretKind, type KubernetesKind } from "../../../../provider/kubernetes/object";
 import {
-  FebruarySteps,
-  keep,
+  Steps202002,
+  createResource,
   lifecycles,
   specOf,
   statusOf,
 } from "../../../support/models/cosi-2020-02/steps";
-import { FebruaryWorkflow } from "../../../support/models/cosi-2020-02/workflow";
+import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
 import { errorWith } from "../../../support/errors";
 import { printed } from "../../../support/lifecycle";
 import { kinds } from "../../../support/models/cosi-2020-02/crds";
@@ -17,16 +17,16 @@ const identifier = { bucketName: "legacy" };
 
 describe("Bucket validation before anything is created (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
-  let workflow: FebruaryWorkflow;
-  let steps: FebruarySteps;
+  let workflow: Workflow202002;
+  let steps: Steps202002;
   let count = 0;
   const find = (kind: KubernetesKind, name: string, namespace?: string) =>
     workflow.cluster.client.get(kind, { name, namespace });
   const next = () => `b${(count += 1)}`;
 
   before(async () => {
-    workflow = await FebruaryWorkflow.start();
-    steps = new FebruarySteps(workflow);
+    workflow = await Workflow202002.start();
+    steps = new Steps202002(workflow);
   });
 
   beforeEach(() => {
@@ -136,11 +136,11 @@ describe("Bucket validation before anything is created (COSI proposal of 2020-02
     const name = next();
     const reference = { namespace: workflow.namespace, name: `${name}-creds` };
     await workflow.cluster.client.create(secretKind, { metadata: reference });
-    const made = steps.up(name, { inputs: { secretTimeoutSeconds: 60 } });
+    const created = steps.up(name, { inputs: { secretTimeoutSeconds: 60 } });
     await new Promise((resolve) => setTimeout(resolve, 1500));
     assert.deepEqual(workflow.driver.rpcs(), []);
     await workflow.cluster.client.delete(secretKind, reference);
-    await made;
+    await created;
     assert.deepEqual(workflow.driver.rpcs(), ["create"]);
     workflow.driver.forget();
   });
@@ -159,13 +159,16 @@ describe("Bucket validation before anything is created (COSI proposal of 2020-02
       metadata: { name: `gold-${workflow.namespace}-left-over` },
       spec,
     });
-    const content = await keep(lifecycles.content, inputs);
+    const content = await createResource(lifecycles.content, inputs);
     assert.equal(content.id, `gold-${workflow.namespace}-${bucket.uid}`);
     assert.deepEqual(await find(kinds.bucketContent, left.metadata.name), left);
     const other = await steps.bucket(next());
     const squatted = `gold-${workflow.namespace}-${other.bucket.uid}`;
     await client.create(kinds.bucketContent, { metadata: { name: squatted }, spec });
-    await assert.rejects(keep(lifecycles.content, other.inputs), errorWith("ForeignObject", "BucketContent"));
+    await assert.rejects(
+      createResource(lifecycles.content, other.inputs),
+      errorWith("ForeignObject", "BucketContent"),
+    );
     assert.deepEqual(specOf(await find(kinds.bucketContent, squatted)), spec);
   });
 
@@ -174,10 +177,10 @@ describe("Bucket validation before anything is created (COSI proposal of 2020-02
     const bucketClass = { releasePolicy: "Delete", bucketIdentifier: identifier } as const;
     let content = "";
     const lines = await printed(async () => {
-      const made = await steps.bindContent(name, { bucketClass });
-      content = steps.contentName(made);
+      const created = await steps.bindContent(name, { bucketClass });
+      content = steps.contentName(created);
       assert.equal(
-        (made.content.outputs["bucketClass"] as { releasePolicy: string }).releasePolicy,
+        (created.content.outputs["bucketClass"] as { releasePolicy: string }).releasePolicy,
         "Retain",
       );
     });
@@ -211,11 +214,11 @@ describe("Bucket validation before anything is created (COSI proposal of 2020-02
       provisioner: "rgw.example.com",
       supportedProtocols: ["s3"],
     });
-    const made = await steps.bindContent(name, {
+    const created = await steps.bindContent(name, {
       bucketClass: { name: className },
       inputs: { bucketClass: null, bucketClassName: className },
     });
-    const spec = specOf(await find(kinds.bucketContent, steps.contentName(made)));
+    const spec = specOf(await find(kinds.bucketContent, steps.contentName(created)));
     assert.deepEqual(
       [spec["provisioner"], spec["accessMode"], spec["releasePolicy"], spec["bucketClassName"]],
       ["rgw.example.com", "rw", "Retain", className],

@@ -13,9 +13,15 @@ import { errorWith } from "../../../support/errors";
 import { Lifecycle, printed } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
 import { cluster, newNamespace, stackId, type Cluster } from "../../../support/kubernetes/shared-cluster";
-import { marks, owner, statusOf } from "../../../support/models/objectstorage/objects";
-import { bucketSpec, installJuly, july, kinds, provisioner } from "../../../support/models/cosi-2020-07/crds";
-import { julyAdminBucketProvider as provider } from "../../../support/providers";
+import { ownerAnnotations, owner, statusOf } from "../../../support/models/objectstorage/objects";
+import {
+  bucketSpec,
+  installCrds202007,
+  model202007,
+  kinds,
+  provisioner,
+} from "../../../support/models/cosi-2020-07/crds";
+import { adminBucketProvider202007 as provider } from "../../../support/providers";
 
 const resource = "cosi:cosi20200708:Bucket::legacy";
 
@@ -28,7 +34,7 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
 
   before(async () => {
     kube = await cluster();
-    await installJuly(kube);
+    await installCrds202007(kube);
   });
 
   beforeEach(async () => {
@@ -40,7 +46,7 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
     kubernetes: kube.target,
     owner,
     resource,
-    model: july,
+    model: model202007,
     name,
     provisioner,
     anonymousAccessMode: "private",
@@ -85,7 +91,11 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
       parameters,
     });
     assert.deepEqual(metadata.labels, { team: "a" });
-    assert.deepEqual(metadata.annotations, { note: "old", ...marks, [resourceAnnotation]: resource });
+    assert.deepEqual(metadata.annotations, {
+      note: "old",
+      ...ownerAnnotations,
+      [resourceAnnotation]: resource,
+    });
     assert.equal(metadata.finalizers, undefined);
     const status = (await statusOf(kube, kinds.bucket, { name })) as Record<string, unknown>;
     assert.equal(status["phase"], "Released");
@@ -206,7 +216,7 @@ describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
   });
 
   it("reuses the object from a killed run", async () => {
-    const annotations = { ...marks, [resourceAnnotation]: resource };
+    const annotations = { ...ownerAnnotations, [resourceAnnotation]: resource };
     await kube.client.create(kinds.bucket, { metadata: { name, annotations }, spec: bucketSpec });
     const { outputs } = await buckets.create(inputsOf());
     assert.deepEqual((await live()).spec["protocol"], {

@@ -9,33 +9,33 @@ import {
 import { secretKind, type KubernetesKind } from "../../../../provider/kubernetes/object";
 import { accessNameOf } from "../../../../provider/models/cosi-2020-07/names";
 import {
-  keep,
+  createResource,
   lifecycles,
-  ProposalSteps,
+  Steps202007,
   specOf,
   type AccessSteps,
   type RequestOptions,
   type RequestSteps,
 } from "../../../support/models/cosi-2020-07/steps";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { controllerReference } from "../../../support/cosi-2020-07";
 import { keysOf, StoringController } from "../../../support/models/cosi-2020-07/storing-controller";
 import { errorWith } from "../../../support/errors";
 import { failedResource, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
-import { TcpFront } from "../../../support/tcp-proxy";
+import { TcpProxy } from "../../../support/tcp-proxy";
 import { kinds } from "../../../support/models/cosi-2020-07/crds";
 import { assertOpaqueOwners } from "../../../support/expected-owners";
 
 describe("driver requests and responses (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);
-  let workflow: ProposalWorkflow;
-  let steps: ProposalSteps;
+  let workflow: Workflow202007;
+  let steps: Steps202007;
   let count = 0;
 
   before(async () => {
-    workflow = await ProposalWorkflow.start();
-    steps = new ProposalSteps(workflow);
+    workflow = await Workflow202007.start();
+    steps = new Steps202007(workflow);
   });
 
   beforeEach(() => {
@@ -74,12 +74,12 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     options: RequestOptions,
     accessParameters: Record<string, string> = {},
   ): Promise<Record<string, Record<string, string>>> {
-    const made = await steps.make(`keys-${count}`, options);
-    const access = await steps.grant(`keys-${count}`, made, {
+    const created = await steps.create(`keys-${count}`, options);
+    const access = await steps.grant(`keys-${count}`, created, {
       accessClass: { parameters: accessParameters },
     });
     await steps.destroyAccess(access);
-    await steps.destroyRequest(made);
+    await steps.destroyRequest(created);
     const requests = workflow.driver.requests();
     return Object.fromEntries(
       Object.entries(requests).map(([rpc, sent]) => [rpc, Object.fromEntries(sent[0]?.secrets ?? [])]),
@@ -138,7 +138,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       count += 100;
       workflow.driver.forget();
       await assert.rejects(
-        steps.make(`keys-${count}`, { secretName: "nowhere" }),
+        steps.create(`keys-${count}`, { secretName: "nowhere" }),
         errorWith("ObjectMissing", /Secret \S*nowhere /),
       );
       assert.deepEqual(workflow.driver.rpcs(), []);
@@ -153,7 +153,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       workflow.driver.forget();
       const other = { parameters: named("${pod.name}") };
       await assert.rejects(
-        steps.make(`keys-${count}`, { bucketClass: other }),
+        steps.create(`keys-${count}`, { bucketClass: other }),
         errorWith("InvalidArgument", "${pod.name}"),
       );
       assert.deepEqual(workflow.driver.rpcs(), []);
@@ -174,7 +174,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       ];
       for (const [parameters, reason] of cases) {
         count += 100;
-        await assert.rejects(steps.make(`keys-${count}`, { bucketClass: { parameters } }), reason);
+        await assert.rejects(steps.create(`keys-${count}`, { bucketClass: { parameters } }), reason);
       }
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
@@ -182,28 +182,28 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     it("are read from the Secret at call time and never stored in the state", async () => {
       await secret(`turning-${count}`, { key: "before-s3cr3t" });
       const parameters = named(`turning-${count}`);
-      const made = await steps.make(`turning-${count}`, { bucketClass: { parameters } });
+      const created = await steps.create(`turning-${count}`, { bucketClass: { parameters } });
       const data = { key: Buffer.from("after-s3cr3t").toString("base64") };
       await workflow.cluster.client.patch(
         secretKind,
         { namespace: workflow.namespace, name: `turning-${count}` },
         { data },
       );
-      const access = await steps.grant(`turning-${count}`, made);
+      const access = await steps.grant(`turning-${count}`, created);
       const { create, grant } = workflow.driver.requests();
       assert.deepEqual(
         [create[0]?.secrets.get("key"), grant[0]?.secrets.get("key")],
         ["before-s3cr3t", "after-s3cr3t"],
       );
       const states = JSON.stringify([
-        made.bucket?.outputs,
-        made.binding.outputs,
+        created.bucket?.outputs,
+        created.binding.outputs,
         access.access.outputs,
         access.bound.outputs,
       ]);
       assert.doesNotMatch(states, /before-s3cr3t|after-s3cr3t/);
       await steps.destroyAccess(access);
-      await steps.destroyRequest(made);
+      await steps.destroyRequest(created);
     });
   });
 
@@ -211,7 +211,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     const told: [
       "s3" | "gcs" | "azureBlob",
       RequestOptions,
-      ReturnType<ProposalWorkflow["driver"]["contextOf"]>,
+      ReturnType<Workflow202007["driver"]["contextOf"]>,
       Properties,
     ][] = [
       ["s3", {}, { context: { $case: "s3Context", value: { location: "eu-9" } } }, { region: "eu-9" }],
@@ -250,26 +250,29 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       it(`writes context ${context?.context?.$case ?? "none"} to the Bucket's ${protocol}, and sends it in every call from any stack [K07-020] [K07-048] [K07-049]`, async () => {
         workflow.driver.contextOf = () => context;
         workflow.driver.bucketNameOf = (name) => `${name}-real`;
-        const guests = new ProposalSteps(workflow, workflow.namespace, "guest");
-        const made = await steps.make(`context-${count}`, options);
-        const bucket = specOf(await find(kinds.bucket, made.bucketName));
+        const guests = new Steps202007(workflow, workflow.namespace, "guest");
+        const created = await steps.create(`context-${count}`, options);
+        const bucket = specOf(await find(kinds.bucket, created.bucketName));
         const nameField = protocol === "azureBlob" ? "containerName" : "bucketName";
-        const real = `${made.request.uid}-real`;
+        const real = `${created.request.uid}-real`;
         assert.deepEqual(bucket["protocol"], {
           protocolSignature: protocol,
           [protocol]: { [nameField]: real, ...fields },
         });
         const accessClass = { protocol: options.bucketClass?.protocol ?? ("s3" as const) };
         const inputs = { protocol };
-        const own = await steps.grant(`own-${count}`, made, { accessClass });
-        const object = await workflow.cluster.client.get(kinds.bucket, { name: made.bucketName });
+        const own = await steps.grant(`own-${count}`, created, { accessClass });
+        const object = await workflow.cluster.client.get(kinds.bucket, { name: created.bucketName });
         assert.ok(object !== undefined);
-        const joined = await guests.make(`guest-${count}`, { bucketInstanceName: made.bucketName, inputs });
+        const joined = await guests.create(`guest-${count}`, {
+          bucketInstanceName: created.bucketName,
+          inputs,
+        });
         const guest = await guests.grant(`guest-${count}`, joined, { accessClass });
         await guests.destroyAccess(guest);
         await guests.destroyRequest(joined);
         await steps.destroyAccess(own);
-        await steps.destroyRequest(made);
+        await steps.destroyRequest(created);
         const { create, grant, revoke, delete: deletes } = workflow.driver.requests();
         const later = [...grant, ...revoke, ...deletes];
         assert.equal(later.length, 5);
@@ -287,8 +290,8 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
   it("sends each anonymous access mode by its number on create [K07-041]", async () => {
     for (const anonymousAccessMode of ["private", "ro", "wo", "rw"] as const) {
       count += 100;
-      const made = await steps.make(`mode-${count}`, { bucketClass: { anonymousAccessMode } });
-      await steps.destroyRequest(made);
+      const created = await steps.create(`mode-${count}`, { bucketClass: { anonymousAccessMode } });
+      await steps.destroyRequest(created);
     }
     assert.deepEqual(
       workflow.driver.requests().create.map(({ accessMode }) => accessMode),
@@ -297,10 +300,10 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
   });
 
   it("sends the contract's fields and ownership metadata, but no cluster data [K07-006]", async () => {
-    const made = await steps.make(`plain-${count}`);
-    const access = await steps.grant(`plain-${count}`, made);
+    const created = await steps.create(`plain-${count}`);
+    const access = await steps.grant(`plain-${count}`, created);
     await steps.destroyAccess(access);
-    await steps.destroyRequest(made);
+    await steps.destroyRequest(created);
     for (const call of workflow.driver.fake.calls) {
       const known = ["user-agent", "pulumi-cosi-owner", "pulumi-cosi-expected-owners-bin"];
       const keys = Object.keys(call.metadata).filter((key) => !known.includes(key));
@@ -323,21 +326,21 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
 
   it("selects the driver by the Bucket's provisioner, over a socket or TCP, even if nothing else names it [K07-005]", async () => {
     const other = await new StoringController().start();
-    const front = await new TcpFront(other.fake.socket).start();
+    const proxy = await new TcpProxy(other.fake.socket).start();
     try {
       const provisioner = workflow.provisioner.replace("rgw", "azure");
-      const made = await steps.make(`socket-${count}`);
+      const created = await steps.create(`socket-${count}`);
       const bound = await steps.bindRequest(`tcp-${count}`, {
         bucketClass: { provisioner },
         inputs: { provisioner },
       });
-      const driver = controllerReference(`127.0.0.1:${front.port}`, { driverName: provisioner });
-      const bucket = await keep(lifecycles.bucket, { ...steps.bucketInputs(bound), driver });
+      const driver = controllerReference(`127.0.0.1:${proxy.port}`, { driverName: provisioner });
+      const bucket = await createResource(lifecycles.bucket, { ...steps.bucketInputs(bound), driver });
       await steps.destroyRequest({ ...bound, bucket });
-      await steps.destroyRequest(made);
+      await steps.destroyRequest(created);
       const names = (driver: StoringController) =>
         driver.requests().create.map(({ bucketName }) => bucketName);
-      assert.deepEqual(names(workflow.driver), [made.request.uid]);
+      assert.deepEqual(names(workflow.driver), [created.request.uid]);
       assert.deepEqual(names(other), [bound.request.uid]);
       assert.deepEqual(
         [workflow.driver.rpcs(), other.rpcs()],
@@ -348,17 +351,17 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       );
     } finally {
       await closeConnections();
-      front.stop();
+      proxy.stop();
       other.fake.stop();
     }
   });
 
   describe("responses", () => {
-    let made: RequestSteps;
+    let created: RequestSteps;
 
     before(async () => {
       beginRun();
-      made = await steps.make("answers");
+      created = await steps.create("answers");
     });
 
     afterEach(() => {
@@ -366,11 +369,11 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     });
 
     after(async () => {
-      await steps.destroyRequest(made);
+      await steps.destroyRequest(created);
     });
 
     it("records a permanent create error on the Bucket, and retries with the same name in the next run [K07-111]", async () => {
-      workflow.driver.refuse("create", { code: status.INVALID_ARGUMENT, message: "no such tier" });
+      workflow.driver.reject("create", { code: status.INVALID_ARGUMENT, message: "no such tier" });
       const bound = await steps.bindRequest(`refused-${count}`);
       const inputs = steps.bucketInputs(bound);
       await assert.rejects(
@@ -381,7 +384,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       assert.equal(phase, "Creating");
       assert.match(String(message), /no such tier/);
       beginRun();
-      const bucket = await keep(lifecycles.bucket, inputs);
+      const bucket = await createResource(lifecycles.bucket, inputs);
       const [first, second] = workflow.driver.requests().create;
       assert.deepEqual(second, first);
       await steps.destroyRequest({ ...bound, bucket });
@@ -416,7 +419,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       const exists = { code: status.ALREADY_EXISTS, message: "CREATE_ALREADY_EXISTS" };
       const bound = await steps.bindRequest(`exists-${count}`);
       const inputs = steps.bucketInputs(bound);
-      workflow.driver.refuse("create", exists);
+      workflow.driver.reject("create", exists);
       await assert.rejects(lifecycles.bucket.create(inputs), /CREATE_ALREADY_EXISTS/);
       assert.equal((await statusOf(kinds.bucket, bound.bucketName))["phase"], "Creating");
       // A run killed after its call leaves the pending-operation annotation.
@@ -427,17 +430,17 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       await failedResource(lifecycles.bucket.create(inputs));
       stop();
       beginRun();
-      workflow.driver.refuse("create", exists);
-      const bucket = await keep(lifecycles.bucket, inputs);
+      workflow.driver.reject("create", exists);
+      const bucket = await createResource(lifecycles.bucket, inputs);
       assert.equal(bucket.outputs["bucketId"], bound.request.uid);
       await steps.destroyRequest({ ...bound, bucket });
     });
 
     it("reports Retrying then Bound if a grant fails twice, and Failed if it always fails [K07-110]", async () => {
       const busy = { code: status.INTERNAL, message: "GRANT_INTERNAL_ERROR" };
-      workflow.driver.refuse("grant", busy, busy);
+      workflow.driver.reject("grant", busy, busy);
       await workflow.timeline.restart();
-      const access = await steps.grant(`retried-${count}`, made);
+      const access = await steps.grant(`retried-${count}`, created);
       const phases = (await workflow.timeline.texts())
         .filter((text) => text.startsWith("BucketAccess ") && text.includes(" status "))
         .map((text) => /"phase":"(\w+)"/.exec(text)?.[1]);
@@ -445,8 +448,8 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       assert.equal(phases.at(-1), "Bound");
       await steps.destroyAccess(access);
 
-      const failing = await steps.bindAccess(`failing-${count}`, made);
-      workflow.driver.refuse("grant", busy, busy, busy);
+      const failing = await steps.bindAccess(`failing-${count}`, created);
+      workflow.driver.reject("grant", busy, busy, busy);
       const { properties } = await failedResource(lifecycles.access.create(steps.accessInputs(failing)));
       const { phase, message } = await statusOf(kinds.bucketAccess, accessNameOf(failing.request));
       assert.equal(phase, "Failed");
@@ -470,12 +473,12 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       for (const message of names) {
         count += 100;
         workflow.driver.forget();
-        workflow.driver.refuse("grant", { code: status.UNKNOWN, message });
-        const access = await steps.bindAccess(`no-${count}`, made);
+        workflow.driver.reject("grant", { code: status.UNKNOWN, message });
+        const access = await steps.bindAccess(`no-${count}`, created);
         await assert.rejects(lifecycles.access.create(steps.accessInputs(access)), new RegExp(message));
         assert.deepEqual(workflow.driver.rpcs(), ["grant"]);
         assert.equal(await find(secretKind, `no-${count}-creds`, workflow.namespace), undefined);
-        assert.deepEqual(specOf(await find(kinds.bucket, made.bucketName))["bindings"] ?? [], []);
+        assert.deepEqual(specOf(await find(kinds.bucket, created.bucketName))["bindings"] ?? [], []);
         const object = await find(kinds.bucketAccess, accessNameOf(access.request));
         assert.equal(object?.metadata.finalizers, undefined);
         await lifecycles.accessRequest.delete(access.binding.outputs);
@@ -484,7 +487,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
 
     it("revokes a grant that lacks credentials for its Secret, or tracks it until it can be revoked [K07-131]", async () => {
       workflow.driver.credentialsFor = () => [];
-      const access = await steps.bindAccess(`empty-${count}`, made);
+      const access = await steps.bindAccess(`empty-${count}`, created);
       const inputs = steps.accessInputs(access);
       await assert.rejects(
         lifecycles.access.create(inputs),
@@ -492,7 +495,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       );
       assert.deepEqual(workflow.driver.rpcs(), ["grant", "revoke"]);
       assert.equal((await statusOf(kinds.bucketAccess, accessNameOf(access.request)))["phase"], "Failed");
-      workflow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not now" });
+      workflow.driver.reject("revoke", { code: status.PERMISSION_DENIED, message: "not now" });
       beginRun();
       const { properties } = await failedResource(lifecycles.access.create(inputs));
       workflow.driver.forget();
@@ -503,10 +506,10 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     });
 
     it("does not retry the delete of a non-empty bucket, and keeps it in the state [K07-101]", async () => {
-      const full = await steps.make(`full-${count}`);
+      const full = await steps.create(`full-${count}`);
       beginRun();
       workflow.driver.forget();
-      workflow.driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "not empty" });
+      workflow.driver.reject("delete", { code: status.FAILED_PRECONDITION, message: "not empty" });
       await assert.rejects(
         lifecycles.bucket.delete(full.bucket?.outputs ?? {}),
         errorWith("DriverCallFailed", "not empty"),
@@ -519,7 +522,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     });
 
     it("grants no access after a delete with an unknown outcome, and lets destroy resume", async () => {
-      const lost = await steps.make(`gone-${count}`);
+      const lost = await steps.create(`gone-${count}`);
       const stop = workflow.driver.on("done", ({ rpc }) =>
         Promise.resolve(rpc === "delete" ? { code: status.UNKNOWN, message: "cut" } : undefined),
       );
@@ -540,14 +543,14 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
 
     it("waits up to deleteTimeoutSeconds for a delete in progress [K07-102]", async () => {
       const going = { code: status.ABORTED, message: "DELETE_DELETE_INPROGRESS" };
-      const slow = await steps.make(`slow-${count}`);
+      const slow = await steps.create(`slow-${count}`);
       workflow.driver.forget();
-      workflow.driver.refuse("delete", going, going, going);
+      workflow.driver.reject("delete", going, going, going);
       await steps.destroyRequest(slow);
       assert.deepEqual(workflow.driver.rpcs(), ["delete", "delete", "delete", "delete"]);
       const never = await steps.bindRequest(`never-${count}`);
       const inputs = { ...steps.bucketInputs(never), deleteTimeoutSeconds: 0.3 };
-      const bucket = await keep(lifecycles.bucket, inputs);
+      const bucket = await createResource(lifecycles.bucket, inputs);
       const stop = workflow.driver.on("received", ({ rpc }) =>
         Promise.resolve(rpc === "delete" ? going : undefined),
       );
@@ -563,8 +566,8 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
         keysOf(`${access}-2`),
         keysOf(`${access}-3`),
       ];
-      const access: AccessSteps = await steps.grant(`several-${count}`, made);
-      await steps.withdraw(access);
+      const access: AccessSteps = await steps.grant(`several-${count}`, created);
+      await steps.deleteBindingAndSecrets(access);
       workflow.driver.forget();
       const refusal = { code: status.PERMISSION_DENIED, message: "not that one" };
       let calls = 0;
@@ -593,8 +596,8 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
 
     it("keeps the BucketAccess after a permanent revoke error, and treats a named not-found error as success [K07-139]", async () => {
       const names = ["REVOKE_INVALID_CREDENTIALS", "REVOKE_INVALID_ARGUMENT", "REVOKE_INVALID_PRINCIPAL"];
-      const access = await steps.grant(`revoked-${count}`, made);
-      await steps.withdraw(access);
+      const access = await steps.grant(`revoked-${count}`, created);
+      await steps.deleteBindingAndSecrets(access);
       const cases = [
         ...names.map((message) => ({ code: status.UNKNOWN, message })),
         { code: status.NOT_FOUND, message: "what?" },
@@ -602,7 +605,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       for (const answer of cases) {
         workflow.driver.forget();
         beginRun();
-        workflow.driver.refuse("revoke", answer);
+        workflow.driver.reject("revoke", answer);
         await assert.rejects(
           lifecycles.access.delete(access.access.outputs),
           new RegExp(answer.message.replace("?", "\\?")),
@@ -613,7 +616,7 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       beginRun();
       const internal = { code: status.INTERNAL, message: "REVOKE_INTERNAL_ERROR" };
       workflow.driver.forget();
-      workflow.driver.refuse("revoke", internal, internal, {
+      workflow.driver.reject("revoke", internal, internal, {
         code: status.UNKNOWN,
         message: "REVOKE_BUCKET_DOESNOT_EXIST",
       });
@@ -622,9 +625,9 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
       assert.match(lines.join("\n"), /counts as revoked/);
       await lifecycles.accessRequest.delete(access.binding.outputs);
 
-      const switched = await steps.grant(`switched-${count}`, made);
-      await steps.withdraw(switched);
-      workflow.driver.refuse("revoke", { code: status.NOT_FOUND, message: "what?" });
+      const switched = await steps.grant(`switched-${count}`, created);
+      await steps.deleteBindingAndSecrets(switched);
+      workflow.driver.reject("revoke", { code: status.NOT_FOUND, message: "what?" });
       await lifecycles.access.delete({ ...switched.access.outputs, revokeNotFound: "ignore" });
       await lifecycles.accessRequest.delete(switched.binding.outputs);
     });

@@ -10,7 +10,7 @@ import { errorWith } from "../../../support/errors";
 import { Lifecycle } from "../../../support/lifecycle";
 import { owner } from "../../../support/models/objectstorage/objects";
 import { bucketSpec, kinds, provisioner } from "../../../support/models/cosi-2020-07/crds";
-import { namespaced, verdicts } from "../../../support/models/cosi-2020-07/validation-cases";
+import { namespaced, validationCases } from "../../../support/models/cosi-2020-07/validation-cases";
 import { ctx } from "../../../support/run";
 import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
@@ -32,7 +32,7 @@ function stranger(
 }
 
 /** The 2020-02-27 CRDs whose names conflict with this proposal's, reduced to the differences. */
-const february = {
+const crds202002 = {
   bucket: (group: string) =>
     stranger(group, "Bucket", "Namespaced", { spec: object({ requestProtocol: text }) }),
   bucketClass: (group: string) =>
@@ -95,7 +95,7 @@ describe("the CRDs of the 2020-07-08 proposal", function () {
   });
 
   it("validate objects as the proposal specifies, including those from kubectl [K07-020] [K07-046] [K07-053] [K07-076] [K07-114]", async () => {
-    for (const { what, kind, fields, rejects } of verdicts) {
+    for (const { what, kind, fields, rejects } of validationCases) {
       const scope = namespaced.includes(kind.kind) ? { namespace: "default" } : {};
       const created = client.create(kind, { ...fields, metadata: { name: "x", ...scope } }, { dryRun: true });
       if (rejects === undefined) await assert.doesNotReject(created, what);
@@ -212,7 +212,7 @@ describe("the CRDs of the 2020-07-08 proposal", function () {
   });
 
   it("do not overwrite the 2020-02-27 CRDs, and coexist with them under another group [K07-013]", async () => {
-    for (const [key, foreign] of Object.entries(february)) {
+    for (const [key, foreign] of Object.entries(crds202002)) {
       const group = `${key.toLowerCase()}.example.com`;
       const { metadata } = await client.create(customResourceDefinitionKind, foreign(group));
       const before = await read(metadata.name);
@@ -242,7 +242,7 @@ describe("the CRDs of the 2020-07-08 proposal", function () {
   it("are reported as incompatible on refresh once overwritten, which fails the next up", async () => {
     const group = "swapped.example.com";
     const { outputs } = await installed.create(inputsOf(group));
-    const { metadata, spec } = february.bucketClass(group);
+    const { metadata, spec } = crds202002.bucketClass(group);
     await client.patch(customResourceDefinitionKind, metadata, { spec: { versions: spec.versions } });
     const seen = await installed.read(outputs);
     assert.deepEqual(seen.outputs["drift"], [`${metadata.name} is incompatible`]);

@@ -4,9 +4,14 @@ import { errorWith, assertCode } from "../../../support/errors";
 import { Lifecycle } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../../../support/kubernetes/shared-cluster";
-import { marks, owner } from "../../../support/models/objectstorage/objects";
-import { installJuly, july, kinds, provisioner } from "../../../support/models/cosi-2020-07/crds";
-import { julyDefaultClassProvider as provider } from "../../../support/providers";
+import { ownerAnnotations, owner } from "../../../support/models/objectstorage/objects";
+import {
+  installCrds202007,
+  model202007,
+  kinds,
+  provisioner,
+} from "../../../support/models/cosi-2020-07/crds";
+import { defaultClassProvider202007 as provider } from "../../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
@@ -18,7 +23,7 @@ describe("the default BucketClass of a protocol", function () {
 
   before(async () => {
     kube = await cluster();
-    await installJuly(kube);
+    await installCrds202007(kube);
   });
 
   /** Other tests of the same cluster have default classes too. */
@@ -48,7 +53,7 @@ describe("the default BucketClass of a protocol", function () {
     kubernetes: kube.target,
     owner,
     resource: `cosi:cosi20200708:BucketClass::${name}`,
-    model: july,
+    model: model202007,
     className: `${prefix}-${name}`,
     protocol: "s3",
     isDefault: true,
@@ -86,7 +91,11 @@ describe("the default BucketClass of a protocol", function () {
 
   it("can be rewritten by the same class, or by a replaced or renamed one", async () => {
     const { resource } = guardOf("gold");
-    await makeClass("gold", { isDefaultBucketClass: true }, { ...marks, [resourceAnnotation]: resource });
+    await makeClass(
+      "gold",
+      { isDefaultBucketClass: true },
+      { ...ownerAnnotations, [resourceAnnotation]: resource },
+    );
     const { outputs } = await guards.create(guardOf("gold"));
     const { inputs } = await guards.check({}, guardOf("gold"));
     assert.equal((await guards.diff(outputs, inputs)).changes, false);

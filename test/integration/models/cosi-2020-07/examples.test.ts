@@ -7,7 +7,7 @@ import { emptyBucket } from "../../../../drivers/s3/core/bucket-contents";
 import type { Store } from "../../../../tools/local/store-access";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
 import { rpcsOf, tracedCalls } from "../../../support/models/cosi-2020-07/example-calls";
-import { JulyObjects, kinds } from "../../../support/models/cosi-2020-07/example-objects";
+import { ExampleObjects202007, kinds } from "../../../support/models/cosi-2020-07/example-objects";
 import { StoringController } from "../../../support/models/cosi-2020-07/storing-controller";
 import type { Cluster } from "../../../support/kubernetes/cluster";
 import { diagnostics } from "../../../support/programs/output";
@@ -25,13 +25,13 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
   let store: Store;
   let admin: StoreAdmin;
   let cluster: Cluster;
-  let objects: JulyObjects;
+  let objects: ExampleObjects202007;
   let servers: ExampleServers;
 
   before(async () => {
     servers = await ExampleServers.start();
     ({ store, admin, cluster } = servers);
-    objects = new JulyObjects(cluster);
+    objects = new ExampleObjects202007(cluster);
   });
   after(() => servers.stop());
 
@@ -61,7 +61,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
     };
     const openTextsAs = async (name: string): Promise<Record<string, string>> =>
       Object.fromEntries(
-        Object.entries(await objects.openTexts()).map(([kind, text]) => [`${kind} after ${name}`, text]),
+        Object.entries(await objects.nonSecretTexts()).map(([kind, text]) => [`${kind} after ${name}`, text]),
       );
 
     before(async () => {
@@ -105,7 +105,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
 
     it("deploys in one up despite a retried call, and makes no change in a second up [K07-010]", async () => {
       const message = `the key ${planted["the provisioner's key"]} may not grant now`;
-      driver.refuse("grant", { code: status.INTERNAL, message });
+      driver.reject("grant", { code: status.INTERNAL, message });
       const up = await run("preview and up", ["up", "--yes"]);
       assert.match(up, /may not grant now/);
       assert.deepEqual(driver.rpcs(), ["create", "grant", "grant"]);
@@ -121,7 +121,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
 
     it("survives a rejected revoke, and is deleted by the next destroy", async () => {
       const message = `neither ${Object.values(planted).join(" nor ")} may revoke`;
-      driver.refuse("revoke", { code: status.PERMISSION_DENIED, message });
+      driver.reject("revoke", { code: status.PERMISSION_DENIED, message });
       assert.match(await run("the failing destroy", destroy), /may revoke/);
       await run("destroy", destroy);
       assert.deepEqual(driver.rpcs(), ["revoke", "revoke"]);
@@ -205,8 +205,8 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
 
       it("lets the owner write and the guest read, and neither reach another bucket", async () => {
         assert.equal(await reader.read(bucket, "page"), "one");
-        await reader.mayNotWrite(bucket);
-        for (const user of [editor, reader]) await user.isKeptOut(servers.other, "plan");
+        await reader.assertCannotWrite(bucket);
+        for (const user of [editor, reader]) await user.assertDenied(servers.other, "plan");
       });
 
       it("has empty second previews in both stacks", async () => {
@@ -224,12 +224,12 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
           finalizers: ["cosi.io/finalizer"],
           isDeleted: false,
         });
-        await editor.hasDeadKeys(bucket, "page");
+        await editor.assertKeysRevoked(bucket, "page");
         assert.equal(await reader.read(bucket, "page"), "one");
 
         assert.deepEqual(rpcsOf(await guest.destroy()), ["RevokeBucketAccess"]);
         assert.deepEqual(await objects.bucket(name), released);
-        await reader.hasDeadKeys(bucket, "page");
+        await reader.assertKeysRevoked(bucket, "page");
         assert.equal(await admin.get(bucket, "page"), "one");
         assert.deepEqual(await objects.names(), [`Bucket ${name}`]);
         assert.deepEqual(await servers.createdUsers(), []);
@@ -269,7 +269,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       it("is deleted with its data when the owner is destroyed after the guest", async () => {
         await share();
         assert.deepEqual(rpcsOf(await guest.destroy()), ["RevokeBucketAccess"]);
-        await reader.hasDeadKeys(bucket, "page");
+        await reader.assertKeysRevoked(bucket, "page");
         assert.equal(await editor.read(bucket, "page"), "one");
         assert.deepEqual((await objects.bucket(name))?.bindings, [ownEntry]);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { diagnostics } from "../../../support/programs/output";
 import { assertCode } from "../../../support/errors";
 import type { Stack } from "../../../support/stack";
@@ -11,7 +11,7 @@ const adminKey = "admin-k3y/of+store";
 
 describe("a program that fails partway, with store credentials in its own Secret (COSI proposal of 2020-07-08)", function () {
   this.timeout(600_000);
-  let workflow: ProposalWorkflow;
+  let workflow: Workflow202007;
   let stack: Stack;
   let failed: string;
 
@@ -30,7 +30,7 @@ describe("a program that fails partway, with store credentials in its own Secret
   };
 
   before(async () => {
-    workflow = await ProposalWorkflow.start();
+    workflow = await Workflow202007.start();
     const parameters = `{
       "cosi.io/provisioner-secret-name": storeKeys.metadata.name, "cosi.io/provisioner-secret-namespace": namespace,
     }`;
@@ -49,7 +49,7 @@ for (const name of ["good", "unmade", "ungranted"]) {
   new july.BucketAccessRequest(name, { namespace, bucketRequest, bucketAccessClass: keys, accessSecretName: name + "-creds" });
 }
 `);
-    stack.know("the store's key", adminKey);
+    stack.registerSecret("the store's key", adminKey);
     const uids = new Map<string, string>();
     workflow.driver.on("received", async ({ rpc, request }) => {
       const requests = await workflow.cluster.client.list(kinds.bucketRequest, {
@@ -72,9 +72,9 @@ for (const name of ["good", "unmade", "ungranted"]) {
   after(() => workflow.stop());
 
   it("reports each failure with its object and the driver's message", () => {
-    const said = diagnostics(failed);
-    assertCode(said, "DriverCallFailed", /BucketRequest \S+\/unmade: no such tier/);
-    assert.match(said, /cut.*BucketAccessRequest .*\/ungranted/);
+    const message = diagnostics(failed);
+    assertCode(message, "DriverCallFailed", /BucketRequest \S+\/unmade: no such tier/);
+    assert.match(message, /cut.*BucketAccessRequest .*\/ungranted/);
   });
 
   it("sends the Secret's keys without printing or storing them [K07-120] [K07-121]", async () => {

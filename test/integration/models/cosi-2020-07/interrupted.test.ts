@@ -5,21 +5,21 @@ import { serviceAccountKind, type KubernetesObject } from "../../../../provider/
 import { requestDeletedAnnotation } from "../../../../provider/models/cosi-2020-07/bindings";
 import { accessNameOf } from "../../../../provider/models/cosi-2020-07/names";
 import {
-  keep,
+  createResource,
   lifecycles,
-  ProposalSteps,
+  Steps202007,
   specOf,
   type AccessSteps,
   type RequestSteps,
 } from "../../../support/models/cosi-2020-07/steps";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { assertCode, errorWith } from "../../../support/errors";
-import type { ApiProxy, Refusal } from "../../../support/faults/api-proxy";
+import type { ApiProxy, Rejection } from "../../../support/faults/api-proxy";
 import { ClusterProxy } from "../../../support/faults/cluster-proxy";
-import { doKubectl, kubectlCommands } from "../../../support/faults/kubectl";
+import { emulateKubectl, kubectlCommands } from "../../../support/faults/kubectl";
 import { failedResource, wire, type Lifecycle, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
-import { removeByHand } from "../../../support/kubernetes/manual-changes";
+import { forceDelete } from "../../../support/kubernetes/manual-changes";
 import { kinds } from "../../../support/models/cosi-2020-07/crds";
 import { textOf } from "../../../support/faults/write-faults";
 
@@ -28,27 +28,27 @@ const denied = { code: status.PERMISSION_DENIED, message: "not empty" };
 /** One error per attempt, each leaving the outcome unknown. */
 const lost = [1, 2, 3].map(() => ({ code: status.INTERNAL, message: "lost" }));
 /** An API server error that is not retried and leaves the outcome unknown. */
-const fault: Refusal = { code: 501, reason: "InternalError", message: "etcdserver: request timed out" };
+const fault: Rejection = { code: 501, reason: "InternalError", message: "etcdserver: request timed out" };
 
 describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", function () {
   this.timeout(180_000);
-  let workflow: ProposalWorkflow;
+  let workflow: Workflow202007;
   let proxy: ClusterProxy;
   /** The proxy between the package's resources and the API server. */
   let api: ApiProxy;
   let count = 0;
-  let mine: ProposalSteps;
+  let mine: Steps202007;
   /** Another stack, in another namespace. */
-  let theirs: ProposalSteps;
+  let theirs: Steps202007;
 
   before(async () => {
-    workflow = await ProposalWorkflow.start();
+    workflow = await Workflow202007.start();
     const { name } = await workflow.namespaced();
     proxy = await ClusterProxy.start(workflow.cluster);
     ({ api } = proxy);
     workflow.cluster.target.kubeconfig = api.kubeconfig;
-    mine = new ProposalSteps(workflow);
-    theirs = new ProposalSteps(workflow, name, "guest");
+    mine = new Steps202007(workflow);
+    theirs = new Steps202007(workflow, name, "guest");
   });
 
   beforeEach(() => {
@@ -95,7 +95,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
 
   /** Completes a revoke, but stops the run before it removes the binding. */
   async function revokeHalfWay(access: AccessSteps, by = mine): Promise<void> {
-    await by.withdraw(access);
+    await by.deleteBindingAndSecrets(access);
     const seen = failFrom(/^PATCH \S+\/buckets\/\S+ .*"bindings":/, 1);
     await assert.rejects(lifecycles.access.delete(access.access.outputs), /timed out/);
     assert.equal(seen.failed, 1);
@@ -104,21 +104,25 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
   }
 
   /** A bucket of the first stack that is deleted with the second stack's access. */
-  async function waitingBucket(): Promise<{ made: RequestSteps; joined: RequestSteps; guest: AccessSteps }> {
-    const made = await mine.make(`photos-${count}`, {
+  async function waitingBucket(): Promise<{
+    created: RequestSteps;
+    joined: RequestSteps;
+    guest: AccessSteps;
+  }> {
+    const provisioned = await mine.create(`photos-${count}`, {
       bucketClass: { additionalPermittedNamespaces: [{ name: theirs.namespace }] },
     });
-    const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
+    const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: provisioned.bucketName });
     const guest = await theirs.grant(`reader-${count}`, joined);
-    await mine.destroyRequest(made);
-    assert.notEqual((await bucketObject(made.bucketName))?.metadata.deletionTimestamp, undefined);
+    await mine.destroyRequest(provisioned);
+    assert.notEqual((await bucketObject(provisioned.bucketName))?.metadata.deletionTimestamp, undefined);
     nextRun();
-    return { made, joined, guest };
+    return { created: provisioned, joined, guest };
   }
 
   describe("an access request whose Secret is renamed", () => {
     it("is changed in place while its Bucket waits to be deleted, and nothing is revoked", async () => {
-      const { made, joined, guest } = await waitingBucket();
+      const { created: provisioned, joined, guest } = await waitingBucket();
       const renamed = { ...guest.binding.inputs, accessSecretName: "moved" };
       const outputs = await lifecycles.accessRequest.update(guest.binding.outputs, renamed);
       assert.equal(outputs["accessSecretName"], "moved");
@@ -130,12 +134,12 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
       assert.equal(workflow.driver.buckets.size, 1);
       await theirs.destroyAccess({ ...guest, binding: { ...guest.binding, outputs } });
       await theirs.destroyRequest(joined);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      assert.equal(await bucketObject(provisioned.bucketName), undefined);
     });
 
     it("keeps its BucketAccess and bucket in the state if the rename fails", async () => {
-      const made = await mine.make(`photos-${count}`);
-      const access = await mine.grant(`web-${count}`, made);
+      const provisioned = await mine.create(`photos-${count}`);
+      const access = await mine.grant(`web-${count}`, provisioned);
       const { client } = workflow.cluster;
       // Forces the update to write again.
       await client.patch(kinds.bucketAccessRequest, access.request, { metadata: { finalizers: [] } });
@@ -156,15 +160,15 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
         "cosi.io/finalizer",
       ]);
       await mine.destroyAccess({ ...access, binding: { ...access.binding, outputs: updated } });
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(provisioned);
     });
   });
 
   describe("an account granted to replace a revoked one", () => {
     it("is revoked by the next destroy, whichever write failed after the grant [K07-144]", async () => {
-      const made = await mine.make(`photos-${count}`);
+      const provisioned = await mine.create(`photos-${count}`);
       for (let index = 0, passed = false; !passed; index += 1) {
-        const access = await mine.grant(`web-${count}-${index}`, made);
+        const access = await mine.grant(`web-${count}-${index}`, provisioned);
         await revokeHalfWay(access);
         const read = await lifecycles.access.read(access.access.outputs);
         assert.deepEqual(read.outputs["drift"], ["the account may have been revoked"]);
@@ -192,12 +196,12 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
         await lifecycles.accessRequest.delete(access.binding.outputs);
         assert.equal(await accountObject(access), undefined);
       }
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(provisioned);
     });
 
     it("is revoked by destroy even if a killed up did not record the grant", async () => {
-      const made = await mine.make(`photos-${count}`);
-      const access = await mine.grant(`web-${count}`, made);
+      const provisioned = await mine.create(`photos-${count}`);
+      const access = await mine.grant(`web-${count}`, provisioned);
       await revokeHalfWay(access);
       const { outputs } = await lifecycles.access.read(access.access.outputs);
       const stop = workflow.driver.on("done", ({ rpc }) => {
@@ -211,34 +215,34 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
       assert.deepEqual(workflow.driver.rpcs(), ["revoke"]);
       assert.equal(workflow.driver.accounts.size, 0);
       await lifecycles.accessRequest.delete(access.binding.outputs);
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(provisioned);
     });
   });
 
   describe("a grant followed by a killed up", () => {
     it("remains in the state if the next up rejects it, and destroy revokes it [K07-144]", async () => {
-      const made = await mine.make(`photos-${count}`);
-      const steps = await mine.bindAccess(`web-${count}`, made);
+      const provisioned = await mine.create(`photos-${count}`);
+      const steps = await mine.bindAccess(`web-${count}`, provisioned);
       const inputs = mine.accessInputs(steps);
       await lifecycles.access.create(inputs);
       nextRun();
       // Makes the next up reject the access.
-      await workflow.cluster.client.delete(kinds.bucket, { name: made.bucketName });
+      await workflow.cluster.client.delete(kinds.bucket, { name: provisioned.bucketName });
       const kept = await failedResource(lifecycles.access.create(inputs));
-      assertCode(kept.message, "ObjectTerminating", made.bucketName, "being deleted");
+      assertCode(kept.message, "ObjectTerminating", provisioned.bucketName, "being deleted");
       nextRun();
       await lifecycles.access.delete(wire(kept.properties));
       await lifecycles.accessRequest.delete(steps.binding.outputs);
       assert.equal(workflow.driver.accounts.size, 0);
       assert.equal(await accountObject(steps), undefined);
       await workflow.cluster.client.delete(kinds.bucketAccessRequest, steps.request);
-      await mine.destroyRequest(made);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      await mine.destroyRequest(provisioned);
+      assert.equal(await bucketObject(provisioned.bucketName), undefined);
     });
 
     it("is not orphaned by destroy, which deletes nothing and asks for an up first [K07-141]", async () => {
-      const made = await mine.make(`photos-${count}`);
-      const steps = await mine.bindAccess(`web-${count}`, made);
+      const provisioned = await mine.create(`photos-${count}`);
+      const steps = await mine.bindAccess(`web-${count}`, provisioned);
       const inputs = mine.accessInputs(steps);
       await lifecycles.access.create(inputs);
       nextRun();
@@ -246,12 +250,15 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
       await assert.rejects(lifecycles.accessRequest.delete(steps.binding.outputs), /\[UntrackedResource\]/);
       assert.deepEqual(await accountObject(steps), before);
       nextRun();
-      const access = await mine.deliver({ ...steps, access: await keep(lifecycles.access, inputs) });
+      const access = await mine.complete({
+        ...steps,
+        access: await createResource(lifecycles.access, inputs),
+      });
       assert.deepEqual(workflow.driver.rpcs(), ["grant"]);
       assert.equal(workflow.driver.accounts.size, 1);
-      assert.deepEqual(specOf(await bucketObject(made.bucketName))["bindings"], [access.bound.id]);
+      assert.deepEqual(specOf(await bucketObject(provisioned.bucketName))["bindings"], [access.bound.id]);
       await mine.destroyAccess(access);
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(provisioned);
       assert.equal(workflow.driver.accounts.size, 0);
     });
   });
@@ -267,25 +274,25 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
       const commands = kubectlCommands(String(error));
       assert.equal(commands.length, 1, String(error));
       for (const command of commands) {
-        await doKubectl(workflow.cluster.client, [kinds.bucket, kinds.bucketAccess], command);
+        await emulateKubectl(workflow.cluster.client, [kinds.bucket, kinds.bucketAccess], command);
       }
       nextRun();
     }
 
     it("the suggested command retains a bucket and its object", async () => {
-      const made = await mine.make(`photos-${count}`);
-      await keep(lifecycles.bucket, mine.bucketInputs(made));
+      const provisioned = await mine.create(`photos-${count}`);
+      await createResource(lifecycles.bucket, mine.bucketInputs(provisioned));
       nextRun();
-      await letGo(lifecycles.request.delete(made.binding.outputs));
-      await lifecycles.request.delete(made.binding.outputs);
-      assert.notEqual(await bucketObject(made.bucketName), undefined);
+      await letGo(lifecycles.request.delete(provisioned.binding.outputs));
+      await lifecycles.request.delete(provisioned.binding.outputs);
+      assert.notEqual(await bucketObject(provisioned.bucketName), undefined);
       assert.deepEqual(workflow.driver.rpcs(), []);
       assert.equal(workflow.driver.buckets.size, 1);
     });
 
     it("an account must be recovered with up, or the Bucket would remain bound forever", async () => {
-      const made = await mine.make(`photos-${count}`);
-      const steps = await mine.bindAccess(`web-${count}`, made);
+      const provisioned = await mine.create(`photos-${count}`);
+      const steps = await mine.bindAccess(`web-${count}`, provisioned);
       await lifecycles.access.create(mine.accessInputs(steps));
       nextRun();
       await assert.rejects(
@@ -300,8 +307,8 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
 
   describe("a grant that up never sent", () => {
     it("does not block the Bucket forever if up was killed after announcing it", async () => {
-      const made = await mine.make(`photos-${count}`);
-      const steps = await mine.bindAccess(`web-${count}`, made);
+      const provisioned = await mine.create(`photos-${count}`);
+      const steps = await mine.bindAccess(`web-${count}`, provisioned);
       const inputs = mine.accessInputs(steps);
       api.at = ({ stage, earlier }) => (stage === "before" && earlier > announced ? fault : undefined);
       const announced = api.writes.length;
@@ -315,21 +322,21 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
       } catch (error) {
         assert.match(String(error), /\[UntrackedResource\]/);
         nextRun();
-        const access = await keep(lifecycles.access, inputs);
-        await mine.destroyAccess(await mine.deliver({ ...steps, access }));
+        const access = await createResource(lifecycles.access, inputs);
+        await mine.destroyAccess(await mine.complete({ ...steps, access }));
       }
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(provisioned);
       const left = [...workflow.driver.buckets.keys(), ...workflow.driver.accounts.keys()];
       assert.deepEqual(left, []);
-      assert.equal((await bucketObject(made.bucketName))?.metadata.name, undefined);
+      assert.equal((await bucketObject(provisioned.bucketName))?.metadata.name, undefined);
     });
 
     it("leaves nothing on the Bucket after destroy, whichever write failed before the grant [K07-144]", async () => {
-      const made = await mine.make(`photos-${count}`);
-      const before = await bucketObject(made.bucketName);
+      const provisioned = await mine.create(`photos-${count}`);
+      const before = await bucketObject(provisioned.bucketName);
       const seen = { grant: false };
       for (let index = 0; !seen.grant; index += 1) {
-        const steps = await mine.bindAccess(`web-${count}-${index}`, made);
+        const steps = await mine.bindAccess(`web-${count}-${index}`, provisioned);
         let writes = 0;
         api.at = ({ stage }) => {
           if (stage === "after") return undefined;
@@ -345,15 +352,15 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
         nextRun();
         if (kept !== undefined) await lifecycles.access.delete(kept);
         await lifecycles.accessRequest.delete(steps.binding.outputs);
-        const object = await bucketObject(made.bucketName);
+        const object = await bucketObject(provisioned.bucketName);
         const point = `write ${index} before the grant`;
         assert.deepEqual(object?.metadata.annotations, before?.metadata.annotations, point);
         assert.deepEqual(specOf(object), specOf(before), point);
         assert.deepEqual(statusOf(object), statusOf(before), point);
         assert.equal(workflow.driver.accounts.size, 0, point);
       }
-      await mine.destroyRequest(made);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      await mine.destroyRequest(provisioned);
+      assert.equal(await bucketObject(provisioned.bucketName), undefined);
     });
   });
 
@@ -372,40 +379,40 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
     }
 
     it("is not regranted on a Bucket pending deletion, which would delete the data", async () => {
-      const { made, guest, joined } = await waitingBucket();
-      await theirs.withdraw(guest);
-      workflow.driver.refuse("revoke", ...lost);
+      const { created: provisioned, guest, joined } = await waitingBucket();
+      await theirs.deleteBindingAndSecrets(guest);
+      workflow.driver.reject("revoke", ...lost);
       await assert.rejects(lifecycles.access.delete(guest.access.outputs), /lost/);
       await refuseUp(guest);
       assert.equal(workflow.driver.buckets.size, 1);
-      assert.deepEqual(specOf(await bucketObject(made.bucketName))["bindings"], [guest.bound.id]);
+      assert.deepEqual(specOf(await bucketObject(provisioned.bucketName))["bindings"], [guest.bound.id]);
       await lifecycles.access.delete(guest.access.outputs);
       assert.deepEqual(workflow.driver.rpcs(), ["revoke", "delete"]);
       await lifecycles.accessRequest.delete(guest.binding.outputs);
       await theirs.destroyRequest(joined);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      assert.equal(await bucketObject(provisioned.bucketName), undefined);
     });
 
     it("is not regranted if it was the last access and DeleteBucket failed", async () => {
-      const { made, guest } = await waitingBucket();
-      await theirs.withdraw(guest);
-      workflow.driver.refuse("delete", denied);
+      const { created: provisioned, guest } = await waitingBucket();
+      await theirs.deleteBindingAndSecrets(guest);
+      workflow.driver.reject("delete", denied);
       await assert.rejects(lifecycles.access.delete(guest.access.outputs), /not empty/);
       await refuseUp(guest);
       assert.equal(workflow.driver.buckets.size, 1);
       await lifecycles.access.delete(guest.access.outputs);
       assert.deepEqual(workflow.driver.rpcs(), ["delete"]);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      assert.equal(await bucketObject(provisioned.bucketName), undefined);
       await lifecycles.accessRequest.delete(guest.binding.outputs);
     });
 
     it("is not regranted if its Bucket was deleted", async () => {
-      const made = await mine.make(`photos-${count}`);
-      const access = await mine.grant(`web-${count}`, made);
-      await mine.withdraw(access);
-      workflow.driver.refuse("revoke", ...lost);
+      const provisioned = await mine.create(`photos-${count}`);
+      const access = await mine.grant(`web-${count}`, provisioned);
+      await mine.deleteBindingAndSecrets(access);
+      workflow.driver.reject("revoke", ...lost);
       await assert.rejects(lifecycles.access.delete(access.access.outputs), /lost/);
-      await removeByHand(workflow.cluster.client, kinds.bucket, { name: made.bucketName });
+      await forceDelete(workflow.cluster.client, kinds.bucket, { name: provisioned.bucketName });
       await refuseUp(access);
       await lifecycles.access.delete(access.access.outputs);
       assert.deepEqual(workflow.driver.rpcs(), ["revoke"]);
@@ -416,15 +423,15 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
 
     for (const how of ["is done", "has no known outcome"] as const) {
       it(`is not bound by an up without a refresh, if the revoke ${how}`, async () => {
-        const made = await mine.make(`photos-${count}`);
+        const provisioned = await mine.create(`photos-${count}`);
         const serviceAccountName = `app-${count}`;
         const metadata = { name: serviceAccountName, namespace: mine.namespace };
         await workflow.cluster.client.create(serviceAccountKind, { metadata });
-        const access = await mine.grant(`web-${count}`, made, { serviceAccountName });
+        const access = await mine.grant(`web-${count}`, provisioned, { serviceAccountName });
         if (how === "is done") await revokeHalfWay(access);
         else {
-          await mine.withdraw(access);
-          workflow.driver.refuse("revoke", ...lost);
+          await mine.deleteBindingAndSecrets(access);
+          workflow.driver.reject("revoke", ...lost);
           await assert.rejects(lifecycles.access.delete(access.access.outputs), /lost/);
           nextRun();
         }
@@ -437,12 +444,12 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
         nextRun();
         const read = await lifecycles.access.read(access.access.outputs);
         const outputs = await lifecycles.access.update(read.outputs, access.access.inputs);
-        const restored = await mine.deliver({ ...access, access: { ...access.access, outputs } });
+        const restored = await mine.complete({ ...access, access: { ...access.access, outputs } });
         assert.equal(workflow.driver.rpcs().at(-1), "grant");
         assert.equal(workflow.driver.accounts.size, 1);
         assert.equal(statusOf(await accountObject(access)).phase, "Bound");
         await mine.destroyAccess(restored);
-        await mine.destroyRequest(made);
+        await mine.destroyRequest(provisioned);
         assert.equal(workflow.driver.accounts.size, 0);
       });
     }
@@ -450,67 +457,67 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
 
   describe("a Bucket", () => {
     it("with an unrecorded create is not orphaned when another stack is bound to it", async () => {
-      const made = await mine.make(`photos-${count}`, {
+      const provisioned = await mine.create(`photos-${count}`, {
         bucketClass: { additionalPermittedNamespaces: [{ name: theirs.namespace }] },
       });
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: provisioned.bucketName });
       const guest = await theirs.grant(`reader-${count}`, joined);
       nextRun();
-      await assert.rejects(lifecycles.request.delete(made.binding.outputs), /\[UntrackedResource\]/);
+      await assert.rejects(lifecycles.request.delete(provisioned.binding.outputs), /\[UntrackedResource\]/);
       nextRun();
-      const bucket = await keep(lifecycles.bucket, mine.bucketInputs(made));
-      assert.equal(statusOf(await bucketObject(made.bucketName)).phase, "Bound");
-      await mine.destroyRequest({ ...made, bucket });
+      const bucket = await createResource(lifecycles.bucket, mine.bucketInputs(provisioned));
+      assert.equal(statusOf(await bucketObject(provisioned.bucketName)).phase, "Bound");
+      await mine.destroyRequest({ ...provisioned, bucket });
       await theirs.destroyAccess(guest);
       await theirs.destroyRequest(joined);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      assert.equal(await bucketObject(provisioned.bucketName), undefined);
       assert.equal(workflow.driver.buckets.size, 0);
     });
 
     it("accepts a new access after the driver rejects DeleteBucket", async () => {
-      const made = await mine.make(`photos-${count}`);
-      await mine.destroyAccess(await mine.grant(`web-${count}`, made));
-      workflow.driver.refuse("delete", denied);
-      await assert.rejects(lifecycles.bucket.delete(made.bucket?.outputs ?? {}), /not empty/);
-      const refused = await bucketObject(made.bucketName);
+      const provisioned = await mine.create(`photos-${count}`);
+      await mine.destroyAccess(await mine.grant(`web-${count}`, provisioned));
+      workflow.driver.reject("delete", denied);
+      await assert.rejects(lifecycles.bucket.delete(provisioned.bucket?.outputs ?? {}), /not empty/);
+      const refused = await bucketObject(provisioned.bucketName);
       assert.deepEqual(statusOf(refused), {
         phase: "Creating",
         message: "the bucket is there; no access is bound to it",
       });
       assert.deepEqual(refused?.metadata.finalizers, ["cosi.io/finalizer"]);
       nextRun();
-      const again = await mine.grant(`again-${count}`, made);
-      assert.equal(statusOf(await bucketObject(made.bucketName)).phase, "Bound");
+      const again = await mine.grant(`again-${count}`, provisioned);
+      assert.equal(statusOf(await bucketObject(provisioned.bucketName)).phase, "Bound");
       await mine.destroyAccess(again);
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(provisioned);
       assert.deepEqual(workflow.driver.rpcs(), ["grant", "revoke", "delete"]);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      assert.equal(await bucketObject(provisioned.bucketName), undefined);
     });
 
     it("with an unrecorded create is not orphaned by destroy, which asks for an up first [K07-141]", async () => {
-      const made = await mine.make(`photos-${count}`);
+      const provisioned = await mine.create(`photos-${count}`);
       nextRun();
-      const before = await bucketObject(made.bucketName);
-      await assert.rejects(lifecycles.request.delete(made.binding.outputs), /\[UntrackedResource\]/);
-      assert.deepEqual(await bucketObject(made.bucketName), before);
+      const before = await bucketObject(provisioned.bucketName);
+      await assert.rejects(lifecycles.request.delete(provisioned.binding.outputs), /\[UntrackedResource\]/);
+      assert.deepEqual(await bucketObject(provisioned.bucketName), before);
       assert.deepEqual(
-        (await workflow.cluster.client.get(kinds.bucketRequest, made.request))?.metadata.finalizers,
+        (await workflow.cluster.client.get(kinds.bucketRequest, provisioned.request))?.metadata.finalizers,
         ["cosi.io/finalizer"],
       );
       nextRun();
-      const bucket = await keep(lifecycles.bucket, mine.bucketInputs(made));
+      const bucket = await createResource(lifecycles.bucket, mine.bucketInputs(provisioned));
       assert.equal(workflow.driver.buckets.size, 1);
-      await mine.destroyRequest({ ...made, bucket });
+      await mine.destroyRequest({ ...provisioned, bucket });
       assert.equal(workflow.driver.buckets.size, 0);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      assert.equal(await bucketObject(provisioned.bucketName), undefined);
     });
 
     it("with policy Retain awaits access again after a failed destroy, whether or not it is still in the state", async () => {
       for (let index = 0; ; index += 1) {
-        const made = await mine.make(`photos-${count}-${index}`, {
+        const provisioned = await mine.create(`photos-${count}-${index}`, {
           bucketClass: { releasePolicy: "Retain" },
         });
-        const bucket = made.bucket ?? assert.fail("the request has no bucket");
+        const bucket = provisioned.bucket ?? assert.fail("the request has no bucket");
         let writes = 0;
         api.at = ({ stage }) => {
           if (stage === "after") return undefined;
@@ -522,7 +529,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
         try {
           await lifecycles.bucket.delete(bucket.outputs);
           inState = undefined;
-          await lifecycles.request.delete(made.binding.outputs);
+          await lifecycles.request.delete(provisioned.binding.outputs);
           passed = true;
         } catch (error) {
           assert.match(String(error), /timed out/);
@@ -533,7 +540,7 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
         const point = `write ${index} of the destroy`;
         const outputs =
           inState === undefined ? await created(bucket.inputs) : await refreshed(inState, bucket.inputs);
-        const object = await bucketObject(made.bucketName);
+        const object = await bucketObject(provisioned.bucketName);
         assert.deepEqual(
           statusOf(object),
           { phase: "Creating", message: "the bucket is there; no access is bound to it" },
@@ -544,33 +551,33 @@ describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", funct
         const { drift } = (await lifecycles.bucket.read(outputs)).outputs;
         assert.deepEqual(drift ?? [], [], point);
         nextRun();
-        await mine.destroyRequest({ ...made, bucket: { ...bucket, outputs } });
-        await assertReleased(made);
+        await mine.destroyRequest({ ...provisioned, bucket: { ...bucket, outputs } });
+        await assertReleased(provisioned);
       }
     });
 
     it("with policy Retain becomes Released if its request and last access are deleted concurrently [K07-097] [K07-017]", async () => {
-      const made = await mine.make(`photos-${count}`, {
+      const provisioned = await mine.create(`photos-${count}`, {
         bucketClass: { releasePolicy: "Retain", additionalPermittedNamespaces: [{ name: theirs.namespace }] },
       });
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: provisioned.bucketName });
       const guest = await theirs.grant(`reader-${count}`, joined);
-      await theirs.withdraw(guest);
+      await theirs.deleteBindingAndSecrets(guest);
       let met = false;
       api.at = async (point) => {
         if (!/^PATCH \S+\/buckets\/\S+\/status .*"Creating"/.test(textOf(point))) return undefined;
         met = true;
         api.at = () => undefined;
-        await lifecycles.bucket.delete(made.bucket?.outputs ?? {});
+        await lifecycles.bucket.delete(provisioned.bucket?.outputs ?? {});
         return undefined;
       };
       await lifecycles.access.delete(guest.access.outputs);
       assert.ok(met);
       await lifecycles.accessRequest.delete(guest.binding.outputs);
-      await lifecycles.request.delete(made.binding.outputs);
-      await workflow.cluster.client.delete(kinds.bucketRequest, made.request);
+      await lifecycles.request.delete(provisioned.binding.outputs);
+      await workflow.cluster.client.delete(kinds.bucketRequest, provisioned.request);
       await theirs.destroyRequest(joined);
-      await assertReleased(made);
+      await assertReleased(provisioned);
     });
   });
 

@@ -3,7 +3,7 @@ import { secretKind, serviceAccountKind, type KubernetesKind } from "../../../..
 import { accessNameOf } from "../../../../provider/models/cosi-2020-07/names";
 import {
   lifecycles,
-  ProposalSteps,
+  Steps202007,
   specOf,
   type AccessSteps,
   type RequestSteps,
@@ -11,13 +11,13 @@ import {
 import { printed } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 import { assertInOrder } from "../../../support/models/in-order";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { kinds } from "../../../support/models/cosi-2020-07/crds";
 
 describe("the lifecycle of a bucket request and its access (COSI proposal of 2020-07-08)", function () {
   this.timeout(180_000);
-  let workflow: ProposalWorkflow;
-  let steps: ProposalSteps;
+  let workflow: Workflow202007;
+  let steps: Steps202007;
   let photos: RequestSteps;
   let web: AccessSteps;
   let created: string[];
@@ -38,8 +38,8 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
   });
 
   before(async () => {
-    workflow = await ProposalWorkflow.start();
-    steps = new ProposalSteps(workflow);
+    workflow = await Workflow202007.start();
+    steps = new Steps202007(workflow);
     const extra = await workflow.namespaced();
     workflow.driver.on("received", async ({ rpc }) => {
       const name = `bucket-photos-${workflow.namespace}`;
@@ -52,7 +52,7 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
       during[rpc] = found.map((object) => object?.metadata.finalizers?.join() ?? "none");
       return undefined;
     });
-    photos = await steps.make("photos", {
+    photos = await steps.create("photos", {
       bucketPrefix: "yosemite-photos-",
       bucketClass: {
         anonymousAccessMode: "ro",
@@ -159,7 +159,7 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
       parameters: { role: "writer" },
     });
     await serviceAccount(workflow, "robot");
-    const other = await steps.make("films");
+    const other = await steps.create("films");
     const access = await steps.grant("bot", other, { serviceAccountName: "robot" });
     const found = await find(kinds.bucketAccess, accessNameOf(access.request));
     assert.deepEqual(specOf(found), {
@@ -260,13 +260,15 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
   });
 
   it("gives a reason and no credential in each status message; a BucketRequest has no message [K07-051]", () => {
-    const said = [...created, ...ended].filter((event) => event.includes(" status "));
-    assert.ok(said.some((event) => event.includes('"message":"the bucket is being created"')));
-    assert.ok(said.every((event) => !event.includes("s3cr3t") && !event.includes("AK-bucketaccess")));
+    const statusEvents = [...created, ...ended].filter((event) => event.includes(" status "));
+    assert.ok(statusEvents.some((event) => event.includes('"message":"the bucket is being created"')));
+    assert.ok(statusEvents.every((event) => !event.includes("s3cr3t") && !event.includes("AK-bucketaccess")));
     assert.ok(
-      said.filter((event) => event.startsWith("BucketRequest")).every((event) => !event.includes("message")),
+      statusEvents
+        .filter((event) => event.startsWith("BucketRequest"))
+        .every((event) => !event.includes("message")),
     );
-    const bound = said.filter((event) => event.includes('"phase":"Bound"'));
+    const bound = statusEvents.filter((event) => event.includes('"phase":"Bound"'));
     assert.ok(
       bound.every((event) => !event.includes("message")),
       bound.join("\n"),
@@ -275,7 +277,7 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
 
   it("gives a request without an access a bucket, but no grant, Secret or Bound phase [K07-081]", async () => {
     workflow.driver.forget();
-    const lone = await steps.make("lone");
+    const lone = await steps.create("lone");
     assert.deepEqual(workflow.driver.rpcs(), ["create"]);
     const [request, bucket] = [
       await find(kinds.bucketRequest, "lone", workflow.namespace),
@@ -293,7 +295,7 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
 
   it("reports manually deleted objects, does not recreate them, and completes their deletion [K07-103]", async () => {
     const { client } = workflow.cluster;
-    const doomed = await steps.make("doomed");
+    const doomed = await steps.create("doomed");
     const access = await steps.grant("doomed", doomed);
     const reference = { namespace: workflow.namespace, name: "doomed" };
     await client.delete(kinds.bucketAccessRequest, reference);
@@ -326,8 +328,8 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
   });
 
   it("keeps a Secret that is rewritten before its old state entry is deleted, as with --replace", async () => {
-    const made = await steps.make("anew");
-    const access = await steps.grant("anew", made);
+    const newlyCreated = await steps.create("anew");
+    const access = await steps.grant("anew", newlyCreated);
     const [, copy] = access.secrets;
     assert.ok(copy !== undefined);
     const { uid } = (await find(secretKind, "anew-creds", workflow.namespace))?.metadata ?? {};
@@ -337,7 +339,7 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
     assert.equal((await find(secretKind, "anew-creds", workflow.namespace))?.metadata.uid, uid);
     await steps.destroyAccess(access);
     assert.equal(await find(secretKind, "anew-creds", workflow.namespace), undefined);
-    await steps.destroyRequest(made);
+    await steps.destroyRequest(newlyCreated);
   });
 
   it("leaves no object, Secret, bucket or account", async () => {
@@ -352,6 +354,6 @@ describe("the lifecycle of a bucket request and its access (COSI proposal of 202
   });
 });
 
-async function serviceAccount({ cluster, namespace }: ProposalWorkflow, name: string): Promise<void> {
+async function serviceAccount({ cluster, namespace }: Workflow202007, name: string): Promise<void> {
   await cluster.client.create(serviceAccountKind, { metadata: { namespace, name } });
 }

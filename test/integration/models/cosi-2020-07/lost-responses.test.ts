@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { ProposalWorld } from "../../../support/models/cosi-2020-07/world";
+import { World202007 } from "../../../support/models/cosi-2020-07/world";
 import { assertCode } from "../../../support/errors";
-import { allAttempts, loseAnswer } from "../../../support/faults/lost-response";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { allAttempts, loseResponse } from "../../../support/faults/lost-response";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 
 /** After a lost response, the retried write finds its own annotation although no RPC was sent. */
 describe("a pending-operation annotation whose write response was lost (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);
-  let world: ProposalWorld;
+  let world: World202007;
 
   before(async () => {
-    world = await ProposalWorld.start();
+    world = await World202007.start();
   });
 
   after(() => world.stop());
@@ -22,27 +22,27 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
 
   it("still fails a create that returns ALREADY_EXISTS [K07-136]", async () => {
     const { stack } = await world.stack();
-    world.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "it is taken" });
-    const found = loseAnswer(world.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
+    world.driver.reject("create", { code: status.ALREADY_EXISTS, message: "it is taken" });
+    const found = loseResponse(world.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
     const { stoppedAt, message } = await stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
     assertCode(message, "BucketAlreadyExists", "it is taken");
-    assertEnded(await stack.up());
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.up());
+    assertSucceeded(await stack.destroy());
   });
 
   it("stops the revoke if every response is lost, and is not trusted by the next run [K07-139]", async () => {
     const { stack } = await world.stack();
-    assertEnded(await stack.up());
-    world.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no secret of the administrator" });
+    assertSucceeded(await stack.up());
+    world.driver.reject("revoke", { code: status.NOT_FOUND, message: "no secret of the administrator" });
     const markOfRevoke = /^PATCH \S+\/bucketaccesses\/\S+ .*revoke-sent":"true"/;
-    const found = loseAnswer(world.api, markOfRevoke, allAttempts);
+    const found = loseResponse(world.api, markOfRevoke, allAttempts);
     assertCode((await stack.destroy()).message, "KubernetesUnavailable", "500 InternalError");
     found();
     const { stoppedAt, message } = await stack.destroy();
     assert.equal(stoppedAt, "access");
     assertCode(message, "RevokeNotFound", "no secret of the administrator");
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.destroy());
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { specOf } from "../../../support/models/cosi-2020-07/steps";
 import { kinds } from "../../../support/models/cosi-2020-07/crds";
 
@@ -9,7 +9,7 @@ describe("twenty requests with two accesses each (COSI proposal of 2020-07-08)",
   this.timeout(900_000);
 
   it("are all Bound after one up, and gone after one destroy [K07-033]", async () => {
-    const workflow = await ProposalWorkflow.start();
+    const workflow = await Workflow202007.start();
     try {
       const stack = await workflow.stack(`${workflow.programHead()}
 for (let index = 0; index < ${requests}; index += 1) {

@@ -6,10 +6,10 @@ import {
   type KubernetesObject,
 } from "../../../../provider/kubernetes/object";
 import { specOf } from "../../../support/models/cosi-2020-07/steps";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { errors } from "../../../support/programs/output";
 import type { Stack } from "../../../support/stack";
-import { removeByHand } from "../../../support/kubernetes/manual-changes";
+import { forceDelete } from "../../../support/kubernetes/manual-changes";
 import { kinds } from "../../../support/models/cosi-2020-07/crds";
 
 const podKind: KubernetesKind = { apiVersion: "v1", kind: "Pod", plural: "pods" };
@@ -34,7 +34,7 @@ const first: Choice = {
 
 describe("a program for the COSI proposal of 2020-07-08, with the real CLI and only an API server", function () {
   this.timeout(600_000);
-  let workflow: ProposalWorkflow;
+  let workflow: Workflow202007;
   let stack: Stack;
   let firstPreview: string;
   /** Recorded after the first `up`. */
@@ -87,7 +87,7 @@ export const secretName = web.secretName;
     ]);
 
   before(async () => {
-    workflow = await ProposalWorkflow.start();
+    workflow = await Workflow202007.start();
     const account = { apiVersion: "v1", kind: "ServiceAccount", plural: "serviceaccounts" };
     const metadata = { namespace: workflow.namespace, name: "default" };
     await workflow.cluster.client.create(account, { metadata });
@@ -241,10 +241,13 @@ export const secretName = web.secretName;
     stack.write(program({ ...first, secret: "other-creds", keys: "" }));
     await stack.succeed(up);
     const texts = await workflow.timeline.texts();
-    const [made, gone] = ["Secret other-creds added", `Secret ${first.secret} deleted`].map((text) =>
+    const [createdCount, gone] = ["Secret other-creds added", `Secret ${first.secret} deleted`].map((text) =>
       texts.indexOf(text),
     );
-    assert.ok(made !== undefined && gone !== undefined && made >= 0 && gone > made, texts.join("\n"));
+    assert.ok(
+      createdCount !== undefined && gone !== undefined && createdCount >= 0 && gone > createdCount,
+      texts.join("\n"),
+    );
     assert.deepEqual(workflow.driver.rpcs(), []);
     assert.equal(specOf(await find(kinds.bucketAccessRequest, "web"))["accessSecretName"], "other-creds");
     stack.write(program({ ...first, keys: "" }));
@@ -257,7 +260,7 @@ export const secretName = web.secretName;
     workflow.driver.forget();
     const { client } = workflow.cluster;
     await client.delete(secretKind, { namespace: workflow.namespace, name: first.secret });
-    await removeByHand(client, kinds.bucket, { name: bucketName() });
+    await forceDelete(client, kinds.bucket, { name: bucketName() });
     const { text } = await stack.run(["refresh", "--yes", "--skip-preview"]);
     assert.match(text, /Secret|deleted/);
     assert.deepEqual(workflow.driver.rpcs(), []);
@@ -301,7 +304,7 @@ export const secretName = web.secretName;
 
   it("stops at a failed revoke, rebinds on up without an RPC, then destroys the workload first [K07-090] [K07-093] [K07-009]", async () => {
     workflow.driver.forget();
-    workflow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
+    workflow.driver.reject("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
     const stopped = await stack.run(destroy);
     assert.notEqual(stopped.code, 0);
     assert.match(errors(stopped.text).join("\n"), /not yours/);

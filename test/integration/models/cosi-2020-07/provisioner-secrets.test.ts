@@ -145,7 +145,7 @@ describe("the Secret sent to a provisioner", function () {
       endpoint: "https://s3.planted",
     });
     await provisionerSecrets(ctx, kube.client, [source(secretParameters("masked", namespace))]);
-    const said = "planted-user planted-key " + Buffer.from("planted-key").toString("base64");
-    assert.equal(ctx.log.secrets.apply(said), "[secret] [secret] [secret]");
+    const message = "planted-user planted-key " + Buffer.from("planted-key").toString("base64");
+    assert.equal(ctx.log.secrets.apply(message), "[secret] [secret] [secret]");
   });
 });

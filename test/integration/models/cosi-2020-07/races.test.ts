@@ -6,22 +6,22 @@ import { bind } from "../../../../provider/models/cosi-2020-07/bindings";
 import { accessRequestAnnotation, grantingAnnotation } from "../../../../provider/models/cosi-2020-07/kinds";
 import { accessNameOf } from "../../../../provider/models/cosi-2020-07/names";
 import {
-  keep,
+  createResource,
   lifecycles,
-  ProposalSteps,
+  Steps202007,
   specOf,
   type AccessSteps,
-  type Kept,
+  type StoredResource,
   type RequestSteps,
 } from "../../../support/models/cosi-2020-07/steps";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { assertCode, errorWith } from "../../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
-import { removeByHand } from "../../../support/kubernetes/manual-changes";
-import { july, kinds } from "../../../support/models/cosi-2020-07/crds";
+import { forceDelete } from "../../../support/kubernetes/manual-changes";
+import { model202007, kinds } from "../../../support/models/cosi-2020-07/crds";
 import { createOwned, owner } from "../../../support/models/objectstorage/objects";
-import { julyAdminBucketProvider as adminBucketProvider } from "../../../support/providers";
+import { adminBucketProvider202007 as adminBucketProvider } from "../../../support/providers";
 
 /** A permanent grant error. */
 const refused = { code: status.INVALID_ARGUMENT, message: "no such principal" };
@@ -29,17 +29,17 @@ const refused = { code: status.INVALID_ARGUMENT, message: "no such principal" };
 describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
   this.timeout(180_000);
   const admin = new Lifecycle(adminBucketProvider);
-  let workflow: ProposalWorkflow;
+  let workflow: Workflow202007;
   let count = 0;
-  let mine: ProposalSteps;
+  let mine: Steps202007;
   /** Another stack, in another namespace. */
-  let theirs: ProposalSteps;
+  let theirs: Steps202007;
 
   before(async () => {
-    workflow = await ProposalWorkflow.start();
-    mine = new ProposalSteps(workflow);
+    workflow = await Workflow202007.start();
+    mine = new Steps202007(workflow);
     const { name } = await workflow.namespaced();
-    theirs = new ProposalSteps(workflow, name, "guest");
+    theirs = new Steps202007(workflow, name, "guest");
   });
 
   beforeEach(() => {
@@ -66,24 +66,24 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
 
   /** A bucket of the first stack, to which the second may bind. */
   const permitting = (): Promise<RequestSteps> =>
-    mine.make(`photos-${count}`, {
+    mine.create(`photos-${count}`, {
       bucketClass: { additionalPermittedNamespaces: [{ name: theirs.namespace }] },
     });
 
   /** A bucket of the first stack, for which the second has a grant but no binding yet. */
   async function granting(): Promise<{
-    made: RequestSteps;
+    created: RequestSteps;
     joined: RequestSteps;
     steps: Omit<AccessSteps, "secrets" | "bound">;
   }> {
-    const made = await permitting();
-    const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
-    return { made, joined, steps: await granted(joined) };
+    const created = await permitting();
+    const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: created.bucketName });
+    return { created, joined, steps: await granted(joined) };
   }
 
   async function granted(joined: RequestSteps): Promise<Omit<AccessSteps, "secrets" | "bound">> {
     const steps = await theirs.bindAccess(`reader-${count}`, joined);
-    return { ...steps, access: await keep(lifecycles.access, theirs.accessInputs(steps)) };
+    return { ...steps, access: await createResource(lifecycles.access, theirs.accessInputs(steps)) };
   }
 
   /** Inputs of an admin's Bucket for an existing backend bucket. */
@@ -91,7 +91,7 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
     kubernetes: workflow.cluster.target,
     owner,
     resource: "legacy",
-    model: july,
+    model: model202007,
     name: `legacy-${count}`,
     provisioner: workflow.provisioner,
     anonymousAccessMode: "private",
@@ -103,14 +103,14 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
   describe("an access that names a Bucket and no request", () => {
     /** Asserts the rejection, and that nothing was sent to the driver or bound. */
     async function assertRefused(
-      by: ProposalSteps,
-      made: RequestSteps,
+      by: Steps202007,
+      created: RequestSteps,
       request: RequestSteps["request"],
       reason: RegExp,
     ): Promise<void> {
       const name = `refused-${count}`;
       workflow.driver.forget();
-      const { bucketName, binding } = made;
+      const { bucketName, binding } = created;
       const asked = by.bindAccess(
         name,
         { request, bucketName, binding },
@@ -120,41 +120,41 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       assert.deepEqual(workflow.driver.rpcs(), []);
       assert.deepEqual(await bindingsOf(bucketName), []);
       assert.equal(await accountObject({ request: { ...request, name } }), undefined);
-      await removeByHand(workflow.cluster.client, kinds.bucketAccessRequest, {
+      await forceDelete(workflow.cluster.client, kinds.bucketAccessRequest, {
         namespace: by.namespace,
         name,
       });
     }
 
     it("is rejected if its namespace is not permitted, whatever its request names [K07-045]", async () => {
-      const made = await mine.make(`photos-${count}`);
+      const created = await mine.create(`photos-${count}`);
       const { request, inputs } = await theirs.request(`guest-${count}`, {
-        bucketInstanceName: made.bucketName,
+        bucketInstanceName: created.bucketName,
       });
       await assert.rejects(lifecycles.request.create(inputs), /\[NamespaceNotPermitted\]/);
-      await assertRefused(theirs, made, request, /\[NamespaceNotPermitted\]/);
+      await assertRefused(theirs, created, request, /\[NamespaceNotPermitted\]/);
 
       // The name is not enough, because a recreated namespace has the same name.
       const { client } = workflow.cluster;
-      const [own] = specOf(await bucketObject(made.bucketName))["permittedNamespaces"] as object[];
+      const [own] = specOf(await bucketObject(created.bucketName))["permittedNamespaces"] as object[];
       const before = { name: theirs.namespace, uid: "6f2a7b9e-0000-4000-8000-000000000000" };
       await client.patch(
         kinds.bucket,
-        { name: made.bucketName },
+        { name: created.bucketName },
         { spec: { permittedNamespaces: [own, before] } },
       );
-      await assertRefused(theirs, made, request, /\[NamespaceNotPermitted\]/);
+      await assertRefused(theirs, created, request, /\[NamespaceNotPermitted\]/);
     });
 
     it("is rejected if the request in its namespace asks for another protocol", async () => {
-      const made = await permitting();
+      const created = await permitting();
       const { client } = workflow.cluster;
       const { metadata } = await client.create(kinds.bucketRequest, {
         metadata: { namespace: theirs.namespace, name: `guest-${count}` },
-        spec: { protocol: "gcs", bucketInstanceName: made.bucketName },
+        spec: { protocol: "gcs", bucketInstanceName: created.bucketName },
       });
       const request = { namespace: theirs.namespace, name: metadata.name, uid: metadata.uid ?? "" };
-      await assertRefused(theirs, made, request, /\[ObjectConflict\].* no BucketRequest/);
+      await assertRefused(theirs, created, request, /\[ObjectConflict\].* no BucketRequest/);
     });
 
     it("is rejected if the request merely derives the same Bucket name [K07-035]", async () => {
@@ -162,24 +162,24 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       const [first = "", ...rest] = mine.namespace.split("-");
       const namespace = rest.join("-");
       await workflow.cluster.client.create(namespaceKind, { metadata: { name: namespace } });
-      const clash = new ProposalSteps(workflow, namespace, "clash");
-      const made = await mine.make(`photos-${count}`);
-      const { request, inputs } = await clash.request(`${made.request.name}-${first}`);
+      const clash = new Steps202007(workflow, namespace, "clash");
+      const created = await mine.create(`photos-${count}`);
+      const { request, inputs } = await clash.request(`${created.request.name}-${first}`);
       await assert.rejects(
         lifecycles.request.create(inputs),
         errorWith("ForeignObject", "bucketInstanceName"),
       );
-      await assertRefused(clash, made, request, /\[ObjectConflict\].* no BucketRequest/);
+      await assertRefused(clash, created, request, /\[ObjectConflict\].* no BucketRequest/);
     });
 
     it("binds through the request that created or names the Bucket [K07-065]", async () => {
-      const made = await permitting();
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
+      const created = await permitting();
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: created.bucketName });
       const inputs = { bucketRequest: undefined };
-      const own = await mine.grant(`web-${count}`, made, { inputs });
+      const own = await mine.grant(`web-${count}`, created, { inputs });
       const guest = await theirs.grant(`reader-${count}`, joined, { inputs });
-      assert.deepEqual(await bindingsOf(made.bucketName), [
-        `${accessNameOf(own.request)}:${mine.namespace}/${made.request.name}`,
+      assert.deepEqual(await bindingsOf(created.bucketName), [
+        `${accessNameOf(own.request)}:${mine.namespace}/${created.request.name}`,
         `${accessNameOf(guest.request)}:${theirs.namespace}/${joined.request.name}`,
       ]);
       await theirs.destroyAccess(guest);
@@ -188,9 +188,9 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
   });
 
   it("replaces the access and binding when the request changes, and removes the old entry", async () => {
-    const made = await permitting();
-    const one = await theirs.make(`one-${count}`, { bucketInstanceName: made.bucketName });
-    const two = await theirs.make(`two-${count}`, { bucketInstanceName: made.bucketName });
+    const created = await permitting();
+    const one = await theirs.create(`one-${count}`, { bucketInstanceName: created.bucketName });
+    const two = await theirs.create(`two-${count}`, { bucketInstanceName: created.bucketName });
     const access = await theirs.grant(`reader-${count}`, one);
     const bucketRequest = { namespace: two.request.namespace, name: two.request.name };
     const objects = { ...(access.access.inputs["objects"] as object), claim: bucketRequest };
@@ -204,56 +204,59 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       await replacesOf(lifecycles.binding, access.bound, { ...access.bound.inputs, bucketRequest }),
       [],
     );
-    await theirs.withdraw(access);
+    await theirs.deleteBindingAndSecrets(access);
     await lifecycles.access.delete(access.access.outputs);
     await lifecycles.accessRequest.delete(access.binding.outputs);
-    const binding = await keep(lifecycles.accessRequest, inputs);
+    const binding = await createResource(lifecycles.accessRequest, inputs);
     const steps = { request: access.request, binding };
-    const moved = await theirs.deliver({
+    const moved = await theirs.complete({
       ...steps,
-      access: await keep(lifecycles.access, theirs.accessInputs(steps)),
+      access: await createResource(lifecycles.access, theirs.accessInputs(steps)),
     });
     assert.deepEqual(workflow.driver.rpcs(), ["create", "grant", "revoke", "grant"]);
-    assert.deepEqual(await bindingsOf(made.bucketName), [
+    assert.deepEqual(await bindingsOf(created.bucketName), [
       `${accessNameOf(access.request)}:${theirs.namespace}/${two.request.name}`,
     ]);
     await theirs.destroyRequest(one);
     await theirs.destroyAccess(moved);
     await theirs.destroyRequest(two);
-    await mine.destroyRequest(made);
-    assert.equal(await bucketObject(made.bucketName), undefined);
+    await mine.destroyRequest(created);
+    assert.equal(await bucketObject(created.bucketName), undefined);
   });
 
   it("binds a recreated request to the same bucket", async () => {
     const { client } = workflow.cluster;
-    const made = await mine.make(`photos-${count}`);
-    await removeByHand(client, kinds.bucketRequest, made.request);
+    const created = await mine.create(`photos-${count}`);
+    await forceDelete(client, kinds.bucketRequest, created.request);
     beginRun();
-    const read = await lifecycles.request.read(made.binding.outputs);
+    const read = await lifecycles.request.read(created.binding.outputs);
     assert.match(String(read.outputs["drift"]), /is missing/);
-    const bucket = await lifecycles.bucket.read(made.bucket?.outputs ?? {});
-    const again = await mine.request(made.request.name);
+    const bucket = await lifecycles.bucket.read(created.bucket?.outputs ?? {});
+    const again = await mine.request(created.request.name);
     const replaces = await replacesOf(
       lifecycles.request,
-      { ...made.binding, outputs: read.outputs },
+      { ...created.binding, outputs: read.outputs },
       again.inputs,
     );
     assert.deepEqual(replaces, []);
-    const binding = { ...made.binding, outputs: await lifecycles.request.update(read.outputs, again.inputs) };
-    const anew: RequestSteps = { request: again.request, bucketName: made.bucketName, binding };
+    const binding = {
+      ...created.binding,
+      outputs: await lifecycles.request.update(read.outputs, again.inputs),
+    };
+    const anew: RequestSteps = { request: again.request, bucketName: created.bucketName, binding };
     const outputs = await lifecycles.bucket.update(bucket.outputs, mine.bucketInputs(anew));
-    assert.equal(outputs["name"], made.request.uid);
+    assert.equal(outputs["name"], created.request.uid);
     assert.deepEqual(workflow.driver.rpcs(), ["create"]);
-    await mine.destroyRequest({ ...anew, bucket: { ...(made.bucket ?? assert.fail()), outputs } });
+    await mine.destroyRequest({ ...anew, bucket: { ...(created.bucket ?? assert.fail()), outputs } });
     assert.equal(workflow.driver.buckets.size, 0);
   });
 
   it("does not replace the account of a recreated access request, but can revoke it and grant another", async () => {
     const { client } = workflow.cluster;
-    const made = await mine.make(`photos-${count}`);
-    const access = await mine.grant(`web-${count}`, made);
+    const created = await mine.create(`photos-${count}`);
+    const access = await mine.grant(`web-${count}`, created);
     const removed = await client.get(kinds.bucketAccessRequest, access.request);
-    await removeByHand(client, kinds.bucketAccessRequest, access.request);
+    await forceDelete(client, kinds.bucketAccessRequest, access.request);
     beginRun();
     const read = await lifecycles.accessRequest.read(access.binding.outputs);
     assert.match(String(read.outputs["drift"]), /is missing/);
@@ -267,61 +270,63 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
     const inputs = { ...access.binding.inputs, request };
     const kept = { ...access.binding, outputs: read.outputs };
     assert.deepEqual(await replacesOf(lifecycles.accessRequest, kept, inputs), []);
-    await mine.withdraw(access);
+    await mine.deleteBindingAndSecrets(access);
     await lifecycles.access.delete(access.access.outputs);
     await lifecycles.accessRequest.delete(read.outputs);
     assert.equal(await accountObject(access), undefined);
-    const steps = { request, binding: await keep(lifecycles.accessRequest, inputs) };
-    const anew = await mine.deliver({
+    const steps = { request, binding: await createResource(lifecycles.accessRequest, inputs) };
+    const anew = await mine.complete({
       ...steps,
-      access: await keep(lifecycles.access, mine.accessInputs(steps)),
+      access: await createResource(lifecycles.access, mine.accessInputs(steps)),
     });
     assert.deepEqual(workflow.driver.rpcs(), ["create", "grant", "revoke", "grant"]);
     await mine.destroyAccess(anew);
-    await mine.destroyRequest(made);
+    await mine.destroyRequest(created);
   });
 
   it("writes all forty concurrent bindings of one Bucket [K07-018]", async () => {
-    const made = await mine.make(`photos-${count}`);
+    const created = await mine.create(`photos-${count}`);
     const entries = Array.from(
       { length: 40 },
       (_, index) => `bucketaccess-${index}-app:${mine.namespace}/photos`,
     );
-    await Promise.all(entries.map((entry) => bind(workflow.cluster.client, kinds, made.bucketName, entry)));
-    const bindings = (await bindingsOf(made.bucketName)) as string[];
+    await Promise.all(
+      entries.map((entry) => bind(workflow.cluster.client, kinds, created.bucketName, entry)),
+    );
+    const bindings = (await bindingsOf(created.bucketName)) as string[];
     assert.deepEqual([...bindings].sort(), [...entries].sort());
   });
 
   describe("a grant in progress", () => {
     it("defers the owner's deletion of the Bucket like a binding, until the access is deleted [K07-095]", async () => {
-      const { made, joined, steps } = await granting();
-      const announced = (await bucketObject(made.bucketName))?.metadata.annotations ?? {};
+      const { created, joined, steps } = await granting();
+      const announced = (await bucketObject(created.bucketName))?.metadata.annotations ?? {};
       assert.deepEqual(
         Object.entries(announced)
           .filter(([key]) => key.startsWith(grantingAnnotation))
           .map(([, entry]) => entry),
         [`${accessNameOf(steps.request)}:${theirs.namespace}/${joined.request.name}`],
       );
-      const lines = await printed(() => mine.destroyRequest(made));
+      const lines = await printed(() => mine.destroyRequest(created));
       assert.match(lines.join("\n"), new RegExp(`still bound: bucketaccess-reader-${count}-`));
-      const waiting = await bucketObject(made.bucketName);
+      const waiting = await bucketObject(created.bucketName);
       assert.notEqual(waiting?.metadata.deletionTimestamp, undefined);
       assert.equal(workflow.driver.buckets.size, 1);
-      await assert.rejects(theirs.deliver(steps), errorWith("ObjectTerminating", "being deleted"));
-      assert.deepEqual(await bindingsOf(made.bucketName), []);
+      await assert.rejects(theirs.complete(steps), errorWith("ObjectTerminating", "being deleted"));
+      assert.deepEqual(await bindingsOf(created.bucketName), []);
       assert.deepEqual(workflow.driver.rpcs(), ["create", "grant"]);
       beginRun();
       await lifecycles.access.delete(steps.access.outputs);
       assert.deepEqual(workflow.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
       await lifecycles.accessRequest.delete(steps.binding.outputs);
       await theirs.destroyRequest(joined);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      assert.equal(await bucketObject(created.bucketName), undefined);
     });
 
     it("becomes a binding, and its announcement is removed", async () => {
-      const { made, joined, steps } = await granting();
-      const access = await theirs.deliver(steps);
-      const object = await bucketObject(made.bucketName);
+      const { created, joined, steps } = await granting();
+      const access = await theirs.complete(steps);
+      const object = await bucketObject(created.bucketName);
       assert.deepEqual(specOf(object)["bindings"], [access.bound.id]);
       assert.deepEqual(
         Object.keys(object?.metadata.annotations ?? {}).filter((key) => key.startsWith(grantingAnnotation)),
@@ -329,13 +334,13 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       );
       await theirs.destroyAccess(access);
       await theirs.destroyRequest(joined);
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(created);
     });
 
     it("blocks the destroy of an admin's Bucket", async () => {
       const { outputs } = await admin.create(adminInputs("legacy"));
       const name = `legacy-${count}`;
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: name });
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: name });
       const steps = await granted(joined);
       const before = await bucketObject(name);
       assert.deepEqual(before?.metadata.finalizers, ["cosi.io/finalizer"]);
@@ -354,10 +359,10 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
     it("has its announcement removed if the driver rejects it, leaving the Bucket unchanged", async () => {
       const { outputs } = await admin.create(adminInputs("legacy"));
       const name = `legacy-${count}`;
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: name });
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: name });
       const before = await bucketObject(name);
       const steps = await theirs.bindAccess(`reader-${count}`, joined);
-      workflow.driver.refuse("grant", refused);
+      workflow.driver.reject("grant", refused);
       await assert.rejects(
         lifecycles.access.create(theirs.accessInputs(steps)),
         errorWith("DriverCallFailed", "no such principal"),
@@ -371,49 +376,49 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
     });
 
     it("remains in the state if rejected while the Bucket is pending deletion, which its delete completes", async () => {
-      const made = await permitting();
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
+      const created = await permitting();
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: created.bucketName });
       const steps = await theirs.bindAccess(`reader-${count}`, joined);
       const stop = workflow.driver.on("received", async ({ rpc }) => {
         if (rpc !== "grant") return undefined;
-        await mine.destroyRequest(made);
+        await mine.destroyRequest(created);
         return refused;
       });
       const kept = await failedResource(lifecycles.access.create(theirs.accessInputs(steps)));
       stop();
       assertCode(kept.message, "DriverCallFailed", "no such principal");
-      assert.notEqual((await bucketObject(made.bucketName))?.metadata.deletionTimestamp, undefined);
+      assert.notEqual((await bucketObject(created.bucketName))?.metadata.deletionTimestamp, undefined);
       assert.equal(workflow.driver.buckets.size, 1);
       beginRun();
       await lifecycles.access.delete(wire(kept.properties));
       assert.deepEqual(workflow.driver.rpcs(), ["create", "grant", "delete"]);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      assert.equal(await bucketObject(created.bucketName), undefined);
       await lifecycles.accessRequest.delete(steps.binding.outputs);
       await theirs.destroyRequest(joined);
     });
 
     it("is not bound through a request that was deleted concurrently", async () => {
-      const { made, joined, steps } = await granting();
-      await removeByHand(workflow.cluster.client, kinds.bucketRequest, joined.request);
-      await assert.rejects(theirs.deliver(steps), /BucketRequest/);
-      assert.deepEqual(await bindingsOf(made.bucketName), []);
+      const { created, joined, steps } = await granting();
+      await forceDelete(workflow.cluster.client, kinds.bucketRequest, joined.request);
+      await assert.rejects(theirs.complete(steps), /BucketRequest/);
+      assert.deepEqual(await bindingsOf(created.bucketName), []);
       beginRun();
       await lifecycles.access.delete(steps.access.outputs);
       assert.equal(workflow.driver.accounts.size, 0);
       await lifecycles.accessRequest.delete(steps.binding.outputs);
-      await mine.destroyRequest(made);
-      assert.equal(await bucketObject(made.bucketName), undefined);
+      await mine.destroyRequest(created);
+      assert.equal(await bucketObject(created.bucketName), undefined);
     });
 
     it("is not bound to another Bucket that took the name meanwhile [K07-083]", async () => {
       await admin.create(adminInputs("one"));
       const name = `legacy-${count}`;
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: name });
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: name });
       const steps = await granted(joined);
-      await removeByHand(workflow.cluster.client, kinds.bucket, { name });
+      await forceDelete(workflow.cluster.client, kinds.bucket, { name });
       await admin.create(adminInputs("two"));
       const before = await bucketObject(name);
-      await assert.rejects(theirs.deliver(steps), errorWith("ForeignObject", "recreated"));
+      await assert.rejects(theirs.complete(steps), errorWith("ForeignObject", "recreated"));
       assert.deepEqual(await bucketObject(name), before);
       beginRun();
       await lifecycles.access.delete(steps.access.outputs);
@@ -427,62 +432,66 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
 
   describe("a Bucket that is being created", () => {
     it("remains Bound if another stack is bound to it and a repeated create fails", async () => {
-      const made = await permitting();
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
+      const created = await permitting();
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: created.bucketName });
       const guest = await theirs.grant(`reader-${count}`, joined);
       beginRun();
-      workflow.driver.refuse("create", { code: status.PERMISSION_DENIED, message: "not yours" });
+      workflow.driver.reject("create", { code: status.PERMISSION_DENIED, message: "not yours" });
       await assert.rejects(
-        lifecycles.bucket.create(mine.bucketInputs(made)),
+        lifecycles.bucket.create(mine.bucketInputs(created)),
         errorWith("DriverCallFailed", "not yours"),
       );
-      assert.equal(statusOf(await bucketObject(made.bucketName)).phase, "Bound");
+      assert.equal(statusOf(await bucketObject(created.bucketName)).phase, "Bound");
       const read = await lifecycles.binding.read(guest.bound.outputs);
       assert.deepEqual(read.outputs["drift"], []);
       await theirs.destroyAccess(guest);
     });
 
     it("cannot be joined or accessed before its backend bucket exists [K07-082]", async () => {
-      const made = await mine.bindRequest(`photos-${count}`, {
+      const created = await mine.bindRequest(`photos-${count}`, {
         bucketClass: { additionalPermittedNamespaces: [{ name: theirs.namespace }] },
       });
-      const before = await bucketObject(made.bucketName);
+      const before = await bucketObject(created.bucketName);
       assert.equal(statusOf(before).phase, "Creating");
       const { request, inputs } = await theirs.request(`guest-${count}`, {
-        bucketInstanceName: made.bucketName,
+        bucketInstanceName: created.bucketName,
       });
       await assert.rejects(lifecycles.request.create(inputs), errorWith("BucketNotReady"));
       assert.equal(await requestPhase({ request }), "Creating");
-      await assert.rejects(mine.bindAccess(`web-${count}`, made), errorWith("BucketNotReady"));
-      assert.deepEqual(await bucketObject(made.bucketName), before);
+      await assert.rejects(mine.bindAccess(`web-${count}`, created), errorWith("BucketNotReady"));
+      assert.deepEqual(await bucketObject(created.bucketName), before);
       assert.deepEqual(workflow.driver.rpcs(), []);
 
       beginRun();
-      const bucket = await keep(lifecycles.bucket, mine.bucketInputs(made));
-      const binding = await keep(lifecycles.request, inputs);
-      const guest = await theirs.grant(`reader-${count}`, { request, bucketName: made.bucketName, binding });
+      const bucket = await createResource(lifecycles.bucket, mine.bucketInputs(created));
+      const binding = await createResource(lifecycles.request, inputs);
+      const guest = await theirs.grant(`reader-${count}`, {
+        request,
+        bucketName: created.bucketName,
+        binding,
+      });
       assert.deepEqual(workflow.driver.rpcs(), ["create", "grant"]);
       await theirs.destroyAccess(guest);
-      await mine.destroyRequest({ ...made, bucket });
+      await mine.destroyRequest({ ...created, bucket });
     });
 
     it("keeps its finalizer and other stacks' bindings if a repeated create fails", async () => {
-      const made = await permitting();
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
+      const created = await permitting();
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: created.bucketName });
       const guest = await theirs.grant(`reader-${count}`, joined);
       beginRun();
       // The creating run was killed and left no record, so the next run repeats the create.
       await workflow.cluster.client.patch(
         kinds.bucket,
-        { name: made.bucketName },
+        { name: created.bucketName },
         { metadata: { annotations: { [createSentAnnotation]: null } } },
       );
-      workflow.driver.refuse("create", { code: status.INVALID_ARGUMENT, message: "no such region" });
+      workflow.driver.reject("create", { code: status.INVALID_ARGUMENT, message: "no such region" });
       await assert.rejects(
-        lifecycles.bucket.create(mine.bucketInputs(made)),
+        lifecycles.bucket.create(mine.bucketInputs(created)),
         errorWith("DriverCallFailed", "INVALID_ARGUMENT", "no such region"),
       );
-      const object = await bucketObject(made.bucketName);
+      const object = await bucketObject(created.bucketName);
       assert.deepEqual(object?.metadata.finalizers, ["cosi.io/finalizer"]);
       assert.deepEqual(specOf(object)["bindings"], [guest.bound.id]);
       await theirs.destroyAccess(guest);
@@ -490,26 +499,26 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
   });
 
   it("completes a deferred deletion without touching a newer Bucket of the same name", async () => {
-    const { made, joined, steps } = await granting();
-    const guest = await theirs.deliver(steps);
-    await mine.destroyRequest(made);
-    await theirs.withdraw(guest);
+    const { created, joined, steps } = await granting();
+    const guest = await theirs.complete(steps);
+    await mine.destroyRequest(created);
+    await theirs.deleteBindingAndSecrets(guest);
     const again: RequestSteps[] = [];
     const stop = workflow.driver.on("done", async ({ rpc }) => {
       if (rpc !== "delete") return undefined;
       // Someone else completes the deletion, and the owner recreates the Bucket.
       await workflow.cluster.client.patch(
         kinds.bucket,
-        { name: made.bucketName },
+        { name: created.bucketName },
         { metadata: { finalizers: [] } },
       );
-      again.push(await mine.make(made.request.name));
+      again.push(await mine.create(created.request.name));
       return undefined;
     });
     await lifecycles.access.delete(guest.access.outputs);
     stop();
     const [anew = assert.fail("nobody made the Bucket again")] = again;
-    const object = await bucketObject(made.bucketName);
+    const object = await bucketObject(created.bucketName);
     assert.deepEqual(object?.metadata.finalizers, ["cosi.io/finalizer"]);
     assert.equal(statusOf(object).phase, "Creating");
     const access = await mine.grant(`web-${count}`, anew);
@@ -521,23 +530,23 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
 
   describe("the phase of a request", () => {
     it("returns to Creating when the last access is deleted [K07-108]", async () => {
-      const made = await mine.make(`photos-${count}`);
-      assert.equal(await requestPhase(made), "Creating");
-      const first = await mine.grant(`web-${count}`, made);
-      const second = await mine.grant(`app-${count}`, made);
+      const created = await mine.create(`photos-${count}`);
+      assert.equal(await requestPhase(created), "Creating");
+      const first = await mine.grant(`web-${count}`, created);
+      const second = await mine.grant(`app-${count}`, created);
       await mine.destroyAccess(first);
-      assert.equal(await requestPhase(made), "Bound");
+      assert.equal(await requestPhase(created), "Bound");
       await mine.destroyAccess(second);
-      assert.equal(await requestPhase(made), "Creating");
-      assert.equal(statusOf(await bucketObject(made.bucketName)).phase, "Creating");
-      await mine.destroyRequest(made);
+      assert.equal(await requestPhase(created), "Creating");
+      assert.equal(statusOf(await bucketObject(created.bucketName)).phase, "Creating");
+      await mine.destroyRequest(created);
     });
 
     it("is cleared of an error by a later successful up [K07-106]", async () => {
-      const made = await permitting();
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
+      const created = await permitting();
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: created.bucketName });
       const { client } = workflow.cluster;
-      const name = made.bucketName;
+      const name = created.bucketName;
       const permitted = specOf(await bucketObject(name))["permittedNamespaces"];
       await client.patch(kinds.bucket, { name }, { spec: { permittedNamespaces: [] } });
       beginRun();
@@ -552,17 +561,17 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       await lifecycles.request.update(joined.binding.outputs, changed);
       assert.equal(await requestPhase(joined), "Creating");
       await theirs.destroyRequest(joined);
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(created);
     });
 
     it("is Deleting before deletion, whoever created its Bucket [K07-090]", async () => {
-      const made = await permitting();
-      const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
-      const kept = await mine.make(`kept-${count}`, { bucketClass: { releasePolicy: "Retain" } });
+      const created = await permitting();
+      const joined = await theirs.create(`guest-${count}`, { bucketInstanceName: created.bucketName });
+      const kept = await mine.create(`kept-${count}`, { bucketClass: { releasePolicy: "Retain" } });
       const unmade = await mine.bindRequest(`unmade-${count}`);
       const phases: unknown[] = [];
       const stop = workflow.driver.on("received", async ({ rpc }) => {
-        if (rpc === "delete") phases.push(await requestPhase(made));
+        if (rpc === "delete") phases.push(await requestPhase(created));
         return undefined;
       });
       await lifecycles.request.delete(joined.binding.outputs);
@@ -572,24 +581,24 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
         await lifecycles.request.delete(steps.binding.outputs);
         phases.push(await requestPhase(steps));
       }
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(created);
       stop();
       assert.deepEqual(phases, ["Deleting", "Deleting", "Deleting", "Deleting"]);
     });
   });
 
   it("fails a destroy by naming a foreign finalizer on the Bucket, and never removes it", async () => {
-    const made = await mine.make(`photos-${count}`);
+    const created = await mine.create(`photos-${count}`);
     const { client } = workflow.cluster;
-    const name = made.bucketName;
+    const name = created.bucketName;
     const foreign = "example.com/audit";
     await client.patch(kinds.bucket, { name }, { metadata: { finalizers: ["cosi.io/finalizer", foreign] } });
-    await assert.rejects(mine.destroyRequest(made), errorWith("DeletionBlocked", "example.com/audit"));
+    await assert.rejects(mine.destroyRequest(created), errorWith("DeletionBlocked", "example.com/audit"));
     assert.deepEqual(workflow.driver.rpcs(), ["create", "delete"]);
     assert.deepEqual((await bucketObject(name))?.metadata.finalizers, [foreign]);
     await client.patch(kinds.bucket, { name }, { metadata: { finalizers: [] } });
     beginRun();
-    await mine.destroyRequest(made);
+    await mine.destroyRequest(created);
     assert.equal(await bucketObject(name), undefined);
     assert.equal(workflow.driver.buckets.size, 0);
   });
@@ -605,7 +614,7 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
     });
 
     it("is neither adopted nor changed if its spec differs [K07-070]", async () => {
-      const made = await mine.make(`photos-${count}`);
+      const created = await mine.create(`photos-${count}`);
       const { client } = workflow.cluster;
       const name = `web-${count}`;
       const object = { name: `bucketaccess-${name}-${mine.namespace}` };
@@ -617,16 +626,19 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
       ]) {
         await client.create(kinds.bucketAccess, { metadata: object, spec: { ...specFor(name), ...other } });
         const before = await client.get(kinds.bucketAccess, object);
-        await assert.rejects(mine.bindAccess(name, made), errorWith("ForeignObject", "BucketAccessRequest"));
+        await assert.rejects(
+          mine.bindAccess(name, created),
+          errorWith("ForeignObject", "BucketAccessRequest"),
+        );
         assert.deepEqual(await client.get(kinds.bucketAccess, object), before);
         await client.delete(kinds.bucketAccess, object);
-        await removeByHand(client, kinds.bucketAccessRequest, { namespace: mine.namespace, name });
+        await forceDelete(client, kinds.bucketAccessRequest, { namespace: mine.namespace, name });
       }
       assert.deepEqual(workflow.driver.rpcs(), ["create"]);
     });
 
     it("is adopted if its spec matches, and is deleted with the access [K07-070]", async () => {
-      const made = await mine.make(`photos-${count}`);
+      const created = await mine.create(`photos-${count}`);
       const { client } = workflow.cluster;
       const name = `web-${count}`;
       const object = { name: `bucketaccess-${name}-${mine.namespace}` };
@@ -634,19 +646,23 @@ describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
         metadata: object,
         spec: specFor(name),
       });
-      const access = await mine.grant(name, made);
+      const access = await mine.grant(name, created);
       assert.equal(access.binding.id, metadata.uid);
       const taken = await client.get(kinds.bucketAccess, object);
       assert.equal(taken?.metadata.annotations?.[accessRequestAnnotation], identityString(access.request));
       await mine.destroyAccess(access);
       assert.equal(await client.get(kinds.bucketAccess, object), undefined);
-      await mine.destroyRequest(made);
+      await mine.destroyRequest(created);
     });
   });
 });
 
 /** The replacements in an `up` with changed inputs. */
-async function replacesOf(lifecycle: Lifecycle, kept: Kept, inputs: Properties): Promise<readonly string[]> {
+async function replacesOf(
+  lifecycle: Lifecycle,
+  kept: StoredResource,
+  inputs: Properties,
+): Promise<readonly string[]> {
   const checked = await lifecycle.check(kept.inputs, inputs);
   return (await lifecycle.diff(kept.outputs, checked.inputs)).replaces ?? [];
 }

@@ -10,15 +10,15 @@ import { ownerAnnotation, stackIdAnnotation } from "../../../../provider/kuberne
 import { accessRequestAnnotation } from "../../../../provider/models/cosi-2020-07/kinds";
 import { accessNameOf } from "../../../../provider/models/cosi-2020-07/names";
 import {
-  keep,
+  createResource,
   lifecycles,
-  ProposalSteps,
+  Steps202007,
   specOf,
   type AccessOptions,
   type RequestOptions,
   type RequestSteps,
 } from "../../../support/models/cosi-2020-07/steps";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
@@ -28,13 +28,13 @@ import { nameGuardProvider as nameGuard } from "../../../support/providers";
 
 describe("request validation (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);
-  let workflow: ProposalWorkflow;
-  let steps: ProposalSteps;
+  let workflow: Workflow202007;
+  let steps: Steps202007;
   let count = 0;
 
   before(async () => {
-    workflow = await ProposalWorkflow.start();
-    steps = new ProposalSteps(workflow);
+    workflow = await Workflow202007.start();
+    steps = new Steps202007(workflow);
   });
 
   beforeEach(() => {
@@ -114,19 +114,22 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
       releasePolicy: "Delete",
     });
     await bucketClass(`other-${count}`);
-    const made = await steps.bindRequest(`default-${count}`, lookedUp({}));
-    assert.equal(specOf(await find(kinds.bucket, made.bucketName))["bucketClassName"], first);
-    assert.equal(specOf(await find(kinds.bucketRequest, made.request.name))["bucketClassName"], undefined);
+    const created = await steps.bindRequest(`default-${count}`, lookedUp({}));
+    assert.equal(specOf(await find(kinds.bucket, created.bucketName))["bucketClassName"], first);
+    assert.equal(specOf(await find(kinds.bucketRequest, created.request.name))["bucketClassName"], undefined);
 
     await bucketClass(`second-${count}`, { isDefaultBucketClass: true });
-    const { changes, replaces } = await lifecycles.request.diff(made.binding.outputs, made.binding.inputs);
+    const { changes, replaces } = await lifecycles.request.diff(
+      created.binding.outputs,
+      created.binding.inputs,
+    );
     assert.deepEqual([changes, replaces], [false, []]);
     await refused(
       lookedUp({}),
       new RegExp(`DefaultClassConflict.*: default-${count}, second-${count}`),
       "ErrBucketClassNotFound",
     );
-    await steps.destroyRequest(made);
+    await steps.destroyRequest(created);
     for (const name of [first, `second-${count}`])
       await workflow.cluster.client.delete(kinds.bucketClass, { name });
   });
@@ -143,22 +146,22 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
       "ErrBucketClassDoesNotSupportProtocol",
     );
     await workflow.cluster.client.patch(kinds.bucketClass, { name }, { protocol: "s3" });
-    const binding = await keep(lifecycles.request, inputs);
+    const binding = await createResource(lifecycles.request, inputs);
     assert.deepEqual(await statusOf(kinds.bucketRequest, request.name), { phase: "Creating" });
     await steps.destroyRequest({ request, binding, bucketName: binding.id });
   });
 
   it("matches azureBlob between request and class, ignoring case [K07-021]", async () => {
     const name = await bucketClass(`blob-${count}`, { protocol: "azureblob" });
-    const made = await steps.make(
+    const created = await steps.create(
       `blob-${count}`,
       lookedUp({ bucketClassName: name, protocol: "azureBlob" }),
     );
-    assert.deepEqual(specOf(await find(kinds.bucket, made.bucketName))["protocol"], {
+    assert.deepEqual(specOf(await find(kinds.bucket, created.bucketName))["protocol"], {
       protocolSignature: "azureBlob",
-      azureBlob: { containerName: made.request.uid },
+      azureBlob: { containerName: created.request.uid },
     });
-    await steps.destroyRequest(made);
+    await steps.destroyRequest(created);
   });
 
   it("rejects the name of a request applied outside a program, and leaves that request unchanged [K07-002]", async () => {
@@ -179,7 +182,7 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
         "another name",
       ),
     );
-    await steps.destroyRequest(await steps.make(`beside-${count}`));
+    await steps.destroyRequest(await steps.create(`beside-${count}`));
     assert.deepEqual(await find(kinds.bucketRequest, reference.name), before);
     assert.equal(await find(kinds.bucket, `bucket-applied-${count}-${workflow.namespace}`), undefined);
   });
@@ -261,17 +264,17 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
   it("rejects a name collision with another request's Bucket, and leaves that Bucket unchanged [K07-035]", async () => {
     const { namespace, cluster } = workflow;
     // `a-7` in `shop` and `a` in `7-shop` produce the same name.
-    const first = await steps.make(`a-${count}`);
+    const first = await steps.create(`a-${count}`);
     const before = await find(kinds.bucket, first.bucketName);
     await cluster.client.create(namespaceKind, { metadata: { name: `${count}-${namespace}` } });
     workflow.driver.forget();
-    const clash = new ProposalSteps(workflow, `${count}-${namespace}`);
+    const clash = new Steps202007(workflow, `${count}-${namespace}`);
     const reason = /\[ForeignObject\].* created for .*bucketInstanceName/;
-    await assert.rejects(clash.make("a"), reason);
+    await assert.rejects(clash.create("a"), reason);
     assert.deepEqual(await find(kinds.bucket, first.bucketName), before);
     assert.deepEqual(workflow.driver.rpcs(), []);
     // After a kill, a request resumes with its own Bucket.
-    const again = await keep(lifecycles.request, first.binding.inputs);
+    const again = await createResource(lifecycles.request, first.binding.inputs);
     assert.equal(again.id, first.bucketName);
     await steps.destroyRequest(first);
   });
@@ -282,7 +285,7 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
     const before = specOf(await find(kinds.bucket, name));
     let joined: RequestSteps | undefined;
     const lines = await printed(async () => {
-      joined = await steps.make(`joined-${count}`, { bucketInstanceName: name, bucketPrefix: "ignored-" });
+      joined = await steps.create(`joined-${count}`, { bucketInstanceName: name, bucketPrefix: "ignored-" });
     });
     assert.match(lines.join("\n"), /releasePolicy "Delete".*treated as "Retain"/);
     assert.ok(joined !== undefined);
@@ -318,10 +321,10 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
 
     it("is identified by its recorded UID, unless another stack has annotated it", async () => {
       const name = `stripped-${count}`;
-      const made = await steps.make(name);
-      const access = await steps.bindAccess(`${name}-rw`, made);
+      const created = await steps.create(name);
+      const access = await steps.bindAccess(`${name}-rw`, created);
       for (const [kind, of, lifecycle, { outputs, inputs }] of [
-        [kinds.bucketRequest, name, lifecycles.request, made.binding],
+        [kinds.bucketRequest, name, lifecycles.request, created.binding],
         [kinds.bucketAccessRequest, `${name}-rw`, lifecycles.accessRequest, access.binding],
       ] as const) {
         await strip(kind, of, none);
@@ -344,8 +347,8 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
       );
 
     it("is identified by its UID: refresh reports the drift, up repairs it, and delete works regardless", async () => {
-      const made = await steps.make(`unmarked-${count}`);
-      const access = await steps.bindAccess(`unmarked-${count}-rw`, made);
+      const created = await steps.create(`unmarked-${count}`);
+      const access = await steps.bindAccess(`unmarked-${count}-rw`, created);
       const name = accessNameOf(access.request);
       const before = await find(kinds.bucketAccess, name);
       await unmark(name);
@@ -363,20 +366,20 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
   });
 
   describe("access requests", () => {
-    let made: RequestSteps;
+    let created: RequestSteps;
 
     before(async () => {
       beginRun();
-      made = await steps.make("shared");
+      created = await steps.create("shared");
     });
 
     after(async () => {
-      await steps.destroyRequest(made);
+      await steps.destroyRequest(created);
     });
 
     async function accessRefused(options: AccessOptions, reason: RegExp): Promise<void> {
       const name = `access-${count}`;
-      await assert.rejects(steps.bindAccess(name, made, options), reason);
+      await assert.rejects(steps.bindAccess(name, created, options), reason);
       assert.equal((await statusOf(kinds.bucketAccessRequest, name))["phase"], "Failed");
       assert.equal((await find(kinds.bucketAccessRequest, name))?.metadata.finalizers, undefined);
       assert.equal(await find(kinds.bucketAccess, `bucketaccess-${name}-${workflow.namespace}`), undefined);
@@ -404,18 +407,18 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
       const name = `sole-${count}`;
       await adminBucket(name);
       const inputs = { bucketRequest: undefined };
-      const bucket = { ...made, bucketName: name };
+      const bucket = { ...created, bucketName: name };
       await assert.rejects(
         steps.bindAccess(`none-${count}`, bucket, { inputs }),
         /\[ObjectConflict\].* no BucketRequest/,
       );
-      const one = await steps.make(`one-${count}`, { bucketInstanceName: name });
+      const one = await steps.create(`one-${count}`, { bucketInstanceName: name });
       const found = await steps.bindAccess(`one-${count}`, bucket, { inputs });
       assert.deepEqual(found.binding.outputs["bucketRequest"], {
         namespace: workflow.namespace,
         name: `one-${count}`,
       });
-      const two = await steps.make(`two-${count}`, { bucketInstanceName: name });
+      const two = await steps.create(`two-${count}`, { bucketInstanceName: name });
       const several = new RegExp(`several BucketRequests \\(one-${count}, two-${count}\\)`);
       await assert.rejects(steps.bindAccess(`several-${count}`, bucket, { inputs }), several);
       await lifecycles.accessRequest.delete(found.binding.outputs);
@@ -425,7 +428,7 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
     it("rejects a namespace that is no longer permitted, however the request is named, and keeps existing bindings [K07-045]", async () => {
       const name = `revoked-${count}`;
       await adminBucket(name);
-      const joined = await steps.make(`joined-${count}`, { bucketInstanceName: name });
+      const joined = await steps.create(`joined-${count}`, { bucketInstanceName: name });
       const bound = await steps.grant(`bound-${count}`, joined);
       const asked = await steps.bindAccess(`asked-${count}`, joined);
       workflow.driver.forget();
@@ -436,7 +439,10 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
         assert.equal(await find(kinds.bucketAccess, `bucketaccess-${late}-${workflow.namespace}`), undefined);
       }
       // This access was admitted earlier and is waiting for its grant.
-      await assert.rejects(keep(lifecycles.access, steps.accessInputs(asked)), /\[NamespaceNotPermitted\]/);
+      await assert.rejects(
+        createResource(lifecycles.access, steps.accessInputs(asked)),
+        /\[NamespaceNotPermitted\]/,
+      );
       assert.deepEqual(workflow.driver.rpcs(), []);
       const { outputs, inputs } = bound.binding;
       await lifecycles.accessRequest.update(outputs, inputs);
@@ -456,7 +462,7 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
       await workflow.cluster.client.create(kinds.bucketAccess, { metadata: { name }, spec });
       const before = await find(kinds.bucketAccess, name);
       await assert.rejects(
-        steps.bindAccess(`taken-${count}`, made),
+        steps.bindAccess(`taken-${count}`, created),
         /\[ForeignObject\].* BucketAccessRequest elsewhere\/other/,
       );
       assert.deepEqual(await find(kinds.bucketAccess, name), before);
@@ -470,23 +476,23 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
         data: { key: "dmFsdWU=" },
       });
       const before = await find(secretKind, name);
-      const access = await steps.bindAccess(`secret-${count}`, made, { accessSecretName: name });
+      const access = await steps.bindAccess(`secret-${count}`, created, { accessSecretName: name });
       await assert.rejects(
-        keep(lifecycles.access, steps.accessInputs(access)),
+        createResource(lifecycles.access, steps.accessInputs(access)),
         errorWith("ForeignObject", "not belong to BucketAccessRequest"),
       );
       assert.deepEqual(await find(secretKind, name), before);
       assert.deepEqual(workflow.driver.rpcs(), []);
-      const own = await steps.grant(`own-${count}`, made);
+      const own = await steps.grant(`own-${count}`, created);
       assert.ok((await find(secretKind, `own-${count}-creds`)) !== undefined);
       await steps.destroyAccess(own);
     });
 
     it("rejects a missing ServiceAccount, and writes no Secret for an existing one [K07-063]", async () => {
-      const access = await steps.bindAccess(`robot-${count}`, made, { serviceAccountName: "robot" });
+      const access = await steps.bindAccess(`robot-${count}`, created, { serviceAccountName: "robot" });
       const inputs = steps.accessInputs(access);
       await assert.rejects(
-        keep(lifecycles.access, inputs),
+        createResource(lifecycles.access, inputs),
         errorWith("ObjectMissing", /ServiceAccount \S*robot /, "serviceAccountName"),
       );
       assert.deepEqual(workflow.driver.rpcs(), []);
@@ -494,7 +500,10 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
         metadata: { namespace: workflow.namespace, name: "robot" },
       });
       workflow.driver.credentialsFor = () => [];
-      const granted = await steps.deliver({ ...access, access: await keep(lifecycles.access, inputs) });
+      const granted = await steps.complete({
+        ...access,
+        access: await createResource(lifecycles.access, inputs),
+      });
       assert.equal(
         workflow.driver.requests().grant[0]?.permissions.get("cosi.io/service-account"),
         `${workflow.namespace}/robot`,
@@ -510,14 +519,14 @@ describe("request validation (COSI proposal of 2020-07-08)", function () {
     it("rejects a missing provisioner namespace and does not create it [K07-072]", async () => {
       const provisioner = `nowhere-${count}/rgw.example.com`;
       await adminBucket(`far-${count}`, { provisioner });
-      const joined = await steps.make(`far-${count}`, {
+      const joined = await steps.create(`far-${count}`, {
         bucketInstanceName: `far-${count}`,
         inputs: { provisioner },
       });
       const options = { accessClass: { provisioner }, inputs: { provisioner } };
       const access = await steps.bindAccess(`far-${count}`, joined, options);
       await assert.rejects(
-        keep(lifecycles.access, steps.accessInputs(access)),
+        createResource(lifecycles.access, steps.accessInputs(access)),
         /\[ObjectMissing\] Namespace nowhere-\d+ .* provisioner/,
       );
       assert.equal(await find(namespaceKind, `nowhere-${count}`), undefined);

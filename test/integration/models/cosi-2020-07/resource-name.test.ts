@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { assertCode } from "../../../support/errors";
 
 describe("a new resourceName in an existing stack", function () {
   this.timeout(600_000);
 
   it("fails the preview, and keeps the bucket when stackId confirms it", async () => {
-    const workflow = await ProposalWorkflow.start();
+    const workflow = await Workflow202007.start();
     const program = (options: object): string =>
       workflow
         .programHead()

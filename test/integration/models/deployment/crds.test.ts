@@ -14,7 +14,7 @@ import { defaultGroup, kindsOf, modelNameOf } from "../../../../provider/models/
 import { Lifecycle } from "../../../support/lifecycle";
 import { ctx } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../../../support/kubernetes/shared-cluster";
-import { deploymentVerdicts } from "../../../support/models/deployment/validation-cases";
+import { deploymentValidationCases } from "../../../support/models/deployment/validation-cases";
 import { owner } from "../../../support/models/objectstorage/objects";
 
 const kinds = kindsOf(defaultGroup);
@@ -106,7 +106,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
     ]);
   });
 
-  for (const { what, kind, fields, rejects } of deploymentVerdicts) {
+  for (const { what, kind, fields, rejects } of deploymentValidationCases) {
     it(`${rejects === undefined ? "take" : "reject"} a ${what} [DEP-091]`, async () => {
       const isNamespaced = ["DeploymentRequest", "DeploymentAccess"].includes(kind.kind);
       const metadata = { name: "x", ...(isNamespaced ? { namespace } : {}) };

@@ -103,12 +103,12 @@ describe("manual changes to a deployment's objects", function () {
     }
     await stack.succeed(refresh);
     await stack.up();
-    const [request, made, access, again] = (await contents()) as {
+    const [request, created, access, again] = (await contents()) as {
       status: Record<string, unknown>;
       data: unknown;
     }[];
     assert.deepEqual(request?.status, { deploymentName: deployment.name, ready: true });
-    assert.deepEqual(made?.status, { deploymentID: deployment.name, ready: true });
+    assert.deepEqual(created?.status, { deploymentID: deployment.name, ready: true });
     assert.equal(access?.status["accessGranted"], true);
     assert.deepEqual(again?.data, secret?.data);
     await stack.succeed(["preview", "--expect-no-changes"]);

@@ -130,7 +130,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
   });
 
   it("denies the workload access to other resources", async () => {
-    await bucketClient().isKeptOut(servers.other, "plan");
+    await bucketClient().assertDenied(servers.other, "plan");
     for (const statement of ["CREATE DATABASE mine", "CREATE ROLE me", "SELECT * FROM pg_authid"]) {
       await assert.rejects(queryAs(env, statement), { code: insufficientPrivilege }, statement);
     }

@@ -43,7 +43,7 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
   const texts = async (): Promise<string[]> => (await flow.timeline.texts()).map((text) => say(text));
 
   it("writes the request, Deployment, access and Secret in order around Create and Grant [DEP-093]", async () => {
-    assert.deepEqual((await texts()).slice(0, made.length), made);
+    assert.deepEqual((await texts()).slice(0, created.length), created);
   });
 
   it("names the Deployment and account after the request and access UIDs, and sends the classes' settings [DEP-092]", async () => {
@@ -174,7 +174,7 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
   });
 });
 
-const made = [
+const created = [
   "DeploymentRequest orders added",
   "DeploymentRequest orders +finalizer protection",
   "Deployment deployment-<request> added",

@@ -49,8 +49,8 @@ describe("existing backend resources and foreign objects", function () {
     stack.write(
       flow.programHead() + existing(`deploymentRequest: { namespace, name: "other" }`) + login("ledger"),
     );
-    const said = errors(await stack.fail(["up", "--yes", "--skip-preview"])).join("\n");
-    assert.match(said, /\[BucketInUse\].*ledger .*Deployment theirs-.*DeploymentRequest \S+\/other/);
+    const message = errors(await stack.fail(["up", "--yes", "--skip-preview"])).join("\n");
+    assert.match(message, /\[BucketInUse\].*ledger .*Deployment theirs-.*DeploymentRequest \S+\/other/);
     assert.deepEqual(flow.driver.rpcs(), []);
     await stack.destroy();
   });
@@ -78,8 +78,8 @@ new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletion
     const before = JSON.stringify(await client.get(secretKind, reference));
     const orders = `const orders = new DeploymentRequest("orders", { namespace, deploymentClass: gold });\n`;
     stack.write(flow.programHead() + orders + login("orders"));
-    const said = errors(await stack.fail(["up", "--yes", "--skip-preview"])).join("\n");
-    assert.match(said, /\[ForeignObject\] Secret \S+\/login .*DeploymentAccess login/);
+    const message = errors(await stack.fail(["up", "--yes", "--skip-preview"])).join("\n");
+    assert.match(message, /\[ForeignObject\] Secret \S+\/login .*DeploymentAccess login/);
     assert.deepEqual(flow.driver.rpcs(), ["create"]);
     assert.equal(JSON.stringify(await client.get(secretKind, reference)), before);
     await stack.destroy();
@@ -92,9 +92,9 @@ new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletion
     stack.write(flow.programHead() + orders + login("orders") + second);
     await stack.up();
     flow.driver.forget();
-    flow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
-    const said = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
-    assert.match(said, /not yours.*\n *DriverRevokeDeploymentAccess: PERMISSION_DENIED/);
+    flow.driver.reject("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
+    const message = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
+    assert.match(message, /not yours.*\n *DriverRevokeDeploymentAccess: PERMISSION_DENIED/);
     assert.deepEqual(flow.driver.rpcs(), ["revoke", "revoke"]);
     assert.equal(flow.driver.buckets.size, 1);
     await stack.destroy();

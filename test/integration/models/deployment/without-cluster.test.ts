@@ -11,7 +11,7 @@ import {
   queryAs,
   refusedLogin,
 } from "../../../support/drivers/postgres-query";
-import { recorded } from "../../../support/programs/comparable-state";
+import { comparableResources } from "../../../support/programs/comparable-state";
 import { SecretScanner } from "../../../support/secret-leaks/secret-scanner";
 import { Stack } from "../../../support/stack";
 import { eventually } from "../../../support/stub-driver";
@@ -166,7 +166,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
           name,
         );
       }
-      assert.deepEqual(recorded(await stack.state()), recorded(state));
+      assert.deepEqual(comparableResources(await stack.state()), comparableResources(state));
     });
 
     it("sends nothing in a second up [DEP-097]", async () => {

@@ -11,7 +11,7 @@ import {
 import { accessLifecycle } from "../../../../provider/resources/model-registry";
 import { ctx } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../../../support/kubernetes/shared-cluster";
-import { createOwned, marks, owner } from "../../../support/models/objectstorage/objects";
+import { createOwned, ownerAnnotations, owner } from "../../../support/models/objectstorage/objects";
 
 describe("a claim's account that is in use", function () {
   this.timeout(120_000);
@@ -33,7 +33,11 @@ describe("a claim's account that is in use", function () {
       namespace,
       name: "photos",
       spec: { storageClassName: "gold" },
-      annotations: { ...marks, [accountAnnotation]: "u-1", [accountsAnnotation]: JSON.stringify(records) },
+      annotations: {
+        ...ownerAnnotations,
+        [accountAnnotation]: "u-1",
+        [accountsAnnotation]: JSON.stringify(records),
+      },
     });
     const { apiVersion, kind } = objectBucketClaimKind;
     const ownerReferences = [{ apiVersion, kind, name: "photos", uid: metadata.uid }];

@@ -26,10 +26,10 @@ describe("an adopted claim whose program is edited, with the Pulumi CLI (object 
     const { client } = workflow.cluster;
     const known = { ...rookClaim, namespace: workflow.namespace };
     const { metadata } = await client.create(objectBucketClaimKind, obcOf({ ...known, uid: "" }));
-    const made = { ...known, uid: metadata.uid ?? "" };
-    await client.create(secretKind, secretOf(made));
-    await client.create(configMapKind, configMapOf(made));
-    const objectBucket = await client.create(objectBucketKind, obOf(made));
+    const created = { ...known, uid: metadata.uid ?? "" };
+    await client.create(secretKind, secretOf(created));
+    await client.create(configMapKind, configMapOf(created));
+    const objectBucket = await client.create(objectBucketKind, obOf(created));
     await client.patchStatus(objectBucketKind, objectBucket.metadata, { phase: "Bound" });
     await client.patchStatus(objectBucketClaimKind, metadata, { phase: "Bound" });
     stack = await workflow.stack(program());

@@ -3,9 +3,9 @@ import { adoptedClaimProvider as adoptedProvider, claimProvider } from "../../..
 import { configMapKind, secretKind } from "../../../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
 import { isRecord } from "../../../../provider/util/values";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
-import { ClaimBench } from "../../../support/models/objectbucket/claim-harness";
+import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
 import { claimProgram } from "../../../support/models/objectbucket/claim-program";
 import {
   configMapOf,
@@ -19,39 +19,39 @@ import { beginRun, closeConnections } from "../../../support/run";
 
 describe("a claim to be adopted (object bucket claims)", function () {
   this.timeout(180_000);
-  let bench: ClaimBench;
+  let harness: ClaimHarness;
 
   before(async () => {
-    bench = await ClaimBench.start();
+    harness = await ClaimHarness.start();
   });
 
   beforeEach(async () => {
-    bench = await bench.elsewhere();
-    bench.workflow.driver.forget();
+    harness = await harness.inNewNamespace();
+    harness.workflow.driver.forget();
   });
 
   after(async () => {
     await closeConnections();
-    await bench.workflow.stop();
+    await harness.workflow.stop();
   });
 
   it("remains with the stack that owns it, whatever this stack does", async () => {
-    const theirs = bench.stack("photos");
-    assertEnded(await theirs.up());
-    const before = await bench.objects("photos");
-    bench.workflow.driver.forget();
-    const ours = bench.stack("photos", {
+    const theirs = harness.stack("photos");
+    assertSucceeded(await theirs.up());
+    const before = await harness.objects("photos");
+    harness.workflow.driver.forget();
+    const ours = harness.stack("photos", {
       inputs: { adopt: true, owner: "organization/other/test", generateBucketName: null },
     });
     const { stoppedAt, message } = await ours.up();
     assert.equal(stoppedAt, "claim");
     assert.match(message, /\[AdoptionFailed\].*stack organization\/shop\/test.*pulumi state delete/);
-    assertEnded(await ours.destroy());
-    assert.deepEqual(await bench.objects("photos"), before);
-    assert.deepEqual(bench.workflow.driver.rpcs(), []);
-    assertEnded(await theirs.refresh());
-    assertEnded(await theirs.up());
-    assert.deepEqual(bench.workflow.driver.rpcs(), []);
+    assertSucceeded(await ours.destroy());
+    assert.deepEqual(await harness.objects("photos"), before);
+    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    assertSucceeded(await theirs.refresh());
+    assertSucceeded(await theirs.up());
+    assert.deepEqual(harness.workflow.driver.rpcs(), []);
   });
 
   /**
@@ -65,17 +65,17 @@ describe("a claim to be adopted (object bucket claims)", function () {
     ssl?: string,
     ofObjectBucket: Partial<RookClaim> = {},
   ): Promise<RookClaim> {
-    const { client } = bench.workflow.cluster;
-    const known = { ...rookClaim, namespace: bench.namespace, ...changes };
+    const { client } = harness.workflow.cluster;
+    const known = { ...rookClaim, namespace: harness.namespace, ...changes };
     const { metadata } = await client.create(objectBucketClaimKind, obcOf({ ...known, uid: "" }));
-    const made = { ...known, uid: metadata.uid ?? "" };
-    await client.create(secretKind, secretOf(made));
-    const configMap = configMapOf(made);
+    const created = { ...known, uid: metadata.uid ?? "" };
+    await client.create(secretKind, secretOf(created));
+    const configMap = configMapOf(created);
     const told = isRecord(configMap["data"]) ? configMap["data"] : {};
     const data = { ...told, ...(ssl === undefined ? {} : { S3_BUCKET_SSL: ssl }) };
     await client.create(configMapKind, { ...configMap, data });
-    await client.create(objectBucketKind, obOf({ ...made, ...ofObjectBucket }));
-    return made;
+    await client.create(objectBucketKind, obOf({ ...created, ...ofObjectBucket }));
+    return created;
   }
 
   for (const [title, port, told, ssl] of [
@@ -87,7 +87,7 @@ describe("a claim to be adopted (object bucket claims)", function () {
     it(`is reached ${title}`, async () => {
       const { namespace, name, uid } = await putClaim({ port }, told);
       const { outputs } = await new Lifecycle(adoptedProvider).create({
-        kubernetes: bench.place.target,
+        kubernetes: harness.place.target,
         claim: { namespace, name, uid },
         objectBucketName: `obc-${namespace}-${name}`,
         secretName: name,
@@ -101,13 +101,13 @@ describe("a claim to be adopted (object bucket claims)", function () {
 
   for (const kind of [secretKind, configMapKind, objectBucketKind]) {
     it(`is not adopted while its ${kind.kind} is terminating, which is irreversible`, async () => {
-      const { client } = bench.workflow.cluster;
+      const { client } = harness.workflow.cluster;
       const { namespace, name, uid } = await putClaim({});
       const objectBucketName = `obc-${namespace}-${name}`;
       const going = kind === objectBucketKind ? { name: objectBucketName } : { namespace, name };
       await client.delete(kind, going);
       const adopted = new Lifecycle(adoptedProvider).create({
-        kubernetes: bench.place.target,
+        kubernetes: harness.place.target,
         claim: { namespace, name, uid },
         objectBucketName,
         secretName: name,
@@ -123,13 +123,13 @@ describe("a claim to be adopted (object bucket claims)", function () {
     ["is of another bucket", "another", /\[AdoptionFailed\].*bucket "another".*"photos-/],
   ] as const) {
     it(`is rejected before any state is written if its ObjectBucket ${what}`, async () => {
-      const { client } = bench.workflow.cluster;
+      const { client } = harness.workflow.cluster;
       const { name, storageClassName } = await putClaim({}, undefined, { bucketName });
-      const reference = { namespace: bench.namespace, name };
+      const reference = { namespace: harness.namespace, name };
       await client.patchStatus(objectBucketClaimKind, reference, { phase: "Bound" });
-      const object = { name: `obc-${bench.namespace}-${name}` };
+      const object = { name: `obc-${harness.namespace}-${name}` };
       if (bucketName !== "another") await client.delete(objectBucketKind, object);
-      const [claim] = claimProgram(bench.place, name, { inputs: { adopt: true, storageClassName } });
+      const [claim] = claimProgram(harness.place, name, { inputs: { adopt: true, storageClassName } });
       const inputs = claim?.inputs(
         () => ({}),
         () => "",
@@ -140,12 +140,12 @@ describe("a claim to be adopted (object bucket claims)", function () {
 
   it("warns about labels that are not applied, but not about those it already has", async () => {
     const { name, storageClassName } = await putClaim({});
-    const { client } = bench.workflow.cluster;
-    const reference = { namespace: bench.namespace, name };
+    const { client } = harness.workflow.cluster;
+    const reference = { namespace: harness.namespace, name };
     await client.patchStatus(objectBucketClaimKind, reference, { phase: "Bound" });
     const taken = async (labels: Properties): Promise<string[]> => {
       const inputs = { adopt: true, storageClassName, labels, annotations: { "example.com/note": "ours" } };
-      const [claim] = claimProgram(bench.place, name, { inputs });
+      const [claim] = claimProgram(harness.place, name, { inputs });
       beginRun();
       return printed(() =>
         new Lifecycle(claimProvider).create(

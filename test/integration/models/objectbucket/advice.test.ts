@@ -2,42 +2,44 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { objectBucketNameOf, type ObjectBucketNaming } from "../../../../provider/models/objectbucket/names";
 import { assertCode } from "../../../support/errors";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { Lifecycle } from "../../../support/lifecycle";
-import { ClaimBench } from "../../../support/models/objectbucket/claim-harness";
+import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
 import { claimProgram } from "../../../support/models/objectbucket/claim-program";
 import { beginRun } from "../../../support/run";
 import { claimProvider as provider } from "../../../support/providers";
 
 describe("following the advice in the errors of an ObjectBucketClaim", function () {
   this.timeout(120_000);
-  let bench: ClaimBench;
+  let harness: ClaimHarness;
 
   before(async () => {
-    bench = await ClaimBench.start();
+    harness = await ClaimHarness.start();
   });
-  after(() => bench.workflow.stop());
+  after(() => harness.workflow.stop());
 
   it("binds a bucket whose name is taken, through a class that names it", async () => {
-    bench.workflow.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "taken" });
-    const failed = bench.stack("taken", { inputs: { bucketName: "legacy", generateBucketName: undefined } });
+    harness.workflow.driver.reject("create", { code: status.ALREADY_EXISTS, message: "taken" });
+    const failed = harness.stack("taken", {
+      inputs: { bucketName: "legacy", generateBucketName: undefined },
+    });
     const { message } = await failed.up();
     assertCode(message, "BucketAlreadyExists", "StorageClass", "parameters.bucketName");
     assert.doesNotMatch(message, /existingBucketId|nameAsId/);
-    assertEnded(await failed.destroy());
+    assertSucceeded(await failed.destroy());
 
-    const stack = bench.stack("taken", {
+    const stack = harness.stack("taken", {
       storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: "legacy" } },
     });
-    assertEnded(await stack.up());
-    assert.equal((await bench.claim("taken"))?.bucketName, "legacy");
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.up());
+    assert.equal((await harness.claim("taken"))?.bucketName, "legacy");
+    assertSucceeded(await stack.destroy());
   });
 
   it("removes a claim whose driver cannot delete buckets, by reclaimPolicy", async () => {
-    const stack = bench.stack("stuck");
-    assertEnded(await stack.up());
-    bench.workflow.driver.refuse("delete", { code: status.UNIMPLEMENTED, message: "no" });
+    const stack = harness.stack("stuck");
+    assertSucceeded(await stack.up());
+    harness.workflow.driver.reject("delete", { code: status.UNIMPLEMENTED, message: "no" });
     assertCode(
       (await stack.destroy()).message,
       "DriverCallFailed",
@@ -46,21 +48,21 @@ describe("following the advice in the errors of an ObjectBucketClaim", function 
       "pulumi up",
     );
 
-    bench.workflow.driver.forget();
-    const edited = bench.edited(stack, "stuck", {
+    harness.workflow.driver.forget();
+    const edited = harness.edited(stack, "stuck", {
       inputs: { reclaimPolicy: "Retain" },
       bucket: { deletionPolicy: "Retain" },
     });
-    assertEnded(await edited.up());
-    assertEnded(await edited.destroy());
-    assert.deepEqual(bench.workflow.driver.rpcs(), ["grant", "revoke"]);
-    assert.deepEqual(await bench.left("stuck"), []);
+    assertSucceeded(await edited.up());
+    assertSucceeded(await edited.destroy());
+    assert.deepEqual(harness.workflow.driver.rpcs(), ["grant", "revoke"]);
+    assert.deepEqual(await harness.remainingObjects("stuck"), []);
   });
 
   it("separates two claims whose ObjectBuckets have one name, by objectBucketNaming", async () => {
     const check = async (namespace: string, name: string, naming: ObjectBucketNaming): Promise<string> => {
       const inputs = { objectBucketName: objectBucketNameOf({ namespace, name }, naming) };
-      const [claim] = claimProgram({ ...bench.place, namespace }, name, { inputs });
+      const [claim] = claimProgram({ ...harness.place, namespace }, name, { inputs });
       assert.ok(claim);
       return (
         await new Lifecycle(provider).check(

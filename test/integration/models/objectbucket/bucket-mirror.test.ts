@@ -4,9 +4,9 @@ import { hasAnnotation } from "../../../../provider/kubernetes/object";
 import { bucketKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { createProvider as secretProvider } from "../../../../provider/resources/kubernetes/app-secret";
 import { assertCode, errorWith } from "../../../support/errors";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { Lifecycle } from "../../../support/lifecycle";
-import { ClaimBench, specOf } from "../../../support/models/objectbucket/claim-harness";
+import { ClaimHarness, specOf } from "../../../support/models/objectbucket/claim-harness";
 import type { ClaimOptions } from "../../../support/models/objectbucket/claim-program";
 import { bucketAccessProvider, bucketProvider } from "../../../support/providers";
 import { beginRun, closeConnections, ctx, inCurrentRun } from "../../../support/run";
@@ -15,19 +15,19 @@ import { driverReference } from "../../../support/settings";
 describe("a fake driver that reads the Bucket object on revoke and delete", function () {
   this.timeout(60_000);
   const ceph = "rook.ceph.objectstorage.k8s.io";
-  let bench: ClaimBench;
+  let harness: ClaimHarness;
   /** The RPC and the parameters that the driver found. */
   let reads: [string, unknown][];
 
-  const bucketObject = (name: string) => bench.workflow.cluster.client.get(bucketKind, { name });
+  const bucketObject = (name: string) => harness.workflow.cluster.client.get(bucketKind, { name });
 
   function driverNamed(driverName: string): ClaimOptions {
-    bench.workflow.driver.name = driverName;
+    harness.workflow.driver.name = driverName;
     return { driver: { driverName, retryBudgetSeconds: 0.05 } };
   }
 
   async function assertAllDeleted(): Promise<void> {
-    const { driver, cluster } = bench.workflow;
+    const { driver, cluster } = harness.workflow;
     assert.deepEqual([driver.liveKeys(), [...driver.buckets.keys()]], [[], []]);
     const objects = await cluster.client.list(bucketKind);
     assert.deepEqual(
@@ -38,9 +38,9 @@ describe("a fake driver that reads the Bucket object on revoke and delete", func
 
   beforeEach(async () => {
     beginRun();
-    bench = await ClaimBench.start();
+    harness = await ClaimHarness.start();
     reads = [];
-    bench.workflow.driver.on("received", async (call) => {
+    harness.workflow.driver.on("received", async (call) => {
       if (call.rpc !== "revoke" && call.rpc !== "delete") return undefined;
       const found = await bucketObject(call.request.bucketId);
       if (found === undefined) return { code: status.INTERNAL, message: "failed to get bucket" };
@@ -52,14 +52,14 @@ describe("a fake driver that reads the Bucket object on revoke and delete", func
   afterEach(async () => {
     delete process.env["PULUMI_COSI_BUCKET_MIRROR"];
     await closeConnections();
-    await bench.workflow.stop();
+    await harness.workflow.stop();
   });
 
   for (const driverName of [ceph, "cosi.scality.com"]) {
     it(`needs no option if it is named ${driverName}`, async () => {
-      const stack = bench.stack("photos", driverNamed(driverName));
-      assertEnded(await stack.up());
-      assertEnded(await stack.destroy());
+      const stack = harness.stack("photos", driverNamed(driverName));
+      assertSucceeded(await stack.up());
+      assertSucceeded(await stack.destroy());
       assert.deepEqual(reads, [
         ["revoke", { tier: "gold" }],
         ["delete", { tier: "gold" }],
@@ -70,37 +70,37 @@ describe("a fake driver that reads the Bucket object on revoke and delete", func
 
   it("fails under another name with advice that works, without replacing the bucket", async () => {
     const options = driverNamed("other.example.com");
-    const stack = bench.stack("photos", options);
-    assertEnded(await stack.up());
+    const stack = harness.stack("photos", options);
+    assertSucceeded(await stack.up());
     assertCode((await stack.destroy()).message, "DriverCallFailed", "bucketMirror: true");
-    const fixed = bench.edited(stack, "photos", { ...options, objects: { bucketMirror: true } });
-    assertEnded(await fixed.up());
-    assert.ok(!bench.workflow.driver.rpcs().includes("delete"));
-    assertEnded(await fixed.destroy());
+    const fixed = harness.edited(stack, "photos", { ...options, objects: { bucketMirror: true } });
+    assertSucceeded(await fixed.up());
+    assert.ok(!harness.workflow.driver.rpcs().includes("delete"));
+    assertSucceeded(await fixed.destroy());
     await assertAllDeleted();
   });
 
   it("gets the object through the environment variable, without an update", async () => {
-    const stack = bench.stack("photos", driverNamed("other.example.com"));
-    assertEnded(await stack.up());
+    const stack = harness.stack("photos", driverNamed("other.example.com"));
+    assertSucceeded(await stack.up());
     assertCode((await stack.destroy()).message, "DriverCallFailed", "PULUMI_COSI_BUCKET_MIRROR=1");
     process.env["PULUMI_COSI_BUCKET_MIRROR"] = "1";
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.destroy());
     await assertAllDeleted();
   });
 
   it("revokes claims that share a bucket, and leaves an existing Bucket object unchanged", async () => {
-    const name = `archive-${bench.namespace}`;
+    const name = `archive-${harness.namespace}`;
     const storageClass = { reclaimPolicy: "Retain", parameters: { bucketName: name } } as const;
-    const first = bench.stack("first", { ...driverNamed(ceph), storageClass });
-    const second = bench.stack("second", { ...driverNamed(ceph), storageClass });
-    assertEnded(await first.up());
-    assertEnded(await second.up());
-    assertEnded(await first.destroy());
-    const { client } = bench.workflow.cluster;
+    const first = harness.stack("first", { ...driverNamed(ceph), storageClass });
+    const second = harness.stack("second", { ...driverNamed(ceph), storageClass });
+    assertSucceeded(await first.up());
+    assertSucceeded(await second.up());
+    assertSucceeded(await first.destroy());
+    const { client } = harness.workflow.cluster;
     const spec = { driverName: ceph, bucketClassName: "", bucketClaim: {}, protocols: ["S3"] };
     const existing = await client.create(bucketKind, { metadata: { name }, spec });
-    assertEnded(await second.destroy());
+    assertSucceeded(await second.destroy());
     assert.deepEqual(await bucketObject(name), existing);
     await assertAllDeleted();
     await client.delete(bucketKind, { name });
@@ -114,8 +114,8 @@ describe("a fake driver that reads the Bucket object on revoke and delete", func
 
     /** The state has nothing that earlier releases did not store. */
     async function create(driverName: string) {
-      const driver = driverReference(bench.place.endpoint, driverNamed(driverName).driver);
-      const { kubeconfig } = bench.workflow.cluster.target;
+      const driver = driverReference(harness.place.endpoint, driverNamed(driverName).driver);
+      const { kubeconfig } = harness.workflow.cluster.target;
       const common = { driver, logicalName: "photos", parent: `urn:pulumi:prod::shop::${resource}` };
       const { id, outputs: ofBucket } = await bucket.create({
         ...common,
@@ -134,7 +134,7 @@ describe("a fake driver that reads the Bucket object on revoke and delete", func
         kubernetes: { kubeconfig, stackId: "1" },
         stack: "organization/shop/prod",
         resource,
-        namespace: bench.namespace,
+        namespace: harness.namespace,
         name: "photos",
         data: { KEY: "value" },
       });
@@ -166,18 +166,18 @@ describe("a fake driver that reads the Bucket object on revoke and delete", func
 
     it("revokes the old key of a rotation", async () => {
       const { ofAccess, accessInputs, kubeconfig } = await create(ceph);
-      const __secretTarget = { kubeconfig, namespace: bench.namespace };
+      const __secretTarget = { kubeconfig, namespace: harness.namespace };
       const rotated = { ...accessInputs, rotation: { trigger: 2 }, __secretTarget };
       await access.diff(ofAccess, (await access.check(ofAccess, rotated)).inputs);
       await access.create(rotated);
-      assert.equal(bench.workflow.driver.liveKeys().length, 2);
+      assert.equal(harness.workflow.driver.liveKeys().length, 2);
       await access.delete(ofAccess);
-      assert.equal(bench.workflow.driver.liveKeys().length, 1);
+      assert.equal(harness.workflow.driver.liveKeys().length, 1);
     });
   });
 
   it("points a cosi.Bucket to BucketMirror", async () => {
-    const driver = driverReference(bench.place.endpoint, driverNamed(ceph).driver);
+    const driver = driverReference(harness.place.endpoint, driverNamed(ceph).driver);
     const bucket = new Lifecycle(bucketProvider);
     const { outputs } = await bucket.create({ driver, logicalName: "photos", deletionPolicy: "Delete" });
     beginRun();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { configMapKind } from "../../../../provider/kubernetes/object";
 import { storageClassKind } from "../../../../provider/models/objectbucket/kinds";
-import { provisioner as february } from "../../../support/cosi-2020-02";
+import { provisioner as provisioner202002 } from "../../../support/cosi-2020-02";
 import { StoringHandler } from "../../../support/models/cosi-2020-02/storing-handler";
 import { ClaimWorkflow } from "../../../support/models/objectbucket/workflow";
 
@@ -33,7 +33,7 @@ describe("a claim whose class moves into the program, with the Pulumi CLI (objec
     const program = (gold: string, more: string): string => `${workflow.programHead()}${gold}
 new objectbucket.ObjectBucketClaim("kept", { namespace, ${more}, generateBucketName: "kept" });
 const second = new cosi.Driver("second", {
-  endpoint: ${JSON.stringify(handler.fake.endpoint)}, contract: "cosi-2020-02" as const, driverName: ${JSON.stringify(february)},
+  endpoint: ${JSON.stringify(handler.fake.endpoint)}, contract: "cosi-2020-02" as const, driverName: ${JSON.stringify(provisioner202002)},
   connectTimeoutSeconds: 10,
 });
 const named = new objectbucket.StorageClass("named", { driver: second, name: "named-" + namespace, reclaimPolicy: "Delete" });

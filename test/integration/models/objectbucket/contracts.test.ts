@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
 import { readClaim, readObjectBucket } from "../../../../provider/models/objectbucket/records";
-import { provisioner as february } from "../../../support/cosi-2020-02";
+import { provisioner as provisioner202002 } from "../../../support/cosi-2020-02";
 import { StoringHandler } from "../../../support/models/cosi-2020-02/storing-handler";
-import { provisioner as july } from "../../../support/cosi-2020-07";
+import { provisioner as provisioner202007 } from "../../../support/cosi-2020-07";
 import { StoringController } from "../../../support/models/cosi-2020-07/storing-controller";
 import { decodedData } from "../../../support/models/objectbucket/claim-harness";
 import { ClaimWorkflow } from "../../../support/models/objectbucket/workflow";
@@ -39,11 +39,11 @@ new objectbucket.ObjectBucketClaim("${name}-old", { namespace, storageClass: ${n
     handler = await new StoringHandler().start();
     controller = await new StoringController().start();
     stack = await workflow.stack(
-      `${workflow.programHead()}${driver("february", handler.fake.endpoint, "cosi-2020-02", february)}${driver(
+      `${workflow.programHead()}${driver("february", handler.fake.endpoint, "cosi-2020-02", provisioner202002)}${driver(
         "july",
         controller.fake.endpoint,
         "cosi-2020-07",
-        july,
+        provisioner202007,
       )}`,
     );
     const { code, text } = await stack.run(up);

@@ -5,8 +5,8 @@ import { objectBucketKind, storageClassKind } from "../../../../provider/models/
 import { objectBucketNameOf } from "../../../../provider/models/objectbucket/names";
 import { readClaim } from "../../../../provider/models/objectbucket/records";
 import { assertCode } from "../../../support/errors";
-import { assertEnded, type SmallStack } from "../../../support/faults/small-stack";
-import { ClaimBench } from "../../../support/models/objectbucket/claim-harness";
+import { assertSucceeded, type SmallStack } from "../../../support/faults/small-stack";
+import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
 import type { ClaimOptions } from "../../../support/models/objectbucket/claim-program";
 import { closeConnections } from "../../../support/run";
 
@@ -14,30 +14,30 @@ const quick = { connectTimeoutSeconds: 1, callTimeoutSeconds: 1, retryBudgetSeco
 
 describe("failures while deleting a claim (object bucket claims)", function () {
   this.timeout(180_000);
-  let bench: ClaimBench;
+  let harness: ClaimHarness;
 
   before(async () => {
-    bench = await ClaimBench.start();
+    harness = await ClaimHarness.start();
   });
 
   beforeEach(() => {
-    bench.workflow.driver.forget();
+    harness.workflow.driver.forget();
   });
 
   after(async () => {
     await closeConnections();
-    await bench.workflow.stop();
+    await harness.workflow.stop();
   });
 
-  async function made(name: string, options: ClaimOptions = {}): Promise<SmallStack> {
-    const stack = bench.stack(name, { driver: quick, ...options });
-    assertEnded(await stack.up());
-    bench.workflow.driver.forget();
+  async function deploy(name: string, options: ClaimOptions = {}): Promise<SmallStack> {
+    const stack = harness.stack(name, { driver: quick, ...options });
+    assertSucceeded(await stack.up());
+    harness.workflow.driver.forget();
     return stack;
   }
 
   const protection = async (name: string): Promise<unknown[]> => {
-    const [claim, objectBucket] = [await bench.claim(name), await bench.objectBucket(name)];
+    const [claim, objectBucket] = [await harness.claim(name), await harness.objectBucket(name)];
     return [claim, objectBucket].map((record) => [
       record?.isProtected,
       record?.deletionTimestamp,
@@ -51,132 +51,132 @@ describe("failures while deleting a claim (object bucket claims)", function () {
 
   describe("when the revoke fails", () => {
     it("keeps the remaining objects, and an up restores the rest without a call [OBC-085]", async () => {
-      const { driver } = bench.workflow;
-      const stack = await made("down");
-      const before = await bench.objects("down");
+      const { driver } = harness.workflow;
+      const stack = await deploy("down");
+      const before = await harness.objects("down");
       driver.fake.kill();
       const stopped = await stack.destroy();
       assert.equal(stopped.stoppedAt, "access");
       assert.deepEqual(await protection("down"), heldReleased);
-      assert.deepEqual(await bench.left("down"), ["claim", "objectBucket"]);
+      assert.deepEqual(await harness.remainingObjects("down"), ["claim", "objectBucket"]);
       assert.ok(typeof stack.outputs("access")["accessKeyId"] === "string");
       await driver.fake.start();
-      assertEnded(await stack.up());
+      assertSucceeded(await stack.up());
       assert.deepEqual(driver.rpcs(), []);
-      const after = await bench.objects("down");
+      const after = await harness.objects("down");
       for (const kind of ["secret", "configMap"])
         assert.deepEqual(after[kind]?.["data"], before[kind]?.["data"]);
-      assert.deepEqual((await bench.claim("down"))?.phase, "Bound");
-      assert.deepEqual((await bench.objectBucket("down"))?.phase, "Bound");
-      assertEnded(await stack.destroy());
-      assert.deepEqual(await bench.left("down"), []);
+      assert.deepEqual((await harness.claim("down"))?.phase, "Bound");
+      assert.deepEqual((await harness.objectBucket("down"))?.phase, "Bound");
+      assertSucceeded(await stack.destroy());
+      assert.deepEqual(await harness.remainingObjects("down"), []);
     });
 
     it("resumes in the next destroy [OBC-085]", async () => {
-      const stack = await made("again");
-      bench.workflow.driver.fake.kill();
+      const stack = await deploy("again");
+      harness.workflow.driver.fake.kill();
       assert.equal((await stack.destroy()).stoppedAt, "access");
-      await bench.workflow.driver.fake.start();
-      assertEnded(await stack.destroy());
-      assert.deepEqual(bench.workflow.driver.rpcs(), ["revoke", "delete"]);
-      assert.deepEqual(await bench.left("again"), []);
+      await harness.workflow.driver.fake.start();
+      assertSucceeded(await stack.destroy());
+      assert.deepEqual(harness.workflow.driver.rpcs(), ["revoke", "delete"]);
+      assert.deepEqual(await harness.remainingObjects("again"), []);
     });
 
     it("fails on NOT_FOUND, unless the program allows it or there was an earlier attempt [OBC-091]", async () => {
-      const { driver } = bench.workflow;
+      const { driver } = harness.workflow;
       const notFound = { code: status.NOT_FOUND, message: "no such account" };
-      const strict = await made("strict");
-      driver.refuse("revoke", notFound);
+      const strict = await deploy("strict");
+      driver.reject("revoke", notFound);
       const stopped = await strict.destroy();
       assertCode(stopped.message, "RevokeNotFound", "NOT_FOUND", "revokeNotFound");
-      assertEnded(await strict.destroy());
+      assertSucceeded(await strict.destroy());
 
-      const lax = await made("lax", { access: { revokeNotFound: "ignore" } });
-      driver.refuse("revoke", notFound);
+      const lax = await deploy("lax", { access: { revokeNotFound: "ignore" } });
+      driver.reject("revoke", notFound);
       const ignored = await lax.destroy();
-      assertEnded(ignored);
+      assertSucceeded(ignored);
       assert.match(ignored.warnings.join(), /NOT_FOUND|gone/);
 
-      const unsure = await made("unsure");
-      driver.refuse("revoke", { code: status.DEADLINE_EXCEEDED, message: "late" }, notFound);
+      const unsure = await deploy("unsure");
+      driver.reject("revoke", { code: status.DEADLINE_EXCEEDED, message: "late" }, notFound);
       const ended = await unsure.destroy();
-      assertEnded(ended);
+      assertSucceeded(ended);
       assert.match(ended.warnings.join(), /gone|attempt/);
     });
   });
 
   describe("when the delete fails", () => {
     it("reports FAILED_PRECONDITION with the bucket name, and an up restores everything with one grant [OBC-085] [OBC-089]", async () => {
-      const { driver } = bench.workflow;
-      const stack = await made("full");
-      const bucket = (await bench.claim("full"))?.bucketName ?? "";
-      driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
+      const { driver } = harness.workflow;
+      const stack = await deploy("full");
+      const bucket = (await harness.claim("full"))?.bucketName ?? "";
+      driver.reject("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
       const stopped = await stack.destroy();
       assert.equal(stopped.stoppedAt, "bucket");
       assertCode(stopped.message, "DriverCallFailed", /it is not empty.*\n\w+: FAILED_PRECONDITION/, bucket);
       assert.deepEqual(await protection("full"), heldReleased);
       assert.ok(driver.buckets.has(bucket));
-      const said = (await bench.claimObject("full"))?.metadata.annotations?.["pulumi-cosi/last-error"];
-      assert.match(said ?? "", /it is not empty/);
+      const message = (await harness.claimObject("full"))?.metadata.annotations?.["pulumi-cosi/last-error"];
+      assert.match(message ?? "", /it is not empty/);
       driver.forget();
-      assertEnded(await stack.up());
+      assertSucceeded(await stack.up());
       assert.deepEqual(driver.rpcs(), ["grant"]);
-      assert.equal((await bench.claim("full"))?.phase, "Bound");
-      assert.ok(await bench.secret("full"));
-      assertEnded(await stack.destroy());
-      assert.deepEqual(await bench.left("full"), []);
+      assert.equal((await harness.claim("full"))?.phase, "Bound");
+      assert.ok(await harness.secret("full"));
+      assertSucceeded(await stack.destroy());
+      assert.deepEqual(await harness.remainingObjects("full"), []);
     });
 
     it("treats NOT_FOUND as success, with a warning [OBC-090]", async () => {
-      const { driver } = bench.workflow;
-      const stack = await made("vanished");
-      await bench.workflow.cluster.client.patch(
+      const { driver } = harness.workflow;
+      const stack = await deploy("vanished");
+      await harness.workflow.cluster.client.patch(
         secretKind,
-        { namespace: bench.namespace, name: "vanished" },
+        { namespace: harness.namespace, name: "vanished" },
         { metadata: { finalizers: [] } },
       );
-      await bench.workflow.cluster.client.delete(secretKind, {
-        namespace: bench.namespace,
+      await harness.workflow.cluster.client.delete(secretKind, {
+        namespace: harness.namespace,
         name: "vanished",
       });
-      driver.refuse("delete", { code: status.NOT_FOUND, message: "no bucket" });
+      driver.reject("delete", { code: status.NOT_FOUND, message: "no bucket" });
       const ended = await stack.destroy();
-      assertEnded(ended);
+      assertSucceeded(ended);
       assert.deepEqual(driver.rpcs(), ["revoke", "delete"]);
       assert.match(ended.warnings.join(), /NOT_FOUND/);
     });
   });
 
   it("cleans up from the state if the ObjectBucket is missing or lost its policy [OBC-117]", async () => {
-    const { client } = bench.workflow.cluster;
-    const nameOf = (name: string) => ({ name: objectBucketNameOf({ namespace: bench.namespace, name }) });
-    const stripped = await made("stripped");
+    const { client } = harness.workflow.cluster;
+    const nameOf = (name: string) => ({ name: objectBucketNameOf({ namespace: harness.namespace, name }) });
+    const stripped = await deploy("stripped");
     await client.patch(objectBucketKind, nameOf("stripped"), { spec: { reclaimPolicy: null } });
-    assertEnded(await stripped.destroy());
-    const lost = await made("lost");
+    assertSucceeded(await stripped.destroy());
+    const lost = await deploy("lost");
     await client.patch(objectBucketKind, nameOf("lost"), { metadata: { finalizers: [] } });
     await client.delete(objectBucketKind, nameOf("lost"));
-    assertEnded(await lost.destroy());
-    assert.deepEqual(bench.workflow.driver.rpcs(), ["revoke", "delete"]);
-    for (const name of ["stripped", "lost"]) assert.deepEqual(await bench.left(name), []);
+    assertSucceeded(await lost.destroy());
+    assert.deepEqual(harness.workflow.driver.rpcs(), ["revoke", "delete"]);
+    for (const name of ["stripped", "lost"]) assert.deepEqual(await harness.remainingObjects(name), []);
   });
 
   it("cleans up from the state if the class was removed first [OBC-088] [CASE-P02] [DATA-004]", async () => {
-    const { client } = bench.workflow.cluster;
-    const name = `going-${bench.namespace}`;
+    const { client } = harness.workflow.cluster;
+    const name = `going-${harness.namespace}`;
     await client.create(storageClassKind, {
       metadata: { name },
       provisioner: "cosi.objectbucket.io/fake.example.com",
       reclaimPolicy: "Delete",
       parameters: { tier: "of-the-class" },
     });
-    const stack = await made("orphan", { inputs: { storageClass: null, storageClassName: name } });
+    const stack = await deploy("orphan", { inputs: { storageClass: null, storageClassName: name } });
     await client.delete(storageClassKind, { name });
-    assertEnded(await stack.refresh());
-    assertEnded(await stack.up());
-    assertEnded(await stack.destroy());
-    assert.deepEqual(bench.workflow.driver.rpcs(), ["revoke", "delete"]);
-    const [deleted] = bench.workflow.driver.requests().delete;
+    assertSucceeded(await stack.refresh());
+    assertSucceeded(await stack.up());
+    assertSucceeded(await stack.destroy());
+    assert.deepEqual(harness.workflow.driver.rpcs(), ["revoke", "delete"]);
+    const [deleted] = harness.workflow.driver.requests().delete;
     assert.deepEqual(deleted?.deleteContext, new Map([["tier", "of-the-class"]]));
   });
 
@@ -184,9 +184,9 @@ describe("failures while deleting a claim (object bucket claims)", function () {
     const late = { code: status.DEADLINE_EXCEEDED, message: "too slow" };
     /** A claim whose creates take effect but get no response. */
     async function unanswered(name: string, options: ClaimOptions): Promise<SmallStack> {
-      const { driver } = bench.workflow;
+      const { driver } = harness.workflow;
       const off = driver.on("done", ({ rpc }) => Promise.resolve(rpc === "create" ? late : undefined));
-      const stack = bench.stack(name, { driver: quick, ...options });
+      const stack = harness.stack(name, { driver: quick, ...options });
       assert.equal((await stack.up()).stoppedAt, "bucket");
       off();
       driver.forget();
@@ -197,66 +197,66 @@ describe("failures while deleting a claim (object bucket claims)", function () {
     });
 
     it("repeats the create and deletes the bucket under policy Delete [OBC-093] [CASE-P07]", async () => {
-      const { driver } = bench.workflow;
+      const { driver } = harness.workflow;
       for (const [name, options] of [
         ["generated", {}],
         ["explicit", named("exactly")],
       ] as const) {
         const stack = await unanswered(name, options);
-        const bucket = (await bench.claim(name))?.bucketName ?? "";
+        const bucket = (await harness.claim(name))?.bucketName ?? "";
         assert.ok(driver.buckets.has(bucket));
-        assertEnded(await stack.destroy());
+        assertSucceeded(await stack.destroy());
         assert.deepEqual(driver.rpcs(), ["create", "delete"]);
         assert.ok(!driver.buckets.has(bucket));
-        assert.deepEqual(await bench.left(name), []);
+        assert.deepEqual(await harness.remainingObjects(name), []);
       }
     });
 
     it("deletes nothing if the repeated create reports that the name is taken [OBC-093]", async () => {
-      const { driver } = bench.workflow;
+      const { driver } = harness.workflow;
       const stack = await unanswered("doubtful", named("perhaps-of-others"));
-      driver.refuse("create", { code: status.ALREADY_EXISTS, message: "there is one" });
+      driver.reject("create", { code: status.ALREADY_EXISTS, message: "there is one" });
       const stopped = await stack.destroy();
       assertCode(stopped.message, "UnconfirmedCreate", "perhaps-of-others");
       assert.deepEqual(driver.rpcs(), ["create"]);
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
     });
 
     it("sends no calls and reports the bucket name under policy Retain [OBC-093]", async () => {
       const stack = await unanswered("keeping", { storageClass: { reclaimPolicy: "Retain" } });
-      const { bucketName } = readClaim((await bench.claimObject("keeping")) ?? assert.fail());
+      const { bucketName } = readClaim((await harness.claimObject("keeping")) ?? assert.fail());
       const ended = await stack.destroy();
-      assertEnded(ended);
-      assert.deepEqual(bench.workflow.driver.rpcs(), []);
+      assertSucceeded(ended);
+      assert.deepEqual(harness.workflow.driver.rpcs(), []);
       assert.match(ended.warnings.join(), new RegExp(bucketName));
-      assert.deepEqual(await bench.left("keeping"), []);
+      assert.deepEqual(await harness.remainingObjects("keeping"), []);
     });
 
     it("treats ALREADY_EXISTS as its own bucket if the name contains the claim's UID [OBC-067]", async () => {
-      const { driver } = bench.workflow;
+      const { driver } = harness.workflow;
       const stack = await unanswered("mine", {});
-      const bucket = (await bench.claim("mine"))?.bucketName ?? "";
-      driver.refuse("create", { code: status.ALREADY_EXISTS, message: "you have it already" });
+      const bucket = (await harness.claim("mine"))?.bucketName ?? "";
+      driver.reject("create", { code: status.ALREADY_EXISTS, message: "you have it already" });
       const ended = await stack.up();
-      assertEnded(ended);
+      assertSucceeded(ended);
       assert.match(ended.warnings.join(), /already exists/);
       assert.equal(driver.requests().grant[0]?.bucketId, bucket);
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
     });
   });
 
   it("leaves no key after a grant fails ten times, and warns about one that may still be valid [OBC-118]", async () => {
-    const { driver } = bench.workflow;
+    const { driver } = harness.workflow;
     let failures = 0;
     const off = driver.on("done", ({ rpc }) => {
       if (rpc !== "grant" || failures >= 10) return Promise.resolve(undefined);
       failures += 1;
       return Promise.resolve({ code: status.UNAVAILABLE, message: "again" });
     });
-    const stack = bench.stack("stubborn", { driver: { callTimeoutSeconds: 5, retryBudgetSeconds: 60 } });
+    const stack = harness.stack("stubborn", { driver: { callTimeoutSeconds: 5, retryBudgetSeconds: 60 } });
     const keys = driver.liveKeys().length;
     const ended = await stack.up();
-    assertEnded(ended);
+    assertSucceeded(ended);
     assert.match(
       ended.warnings.join("\n"),
       /access obc-\S+-stubb\S+: .*no response: .*may exist .*fake\.example\.com/,
@@ -264,16 +264,16 @@ describe("failures while deleting a claim (object bucket claims)", function () {
     off();
     assert.equal(failures, 10);
     assert.equal(driver.liveKeys().length, keys + 1);
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.destroy());
   });
 
   it("sends no extra parameters and no owner account on deletion [OBC-004] [OBC-119] [OBC-120]", async () => {
-    const { driver } = bench.workflow;
-    const stack = bench.stack("owned", {
+    const { driver } = harness.workflow;
+    const stack = harness.stack("owned", {
       inputs: { allowedAdditionalConfig: ["bucketOwner"], additionalConfig: { bucketOwner: "alice" } },
     });
-    assertEnded(await stack.up());
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.up());
+    assertSucceeded(await stack.destroy());
     const { create, grant, revoke, delete: deleted } = driver.requests();
     const sent = new Map([
       ["bucketOwner", "alice"],
@@ -286,11 +286,11 @@ describe("failures while deleting a claim (object bucket claims)", function () {
   });
 
   it("sends empty values as empty and omits unset values [OBC-078]", async () => {
-    const stack = bench.stack("emptied", {
+    const stack = harness.stack("emptied", {
       inputs: { allowedAdditionalConfig: ["bucketPolicy"], additionalConfig: { bucketPolicy: "" } },
     });
-    assertEnded(await stack.up());
-    const [create] = bench.workflow.driver.requests().create;
+    assertSucceeded(await stack.up());
+    const [create] = harness.workflow.driver.requests().create;
     assert.deepEqual(
       create?.parameters,
       new Map([
@@ -298,6 +298,6 @@ describe("failures while deleting a claim (object bucket claims)", function () {
         ["tier", "gold"],
       ]),
     );
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.destroy());
   });
 });

@@ -63,9 +63,9 @@ ${claim("path", "plain", endpoint)}
   it("reports missing or inconsistent values, and keeps the account for the corrected program [OBC-050] [OBC-051]", async () => {
     const { code, text } = await stack.run(up);
     assert.notEqual(code, 0);
-    const said = text.replaceAll(/\s+/g, " ");
+    const message = text.replaceAll(/\s+/g, " ");
     assert.match(
-      said,
+      message,
       /\[InvalidArgument\] .*ObjectBucketClaim (none: endpoint is missing|path: .*path "\/s3")/,
     );
     const { client } = workflow.cluster;

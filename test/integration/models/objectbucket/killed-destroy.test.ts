@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../../provider/kubernetes/object";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { ClaimWorld, type ClaimStack } from "../../../support/models/objectbucket/world";
 import { isWrite, writesOf } from "../../../support/faults/recorded-writes";
 
@@ -39,19 +39,19 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       for (const isRefreshed of [false, true]) {
         const run = isRefreshed ? "refresh and up" : "up";
         it(`never publishes a revoked key: ${run}, killed ${stage} ${what}`, async () => {
-          const made = await world.claimFor(claimCase, "destroy");
+          const fixture = await world.claimFor(claimCase, "destroy");
           await world.kill(
-            made,
+            fixture,
             "destroy",
-            (point) => point.stage === stage && isWrite(write, point, made.stack),
+            (point) => point.stage === stage && isWrite(write, point, fixture.stack),
           );
-          if (isRefreshed) assertEnded(await made.stack.refresh());
-          const { stoppedAt, message } = await made.stack.up();
-          await assertNoDeadKeys(made);
-          if (stoppedAt === undefined) await world.assertBound(made);
+          if (isRefreshed) assertSucceeded(await fixture.stack.refresh());
+          const { stoppedAt, message } = await fixture.stack.up();
+          await assertNoDeadKeys(fixture);
+          if (stoppedAt === undefined) await world.assertBound(fixture);
           else assert.match(message, wayOn);
-          assertEnded(await made.stack.destroy());
-          await world.assertNothingLeft(made);
+          assertSucceeded(await fixture.stack.destroy());
+          await world.assertNothingLeft(fixture);
         });
       }
     }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { claimCommands, ClaimWorld, unknownBackend } from "../../../support/models/objectbucket/world";
 import { isWrite, writesOf } from "../../../support/faults/recorded-writes";
 
@@ -28,11 +28,11 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
         const isUnknown = command === "up" && ["bucket", "access"].includes(stopsAt);
         const ids = isUnknown && claimCase !== "brownfield" ? " [OBC-066]" : "";
         it(`has the same result as an uninterrupted run: ${command}, ${stage} ${what}${ids}`, async () => {
-          const made = await world.claimFor(claimCase, command);
+          const fixture = await world.claimFor(claimCase, command);
           await world.kill(
-            made,
+            fixture,
             command,
-            (point) => point.stage === stage && isWrite(write, point, made.stack),
+            (point) => point.stage === stage && isWrite(write, point, fixture.stack),
           );
           if (
             command === "up" &&
@@ -41,11 +41,11 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
             marks.test(what)
           ) {
             const accounts = world.accounts();
-            assert.match((await made.stack.destroy()).message, unknownBackend);
+            assert.match((await fixture.stack.destroy()).message, unknownBackend);
             assert.deepEqual(world.accounts(), accounts);
           }
-          assertEnded(await world.run(made, command));
-          await world.assertDone(made, command);
+          assertSucceeded(await world.run(fixture, command));
+          await world.assertDone(fixture, command);
         });
       }
     }

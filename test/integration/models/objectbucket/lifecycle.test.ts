@@ -4,8 +4,8 @@ import type { KubernetesObject } from "../../../../provider/kubernetes/object";
 import { objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../../provider/models/objectbucket/names";
 import { readClaim, readObjectBucket } from "../../../../provider/models/objectbucket/records";
-import { assertEnded, type SmallStack } from "../../../support/faults/small-stack";
-import { ClaimBench, decodedData, specOf } from "../../../support/models/objectbucket/claim-harness";
+import { assertSucceeded, type SmallStack } from "../../../support/faults/small-stack";
+import { ClaimHarness, decodedData, specOf } from "../../../support/models/objectbucket/claim-harness";
 import { assertInOrder } from "../../../support/models/in-order";
 import { closeConnections } from "../../../support/run";
 
@@ -14,15 +14,15 @@ const label = "cosi.objectbucket.io-fake.example.com";
 
 describe("the lifecycle of each kind of claim (object bucket claims)", function () {
   this.timeout(180_000);
-  let bench: ClaimBench;
+  let harness: ClaimHarness;
 
   before(async () => {
-    bench = await ClaimBench.start();
+    harness = await ClaimHarness.start();
   });
 
   after(async () => {
     await closeConnections();
-    await bench.workflow.stop();
+    await harness.workflow.stop();
   });
 
   describe("greenfield, policy Delete", () => {
@@ -36,30 +36,30 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
     const released: string[] = [];
 
     before(async () => {
-      const off = bench.workflow.driver.on("received", async ({ rpc }) => {
-        const claim = await bench.claim(name);
+      const off = harness.workflow.driver.on("received", async ({ rpc }) => {
+        const claim = await harness.claim(name);
         during[rpc] = `${claim?.phase ?? "none"} ${claim?.bucketName ?? ""}`;
         if (rpc === "create" || rpc === "grant") return undefined;
-        const objectBucket = await bench.objectBucket(name);
-        const secret = await bench.secret(name);
+        const objectBucket = await harness.objectBucket(name);
+        const secret = await harness.secret(name);
         released.push(
           `${rpc} ${objectBucket?.phase ?? "none"} ${objectBucket?.isProtected} ${claim?.isProtected} ${secret?.metadata.name}`,
         );
         return undefined;
       });
-      const stack = bench.stack(name, { inputs: { additionalConfig: { maxObjects: "10" } } });
-      assertEnded(await stack.up());
-      objects = await bench.objects(name);
+      const stack = harness.stack(name, { inputs: { additionalConfig: { maxObjects: "10" } } });
+      assertSucceeded(await stack.up());
+      objects = await harness.objects(name);
       ({ uid, bucketName: bucket } = readClaim(objects["claim"] ?? assert.fail("no claim")));
-      created = await bench.workflow.timeline.texts();
-      assertEnded(await stack.destroy());
-      ended = (await bench.workflow.timeline.texts()).slice(created.length);
+      created = await harness.workflow.timeline.texts();
+      assertSucceeded(await stack.destroy());
+      ended = (await harness.workflow.timeline.texts()).slice(created.length);
       off();
     });
 
     it("sends Create, then Grant, with the parameters of the class and of the claim, then Revoke, then Delete [OBC-061] [OBC-083] [OBC-086]", () => {
-      assert.deepEqual(bench.workflow.driver.rpcs().slice(0, 4), ["create", "grant", "revoke", "delete"]);
-      const { create, grant, revoke, delete: deleted } = bench.workflow.driver.requests();
+      assert.deepEqual(harness.workflow.driver.rpcs().slice(0, 4), ["create", "grant", "revoke", "delete"]);
+      const { create, grant, revoke, delete: deleted } = harness.workflow.driver.requests();
       const parameters = new Map([
         ["maxObjects", "10"],
         ["tier", "gold"],
@@ -67,7 +67,7 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
       assert.equal(create[0]?.name, bucket);
       assert.deepEqual(create[0].parameters, parameters);
       assert.equal(grant[0]?.bucketId, bucket);
-      assert.equal(grant[0].name, `obc-${bench.namespace}-photos-${uid}`);
+      assert.equal(grant[0].name, `obc-${harness.namespace}-photos-${uid}`);
       assert.equal(grant[0].authenticationType, 1);
       assert.deepEqual(grant[0].parameters, parameters);
       assert.equal(revoke[0]?.accountId, grant[0].name);
@@ -89,14 +89,14 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
         "DriverGrantBucketAccess done",
         "Secret photos added",
         "ConfigMap photos added",
-        `ObjectBucket obc-${bench.namespace}-photos added`,
-        `ObjectBucket obc-${bench.namespace}-photos status {"phase":"Bound"}`,
+        `ObjectBucket obc-${harness.namespace}-photos added`,
+        `ObjectBucket obc-${harness.namespace}-photos status {"phase":"Bound"}`,
         'ObjectBucketClaim photos status {"phase":"Bound"}',
       );
       assert.equal(created.at(-1), 'ObjectBucketClaim photos status {"phase":"Bound"}');
       const claim = readClaim(objects["claim"] ?? assert.fail());
       const objectBucket = readObjectBucket(objects["objectBucket"] ?? assert.fail());
-      assert.equal(claim.objectBucketName, `obc-${bench.namespace}-photos`);
+      assert.equal(claim.objectBucketName, `obc-${harness.namespace}-photos`);
       assert.equal(objectBucket.claimRef?.uid, uid);
       assert.deepEqual([claim.phaseText, objectBucket.phaseText], ["Bound", "Bound"]);
     });
@@ -113,14 +113,14 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
     });
 
     it("records the bucket's endpoint, owner and ids in the ObjectBucket [OBC-027] [OBC-029] [OBC-030] [OBC-031] [OBC-105]", () => {
-      const account = `obc-${bench.namespace}-photos-${uid}`;
+      const account = `obc-${harness.namespace}-photos-${uid}`;
       assert.deepEqual(specOf(objects["objectBucket"]), {
-        storageClassName: `gold-${bench.namespace}`,
+        storageClassName: `gold-${harness.namespace}`,
         reclaimPolicy: "Delete",
         claimRef: {
           apiVersion: "objectbucket.io/v1alpha1",
           kind: "ObjectBucketClaim",
-          namespace: bench.namespace,
+          namespace: harness.namespace,
           name: "photos",
           uid,
         },
@@ -200,38 +200,38 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
       ]);
       assertInOrder(
         ended,
-        `ObjectBucket obc-${bench.namespace}-photos status {"phase":"Released"}`,
+        `ObjectBucket obc-${harness.namespace}-photos status {"phase":"Released"}`,
         'ObjectBucketClaim photos status {"phase":"Released"}',
         "ConfigMap photos deleted",
         "DriverRevokeBucketAccess received",
         "DriverDeleteBucket done",
-        `ObjectBucket obc-${bench.namespace}-photos deleted`,
+        `ObjectBucket obc-${harness.namespace}-photos deleted`,
         "ObjectBucketClaim photos deleted",
       );
       const terminating = ended.filter((text) => text.includes("deletionTimestamp"));
       assert.deepEqual(terminating, []);
-      assert.deepEqual(await bench.left(name), []);
+      assert.deepEqual(await harness.remainingObjects(name), []);
     });
   });
 
   describe("greenfield, policy Retain", () => {
     it("revokes the account and keeps the bucket, which a later class names [OBC-086] [OBC-087]", async () => {
-      const { driver } = bench.workflow;
-      const stack = bench.stack("kept", { storageClass: { reclaimPolicy: "Retain" } });
-      assertEnded(await stack.up());
-      const bucket = (await bench.claim("kept"))?.bucketName ?? "";
+      const { driver } = harness.workflow;
+      const stack = harness.stack("kept", { storageClass: { reclaimPolicy: "Retain" } });
+      assertSucceeded(await stack.up());
+      const bucket = (await harness.claim("kept"))?.bucketName ?? "";
       driver.forget();
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
       assert.deepEqual(driver.rpcs(), ["revoke"]);
       assert.ok(driver.buckets.has(bucket));
-      assert.deepEqual(await bench.left("kept"), []);
-      const later = bench.stack("later", {
+      assert.deepEqual(await harness.remainingObjects("kept"), []);
+      const later = harness.stack("later", {
         storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: bucket } },
       });
-      assertEnded(await later.up());
-      const data = (await bench.configMap("later"))?.["data"];
+      assertSucceeded(await later.up());
+      const data = (await harness.configMap("later"))?.["data"];
       assert.equal(isRecord(data) ? data["BUCKET_NAME"] : undefined, bucket);
-      assertEnded(await later.destroy());
+      assertSucceeded(await later.destroy());
     });
   });
 
@@ -244,16 +244,16 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
     let two: SmallStack;
 
     before(async () => {
-      bench.workflow.driver.forget();
-      const elsewhere = await bench.elsewhere();
-      one = bench.stack("reader", { storageClass: archive, inputs: { brownfield: true } });
+      harness.workflow.driver.forget();
+      const elsewhere = await harness.inNewNamespace();
+      one = harness.stack("reader", { storageClass: archive, inputs: { brownfield: true } });
       two = elsewhere.stack("reader", { storageClass: archive });
-      assertEnded(await one.up());
-      assertEnded(await two.up());
+      assertSucceeded(await one.up());
+      assertSucceeded(await two.up());
     });
 
     it("grants an account to each claim and creates no bucket [OBC-069] [OBC-070] [OBC-073]", async () => {
-      const { driver } = bench.workflow;
+      const { driver } = harness.workflow;
       assert.deepEqual(driver.rpcs(), ["grant", "grant"]);
       const { grant } = driver.requests();
       assert.deepEqual(
@@ -262,70 +262,70 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
       );
       assert.deepEqual(grant[0]?.parameters, new Map(Object.entries(archive.parameters)));
       assert.notEqual(grant[0].name, grant[1]?.name);
-      const claim = await bench.claim("reader");
+      const claim = await harness.claim("reader");
       assert.equal(claim?.phase, "Bound");
       assert.equal(claim.bucketName, "archive");
-      const objectBucket = await bench.objectBucket("reader");
+      const objectBucket = await harness.objectBucket("reader");
       assert.equal(objectBucket?.endpoint.bucketName, "archive");
       assert.equal(objectBucket.additionalState["cosi.bucketID"], "id/of:archive=1");
       assert.equal(objectBucket.reclaimPolicy, "Retain");
     });
 
     it("revokes the deleted claim's account, and keeps the other account and the bucket [OBC-073] [OBC-086]", async () => {
-      const { driver } = bench.workflow;
+      const { driver } = harness.workflow;
       driver.forget();
       const accounts = driver.accounts.size;
-      assertEnded(await one.destroy());
+      assertSucceeded(await one.destroy());
       assert.deepEqual(driver.rpcs(), ["revoke"]);
       assert.equal(driver.accounts.size, accounts - 1);
       assert.equal(driver.requests().revoke[0]?.bucketId, "id/of:archive=1");
-      assertEnded(await two.destroy());
+      assertSucceeded(await two.destroy());
     });
   });
 
   describe("names", () => {
     it("supports an explicit name and one derived from the namespace and name [OBC-020] [OBC-054]", async () => {
-      const named = bench.stack("named", {
+      const named = harness.stack("named", {
         inputs: { bucketName: "exactly-this", generateBucketName: null },
       });
-      assertEnded(await named.up());
-      assert.equal((await bench.claim("named"))?.bucketName, "exactly-this");
-      assertEnded(await named.destroy());
-      const stack = bench.stack("stable", {
+      assertSucceeded(await named.up());
+      assert.equal((await harness.claim("named"))?.bucketName, "exactly-this");
+      assertSucceeded(await named.destroy());
+      const stack = harness.stack("stable", {
         inputs: { naming: "namespaceAndName", generateBucketName: null },
       });
-      assertEnded(await stack.up());
-      assert.match((await bench.claim("stable"))?.bucketName ?? "", /^test-[\w-]+-stable-[0-9a-f]{8}$/);
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.up());
+      assert.match((await harness.claim("stable"))?.bucketName ?? "", /^test-[\w-]+-stable-[0-9a-f]{8}$/);
+      assertSucceeded(await stack.destroy());
     });
 
     it("binds a claim with a name of 240 characters [OBC-056]", async () => {
       const name = "a".repeat(240);
-      const stack = bench.stack(name, { inputs: { generateBucketName: "long" } });
-      assertEnded(await stack.up());
-      const objectBucket = objectBucketNameOf({ namespace: bench.namespace, name });
+      const stack = harness.stack(name, { inputs: { generateBucketName: "long" } });
+      assertSucceeded(await stack.up());
+      const objectBucket = objectBucketNameOf({ namespace: harness.namespace, name });
       assert.ok(objectBucket.length <= 253);
-      assert.ok(await bench.workflow.cluster.client.get(objectBucketKind, { name: objectBucket }));
-      assert.equal((await bench.claim(name))?.phase, "Bound");
-      assertEnded(await stack.destroy());
+      assert.ok(await harness.workflow.cluster.client.get(objectBucketKind, { name: objectBucket }));
+      assert.equal((await harness.claim(name))?.phase, "Bound");
+      assertSucceeded(await stack.destroy());
     });
 
     it("writes the additional fields and lower-case phases of the design document on request [OBC-028] [OBC-095]", async () => {
-      const stack = bench.stack("seed", { inputs: { dialect: "seed" } });
-      assertEnded(await stack.up());
-      const object = await bench.objectBucketObject("seed");
+      const stack = harness.stack("seed", { inputs: { dialect: "seed" } });
+      assertSucceeded(await stack.up());
+      const object = await harness.objectBucketObject("seed");
       const { endpoint, additionalState, connection } = specOf(object) as Record<
         string,
         Record<string, unknown>
       >;
       assert.deepEqual(connection, { endpoint: { ...endpoint, ssl: false }, additionalState });
-      assert.equal((await bench.claim("seed"))?.phaseText, "bound");
-      assert.equal((await bench.objectBucket("seed"))?.phaseText, "bound");
-      bench.workflow.driver.refuse("revoke", { code: 7, message: "not now" });
+      assert.equal((await harness.claim("seed"))?.phaseText, "bound");
+      assert.equal((await harness.objectBucket("seed"))?.phaseText, "bound");
+      harness.workflow.driver.reject("revoke", { code: 7, message: "not now" });
       const stopped = await stack.destroy();
       assert.equal(stopped.stoppedAt, "access");
-      assert.equal((await bench.claim("seed"))?.phaseText, "released");
-      assertEnded(await stack.destroy());
+      assert.equal((await harness.claim("seed"))?.phaseText, "released");
+      assertSucceeded(await stack.destroy());
     });
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { RequestDeadlines } from "../../../support/faults/request-deadlines";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { ClaimWorld } from "../../../support/models/objectbucket/world";
 
 describe("an API server that creates the claim but does not respond", function () {
@@ -17,15 +17,15 @@ describe("an API server that creates the claim but does not respond", function (
   });
 
   it("a later destroy leaves nothing", async () => {
-    const made = await world.stack("greenfield");
+    const fixture = await world.stack("greenfield");
     world.api.at = ({ stage, method }) => {
       if (stage === "before" || method !== "POST") return undefined;
-      deadlines.pass();
+      deadlines.expire();
       return new Promise(() => undefined);
     };
-    assert.equal((await made.stack.up()).stoppedAt, "claim");
+    assert.equal((await fixture.stack.up()).stoppedAt, "claim");
     world.api.at = () => undefined;
-    assertEnded(await made.stack.destroy());
-    await world.assertNothingLeft(made);
+    assertSucceeded(await fixture.stack.destroy());
+    await world.assertNothingLeft(fixture);
   });
 });

@@ -9,9 +9,9 @@ import {
 import { objectBucketClaimKind } from "../../../../provider/models/objectbucket/kinds";
 import { bucketLifecycle } from "../../../../provider/resources/model-registry";
 import { assertCode, errorWith } from "../../../support/errors";
-import type { Refusal } from "../../../support/faults/api-proxy";
-import { allAttempts, loseAnswer } from "../../../support/faults/lost-response";
-import { assertEnded } from "../../../support/faults/small-stack";
+import type { Rejection } from "../../../support/faults/api-proxy";
+import { allAttempts, loseResponse } from "../../../support/faults/lost-response";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { ClaimWorld, type ClaimStack } from "../../../support/models/objectbucket/world";
 import { ctx } from "../../../support/run";
 
@@ -42,66 +42,66 @@ describe("a pending-operation annotation whose write response was lost (objectbu
   }
 
   it("does not suppress NOT_FOUND on revoke, and is removed [OBC-091]", async () => {
-    const made = await world.claimFor("greenfield", "destroy");
-    world.driver.refuse("revoke", absent);
-    const found = loseAnswer(world.api, markOfRevoke);
-    const { stoppedAt, message } = await made.stack.destroy();
+    const fixture = await world.claimFor("greenfield", "destroy");
+    world.driver.reject("revoke", absent);
+    const found = loseResponse(world.api, markOfRevoke);
+    const { stoppedAt, message } = await fixture.stack.destroy();
     found();
     assert.equal(stoppedAt, "access");
     assertCode(message, "RevokeNotFound", /no secret.*\n\w+: NOT_FOUND/, "revokeNotFound");
-    assert.ok(!(await isMarked(made, revokeSentAnnotation)));
-    assertEnded(await made.stack.destroy());
-    await world.assertNothingLeft(made);
+    assert.ok(!(await isMarked(fixture, revokeSentAnnotation)));
+    assertSucceeded(await fixture.stack.destroy());
+    await world.assertNothingLeft(fixture);
   });
 
   it("aborts the revoke if every response is lost, and is not trusted by the next run [OBC-091]", async () => {
-    const made = await world.claimFor("greenfield", "destroy");
+    const fixture = await world.claimFor("greenfield", "destroy");
     world.forget();
-    const found = loseAnswer(world.api, markOfRevoke, allAttempts);
-    const unanswered = await made.stack.destroy();
+    const found = loseResponse(world.api, markOfRevoke, allAttempts);
+    const unanswered = await fixture.stack.destroy();
     found();
     assertCode(unanswered.message, "KubernetesUnavailable", "500 InternalError");
     assert.deepEqual(world.rpcs(), []);
-    world.driver.refuse("revoke", absent);
-    assertCode((await made.stack.destroy()).message, "RevokeNotFound", /no secret.*\n\w+: NOT_FOUND/);
+    world.driver.reject("revoke", absent);
+    assertCode((await fixture.stack.destroy()).message, "RevokeNotFound", /no secret.*\n\w+: NOT_FOUND/);
   });
 
   it("does not suppress ALREADY_EXISTS on create, and is removed", async () => {
-    const made = await world.stack("greenfield");
-    world.driver.refuse("create", taken);
-    const found = loseAnswer(world.api, markOfCreate);
-    const { stoppedAt, message } = await made.stack.up();
+    const fixture = await world.stack("greenfield");
+    world.driver.reject("create", taken);
+    const found = loseResponse(world.api, markOfCreate);
+    const { stoppedAt, message } = await fixture.stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
     assertCode(message, "BucketAlreadyExists", /it is taken.*\n\w+: ALREADY_EXISTS/);
-    assert.ok(!(await isMarked(made, createSentAnnotation)));
+    assert.ok(!(await isMarked(fixture, createSentAnnotation)));
   });
 
   it("does not suppress ALREADY_EXISTS when creating a bucket with its account, and is removed", async () => {
-    const made = await world.stack("bucket with account");
-    world.handler.refuse("create", taken);
-    const found = loseAnswer(world.api, markOfCreate);
-    const { stoppedAt, message } = await made.stack.up();
+    const fixture = await world.stack("bucket with account");
+    world.handler.reject("create", taken);
+    const found = loseResponse(world.api, markOfCreate);
+    const { stoppedAt, message } = await fixture.stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
     assertCode(message, "BucketAlreadyExists", "ALREADY_EXISTS", "cannot be adopted");
-    assert.ok(!(await isMarked(made, createSentAnnotation)));
+    assert.ok(!(await isMarked(fixture, createSentAnnotation)));
   });
 
   it("is removed if the next step is rejected and no call was sent", async () => {
-    const made = await world.stack("greenfield");
-    world.driver.refuse("create", { code: status.INVALID_ARGUMENT, message: "not so" });
-    assert.equal((await made.stack.up()).stoppedAt, "bucket");
-    const forbidden: Refusal = { code: 403, reason: "Forbidden", message: "not by this user" };
+    const fixture = await world.stack("greenfield");
+    world.driver.reject("create", { code: status.INVALID_ARGUMENT, message: "not so" });
+    assert.equal((await fixture.stack.up()).stoppedAt, "bucket");
+    const forbidden: Rejection = { code: 403, reason: "Forbidden", message: "not by this user" };
     world.api.at = ({ stage, path, body }) =>
       stage === "before" && path.endsWith("/status") && body.includes('"Pending"') ? forbidden : undefined;
-    assertCode((await made.stack.up()).message, "KubernetesRejected", "403 Forbidden");
-    assert.ok(!(await isMarked(made, createSentAnnotation)));
+    assertCode((await fixture.stack.up()).message, "KubernetesRejected", "403 Forbidden");
+    assert.ok(!(await isMarked(fixture, createSentAnnotation)));
   });
 
   it("does not count as an earlier attempt to delete a bucket with its account, and is removed if no call is sent", async () => {
-    const made = await world.claimFor("bucket with account", "destroy");
-    const { name, bucketId, driver, parameters, objects } = made.stack.outputs("bucket") as {
+    const fixture = await world.claimFor("bucket with account", "destroy");
+    const { name, bucketId, driver, parameters, objects } = fixture.stack.outputs("bucket") as {
       name: string;
       bucketId: string;
       driver: { driverName: string };
@@ -111,14 +111,14 @@ describe("a pending-operation annotation whose write response was lost (objectbu
     const { driverName } = driver;
     const lifecycle = bucketLifecycle(ctx, objects, { driverName, parameters, grantsAtCreate: true });
     const going = { name, bucketId, driverName, mayExist: true, facts: { state: "Retain" } as const };
-    const unanswered = loseAnswer(world.api, markOfEnd, allAttempts);
+    const unanswered = loseResponse(world.api, markOfEnd, allAttempts);
     await assert.rejects(
       lifecycle.beforeDelete(going),
       errorWith("KubernetesUnavailable", "500 InternalError"),
     );
     unanswered();
-    assert.ok(!(await isMarked(made, deleteSentAnnotation)));
-    const repeated = loseAnswer(world.api, markOfEnd);
+    assert.ok(!(await isMarked(fixture, deleteSentAnnotation)));
+    const repeated = loseResponse(world.api, markOfEnd);
     const first = await lifecycle.beforeDelete(going);
     assert.deepEqual([first?.backend, first?.earlierAttempt], [false, false]);
     repeated();

@@ -13,9 +13,9 @@ import {
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
 import { assertCode } from "../../../support/errors";
-import { assertEnded, SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, SmallStack } from "../../../support/faults/small-stack";
 import { Lifecycle } from "../../../support/lifecycle";
-import { claimProgram, type ClaimPlace } from "../../../support/models/objectbucket/claim-program";
+import { claimProgram, type ClaimEnvironment } from "../../../support/models/objectbucket/claim-program";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 import { stackId, type Cluster } from "../../../support/kubernetes/shared-cluster";
 import { owner } from "../../../support/models/objectstorage/objects";
@@ -72,7 +72,7 @@ describe("object bucket claims with an operator's CRDs installed", function () {
   let plane: ControlPlane;
   let cluster: Cluster;
   let driver: StoringDriver;
-  let place: ClaimPlace;
+  let place: ClaimEnvironment;
   const generation = async (plural: string): Promise<unknown> => {
     const found = await cluster.client.get(customResourceDefinitionKind, {
       name: `${plural}.objectbucket.io`,
@@ -132,19 +132,19 @@ describe("object bucket claims with an operator's CRDs installed", function () {
 
   it("stores a pruned claim reference in an ObjectBucket annotation, warns once, and finds it on deletion [OBC-018]", async () => {
     const stack = new SmallStack(claimProgram(place, "photos"));
-    const made = await stack.up();
-    assertEnded(made);
-    const told = made.warnings.filter((line) => line.includes("pulumi-cosi/claim-ref"));
+    const upResult = await stack.up();
+    assertSucceeded(upResult);
+    const told = upResult.warnings.filter((line) => line.includes("pulumi-cosi/claim-ref"));
     assert.equal(told.length, 1);
     const found = await cluster.client.get(objectBucketKind, { name: "obc-shop-photos" });
     assert.ok(found);
     assert.deepEqual((found["spec"] as Record<string, unknown>)["claimRef"], {});
     assert.match(found.metadata.annotations?.["pulumi-cosi/claim-ref"] ?? "", /"name":"photos".*"uid":"/);
     const again = await stack.refresh();
-    assertEnded(again);
-    assertEnded(await stack.up());
+    assertSucceeded(again);
+    assertSucceeded(await stack.up());
     assert.deepEqual(driver.rpcs(), ["create", "grant"]);
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.destroy());
     for (const kind of [objectBucketKind, objectBucketClaimKind])
       assert.deepEqual(await cluster.client.list(kind), []);
   });

@@ -130,9 +130,9 @@ export const secretAccessKey = photos.secretAccessKey;
     await workflow.driver.fake.start();
     assert.deepEqual(workflow.driver.rpcs(), []);
     await workflow.restart();
-    const made = await stack.run(up);
-    assert.equal(made.code, 0, made.text);
-    firstUp = made.text;
+    const upResult = await stack.run(up);
+    assert.equal(upResult.code, 0, upResult.text);
+    firstUp = upResult.text;
     created = await workflow.timeline.texts();
   });
 
@@ -218,7 +218,7 @@ export const secretAccessKey = photos.secretAccessKey;
   it("leaks no key to the output, the state or objects other than Secrets [OBC-104]", async () => {
     const keys = workflow.driver.liveKeys();
     assert.equal(keys.length, 3);
-    for (const key of keys) stack.know(`secret key ${key}`, `s3cr3t/of+${key}`);
+    for (const key of keys) stack.registerSecret(`secret key ${key}`, `s3cr3t/of+${key}`);
     const { text: exported } = await stack.run(["stack", "export"]);
     const { text: json } = await stack.run(["preview", "--json"]);
     const objects = (await written()).filter((object) => object?.["type"] !== "Opaque");
@@ -280,9 +280,9 @@ export const secretAccessKey = photos.secretAccessKey;
     });
     const { code, text } = await stack.run(["preview"]);
     assert.notEqual(code, 0);
-    const said = text.replaceAll(/\s+/g, " ");
-    assertCode(said, "InvalidArgument", 'bucketName is "My_Bucket"');
-    assertCode(said, "DuplicateName", /Secret .*photos is declared/);
+    const message = text.replaceAll(/\s+/g, " ");
+    assertCode(message, "InvalidArgument", 'bucketName is "My_Bucket"');
+    assertCode(message, "DuplicateName", /Secret .*photos is declared/);
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 

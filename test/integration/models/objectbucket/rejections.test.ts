@@ -10,44 +10,44 @@ import { objectBucketNameOf } from "../../../../provider/models/objectbucket/nam
 import { answers } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { Answer } from "../../../support/fake-driver";
-import { assertEnded, type ProgramResource, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type ProgramResource, type SmallStack } from "../../../support/faults/small-stack";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
-import { ClaimBench } from "../../../support/models/objectbucket/claim-harness";
+import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
 import { claimProgram, type ClaimOptions } from "../../../support/models/objectbucket/claim-program";
 import { claimProvider } from "../../../support/providers";
 import { beginRun, closeConnections } from "../../../support/run";
 
 describe("rejected claims and their cleanup (object bucket claims)", function () {
   this.timeout(180_000);
-  let bench: ClaimBench;
+  let harness: ClaimHarness;
 
   before(async () => {
-    bench = await ClaimBench.start();
+    harness = await ClaimHarness.start();
   });
 
   beforeEach(() => {
-    bench.workflow.driver.forget();
+    harness.workflow.driver.forget();
   });
 
   after(async () => {
     await closeConnections();
-    await bench.workflow.stop();
+    await harness.workflow.stop();
   });
 
   /** Asserts that a claim fails before any call. @returns the error message. */
   async function refused(stack: SmallStack): Promise<string> {
     const { stoppedAt, message } = await stack.up();
     assert.notEqual(stoppedAt, undefined, "the claim was not refused");
-    assert.deepEqual(bench.workflow.driver.rpcs(), []);
+    assert.deepEqual(harness.workflow.driver.rpcs(), []);
     return message;
   }
 
   const put = (kind: typeof secretKind, object: KubernetesObject): Promise<KubernetesObject> =>
-    bench.workflow.cluster.client.create(kind, object);
+    harness.workflow.cluster.client.create(kind, object);
 
   describe("before any call", () => {
     it("rejects a foreign Secret or ConfigMap, including one whose owner has another UID [OBC-044]", async () => {
-      const { namespace } = bench;
+      const { namespace } = harness;
       const owners = [
         {
           apiVersion: "objectbucket.io/v1alpha1",
@@ -57,29 +57,33 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
         },
       ];
       for (const kind of [secretKind, configMapKind]) {
-        const made = await put(kind, { metadata: { namespace, name: "taken", ownerReferences: owners } });
-        const message = await refused(bench.stack("taken"));
+        const created = await put(kind, { metadata: { namespace, name: "taken", ownerReferences: owners } });
+        const message = await refused(harness.stack("taken"));
         assertCode(message, "ForeignObject", `${kind.kind} ${namespace}/taken`);
-        const after = await bench.workflow.cluster.client.get(kind, { namespace, name: "taken" });
-        assert.equal(after?.metadata.resourceVersion, made.metadata.resourceVersion);
-        await bench.workflow.cluster.client.delete(kind, { namespace, name: "taken" });
+        const after = await harness.workflow.cluster.client.get(kind, { namespace, name: "taken" });
+        assert.equal(after?.metadata.resourceVersion, created.metadata.resourceVersion);
+        await harness.workflow.cluster.client.delete(kind, { namespace, name: "taken" });
       }
-      assert.equal(await bench.claim("taken"), undefined);
+      assert.equal(await harness.claim("taken"), undefined);
     });
 
     it("rejects an ObjectBucket that belongs to another claim or to none [OBC-055] [OBC-074]", async () => {
-      const name = objectBucketNameOf({ namespace: bench.namespace, name: "met" });
+      const name = objectBucketNameOf({ namespace: harness.namespace, name: "met" });
       await put(objectBucketKind, { metadata: { name }, spec: { storageClassName: "x" } });
-      const message = await refused(bench.stack("met"));
+      const message = await refused(harness.stack("met"));
       assertCode(message, "ForeignObject", `ObjectBucket ${name}`, "no claimRef");
       const claimRef = { namespace: "elsewhere", name: "met", uid: "0b1f3f0e-0000-4000-8000-000000000000" };
-      await bench.workflow.cluster.client.patch(objectBucketKind, { name }, { spec: { claimRef } });
-      assertCode(await refused(bench.stack("met")), "ForeignObject", "ObjectBucketClaim elsewhere/met (UID");
-      const hashed = objectBucketNameOf({ namespace: bench.namespace, name: "met" }, "hashed");
-      const stack = bench.stack("met", { inputs: { objectBucketName: hashed } });
-      assertEnded(await stack.up());
-      assertEnded(await stack.destroy());
-      await bench.workflow.cluster.client.delete(objectBucketKind, { name });
+      await harness.workflow.cluster.client.patch(objectBucketKind, { name }, { spec: { claimRef } });
+      assertCode(
+        await refused(harness.stack("met")),
+        "ForeignObject",
+        "ObjectBucketClaim elsewhere/met (UID",
+      );
+      const hashed = objectBucketNameOf({ namespace: harness.namespace, name: "met" }, "hashed");
+      const stack = harness.stack("met", { inputs: { objectBucketName: hashed } });
+      assertSucceeded(await stack.up());
+      assertSucceeded(await stack.destroy());
+      await harness.workflow.cluster.client.delete(objectBucketKind, { name });
     });
 
     it("gives claims with colliding names separate ObjectBuckets with hashed names [OBC-055]", () => {
@@ -93,30 +97,30 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
 
     it("rejects a bucket that another claim owns [OBC-116]", async () => {
       const inputs = { bucketName: "shared-name", generateBucketName: null };
-      const first = bench.stack("first", { inputs });
-      assertEnded(await first.up());
-      bench.workflow.driver.forget();
-      const second = bench.stack("second", { inputs });
+      const first = harness.stack("first", { inputs });
+      assertSucceeded(await first.up());
+      harness.workflow.driver.forget();
+      const second = harness.stack("second", { inputs });
       assertCode(await refused(second), "BucketInUse", "Bucket shared-name", /ObjectBucket .*first/);
-      assertEnded(await second.destroy());
-      assert.deepEqual(bench.workflow.driver.rpcs(), []);
-      assert.equal((await bench.claim("first"))?.phase, "Bound");
-      assertEnded(await first.destroy());
+      assertSucceeded(await second.destroy());
+      assert.deepEqual(harness.workflow.driver.rpcs(), []);
+      assert.equal((await harness.claim("first"))?.phase, "Bound");
+      assertSucceeded(await first.destroy());
     });
 
     it("leaves a foreign claim unchanged, and requires the namespace to exist [OBC-103]", async () => {
-      const { namespace } = bench;
+      const { namespace } = harness;
       const spec = { storageClassName: "other" };
-      const made = await put(objectBucketClaimKind, { metadata: { namespace, name: "byhand" }, spec });
+      const created = await put(objectBucketClaimKind, { metadata: { namespace, name: "byhand" }, spec });
       assertCode(
-        await refused(bench.stack("byhand")),
+        await refused(harness.stack("byhand")),
         "ForeignObject",
         /ObjectBucketClaim \S+\/byhand /,
         "not created by",
       );
-      const after = await bench.claimObject("byhand");
-      assert.equal(after?.metadata.resourceVersion, made.metadata.resourceVersion);
-      const nowhere = new ClaimBench(bench.workflow, "not-there");
+      const after = await harness.claimObject("byhand");
+      assert.equal(after?.metadata.resourceVersion, created.metadata.resourceVersion);
+      const nowhere = new ClaimHarness(harness.workflow, "not-there");
       assert.match(await refused(nowhere.stack("photos")), /\[ObjectMissing\] Namespace not-there/);
       for (const [name, namespaceOf] of [
         ["Wrong_Name", namespace],
@@ -124,7 +128,9 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
         ["photos", "n".repeat(64)],
       ] as const) {
         const message = await refused(
-          new ClaimBench(bench.workflow, namespaceOf).stack(name, { inputs: { generateBucketName: "p" } }),
+          new ClaimHarness(harness.workflow, namespaceOf).stack(name, {
+            inputs: { generateBucketName: "p" },
+          }),
         );
         assert.match(message, /^\[InvalidArgument\] name(space)? is "/);
       }
@@ -135,31 +141,31 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
         inputs: { storageClass: null, storageClassName: name, ...inputs },
       });
       assert.match(
-        await refused(bench.stack("lost", lookedUp("absent-class"))),
+        await refused(harness.stack("lost", lookedUp("absent-class"))),
         /\[ClassNotFound\] StorageClass absent-class/,
       );
-      const name = `cluster-${bench.namespace}`;
+      const name = `cluster-${harness.namespace}`;
       await put(storageClassKind, {
         metadata: { name },
         provisioner: "other.example.com/bucket",
         parameters: { tier: "of-the-cluster" },
       });
-      const message = await refused(bench.stack("other", lookedUp(name)));
+      const message = await refused(harness.stack("other", lookedUp(name)));
       assert.match(
         message,
         /provisioner "other.example.com\/bucket".*serves "cosi.objectbucket.io\/fake.example.com"/,
       );
       const operator = { provisioner: "rook-ceph.ceph.rook.io/bucket" };
-      assert.match(await refused(bench.stack("rook", lookedUp(name, operator))), /provisioner is .*Rook/);
-      const stack = bench.stack("other", lookedUp(name, { provisioner: "other.example.com/bucket" }));
+      assert.match(await refused(harness.stack("rook", lookedUp(name, operator))), /provisioner is .*Rook/);
+      const stack = harness.stack("other", lookedUp(name, { provisioner: "other.example.com/bucket" }));
       const claim = await stack.up();
-      assertEnded(claim);
-      const { create } = bench.workflow.driver.requests();
+      assertSucceeded(claim);
+      const { create } = harness.workflow.driver.requests();
       assert.deepEqual(create[0]?.parameters, new Map([["tier", "of-the-cluster"]]));
       // An external class's policy is used as it is, and the server defaults it to Delete.
-      assert.equal((await bench.objectBucket("other"))?.reclaimPolicy, "Delete");
-      assertEnded(await stack.destroy());
-      await bench.workflow.cluster.client.delete(storageClassKind, { name });
+      assert.equal((await harness.objectBucket("other"))?.reclaimPolicy, "Delete");
+      assertSucceeded(await stack.destroy());
+      await harness.workflow.cluster.client.delete(storageClassKind, { name });
     });
 
     for (const [title, inputs, expected] of [
@@ -184,20 +190,22 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       ],
     ] as const) {
       it(`rejects ${title}`, async () => {
-        assertCode(await refused(bench.stack("wrong", { inputs })), "InvalidArgument", expected);
-        assert.equal(await bench.claim("wrong"), undefined);
+        assertCode(await refused(harness.stack("wrong", { inputs })), "InvalidArgument", expected);
+        assert.equal(await harness.claim("wrong"), undefined);
       });
     }
 
     it("prefers the exact name on request if both names are set [OBC-022]", async () => {
-      const stack = bench.stack("both", { inputs: { bucketName: "the-exact-one", preferBucketName: true } });
-      assertEnded(await stack.up());
-      assert.equal(bench.workflow.driver.requests().create[0]?.name, "the-exact-one");
-      assertEnded(await stack.destroy());
+      const stack = harness.stack("both", {
+        inputs: { bucketName: "the-exact-one", preferBucketName: true },
+      });
+      assertSucceeded(await stack.up());
+      assert.equal(harness.workflow.driver.requests().create[0]?.name, "the-exact-one");
+      assertSucceeded(await stack.destroy());
     });
 
     it("rejects two claims in one program that would share an object or a bucket [OBC-102]", async () => {
-      const { namespace } = bench;
+      const { namespace } = harness;
       for (const [inputs, expected] of [
         [{ name: "same" }, `ObjectBucketClaim ${namespace}/same `],
         [{ secretName: "same" }, `Secret ${namespace}/same `],
@@ -207,7 +215,7 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       ] as const) {
         beginRun();
         const claims = new Lifecycle(claimProvider);
-        const [one, two] = ["one", "two"].map((name) => claimProgram(bench.place, name, { inputs })[0]);
+        const [one, two] = ["one", "two"].map((name) => claimProgram(harness.place, name, { inputs })[0]);
         assert.deepEqual((await claims.check({}, inputsOf(one))).failures, []);
         const [problem = "", ...others] = (await claims.check({}, inputsOf(two))).failures;
         assert.deepEqual(others, []);
@@ -219,26 +227,26 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
 
   describe("another driver behind the endpoint", () => {
     it("sends no calls on up or destroy [OBC-011]", async () => {
-      const stack = bench.stack("guarded");
-      assertEnded(await stack.up());
-      await bench.workflow.driver.becomes("imposter.example.com");
-      bench.workflow.driver.forget();
-      const up = await bench.stack("guarded2").up();
+      const stack = harness.stack("guarded");
+      assertSucceeded(await stack.up());
+      await harness.workflow.driver.restartAs("imposter.example.com");
+      harness.workflow.driver.forget();
+      const up = await harness.stack("guarded2").up();
       const destroy = await stack.destroy();
       for (const { message } of [up, destroy])
         assert.match(
           message,
           /fake\.example\.com.*imposter\.example\.com|imposter\.example\.com.*fake\.example\.com/,
         );
-      assert.deepEqual(bench.workflow.driver.rpcs(), []);
-      await bench.workflow.driver.becomes("fake.example.com");
-      assertEnded(await stack.destroy());
+      assert.deepEqual(harness.workflow.driver.rpcs(), []);
+      await harness.workflow.driver.restartAs("fake.example.com");
+      assertSucceeded(await stack.destroy());
     });
   });
 
   describe("rejected by the driver", () => {
     const lastError = async (name: string): Promise<string> =>
-      (await bench.claimObject(name))?.metadata.annotations?.["pulumi-cosi/last-error"] ?? "";
+      (await harness.claimObject(name))?.metadata.annotations?.["pulumi-cosi/last-error"] ?? "";
     const refusals: [string, "create" | "grant", Answer, string][] = [
       [
         "INVALID_ARGUMENT at Create",
@@ -269,72 +277,74 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
     for (const [index, [title, rpc, answer, method]] of refusals.entries()) {
       it(`sets Failed with the reason for ${title}, and is bound by the next up [OBC-098] [OBC-099]`, async () => {
         const name = `final-${index}`;
-        const stack = bench.stack(name);
-        bench.workflow.driver.refuse(rpc, answer);
+        const stack = harness.stack(name);
+        harness.workflow.driver.reject(rpc, answer);
         const { message } = await stack.up();
-        const said = (answer as { message: string }).message;
+        const output = (answer as { message: string }).message;
         for (const text of [message, await lastError(name)]) {
-          assert.ok(text.includes(method) && text.includes(said), text);
-          assert.ok(text.includes(`${bench.namespace}/${name}`), text);
+          assert.ok(text.includes(method) && text.includes(output), text);
+          assert.ok(text.includes(`${harness.namespace}/${name}`), text);
         }
-        assert.equal((await bench.claim(name))?.phase, "Failed");
-        assert.deepEqual(await bench.left(name), ["claim"]);
-        assertEnded(await stack.up());
-        assert.equal((await bench.claim(name))?.phase, "Bound");
+        assert.equal((await harness.claim(name))?.phase, "Failed");
+        assert.deepEqual(await harness.remainingObjects(name), ["claim"]);
+        assertSucceeded(await stack.up());
+        assert.equal((await harness.claim(name))?.phase, "Bound");
         assert.equal(await lastError(name), "");
-        assertEnded(await stack.destroy());
+        assertSucceeded(await stack.destroy());
       });
     }
 
     it("remains Pending after a transient driver error [OBC-096]", async () => {
       const quick = { callTimeoutSeconds: 1, retryBudgetSeconds: 1 };
-      const stack = bench.stack("busy", { driver: quick });
-      const off = bench.workflow.driver.on("received", ({ rpc }) =>
+      const stack = harness.stack("busy", { driver: quick });
+      const off = harness.workflow.driver.on("received", ({ rpc }) =>
         Promise.resolve(rpc === "create" ? { code: status.UNAVAILABLE, message: "later" } : undefined),
       );
       const { message } = await stack.up();
       assert.match(message, /UNAVAILABLE/);
-      assert.equal((await bench.claim("busy"))?.phase, "Pending");
+      assert.equal((await harness.claim("busy"))?.phase, "Pending");
       off();
-      assertEnded(await stack.up());
-      const names = new Set(bench.workflow.driver.requests().create.map(({ name }) => name));
+      assertSucceeded(await stack.up());
+      const names = new Set(harness.workflow.driver.requests().create.map(({ name }) => name));
       assert.equal(names.size, 1);
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
     });
 
     it("fails on ALREADY_EXISTS for a user-specified name and creates nothing [OBC-063]", async () => {
-      const stack = bench.stack("taken2", { inputs: { bucketName: "of-others", generateBucketName: null } });
-      bench.workflow.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "there is one" });
+      const stack = harness.stack("taken2", {
+        inputs: { bucketName: "of-others", generateBucketName: null },
+      });
+      harness.workflow.driver.reject("create", { code: status.ALREADY_EXISTS, message: "there is one" });
       const { message } = await stack.up();
       assert.match(message, /of-others/);
-      assert.deepEqual(bench.workflow.driver.rpcs(), ["create"]);
-      assert.equal((await bench.claim("taken2"))?.phase, "Failed");
-      assert.deepEqual(await bench.left("taken2"), ["claim"]);
-      assertEnded(await stack.destroy());
-      assert.deepEqual(bench.workflow.driver.rpcs(), ["create"]);
+      assert.deepEqual(harness.workflow.driver.rpcs(), ["create"]);
+      assert.equal((await harness.claim("taken2"))?.phase, "Failed");
+      assert.deepEqual(await harness.remainingObjects("taken2"), ["claim"]);
+      assertSucceeded(await stack.destroy());
+      assert.deepEqual(harness.workflow.driver.rpcs(), ["create"]);
     });
 
     it("adopts an existing bucket only on request, and never deletes it [OBC-064]", async () => {
-      const stack = bench.stack("taker", {
+      const stack = harness.stack("taker", {
         inputs: { bucketName: "was-there", generateBucketName: null },
         bucket: { nameAsId: true, deletionPolicy: "Retain" },
       });
-      bench.workflow.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "there is one" });
-      assertEnded(await stack.up());
-      assert.deepEqual(bench.workflow.driver.rpcs(), ["create", "grant"]);
-      assert.equal(bench.workflow.driver.requests().grant[0]?.bucketId, "was-there");
-      assertEnded(await stack.destroy());
-      assert.deepEqual(bench.workflow.driver.rpcs(), ["create", "grant", "revoke"]);
+      harness.workflow.driver.reject("create", { code: status.ALREADY_EXISTS, message: "there is one" });
+      assertSucceeded(await stack.up());
+      assert.deepEqual(harness.workflow.driver.rpcs(), ["create", "grant"]);
+      assert.equal(harness.workflow.driver.requests().grant[0]?.bucketId, "was-there");
+      assertSucceeded(await stack.destroy());
+      assert.deepEqual(harness.workflow.driver.rpcs(), ["create", "grant", "revoke"]);
     });
 
     it("reports a missing brownfield bucket by name [OBC-072]", async () => {
       const storageClass = { reclaimPolicy: "Retain" as const, parameters: { bucketName: "long-gone" } };
-      const stack = bench.stack("seeker", { storageClass });
-      bench.workflow.driver.refuse("grant", { code: status.NOT_FOUND, message: "no bucket" });
+      const stack = harness.stack("seeker", { storageClass });
+      harness.workflow.driver.reject("grant", { code: status.NOT_FOUND, message: "no bucket" });
       const { message } = await stack.up();
       assert.match(message, /long-gone/);
-      assert.deepEqual(await bench.left("seeker"), ["claim"]);
-      assertEnded(await stack.destroy());
+      assert.deepEqual(await harness.remainingObjects("seeker"), ["claim"]);
+      assertSucceeded(await stack.destroy());
     });
   });
 
@@ -361,25 +371,25 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
     for (const [index, [title, rpc, answer, expected, revokes]] of odd.entries()) {
       it(`does not bind the claim: ${title} [OBC-065]`, async () => {
         const name = `odd-${index}`;
-        const stack = bench.stack(name);
-        bench.workflow.driver.refuse(rpc, answer);
+        const stack = harness.stack(name);
+        harness.workflow.driver.reject(rpc, answer);
         const { message } = await stack.up();
         assert.match(message, expected);
-        assert.equal((await bench.claim(name))?.phase, "Failed");
-        assert.equal(await bench.secret(name), undefined);
-        assert.equal(bench.workflow.driver.requests().revoke.length, revokes);
-        assertEnded(await stack.up());
-        assertEnded(await stack.destroy());
-        assert.deepEqual(await bench.left(name), []);
+        assert.equal((await harness.claim(name))?.phase, "Failed");
+        assert.equal(await harness.secret(name), undefined);
+        assert.equal(harness.workflow.driver.requests().revoke.length, revokes);
+        assertSucceeded(await stack.up());
+        assertSucceeded(await stack.destroy());
+        assert.deepEqual(await harness.remainingObjects(name), []);
       });
     }
   });
 
   describe("rejected by the API server", () => {
     it("provisions nothing for a claim that it denies [OBC-106]", async () => {
-      const { client } = bench.workflow.cluster;
+      const { client } = harness.workflow.cluster;
       const quota = { apiVersion: "v1", kind: "ResourceQuota", plural: "resourcequotas" };
-      const elsewhere = await bench.elsewhere();
+      const elsewhere = await harness.inNewNamespace();
       const { namespace } = elsewhere;
       const hard = { "count/objectbucketclaims.objectbucket.io": "0" };
       await client.create(quota, { metadata: { namespace, name: "none" }, spec: { hard } });
@@ -391,7 +401,7 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       const { message, stoppedAt } = await elsewhere.stack("photos").up();
       assert.equal(stoppedAt, "claim");
       assert.match(message, /quota|forbidden/i);
-      assert.deepEqual(bench.workflow.driver.rpcs(), []);
+      assert.deepEqual(harness.workflow.driver.rpcs(), []);
     });
   });
 });

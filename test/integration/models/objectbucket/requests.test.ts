@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { ClaimWorld } from "../../../support/models/objectbucket/world";
 
 describe("the API requests of a new ObjectBucketClaim", function () {
@@ -17,12 +17,12 @@ describe("the API requests of a new ObjectBucketClaim", function () {
       reads.push(path);
       return undefined;
     };
-    assertEnded(await stack.up());
+    assertSucceeded(await stack.up());
     assert.deepEqual(
       reads.filter((path) => /\/objectbucket(claim)?s$/.test(path)),
       [],
     );
     assert.equal(reads.length, 14, reads.join("\n"));
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.destroy());
   });
 });

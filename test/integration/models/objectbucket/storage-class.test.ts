@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubernetesKind, KubernetesObject } from "../../../../provider/kubernetes/object";
 import { storageClassKind } from "../../../../provider/models/objectbucket/kinds";
-import { obligingDriver } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { quickProgram } from "../../../support/programs/program";
 import type { FakeDriver } from "../../../support/fake-driver";
@@ -85,7 +85,7 @@ describe("a StorageClass for object buckets, on a real API server", function () 
   before(async () => {
     cluster = await Cluster.start({ controllerManager: false });
     for (const name of ["shop", "other"]) await cluster.createNamespace(name);
-    driver = obligingDriver();
+    driver = alwaysOkDriver();
     await driver.start();
     stack = await Stack.create(
       { source },

@@ -13,35 +13,35 @@ import {
   S3Client,
 } from "@aws-sdk/client-s3";
 import { provisionerPrefix } from "../../../../provider/models/objectbucket/kinds";
-import { assertEnded, SmallStack } from "../../../support/faults/small-stack";
-import { ClaimBench, decodedData } from "../../../support/models/objectbucket/claim-harness";
+import { assertSucceeded, SmallStack } from "../../../support/faults/small-stack";
+import { ClaimHarness, decodedData } from "../../../support/models/objectbucket/claim-harness";
 import {
   claimProgram,
   type ClaimOptions,
-  type ClaimPlace,
+  type ClaimEnvironment,
 } from "../../../support/models/objectbucket/claim-program";
 import { ClaimWorkflow } from "../../../support/models/objectbucket/workflow";
-import { DRIVER_NAME, Setting } from "../../drivers/s3/fixture";
+import { DRIVER_NAME, Fixture } from "../../drivers/s3/fixture";
 import { closeConnections } from "../../../support/run";
 
 describe("object bucket claims on a real store with the bundled driver", function () {
   this.timeout(180_000);
-  let setting: Setting;
-  let bench: ClaimBench;
-  let place: ClaimPlace;
+  let fixture: Fixture;
+  let harness: ClaimHarness;
+  let place: ClaimEnvironment;
   const clients: S3Client[] = [];
 
   before(async () => {
-    [setting, bench] = [await Setting.start(), new ClaimBench(await ClaimWorkflow.start())];
-    const { socket } = await setting.startDriver();
-    place = { ...bench.place, endpoint: `unix://${socket}` };
+    [fixture, harness] = [await Fixture.start(), new ClaimHarness(await ClaimWorkflow.start())];
+    const { socket } = await fixture.startDriver();
+    place = { ...harness.place, endpoint: `unix://${socket}` };
   });
 
   after(async () => {
     await closeConnections();
     for (const client of clients) client.destroy();
-    await bench.workflow.stop();
-    await setting.stop();
+    await harness.workflow.stop();
+    await fixture.stop();
   });
 
   const stackOf = (name: string, options: ClaimOptions = {}): SmallStack =>
@@ -55,8 +55,8 @@ describe("object bucket claims on a real store with the bundled driver", functio
 
   /** A client configured only from a claim's Secret and ConfigMap. */
   async function clientOf(name: string): Promise<{ client: S3Client; Bucket: string }> {
-    const secret = decodedData(await bench.secret(name));
-    const where = (await bench.configMap(name))?.["data"] as Record<string, string>;
+    const secret = decodedData(await harness.secret(name));
+    const where = (await harness.configMap(name))?.["data"] as Record<string, string>;
     const scheme = where["S3_BUCKET_SSL"] === "yes" ? "https" : "http";
     const client = new S3Client({
       endpoint: `${scheme}://${where["BUCKET_HOST"] ?? ""}:${where["BUCKET_PORT"] ?? ""}`,
@@ -74,8 +74,8 @@ describe("object bucket claims on a real store with the bundled driver", functio
   it("issues keys that can only write, read, list and delete objects [OBC-003] [OBC-005] [OBC-120]", async () => {
     const stack = stackOf("user", { storageClass: { parameters: { emptyOnDelete: "true" } } });
     const other = stackOf("neighbour");
-    assertEnded(await stack.up());
-    assertEnded(await other.up());
+    assertSucceeded(await stack.up());
+    assertSucceeded(await other.up());
     const { client, Bucket } = await clientOf("user");
     const { Bucket: foreign } = await clientOf("neighbour");
     await client.send(new PutObjectCommand({ Bucket, Key: "k", Body: "bytes" }));
@@ -92,49 +92,49 @@ describe("object bucket claims on a real store with the bundled driver", functio
     await assert.rejects(client.send(new ListObjectsV2Command({ Bucket: foreign })));
     // The bucket's contents are deleted with it only because the class says so.
     await client.send(new PutObjectCommand({ Bucket, Key: "left", Body: "bytes" }));
-    assertEnded(await other.destroy());
-    assertEnded(await stack.destroy());
-    assert.equal(await setting.admin.bucketsNamed(Bucket), 0);
+    assertSucceeded(await other.destroy());
+    assertSucceeded(await stack.destroy());
+    assert.equal(await fixture.admin.bucketsNamed(Bucket), 0);
   });
 
   it("deletes a bucket only once it is empty [OBC-089]", async () => {
     const stack = stackOf("full");
-    assertEnded(await stack.up());
+    assertSucceeded(await stack.up());
     const { client, Bucket } = await clientOf("full");
     await client.send(new PutObjectCommand({ Bucket, Key: "k", Body: "bytes" }));
     const stopped = await stack.destroy();
     assert.match(stopped.message, new RegExp(`not empty.*\\n\\w+: FAILED_PRECONDITION.*${Bucket}`));
-    assert.equal(await setting.admin.bucketsNamed(Bucket), 1);
-    await setting.admin.remove(Bucket, "k");
-    assertEnded(await stack.destroy());
-    assert.equal(await setting.admin.bucketsNamed(Bucket), 0);
+    assert.equal(await fixture.admin.bucketsNamed(Bucket), 1);
+    await fixture.admin.remove(Bucket, "k");
+    assertSucceeded(await stack.destroy());
+    assert.equal(await fixture.admin.bucketsNamed(Bucket), 0);
   });
 
   it("revokes every key of a retained bucket, keeps its data, and rebinds it by name [OBC-087]", async () => {
     const stack = stackOf("kept", { storageClass: { reclaimPolicy: "Retain" } });
-    assertEnded(await stack.up());
+    assertSucceeded(await stack.up());
     const { client, Bucket } = await clientOf("kept");
     await client.send(new PutObjectCommand({ Bucket, Key: "k", Body: "bytes" }));
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.destroy());
     await assert.rejects(client.send(new GetObjectCommand({ Bucket, Key: "k" })));
     const later = stackOf("later", {
       storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: Bucket } },
       inputs: { generateBucketName: null },
     });
-    assertEnded(await later.up());
+    assertSucceeded(await later.up());
     const again = await clientOf("later");
     assert.equal(again.Bucket, Bucket);
     const { Body } = await again.client.send(new GetObjectCommand({ Bucket, Key: "k" }));
     assert.equal(await Body?.transformToString(), "bytes");
-    assertEnded(await later.destroy());
-    await setting.admin.remove(Bucket, "k");
-    await setting.admin.removeBucket(Bucket);
+    assertSucceeded(await later.destroy());
+    await fixture.admin.remove(Bucket, "k");
+    await fixture.admin.removeBucket(Bucket);
   });
 
   it("leaves an existing bucket and its settings unchanged, including on deletion [OBC-071] [OBC-078]", async () => {
-    const bucket = setting.admin.name();
-    await setting.admin.makeBucket(bucket);
-    const { s3 } = setting.admin;
+    const bucket = fixture.admin.name();
+    await fixture.admin.createBucket(bucket);
+    const { s3 } = fixture.admin;
     const policy = {
       Version: "2012-10-17",
       Statement: [
@@ -164,10 +164,10 @@ describe("object bucket claims on a real store with the bundled driver", functio
       storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: bucket } },
       inputs: { generateBucketName: null },
     });
-    assertEnded(await stack.up());
+    assertSucceeded(await stack.up());
     assert.deepEqual(await settings(), before);
-    assertEnded(await stack.destroy());
+    assertSucceeded(await stack.destroy());
     assert.deepEqual(await settings(), before);
-    await setting.admin.removeBucket(bucket);
+    await fixture.admin.removeBucket(bucket);
   });
 });

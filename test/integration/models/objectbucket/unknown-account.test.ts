@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assertEnded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/faults/small-stack";
 import { ClaimWorld, unknownBackend } from "../../../support/models/objectbucket/world";
 
 describe("a destroy of a claim whose up was killed at its grant", function () {
@@ -11,16 +11,20 @@ describe("a destroy of a claim whose up was killed at its grant", function () {
   after(() => world.stop());
 
   it("deletes nothing and reports this while an account missing from the state may exist [OBC-083]", async () => {
-    const made = await world.stack("greenfield");
+    const fixture = await world.stack("greenfield");
     // The grant took effect and the claim records its account, but the state does not.
-    await world.kill(made, "up", ({ stage, body }) => stage === "after" && /cosi\/account":"\w/.test(body));
+    await world.kill(
+      fixture,
+      "up",
+      ({ stage, body }) => stage === "after" && /cosi\/account":"\w/.test(body),
+    );
     world.forget();
-    const { message } = await made.stack.destroy();
+    const { message } = await fixture.stack.destroy();
     assert.match(message, unknownBackend);
     assert.deepEqual(world.rpcs(), []);
     assert.equal(world.buckets().length, 1);
-    assertEnded(await made.stack.up());
-    assertEnded(await made.stack.destroy());
-    await world.assertNothingLeft(made);
+    assertSucceeded(await fixture.stack.up());
+    assertSucceeded(await fixture.stack.destroy());
+    await world.assertNothingLeft(fixture);
   });
 });

@@ -17,7 +17,7 @@ import {
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { failedResource, Lifecycle, printed, wire } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
-import { removeByHand } from "../../../support/kubernetes/manual-changes";
+import { forceDelete } from "../../../support/kubernetes/manual-changes";
 import { cluster, newNamespace, type Cluster } from "../../../support/kubernetes/shared-cluster";
 import {
   createOwned,
@@ -334,7 +334,7 @@ describe("the binding of a claim to its Bucket", function () {
       it(`and deletes it after a refresh detects that its claim ${title}`, async () => {
         const inputs = await inputsFor();
         const { id, outputs } = await binding.create(inputs);
-        await removeByHand(kube.client, bucketClaimKind, inputs.claim);
+        await forceDelete(kube.client, bucketClaimKind, inputs.claim);
         if (isThere) await newClaim();
         const seen = await binding.read(outputs);
         const drift = isThere ? "was recreated" : "is missing";

@@ -15,7 +15,7 @@ import {
 import { wholeProgram } from "../../../support/programs/components/program";
 import type { BucketCall } from "../../../support/programs/components/responses";
 import { otherId, replyingDriver } from "../../../support/programs/components/responses";
-import { obligingDriver, s3Secrets } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, s3Secrets } from "../../../support/cosi-v1alpha1";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { diagnostics, errors } from "../../../support/programs/output";
 import { quickProgram } from "../../../support/programs/program";
@@ -111,7 +111,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       spec: { driverName: "x", bucketClassName: "", bucketClaim: {}, protocols: ["S3"] },
     });
     driver = replyingDriver(refused, look);
-    other = obligingDriver("other.example.com");
+    other = alwaysOkDriver("other.example.com");
     await Promise.all([driver.start(), other.start()]);
     stack = await Stack.create(
       { source: wholeProgram },
@@ -187,8 +187,8 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
 
     it("with every API field, for a new and an existing bucket [OS1-020]", async () => {
       const films = await bucketOf("films");
-      const made = await cluster.get(bucketKind, films);
-      assert.deepEqual(made["spec"], {
+      const created = await cluster.get(bucketKind, films);
+      assert.deepEqual(created["spec"], {
         driverName: "fake.example.com",
         bucketClassName: "other-id",
         bucketClaim: { namespace, name: "films", uid: await uidOf(bucketClaimKind, "films") },
@@ -196,7 +196,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
         deletionPolicy: "Delete",
         parameters: { reply: "other-id", tier: "hot" },
       });
-      assert.deepEqual(made["status"], { bucketReady: true, bucketID: otherId(films) });
+      assert.deepEqual(created["status"], { bucketReady: true, bucketID: otherId(films) });
       const old = await cluster.get(bucketKind, "old");
       assert.deepEqual(old["spec"], {
         driverName: "fake.example.com",
@@ -303,9 +303,9 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       ];
       for (const [access, expiry, warning] of cases) {
         assert.equal((await infoOf(access)).secretAzure?.expiryTimeStamp, expiry, access);
-        const said = await warningsOf(access);
-        if (warning === undefined) assert.deepEqual(said, [], access);
-        else assert.match(said.join("\n"), warning, access);
+        const messages = await warningsOf(access);
+        if (warning === undefined) assert.deepEqual(messages, [], access);
+        else assert.match(messages.join("\n"), warning, access);
       }
     });
   });

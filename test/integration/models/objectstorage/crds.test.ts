@@ -17,9 +17,9 @@ import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
 import { errorWith } from "../../../support/errors";
 import { validatingBindingKind, validatingPolicyKind } from "../../../support/faults/admission-kinds";
-import { untilHeeded } from "../../../support/faults/policy-propagation";
+import { untilInEffect } from "../../../support/faults/policy-propagation";
 import { Lifecycle, printed } from "../../../support/lifecycle";
-import { verdicts } from "../../../support/models/objectstorage/validation-cases";
+import { validationCases } from "../../../support/models/objectstorage/validation-cases";
 import { ctx, inCurrentRun } from "../../../support/run";
 import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
@@ -111,7 +111,7 @@ describe("the custom resource definitions", function () {
 
   it("validate objects like the CRDs of COSI v0.2.2 [OS1-003]", async () => {
     await installed.create(inputs);
-    for (const { what, kind, fields, rejects } of verdicts) {
+    for (const { what, kind, fields, rejects } of validationCases) {
       const scope = ["BucketClaim", "BucketAccess"].includes(kind.kind) ? { namespace: "default" } : {};
       const created = client.create(kind, { ...fields, metadata: { name: "x", ...scope } }, { dryRun: true });
       if (rejects === undefined) await assert.doesNotReject(created, what);
@@ -253,7 +253,7 @@ describe("the custom resource definitions", function () {
     const { name } = definition.metadata;
     await denyUpdates();
     const annotations = { probe: "1" };
-    await untilHeeded("the policy works", async () => {
+    await untilInEffect("the policy works", async () => {
       const patched = client.patch(customResourceDefinitionKind, { name }, { metadata: { annotations } });
       return patched.then(
         () => false,

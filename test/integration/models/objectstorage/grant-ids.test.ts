@@ -91,7 +91,7 @@ describe("ids and requests from Create to Delete, on a real API server", functio
       flow.driver.bucketIdOf = (name) => `id-of-${name}`;
       flow.driver.accountIdOf = (name) => `account-of-${name}`;
       // A new connection, which requests the driver name.
-      await flow.driver.becomes(flow.driver.name);
+      await flow.driver.restartAs(flow.driver.name);
       life = await quietly(() => wholeLife("photos"));
       calls = [...flow.driver.fake.calls];
       assert.deepEqual(flow.driver.rpcs(), ["create", "grant", "revoke", "delete"]);

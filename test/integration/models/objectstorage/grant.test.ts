@@ -29,21 +29,21 @@ describe("create and grant, step by step, on a real API server", function () {
   after(() => flow.stop());
 
   /** A claim with a provisioned bucket. */
-  async function madeBucket(name: string) {
+  async function createBucket(name: string) {
     const claimed = await steps.claim(name);
     const { outputs } = await lifecycles.bucket.create(claimed.inputs);
     return { claimed, bucket: outputs };
   }
 
   async function askedAccess(name: string) {
-    const { claimed, bucket } = await madeBucket(name);
+    const { claimed, bucket } = await createBucket(name);
     return { claimed, bucket, asked: await steps.access(`${name}-rw`, claimed, bucket) };
   }
 
   it("checks the driver name before create, grant, revoke and delete, and sends nothing to a different driver [OS1-052] [CASE-C29]", async () => {
     const right = flow.driver.name;
     const refusedBy = async (rpc: string, action: () => Promise<unknown>): Promise<void> => {
-      await flow.driver.becomes("other.example.com");
+      await flow.driver.restartAs("other.example.com");
       flow.driver.forget();
       await assert.rejects(action, (error: Error) => {
         assertCode(
@@ -57,7 +57,7 @@ describe("create and grant, step by step, on a real API server", function () {
         return true;
       });
       assert.deepEqual(flow.driver.fake.paths(), ["DriverGetInfo"]);
-      await flow.driver.becomes(right);
+      await flow.driver.restartAs(right);
     };
 
     const claimed = await steps.claim("guarded");
@@ -77,7 +77,7 @@ describe("create and grant, step by step, on a real API server", function () {
 
   it("sends the same name in three failed attempts, a killed run and the next run [OS1-034] [CASE-C03]", async () => {
     const claimed = await steps.claim("retried");
-    flow.driver.refuse("create", down, down, down);
+    flow.driver.reject("create", down, down, down);
     await killedIn("create", "bucket/provider", claimed.inputs);
     const bucket = await lifecycles.bucket.create(claimed.inputs);
     assert.deepEqual(
@@ -86,7 +86,7 @@ describe("create and grant, step by step, on a real API server", function () {
     );
 
     const { access, inputs } = await steps.access("retried-rw", claimed, bucket.outputs);
-    flow.driver.refuse("grant", down, down, down);
+    flow.driver.reject("grant", down, down, down);
     await killedIn("grant", "bucket-access/provider", inputs);
     await lifecycles.access.create(inputs);
     assert.deepEqual(

@@ -12,7 +12,7 @@ import {
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { quickProgram } from "../../../support/programs/program";
-import { recorded } from "../../../support/programs/comparable-state";
+import { comparableResources } from "../../../support/programs/comparable-state";
 import { WatchedDriver, type ProvisionerCall } from "../../../support/drivers/watched-driver";
 import { Stack } from "../../../support/stack";
 
@@ -62,7 +62,7 @@ describe("many buckets, on a real API server without a controller", function () 
       cluster = await Cluster.start({ controllerManager: false });
       await cluster.createNamespace(namespace);
       driver = new WatchedDriver();
-      driver.meanwhile = async (call) => {
+      driver.duringCall = async (call) => {
         seen[call.rpc].push(await look(cluster, call));
         return undefined;
       };
@@ -189,12 +189,12 @@ describe("many buckets, on a real API server without a controller", function () 
       await stack.succeed(["refresh", "--yes", "--skip-preview"]);
       await driver.start();
       assert.deepEqual(driver.counts(), {});
-      assert.deepEqual(recorded(await stack.state()), recorded(state));
+      assert.deepEqual(comparableResources(await stack.state()), comparableResources(state));
     });
 
     it("deletes a bucket only under Delete and after all of its accesses are revoked [GRPC-014]", async () => {
       driver.forget();
-      driver.meanwhile = async ({ rpc, account }) => {
+      driver.duringCall = async ({ rpc, account }) => {
         await sleep(200);
         if (rpc !== "revoke" || account !== "stuck-3") return undefined;
         return { code: status.PERMISSION_DENIED, message: "not yours" };
@@ -223,7 +223,7 @@ describe("many buckets, on a real API server without a controller", function () 
 
     it("resumes once the revoke succeeds, and repeats nothing", async () => {
       driver.forget();
-      driver.meanwhile = () => Promise.resolve(undefined);
+      driver.duringCall = () => Promise.resolve(undefined);
       await stack.destroy();
       assert.deepEqual(driver.events, [
         "received revoke stuck stuck-3",

@@ -6,7 +6,7 @@ import schema from "../../../../provider/plugin/schema.json";
 import { storeCredentials, withEndpoint } from "../../../../tools/local/example-store";
 import { startStore } from "../../../../tools/local/store";
 import { StoreAdmin } from "../../../drivers/s3/support/store-admin";
-import { obligingDriver } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { Page, readFile } from "../../../support/docs/page";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { quickProgram } from "../../../support/programs/program";
@@ -126,7 +126,7 @@ describe("a TypeScript stack with a claim and an AppBucket", function () {
   before(async () => {
     [cluster, driver] = await Promise.all([
       Cluster.start({ controllerManager: false }),
-      obligingDriver().start(),
+      alwaysOkDriver().start(),
     ]);
     const variables = { ...cluster.variables, ...quickProgram, ...(await languageVariables("python")) };
     stack = await Stack.create({ source: typescript }, { ...variables, COSI_ENDPOINT: driver.endpoint });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { obligingDriver, secretKey } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, secretKey } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickProgram } from "../../../support/programs/program";
@@ -48,10 +48,10 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
   let plugin: string;
 
   before(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     stack = await Stack.create({ source: "" }, { ...quickProgram, DRIVER: driver.endpoint });
     plugin = linkPlugin(stack);
-    stack.know("the account's key", secretKey);
+    stack.registerSecret("the account's key", secretKey);
   });
   after(async () => {
     await stack.remove();

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import { quickProgram } from "../../../support/programs/program";
 import { assertCode } from "../../../support/errors";
 import { linkPlugin } from "../../../support/linked-plugin";
@@ -24,7 +24,7 @@ describe("a bucket of the plugin with the option replaceWith", function () {
   this.timeout(300_000);
 
   it("is not deleted while it is protected, and can be deleted without the option [DATA-005]", async () => {
-    const driver = await obligingDriver().start();
+    const driver = await alwaysOkDriver().start();
     const stack = await Stack.create({ source }, { ...quickProgram, DRIVER: driver.endpoint, TRIGGER: "1" });
     const up = ["up", "--yes", "--skip-preview"];
     const deletes = () => driver.calls.filter(({ path }) => path === paths.delete).length;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Stack as LocalStack } from "../../../../tools/local/stack";
-import { obligingDriver, secretKey } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, secretKey } from "../../../support/cosi-v1alpha1";
 import { quickProgram } from "../../../support/programs/program";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { languageVariables } from "../../../support/programs/languages/project";
@@ -70,12 +70,12 @@ describe("a YAML program of core resources", function () {
   let stack: Stack;
 
   before(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     stack = await Stack.create({ source: "" }, await languageVariables("yaml"));
     writeCore(stack, driver, "shop");
     // The project differs from the one that the stack was created for.
     await stack.succeed(["stack", "init", "test"]);
-    stack.know("the account's key", secretKey);
+    stack.registerSecret("the account's key", secretKey);
   });
   after(async () => {
     await stack.remove();
@@ -99,17 +99,17 @@ describe("a YAML program of core resources", function () {
   });
 
   it("adopts a stack of dynamic resources with any name, without creating, revoking or deleting anything", async () => {
-    const old = await obligingDriver().start();
+    const old = await alwaysOkDriver().start();
     const variables = { ...stack.variables, ...quickProgram, DRIVER: old.endpoint };
     const moved = await Stack.create({ source: dynamic }, variables);
     try {
       await moved.succeed(["stack", "init", "some-other-name"]);
       await moved.up();
-      const made = old.paths().length;
+      const createdCount = old.paths().length;
       writeCore(moved, old, "program");
       assert.doesNotMatch(await moved.succeed(["preview"]), /to (create|delete|replace)/);
       await moved.up();
-      assert.deepEqual(old.paths().slice(made), ["DriverGetInfo"]);
+      assert.deepEqual(old.paths().slice(createdCount), ["DriverGetInfo"]);
       const { resources } = await moved.state();
       assert.deepEqual(
         resources.filter(({ type }) => type.includes("dynamic")),
@@ -133,7 +133,7 @@ describe("a program in YAML whose drivers have secret settings", function () {
   let stack: LocalStack;
 
   before(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     // The shell's value, which the Driver's environment overrides.
     Object.assign(variables, await languageVariables("yaml"), { STUB_BUCKET: "made-in-the-shell" });
     stack = await LocalStack.create({ source: "" }, variables);

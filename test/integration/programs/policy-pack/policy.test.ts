@@ -99,7 +99,7 @@ describe("the policy pack, as the CLI runs it", function () {
       result.text.match(/: [\w.]+ (is|defaults to) ".*\. (Set|Use) /g)?.length,
       violationsIn(result).length,
     );
-    for (const said of [
+    for (const message of [
       'Bucket photos: deletionPolicy is "Delete" in production stack test',
       'Bucket bare: anonymousAccess is "rw", which lets anyone write without credentials',
       'StorageClass archive: reclaimPolicy defaults to "Delete", but parameters.bucketName "archive-2019"',
@@ -107,7 +107,7 @@ describe("the policy pack, as the CLI runs it", function () {
       'Secret copy (credentials of BucketAccess bare-rw): metadata.namespace is "kube-system"',
       'Driver store: driverName is "evil.example.com". Use an allowed driver: "*cosi.example.com"',
     ]) {
-      assert.ok(result.text.includes(said), said);
+      assert.ok(result.text.includes(message), message);
     }
   });
 

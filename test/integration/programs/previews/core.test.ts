@@ -1,10 +1,13 @@
 import { quickProgram } from "../../../support/programs/program";
-import { describePreviews, type PreviewPlace } from "../../../support/programs/previews/golden-previews";
+import {
+  describePreviews,
+  type PreviewEnvironment,
+} from "../../../support/programs/previews/golden-previews";
 import { Stack } from "../../../support/stack";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 
 /** A driver, and no cluster. */
-class DriverAlone implements PreviewPlace {
+class DriverAlone implements PreviewEnvironment {
   readonly names = {};
   readonly #stacks: Stack[] = [];
 

@@ -1,6 +1,6 @@
-import { FebruaryWorkflow } from "../../../support/models/cosi-2020-02/workflow";
+import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
 import { describePreviews } from "../../../support/programs/previews/golden-previews";
-import { WorkflowPlace } from "../../../support/programs/previews/workflow-environment";
+import { WorkflowEnvironment } from "../../../support/programs/previews/workflow-environment";
 
 const parts = `
 const classOf = (name: string, more: object = {}) => new february.BucketClass(name, {
@@ -48,8 +48,8 @@ bucket("renamed-now", { name: "renamed", bucketPrefix: "renamed-", secretName: "
 describePreviews(
   "cosi20200227",
   async () => {
-    const flow = await FebruaryWorkflow.start();
-    return new WorkflowPlace(flow, { [flow.sourceNamespace]: "cosi-system" });
+    const flow = await Workflow202002.start();
+    return new WorkflowEnvironment(flow, { [flow.sourceNamespace]: "cosi-system" });
   },
   ({ flow }) => {
     const head = flow.programHead();

@@ -1,6 +1,6 @@
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { describePreviews } from "../../../support/programs/previews/golden-previews";
-import { WorkflowPlace } from "../../../support/programs/previews/workflow-environment";
+import { WorkflowEnvironment } from "../../../support/programs/previews/workflow-environment";
 
 const parts = `
 const classOf = (name: string, more: object = {}) => new july.BucketClass(name, {
@@ -107,9 +107,9 @@ access("access-renamed-now", { name: "access-renamed", accessSecretName: "access
 describePreviews(
   "cosi20200708",
   async () => {
-    const flow = await ProposalWorkflow.start();
+    const flow = await Workflow202007.start();
     const [provisionerNamespace = ""] = flow.provisioner.split("/");
-    return new WorkflowPlace(flow, { [provisionerNamespace]: "stores" });
+    return new WorkflowEnvironment(flow, { [provisionerNamespace]: "stores" });
   },
   ({ flow }) => {
     const head = flow.programHead();

@@ -1,6 +1,6 @@
 import { DeploymentWorkflow } from "../../../support/models/deployment/workflow";
 import { describePreviews } from "../../../support/programs/previews/golden-previews";
-import { WorkflowPlace } from "../../../support/programs/previews/workflow-environment";
+import { WorkflowEnvironment } from "../../../support/programs/previews/workflow-environment";
 
 const parts = `
 const request = (name: string, more: object = {}, opts: object = {}) =>
@@ -54,7 +54,7 @@ access("rotation", { rotation: { trigger: "2026-11" } });
 
 describePreviews(
   "deployment",
-  async () => new WorkflowPlace(await DeploymentWorkflow.start()),
+  async () => new WorkflowEnvironment(await DeploymentWorkflow.start()),
   ({ flow }) => {
     const head = flow.programHead();
     return { created: head + created, before: head + before, after: head + after };

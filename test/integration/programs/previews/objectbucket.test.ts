@@ -1,6 +1,6 @@
 import { ClaimWorkflow } from "../../../support/models/objectbucket/workflow";
 import { describePreviews } from "../../../support/programs/previews/golden-previews";
-import { WorkflowPlace } from "../../../support/programs/previews/workflow-environment";
+import { WorkflowEnvironment } from "../../../support/programs/previews/workflow-environment";
 
 const parts = `
 const classOf = (name: string, more: object = {}) =>
@@ -41,7 +41,7 @@ claim("renamed-now", { name: "renamed", generateBucketName: "renamed" }, { alias
 
 describePreviews(
   "objectbucket",
-  async () => new WorkflowPlace(await ClaimWorkflow.start()),
+  async () => new WorkflowEnvironment(await ClaimWorkflow.start()),
   ({ flow }) => {
     const head = flow.programHead();
     return { created: head + created, before: head + before, after: head + after };

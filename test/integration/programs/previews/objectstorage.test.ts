@@ -1,5 +1,5 @@
 import { describePreviews } from "../../../support/programs/previews/golden-previews";
-import { WorkflowPlace } from "../../../support/programs/previews/workflow-environment";
+import { WorkflowEnvironment } from "../../../support/programs/previews/workflow-environment";
 import { Workflow } from "../../../support/models/objectstorage/workflow";
 
 const parts = `
@@ -76,7 +76,7 @@ access("access-renamed-now", { credentialsSecretName: "access-renamed" }, { alia
 
 describePreviews(
   "objectstorage",
-  async () => new WorkflowPlace(await Workflow.start()),
+  async () => new WorkflowEnvironment(await Workflow.start()),
   ({ flow }) => {
     const head = flow.programHead();
     return { created: head + created, before: head + before, after: head + after };

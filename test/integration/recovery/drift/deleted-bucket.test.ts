@@ -39,7 +39,7 @@ describe("a bucket deleted directly in the store", function () {
   let cluster: Cluster;
   let admin: StoreAdmin;
   let stack: Stack;
-  let made: Outputs;
+  let created: Outputs;
 
   const outputs = async (): Promise<Outputs> => (await stack.outputs()) as unknown as Outputs;
 
@@ -52,13 +52,13 @@ describe("a bucket deleted directly in the store", function () {
       { ...s3DriverEnvironment(store), ...cluster.variables, ...quickProgram },
     );
     await stack.up();
-    made = await outputs();
-    for (const bucket of made.buckets) await admin.removeBucket(bucket);
+    created = await outputs();
+    for (const bucket of created.buckets) await admin.removeBucket(bucket);
   });
 
   after(async () => {
     await stack.remove();
-    for (const bucket of made.buckets)
+    for (const bucket of created.buckets)
       if ((await admin.bucketsNamed(bucket)) > 0) await admin.removeBucket(bucket);
     await admin.cleanUp();
     await cluster.stop();
@@ -88,9 +88,9 @@ describe("a bucket deleted directly in the store", function () {
     assert.equal(urns.length, 2);
     await stack.succeed(["up", "--yes", "--skip-preview", ...urns.flatMap((urn) => ["--replace", urn])]);
     const anew = await outputs();
-    assert.deepEqual(anew.buckets, made.buckets);
+    assert.deepEqual(anew.buckets, created.buckets);
     for (const [index, bucket] of anew.buckets.entries()) {
-      assert.notDeepEqual(anew.users[index], made.users[index]);
+      assert.notDeepEqual(anew.users[index], created.users[index]);
       const user = new StoreAdmin({ ...store, ...anew.users[index] });
       await user.put(bucket, "after");
       await user.remove(bucket, "after");
@@ -100,6 +100,6 @@ describe("a bucket deleted directly in the store", function () {
 
   it("follows its deletion policy on destroy", async () => {
     await stack.destroy();
-    assert.deepEqual(await Promise.all(made.buckets.map((bucket) => admin.bucketsNamed(bucket))), [1, 0]);
+    assert.deepEqual(await Promise.all(created.buckets.map((bucket) => admin.bucketsNamed(bucket))), [1, 0]);
   });
 });

@@ -8,7 +8,7 @@ import {
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { errors } from "../../../support/programs/output";
 import type { Stack } from "../../../support/stack";
-import { removeByHand } from "../../../support/kubernetes/manual-changes";
+import { forceDelete } from "../../../support/kubernetes/manual-changes";
 import { Workflow } from "../../../support/models/objectstorage/workflow";
 
 const program = (endpoint: string, namespace: string): string => `
@@ -62,7 +62,7 @@ describe("foreign objects that replaced deleted ones, on a real API server", fun
     ];
     theirs = [];
     for (const [kind, reference, fields] of replaced) {
-      await removeByHand(cluster.client, kind, reference);
+      await forceDelete(cluster.client, kind, reference);
       theirs.push(await cluster.client.create(kind, { metadata: { ...reference }, ...fields }));
     }
     driver.forget();
@@ -72,7 +72,7 @@ describe("foreign objects that replaced deleted ones, on a real API server", fun
   it("are not deleted by a destroy without a refresh", async () => {
     const { driver, namespace } = workflow;
     // This stack owns the claim's bucket, which is kept for the next tests.
-    driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "not yet" });
+    driver.reject("delete", { code: status.FAILED_PRECONDITION, message: "not yet" });
     const text = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
     for (const object of [`BucketAccess ${namespace}/films-rw`, `BucketClass ${namespace}-spare`]) {
       const refusal = `${object} was replaced by another object`;

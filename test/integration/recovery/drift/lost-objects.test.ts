@@ -20,7 +20,7 @@ import {
   type FakeDrivers,
 } from "../../../support/recovery/every-model";
 import { Stack, type PreviewStep } from "../../../support/stack";
-import { removeByHand } from "../../../support/kubernetes/manual-changes";
+import { forceDelete } from "../../../support/kubernetes/manual-changes";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 
 type Backup = readonly (readonly [KubernetesKind, KubernetesObject])[];
@@ -72,7 +72,7 @@ describe("recovery of lost Kubernetes objects in every API model", function () {
   }
 
   async function remove(objects: Backup): Promise<void> {
-    for (const [kind, { metadata }] of objects) await removeByHand(cluster.client, kind, metadata);
+    for (const [kind, { metadata }] of objects) await forceDelete(cluster.client, kind, metadata);
   }
 
   /** The objects get new UIDs, and lose their status and ownerReferences. */

@@ -1,16 +1,16 @@
 import { objectStorage } from "../../../support/recovery/kills/objectstorage-v1alpha1/subject";
 import { pointsOf } from "../../../support/recovery/kills/point";
-import { assertNothingLeft, strikesAt } from "../../../support/recovery/kills/kill-scenarios";
+import { assertNothingLeft, defineKillTests } from "../../../support/recovery/kills/kill-scenarios";
 
 // The kill points that `npm test` runs. The other files of this folder have the full matrix of each model.
 describe("a command that is killed and run again", function () {
   this.timeout(600_000);
-  const strikes = strikesAt(objectStorage, [
+  const scenarios = defineKillTests(objectStorage, [
     ...pointsOf("up", [["killed after the key was issued", { rpc: "grant", stage: "after" }, "all"]]),
     ...pointsOf("destroy", [["killed after the delete call", { rpc: "delete", stage: "after" }, "all"]]),
   ]);
 
   it("leaves no object, bucket or account after destroy", async () => {
-    await assertNothingLeft(strikes(), "destroy");
+    await assertNothingLeft(scenarios(), "destroy");
   });
 });

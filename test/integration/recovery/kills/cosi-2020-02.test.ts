@@ -4,10 +4,10 @@ import {
   assertNothingLeft,
   assertOneLiveKey,
   assertShared,
-  strikesAt,
+  defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
 
-const contentMade = /POST .*\/bucketcontents$/;
+const contentCreated = /POST .*\/bucketcontents$/;
 const contentPatched = /PATCH .*\/bucketcontents\/[^/]+$/;
 const contentStatus = /PATCH .*\/bucketcontents\/[^/]+\/status$/;
 const bucketStatus = /PATCH .*\/buckets\/[^/]+\/status$/;
@@ -17,7 +17,7 @@ const namedPoints: readonly NamedPoint[] = [
   ...pointsOf("up", [
     [
       "Ctrl-C between the BucketContent and the create",
-      { request: contentMade, stage: "after" },
+      { request: contentCreated, stage: "after" },
       "interrupt",
     ],
     [
@@ -62,11 +62,11 @@ const namedPoints: readonly NamedPoint[] = [
 
 describe("interrupting and rerunning a command on Buckets (COSI proposal of 2020-02-27)", function () {
   this.timeout(1_800_000);
-  const strikes = strikesAt(proposal202002, namedPoints, { idsOf: () => " [K02-008]" });
+  const scenarios = defineKillTests(proposal202002, namedPoints, { idsOf: () => " [K02-008]" });
 
   it("has a baseline of one bucket and one valid key per account, stored in both Secrets, and nothing after destroy", async () => {
-    await assertOneLiveKey(strikes(), "up");
-    await assertShared(strikes(), "share");
-    for (const command of ["destroy", "finish"]) await assertNothingLeft(strikes(), command);
+    await assertOneLiveKey(scenarios(), "up");
+    await assertShared(scenarios(), "share");
+    for (const command of ["destroy", "finish"]) await assertNothingLeft(scenarios(), command);
   });
 });

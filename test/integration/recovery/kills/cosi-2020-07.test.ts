@@ -5,20 +5,24 @@ import { pointsOf, type NamedPoint } from "../../../support/recovery/kills/point
 import {
   assertNothingLeft,
   assertOneLiveKey,
-  strikesAt,
+  defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
 
-const bucketMade = /POST .*\/buckets$/;
+const bucketCreated = /POST .*\/buckets$/;
 const bucketPatched = /PATCH .*\/buckets\/[^/]+$/;
 const bucketDeleted = /DELETE .*\/buckets\/[^/]+$/;
-const accessMade = /POST .*\/bucketaccesses$/;
+const accessCreated = /POST .*\/bucketaccesses$/;
 const accessStatus = /PATCH .*\/bucketaccesses\/[^/]+\/status$/;
-const secretMade = /POST .*\/secrets$/;
+const secretCreated = /POST .*\/secrets$/;
 
 /** Named kill points where this model differs from the claim model. */
 const namedPoints: readonly NamedPoint[] = [
   ...pointsOf("up", [
-    ["everything between the Bucket object and its create", { request: bucketMade, stage: "after" }, "all"],
+    [
+      "everything between the Bucket object and its create",
+      { request: bucketCreated, stage: "after" },
+      "all",
+    ],
     [
       "everything after the create had its effect, before its reply",
       { rpc: "create", stage: "after" },
@@ -29,10 +33,14 @@ const namedPoints: readonly NamedPoint[] = [
       { request: bucketPatched, stage: "before", since: "create" },
       "all",
     ],
-    ["Ctrl-C between the BucketAccess and its grant", { request: accessMade, stage: "after" }, "interrupt"],
+    [
+      "Ctrl-C between the BucketAccess and its grant",
+      { request: accessCreated, stage: "after" },
+      "interrupt",
+    ],
     ["everything after the grant had its effect", { rpc: "grant", stage: "after" }, "all"],
     ["the host alone after the grant had its effect", { rpc: "grant", stage: "after" }, "host"],
-    ["everything between the two Secrets", { request: secretMade, stage: "after" }, "all"],
+    ["everything between the two Secrets", { request: secretCreated, stage: "after" }, "all"],
     [
       "everything between the Secrets and the binding",
       { request: bucketPatched, stage: "before", since: "grant" },
@@ -84,12 +92,12 @@ const namedPoints: readonly NamedPoint[] = [
 
 describe("interrupting and rerunning a command on requests (COSI proposal of 2020-07-08)", function () {
   this.timeout(1_800_000);
-  const strikes = strikesAt(proposal202007, namedPoints, { idsOf: () => " [K07-141]" });
+  const scenarios = defineKillTests(proposal202007, namedPoints, { idsOf: () => " [K07-141]" });
 
   it("keeps the bucket until the last binding is removed, then leaves nothing [K07-096]", async () => {
-    const { harness, outcomeOf } = strikes();
-    await assertOneLiveKey(strikes(), "leave");
-    await assertNothingLeft(strikes(), "finish");
+    const { harness, outcomeOf } = scenarios();
+    await assertOneLiveKey(scenarios(), "leave");
+    await assertNothingLeft(scenarios(), "finish");
     const { dump } = await harness.reference("finish");
     assert.deepEqual(dump, (await harness.reference("destroy")).dump);
     assertRecovered(await outcomeOf(({ command }) => command === "finish"));

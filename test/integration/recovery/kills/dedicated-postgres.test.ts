@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import type { BackendAccount } from "../../../support/recovery/kills/backend";
-import { OwnPostgres } from "../../../support/recovery/kills/dedicated-postgres";
+import { DedicatedPostgres } from "../../../support/recovery/kills/dedicated-postgres";
 
 describe("the kill tests' view of a PostgreSQL server", function () {
   this.timeout(120_000);
-  let postgres: OwnPostgres;
+  let postgres: DedicatedPostgres;
 
   before(async () => {
-    postgres = await OwnPostgres.start();
+    postgres = await DedicatedPostgres.start();
     await postgres.query("CREATE DATABASE orders");
     for (const role of ["reader", "other"]) {
       await postgres.query(`CREATE ROLE ${role} LOGIN PASSWORD 'of ${role}'`);

@@ -4,7 +4,7 @@ import {
   assertAsAfterUp,
   assertNothingLeft,
   oneLiveKey,
-  strikesAt,
+  defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
 import { pointsOfEachKind } from "./points";
 
@@ -24,14 +24,14 @@ const idsOf: Partial<Record<string, string>> = {
 
 describe("interrupting and rerunning a command on deployments (Deployment Interface)", function () {
   this.timeout(1_800_000);
-  const strikes = strikesAt(deployments, namedPoints, {
+  const scenarios = defineKillTests(deployments, namedPoints, {
     commands: deployments.commands.map(({ name }) => name),
     idsOf: (what) => idsOf[what] ?? "",
   });
 
   for (const command of ["up", "rotate"]) {
     it(`has a baseline of one database, its roles and one login, stored in the Secret: ${command}`, async () => {
-      const { buckets, ...accounts } = (await strikes().harness.reference(command)).dump.store;
+      const { buckets, ...accounts } = (await scenarios().harness.reference(command)).dump.store;
       assert.equal(buckets.length, 1);
       const roles = ["admin", "owner", "reader", "writer"].map((role) => `${role} of a deployment`);
       assert.deepEqual(accounts, { ...oneLiveKey, usersWithoutAccess: roles });
@@ -39,12 +39,12 @@ describe("interrupting and rerunning a command on deployments (Deployment Interf
   }
 
   it("has an empty baseline after destroy", async () => {
-    await assertNothingLeft(strikes(), "destroy");
+    await assertNothingLeft(scenarios(), "destroy");
   });
 
   for (const command of ["refresh", "replace-bucket", "replace-access"]) {
     it(`has the same result after an uninterrupted ${command} as after up`, async () => {
-      await assertAsAfterUp(strikes(), command);
+      await assertAsAfterUp(scenarios(), command);
     });
   }
 });

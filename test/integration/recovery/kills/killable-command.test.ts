@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { answers, s3Secrets } from "../../../support/cosi-v1alpha1";
 import { OwnTemporaryFolder } from "../../../support/programs/leftovers";
 import { Stack } from "../../../support/stack";
-import { knowGranted } from "../../../support/recovery/kills/granted-secrets";
+import { registerGrantedSecrets } from "../../../support/recovery/kills/granted-secrets";
 import { KillableCommand } from "../../../support/recovery/kills/killable-command";
 import { objectStorage } from "../../../support/recovery/kills/objectstorage-v1alpha1/subject";
 
@@ -21,7 +21,7 @@ describe("a command that is killed", function () {
   });
 
   /** Prints the text in one command, then runs another, which scans that output. */
-  const said = async (text: string): Promise<void> => {
+  const assertPrinted = async (text: string): Promise<void> => {
     const command = new KillableCommand(stack, ["config", "get", text], temporary);
     assert.ok((await command.ended).text.includes(text));
     await stack.succeed(["version"]);
@@ -29,8 +29,8 @@ describe("a command that is killed", function () {
 
   it("has its output scanned for secrets by the next command, including secrets registered later", async () => {
     const secret = "s3cr3t-of/the+state";
-    await said(secret);
-    stack.know("a key", secret);
+    await assertPrinted(secret);
+    stack.registerSecret("a key", secret);
     await assert.rejects(stack.run(["version"]), (error: unknown) => {
       assert.match(String(error), /secrets where none may be:\na key \(plain\) in output \d+ \(config get/);
       return true;
@@ -45,8 +45,8 @@ describe("a command that is killed", function () {
     };
     const reply = answers.granted("reader", secrets);
     assert.ok(reply instanceof Uint8Array);
-    knowGranted(stack, objectStorage, "grant", reply);
-    await said(secrets.endpoint);
-    await assert.rejects(said(secrets.accessSecretKey), /accessSecretKey of a grant .* in output/);
+    registerGrantedSecrets(stack, objectStorage, "grant", reply);
+    await assertPrinted(secrets.endpoint);
+    await assert.rejects(assertPrinted(secrets.accessSecretKey), /accessSecretKey of a grant .* in output/);
   });
 });

@@ -14,7 +14,7 @@ import {
   assertNothingLeft,
   assertOneLiveKey,
   assertShared,
-  strikesAt,
+  defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
 import { dataOf } from "../../../support/recovery/kills/subject";
 import { installObjectBuckets } from "../../../support/models/objectbucket/workflow";
@@ -22,16 +22,16 @@ import type { RecordingDriver } from "../../../support/models/recorded-workflow"
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 import { cluster, newNamespace, type Cluster } from "../../../support/kubernetes/shared-cluster";
 
-const claimMade = /POST .*\/objectbucketclaims$/;
+const claimCreated = /POST .*\/objectbucketclaims$/;
 const claimPatched = /PATCH .*\/objectbucketclaims\/[^/]+$/;
-const secretMade = /POST .*\/secrets$/;
-const objectBucketMade = /POST .*\/objectbuckets$/;
+const secretCreated = /POST .*\/secrets$/;
+const objectBucketCreated = /POST .*\/objectbuckets$/;
 const objectBucketDeleted = /DELETE .*\/objectbuckets\/[^/]+$/;
 
 /** Named kill points where this model differs from the other models. */
 const namedPoints: readonly NamedPoint[] = [
   ...pointsOf("up", [
-    ["everything between the claim and its bucket's name", { request: claimMade, stage: "after" }, "all"],
+    ["everything between the claim and its bucket's name", { request: claimCreated, stage: "after" }, "all"],
     [
       "everything after the create had its effect, before its reply [OBC-066] [CASE-P32]",
       { rpc: "create", stage: "after" },
@@ -48,10 +48,10 @@ const namedPoints: readonly NamedPoint[] = [
       { request: claimPatched, stage: "before", since: "grant" },
       "all",
     ],
-    ["Ctrl-C when the Secret is written", { request: secretMade, stage: "after" }, "interrupt"],
+    ["Ctrl-C when the Secret is written", { request: secretCreated, stage: "after" }, "interrupt"],
     [
       "everything between the ObjectBucket and the claim's Bound",
-      { request: objectBucketMade, stage: "after" },
+      { request: objectBucketCreated, stage: "after" },
       "all",
     ],
   ]),
@@ -87,16 +87,16 @@ const namedPoints: readonly NamedPoint[] = [
 
 describe("interrupting and rerunning a command on object bucket claims (objectbucket.io/v1alpha1)", function () {
   this.timeout(1_800_000);
-  const strikes = strikesAt(objectBuckets, namedPoints);
+  const scenarios = defineKillTests(objectBuckets, namedPoints);
 
   it("has a baseline of one bucket and one valid key per account, stored in its Secret, and nothing after destroy", async () => {
-    for (const command of ["up", "change-config", "rotate"]) await assertOneLiveKey(strikes(), command);
-    await assertShared(strikes(), "share");
-    for (const command of ["destroy", "finish"]) await assertNothingLeft(strikes(), command);
+    for (const command of ["up", "change-config", "rotate"]) await assertOneLiveKey(scenarios(), command);
+    await assertShared(scenarios(), "share");
+    for (const command of ["destroy", "finish"]) await assertNothingLeft(scenarios(), command);
   });
 
   it("has the same result after a replacement as after up", async () => {
-    await assertAsAfterUp(strikes(), "replace-bucket");
+    await assertAsAfterUp(scenarios(), "replace-bucket");
   });
 });
 
@@ -144,7 +144,7 @@ new objectbucket.ObjectBucketClaim("photos", { namespace, storageClass: gold, ge
       const [name, ...others] = driver.buckets.keys();
       assert.deepEqual(others, []);
       // Some drivers return this for a bucket that they created.
-      driver.refuse("create", { code: status.ALREADY_EXISTS, message: `${name ?? ""} is there` });
+      driver.reject("create", { code: status.ALREADY_EXISTS, message: `${name ?? ""} is there` });
       const { code, text } = await program.stack.run(upArgs);
       assert.equal(code, 0, text);
       assert.match(text, takenUp);

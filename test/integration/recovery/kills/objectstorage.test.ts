@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { assertRecovered } from "../../../support/recovery/kills/assert-recovered";
 import { objectStorage } from "../../../support/recovery/kills/objectstorage-v1alpha1/subject";
-import { assertAsAfterUp, strikesAt } from "../../../support/recovery/kills/kill-scenarios";
+import { assertAsAfterUp, defineKillTests } from "../../../support/recovery/kills/kill-scenarios";
 import { furtherPointsOf, pointsOfEachKind } from "./points";
 
 const words = {
@@ -15,12 +15,12 @@ const namedPoints = [...pointsOfEachKind(words), ...furtherPointsOf(words)];
 
 describe("interrupting and rerunning a command", function () {
   this.timeout(1_800_000);
-  const strikes = strikesAt(objectStorage, namedPoints, {
+  const scenarios = defineKillTests(objectStorage, namedPoints, {
     commands: objectStorage.commands.map(({ name }) => name),
   });
 
   it("keeps operations that were in progress at Ctrl-C in the state [CASE-U17]", async () => {
-    const outcome = await strikes().outcomeOf(
+    const outcome = await scenarios().outcomeOf(
       ({ command, victim }) => command === "up" && victim === "interrupt",
     );
     assertRecovered(outcome);
@@ -33,7 +33,7 @@ describe("interrupting and rerunning a command", function () {
 
   for (const command of ["refresh", "replace-bucket", "replace-access"]) {
     it(`has the same result after an uninterrupted ${command} as after up`, async () => {
-      await assertAsAfterUp(strikes(), command);
+      await assertAsAfterUp(scenarios(), command);
     });
   }
 });

@@ -4,7 +4,7 @@ import { OwnTemporaryFolder } from "../../../support/programs/leftovers";
 import { quickProgram } from "../../../support/programs/program";
 import { s3DriverEnvironment } from "../../../support/drivers/s3-driver-environment";
 import { KillableCommand } from "../../../support/recovery/kills/killable-command";
-import { OwnStore } from "../../../support/recovery/kills/dedicated-store";
+import { DedicatedStore } from "../../../support/recovery/kills/dedicated-store";
 import { Stack } from "../../../support/stack";
 
 const program = `
@@ -19,7 +19,7 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });
 
 describe("a machine with an orphaned driver from a killed run", function () {
   this.timeout(300_000);
-  let store: OwnStore;
+  let store: DedicatedStore;
   let temporary: OwnTemporaryFolder;
   let stack: Stack;
   /** Socket folders and drivers left by the killed run. */
@@ -32,7 +32,7 @@ describe("a machine with an orphaned driver from a killed run", function () {
       .map(({ pid }) => pid);
 
   before(async () => {
-    [store, temporary] = await Promise.all([OwnStore.start(), OwnTemporaryFolder.create()]);
+    [store, temporary] = await Promise.all([DedicatedStore.start(), OwnTemporaryFolder.create()]);
     const variables = {
       ...temporary.variables,
       ...quickProgram,

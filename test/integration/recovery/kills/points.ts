@@ -1,7 +1,7 @@
 import { pointsOf, type NamedPoint } from "../../../support/recovery/kills/point";
 
 /** A model's terms for its claim and access. */
-export interface ClaimedWords {
+export interface ModelTerms {
   /** The claim, and the kind of the object that it binds to. */
   readonly claim: string;
   readonly bucket: string;
@@ -11,12 +11,12 @@ export interface ClaimedWords {
   readonly accesses: string;
 }
 
-const secretMade = /POST .*\/secrets$/;
+const secretCreated = /POST .*\/secrets$/;
 const secretPatched = /PATCH .*\/secrets\/[^/]+$/;
 const secretDeleted = /DELETE .*\/secrets\/[^/]+$/;
 const secretRead = /GET .*\/secrets\/[^/]+$/;
 
-function requestsOf({ claims, buckets, accesses }: ClaimedWords) {
+function requestsOf({ claims, buckets, accesses }: ModelTerms) {
   const object = (method: string, plural: string, rest = ""): RegExp =>
     new RegExp(`${method} .*/${plural}/[^/]+${rest}$`);
   return {
@@ -31,7 +31,7 @@ function requestsOf({ claims, buckets, accesses }: ClaimedWords) {
 }
 
 /** Named kill points for every command: one for each kind of timing and of interruption. */
-export function pointsOfEachKind(words: ClaimedWords): readonly NamedPoint[] {
+export function pointsOfEachKind(words: ModelTerms): readonly NamedPoint[] {
   const { bucketStatus, accessDeleted, claimDeleted, bucketObjectDeleted, bucketRead } = requestsOf(words);
   return [
     ...pointsOf("up", [
@@ -50,10 +50,10 @@ export function pointsOfEachKind(words: ClaimedWords): readonly NamedPoint[] {
         { rpc: "grant", stage: "after" },
         "all",
       ],
-      ["everything before the Secret is written", { request: secretMade, stage: "before" }, "all"],
+      ["everything before the Secret is written", { request: secretCreated, stage: "before" }, "all"],
       [
         "everything after all is written, before the state",
-        { request: secretMade, stage: "after", later: 2 },
+        { request: secretCreated, stage: "after", later: 2 },
         "all",
       ],
       ["the host alone before the grant", { rpc: "grant", stage: "before" }, "host"],
@@ -108,7 +108,7 @@ export function pointsOfEachKind(words: ClaimedWords): readonly NamedPoint[] {
 }
 
 /** Additional points of the same kinds. */
-export function furtherPointsOf(words: ClaimedWords): readonly NamedPoint[] {
+export function furtherPointsOf(words: ModelTerms): readonly NamedPoint[] {
   const { bucketStatus, accessStatus, accessDeleted, claimDeleted, accessRead } = requestsOf(words);
   return [
     ...pointsOf("up", [
@@ -129,7 +129,7 @@ export function furtherPointsOf(words: ClaimedWords): readonly NamedPoint[] {
         { request: accessStatus, stage: "after" },
         "all",
       ],
-      ["everything after the Secret is written", { request: secretMade, stage: "after" }, "all"],
+      ["everything after the Secret is written", { request: secretCreated, stage: "after" }, "all"],
       ["the host alone after the create had its effect", { rpc: "create", stage: "after" }, "host"],
       ["the CLI alone between two writes", { request: bucketStatus, stage: "after" }, "cli"],
       ["Ctrl-C twice while the grant is under way", { rpc: "grant", stage: "after" }, "interrupt twice"],
@@ -143,7 +143,7 @@ export function furtherPointsOf(words: ClaimedWords): readonly NamedPoint[] {
       ["everything after the Secret is gone", { request: secretDeleted, stage: "after" }, "all"],
       ["everything before the delete", { rpc: "delete", stage: "before" }, "all"],
       ["everything after the create had its effect", { rpc: "create", stage: "after" }, "all"],
-      ["everything before the new Secret is written", { request: secretMade, stage: "before" }, "all"],
+      ["everything before the new Secret is written", { request: secretCreated, stage: "before" }, "all"],
       ["the host alone after the delete's reply", { rpc: "delete", stage: "after", later: 1 }, "host"],
       ["the CLI alone after the grant had its effect", { rpc: "grant", stage: "after" }, "cli"],
       ["the driver alone after the delete had its effect", { rpc: "delete", stage: "after" }, "driver"],

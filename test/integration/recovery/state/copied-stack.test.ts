@@ -4,7 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { bucketAccessKind, bucketClaimKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { obligingDriver } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { diagnostics } from "../../../support/programs/output";
 import { quickProgram } from "../../../support/programs/program";
@@ -41,7 +41,7 @@ describe("objects that now have another owner or UID, on a real API server", fun
     folder = fs.mkdtempSync(path.join(os.tmpdir(), "copied-stack-"));
     cluster = await Cluster.start({ controllerManager: false });
     await cluster.createNamespace(namespace);
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
   });
   after(async () => {
     driver.stop();

@@ -116,7 +116,7 @@ describe("a stack whose state was lost, on a real store and a real API server", 
     await cluster.createNamespace(namespace);
     admin = new StoreAdmin(store);
     existing = admin.name();
-    await admin.makeBucket(existing);
+    await admin.createBucket(existing);
     const before = await newStack(write({ trigger: "1" }));
     try {
       await before.up();
@@ -186,8 +186,8 @@ describe("a stack whose state was lost, on a real store and a real API server", 
   it("leaves nothing behind when it is destroyed", async () => {
     await stack.destroy();
     assert.deepEqual([...(await listed(allKinds)).keys()], []);
-    const [made, bareBucket] = lost.buckets;
-    const left = await Promise.all([made, existing, bareBucket].map((name) => admin.bucketsNamed(name)));
+    const [created, bareBucket] = lost.buckets;
+    const left = await Promise.all([created, existing, bareBucket].map((name) => admin.bucketsNamed(name)));
     assert.deepEqual(left, [0, 1, 1]);
     const mine = new Set(lost.accounts);
     assert.deepEqual(

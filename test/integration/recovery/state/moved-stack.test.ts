@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../../../provider/kubernetes/ownership";
 import { bucketClaimKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { obligingDriver } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { diagnostics } from "../../../support/programs/output";
 import { quickProgram } from "../../../support/programs/program";
@@ -39,7 +39,7 @@ describe("a stack that is renamed or whose components are moved, on a real API s
   before(async () => {
     cluster = await Cluster.start({ controllerManager: false });
     await cluster.createNamespace(namespace);
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     stack = await Stack.create(
       { source: program },
       { ...cluster.variables, ...quickProgram, COSI_ENDPOINT: driver.endpoint },

@@ -38,7 +38,7 @@ interface Outputs {
   readonly accessKeyId: string;
   readonly accessSecretKey: string;
   readonly bucket: string;
-  readonly made: readonly string[];
+  readonly created: readonly string[];
 }
 
 describe("a stack restored from an older state, on a real store and a real API server", function () {
@@ -76,7 +76,7 @@ describe("a stack restored from an older state, on a real store and a real API s
   it("finds newer and rotated resources by name with up --refresh", async () => {
     await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"]);
     const found = await outputs();
-    assert.deepEqual([found.bucket, found.made], [lost.bucket, lost.made]);
+    assert.deepEqual([found.bucket, found.created], [lost.bucket, lost.created]);
     const { accessKeyId, accessSecretKey: secretAccessKey } = found;
     const user = new StoreAdmin({ ...store, accessKeyId, secretAccessKey });
     assert.equal(await user.get(found.bucket, "before"), "text");
@@ -92,7 +92,7 @@ describe("a stack restored from an older state, on a real store and a real API s
       [lost.accountId, accountId].filter((user) => users.includes(user)),
       [],
     );
-    const left = await Promise.all([lost.bucket, ...lost.made].map((name) => admin.bucketsNamed(name)));
+    const left = await Promise.all([lost.bucket, ...lost.created].map((name) => admin.bucketsNamed(name)));
     assert.deepEqual(left, [0, 0, 0]);
   });
 });

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { customResourceDefinitionKind } from "../../../../provider/kubernetes/object";
 import { crds } from "../../../../provider/models/objectstorage-v1alpha1/crds";
 import { bucketClaimKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { obligingDriver } from "../../../support/cosi-v1alpha1";
-import { FebruaryWorkflow } from "../../../support/models/cosi-2020-02/workflow";
-import { ProposalWorkflow } from "../../../support/models/cosi-2020-07/workflow";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
+import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
+import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { quickProgram } from "../../../support/programs/program";
 import type { FakeDriver } from "../../../support/fake-driver";
@@ -40,7 +40,7 @@ describe("a renamed stack, on a real API server", function () {
   before(async () => {
     cluster = await Cluster.start({ controllerManager: false });
     await cluster.createNamespace(photos.namespace);
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     stack = await Stack.create(
       { source: program("photos") },
       { ...cluster.variables, ...quickProgram, COSI_ENDPOINT: driver.endpoint },
@@ -100,8 +100,8 @@ describe("a renamed stack, on a real API server", function () {
   });
 });
 
-const july = async () => {
-  const workflow = await ProposalWorkflow.start();
+const start202007 = async () => {
+  const workflow = await Workflow202007.start();
   const source = `${workflow.programHead()}
 const photos = new july.BucketRequest("photos", { namespace, protocol: "s3", bucketClass: gold });
 new july.BucketAccessRequest("web", {
@@ -110,8 +110,8 @@ new july.BucketAccessRequest("web", {
   return { workflow, source, ends: ["revoke", "delete"] };
 };
 
-const february = async () => {
-  const workflow = await FebruaryWorkflow.start();
+const start202002 = async () => {
+  const workflow = await Workflow202002.start();
   const source = `${workflow.programHead()}
 const gold = new february.BucketClass("gold", {
   driver, name: "gold-" + namespace, supportedProtocols: ["s3"], releasePolicy: "Delete",
@@ -120,10 +120,10 @@ new february.Bucket("photos", { namespace, requestProtocol: "s3", bucketClass: g
   return { workflow, source, ends: ["delete"] };
 };
 
-for (const [proposal, begin] of Object.entries({ "2020-07-08": july, "2020-02-27": february })) {
+for (const [proposal, begin] of Object.entries({ "2020-07-08": start202007, "2020-02-27": start202002 })) {
   describe(`a renamed stack of the COSI proposal of ${proposal}, on a real API server`, function () {
     this.timeout(300_000);
-    let parts: Awaited<ReturnType<typeof july>> | Awaited<ReturnType<typeof february>>;
+    let parts: Awaited<ReturnType<typeof start202007>> | Awaited<ReturnType<typeof start202002>>;
     let stack: Stack;
 
     before(async () => {

@@ -9,12 +9,12 @@ import {
   account,
   handlerReference,
   handlerSettings,
-  obligingHandlers,
+  alwaysOkHandlers,
   paths,
   provisioner,
   replies,
 } from "../../../support/cosi-2020-02";
-import { controllerSettings, obligingController, paths as julyPaths } from "../../../support/cosi-2020-07";
+import { controllerSettings, alwaysOkController, paths as paths202007 } from "../../../support/cosi-2020-07";
 import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire } from "../../../support/lifecycle";
@@ -59,7 +59,7 @@ describe("a driver of cosi-2020-02", () => {
   let connection: Connection;
 
   beforeEach(async () => {
-    driver = await obligingHandlers().start();
+    driver = await alwaysOkHandlers().start();
     connection = new Connection(ctx.connections, handlerSettings(driver.endpoint));
   });
 
@@ -75,8 +75,8 @@ describe("a driver of cosi-2020-02", () => {
   };
 
   it("works alongside a cosi-2020-07 driver with the same package and message names [K02-108]", async () => {
-    const july = await obligingController().start();
-    const other = new Connection(ctx.connections, controllerSettings(july.endpoint));
+    const driver202007 = await alwaysOkController().start();
+    const other = new Connection(ctx.connections, controllerSettings(driver202007.endpoint));
     try {
       for (const rpc of rpcs) {
         await Promise.all([callsOf(connection)[rpc](), callsOf(other)[rpc]()]);
@@ -86,8 +86,8 @@ describe("a driver of cosi-2020-02", () => {
         rpcs.map((rpc) => paths[rpc]),
       );
       assert.deepEqual(
-        july.calls.map(({ path }) => path),
-        rpcs.map((rpc) => julyPaths[rpc]),
+        driver202007.calls.map(({ path }) => path),
+        rpcs.map((rpc) => paths202007[rpc]),
       );
       const bytes = message([1, "b1"], [2, 3], [4, 3]);
       const messageName = "cosi.v1.CreateBucketRequest";
@@ -99,14 +99,14 @@ describe("a driver of cosi-2020-02", () => {
       assert.throws(() => redact("cosi-2020-07", messageName, bytes));
     } finally {
       await other.close();
-      july.stop();
+      driver202007.stop();
     }
   });
 
   for (const rpc of rpcs) {
     it(`is expected but cosi-2020-07 is served: ${rpc} fails after one call and names the contract [K02-108]`, async () => {
-      const july = await obligingController().start();
-      const swapped = new Connection(ctx.connections, handlerSettings(july.endpoint));
+      const driver202007 = await alwaysOkController().start();
+      const swapped = new Connection(ctx.connections, handlerSettings(driver202007.endpoint));
       const retries: string[] = [];
       try {
         const call = callsOf(swapped, { retrying: (what) => retries.push(what) })[rpc];
@@ -121,10 +121,10 @@ describe("a driver of cosi-2020-02", () => {
           "cosi.v1.DynamicBucketHandler",
           "cosi.v1.StaticBucketHandler",
         );
-        assert.deepEqual([july.calls, retries], [[], []]);
+        assert.deepEqual([driver202007.calls, retries], [[], []]);
       } finally {
         await swapped.close();
-        july.stop();
+        driver202007.stop();
       }
     });
 
@@ -258,7 +258,7 @@ describe("a driver of cosi-2020-02", () => {
         rpcs.map((rpc) => paths[rpc]),
       );
       driver.stop();
-      driver = await obligingHandlers()
+      driver = await alwaysOkHandlers()
         .on(identityMethod, () => info(provisioner))
         .start();
       await connect(identityMethod);
@@ -278,7 +278,7 @@ describe("a driver of cosi-2020-02", () => {
     ] as const) {
       it(`gets every call when it reports its name ${what} [K02-018]`, async () => {
         driver.stop();
-        driver = await obligingHandlers()
+        driver = await alwaysOkHandlers()
           .on(identityMethod, () => reply)
           .start();
         await connect(identityMethod);
@@ -289,7 +289,7 @@ describe("a driver of cosi-2020-02", () => {
 
     it("gets every call if its free-form name matches [K02-007] [K02-018]", async () => {
       driver.stop();
-      driver = await obligingHandlers()
+      driver = await alwaysOkHandlers()
         .on(identityMethod, () => info("My driver @1"))
         .start();
       await connect(identityMethod);
@@ -299,7 +299,7 @@ describe("a driver of cosi-2020-02", () => {
 
     it("is recorded under a free-form name only if that name matches [K02-007] [K02-018]", async () => {
       driver.stop();
-      driver = await obligingHandlers()
+      driver = await alwaysOkHandlers()
         .on(identityMethod, () => info("My driver @1"))
         .start();
       const store = new Lifecycle(driverProvider);
@@ -324,7 +324,7 @@ describe("a driver of cosi-2020-02", () => {
     ] as const) {
       it(`gets no call when it reports ${what} [K02-018]`, async () => {
         driver.stop();
-        driver = await obligingHandlers()
+        driver = await alwaysOkHandlers()
           .on(identityMethod, () => reply)
           .start();
         await connect(identityMethod);

@@ -10,7 +10,7 @@ import type {
 import { Connection } from "../../../../provider/driver/connection";
 import {
   handlerSettings,
-  obligingHandlers,
+  alwaysOkHandlers,
   paths,
   provisioner,
   replies,
@@ -87,7 +87,7 @@ describe("the cosi-2020-02 wire format", () => {
   let connection: Connection;
 
   beforeEach(async () => {
-    driver = await obligingHandlers().start();
+    driver = await alwaysOkHandlers().start();
     connection = new Connection(ctx.connections, handlerSettings(driver.endpoint));
   });
 
@@ -134,9 +134,9 @@ describe("the cosi-2020-02 wire format", () => {
     const kind = protocol.toLowerCase();
 
     it(`encodes every field of a bucket and its account for ${protocol} [K02-100] [K02-103] [K02-105] [K02-107]`, async () => {
-      const made = await create(message([reply, created(authentication)]), protocol, "wo");
-      const { bucketId, issued } = made;
-      assert.deepEqual(made, {
+      const newlyCreated = await create(message([reply, created(authentication)]), protocol, "wo");
+      const { bucketId, issued } = newlyCreated;
+      assert.deepEqual(newlyCreated, {
         bucketId: "B1",
         bucketInfo: null,
         issued: { kind, values: { ...bucket, ...account } },

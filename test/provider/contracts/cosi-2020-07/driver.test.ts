@@ -7,7 +7,7 @@ import {
   controllerReference,
   controllerSettings,
   keys,
-  obligingController,
+  alwaysOkController,
   paths,
   provisioner,
   replies,
@@ -19,7 +19,7 @@ import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../../support/lifecycle";
 import { message } from "../../../support/protobuf";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
-import { TcpFront } from "../../../support/tcp-proxy";
+import { TcpProxy } from "../../../support/tcp-proxy";
 import {
   bucketAccessProvider as accessProvider,
   bucketProvider,
@@ -42,7 +42,7 @@ describe("a Driver of cosi-2020-07", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingController()
+    driver = await alwaysOkController()
       .on(identityMethod, () => info("rgw.example.com", 3))
       .on(v1alpha1.getInfo, () => answers.info("rgw.example.com"))
       .start();
@@ -171,10 +171,10 @@ describe("a Driver of cosi-2020-07", () => {
   });
 
   it("receives only calls for its own buckets, with either endpoint format, including on destroy", async () => {
-    const other = await obligingController().start();
-    const front = await new TcpFront(other.socket).start();
+    const other = await alwaysOkController().start();
+    const proxy = await new TcpProxy(other.socket).start();
     try {
-      const network = controllerReference(`localhost:${front.port}`, { driverName: "b/other.example.com" });
+      const network = controllerReference(`localhost:${proxy.port}`, { driverName: "b/other.example.com" });
       await life(controllerReference(driver.endpoint), { logicalName: "one", name: "one" });
       await life(network, { logicalName: "two", name: "two" });
       for (const [fake, name] of [
@@ -186,7 +186,7 @@ describe("a Driver of cosi-2020-07", () => {
       }
     } finally {
       await closeConnections();
-      front.stop();
+      proxy.stop();
       other.stop();
     }
   });

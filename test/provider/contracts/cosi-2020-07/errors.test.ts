@@ -7,7 +7,7 @@ import {
   bucketNameIn,
   controllerReference,
   controllerSettings,
-  obligingController,
+  alwaysOkController,
   paths,
   provisioner,
   replies,
@@ -70,7 +70,7 @@ describe("the errors of cosi-2020-07", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingController().start();
+    driver = await alwaysOkController().start();
     connection = new Connection(ctx.connections, {
       ...controllerSettings(driver.endpoint),
       firstRetryDelayMilliseconds: 1,

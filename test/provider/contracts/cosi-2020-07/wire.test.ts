@@ -9,7 +9,7 @@ import type {
 import { Connection } from "../../../../provider/driver/connection";
 import {
   controllerSettings,
-  obligingController,
+  alwaysOkController,
   paths,
   provisioner,
   replies,
@@ -34,7 +34,7 @@ describe("the cosi-2020-07 wire format", () => {
   let connection: Connection;
 
   beforeEach(async () => {
-    driver = await obligingController().start();
+    driver = await alwaysOkController().start();
     connection = new Connection(ctx.connections, controllerSettings(driver.endpoint));
   });
 

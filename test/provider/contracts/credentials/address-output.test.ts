@@ -3,8 +3,8 @@ import { addressOutput } from "../../../../provider/contracts/credentials/maskin
 import type { AccessOutputs } from "../../../../provider/resources/bucket-access/state";
 import { holdsSecret, isSecretOutput, secretOutput } from "../../../../provider/util/values";
 import { accessRequestOutputs } from "../../../../provider/models/cosi-2020-07/access-request-state";
-import { controllerReference, obligingController, paths as julyPaths } from "../../../support/cosi-2020-07";
-import { answers, obligingDriver, paths, s3Secrets } from "../../../support/cosi-v1alpha1";
+import { controllerReference, alwaysOkController, paths as paths202007 } from "../../../support/cosi-2020-07";
+import { answers, alwaysOkDriver, paths, s3Secrets } from "../../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { message } from "../../../support/protobuf";
@@ -57,7 +57,7 @@ describe("an address as an output", () => {
     ["with a signature secret", signed, true],
   ] as const) {
     it(`of an access is stored correctly, also after a refresh: ${what} [GRPC-084]`, async () => {
-      driver = await obligingDriver()
+      driver = await alwaysOkDriver()
         .on(paths.grant, () => answers.granted("account", { ...s3Secrets(), endpoint }))
         .start();
       const inputs = { driver: driverReference(driver.endpoint), bucketName: "b1", bucketId: "b1" };
@@ -72,7 +72,7 @@ describe("an address as an output", () => {
 
     it(`from the program is stored correctly: ${what} [GRPC-084]`, async () => {
       const keys = { accessKeyID: "AKEXAMPLE", accessSecretKey: "s3cr3t" };
-      driver = await obligingDriver()
+      driver = await alwaysOkDriver()
         .on(paths.grant, () => answers.granted("account", keys))
         .start();
       const inputs = { driver: driverReference(driver.endpoint), bucketName: "b1", bucketId: "b1" };
@@ -82,8 +82,8 @@ describe("an address as an output", () => {
 
     it(`in the driver's bucket details is stored correctly by the bucket and its accesses: ${what} [GRPC-084] [K07-121]`, async () => {
       const context = message([4, message([1, { endpoint }])]);
-      driver = await obligingController()
-        .on(julyPaths.create, () =>
+      driver = await alwaysOkController()
+        .on(paths202007.create, () =>
           message([
             1,
             message([1, "photos"], [2, context], [3, controllerReference("unix:///x.sock").driverName]),

@@ -14,7 +14,7 @@ import { printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 
 forEachContract("size limits", (contract) => {
-  const { bucket, access, obligingDriver, driverReference, say, ids, credential } = contract;
+  const { bucket, access, alwaysOkDriver, driverReference, translate: say, ids, credential } = contract;
   let driver: FakeDriver;
   let ofBucket: (changes?: Properties) => Properties;
   let ofAccess: (changes?: Properties) => Properties;
@@ -22,12 +22,12 @@ forEachContract("size limits", (contract) => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     large = { driver: { ...reference, largeFields: true } };
     ofBucket = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
-    const ofIt = { bucketName: "photos-1", bucketId: "b1" };
-    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...ofIt, ...changes });
+    const bucketRef = { bucketName: "photos-1", bucketId: "b1" };
+    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "photos-rw", ...bucketRef, ...changes });
   });
 
   afterEach(async () => {

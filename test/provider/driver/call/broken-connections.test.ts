@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import { driverName } from "../../../support/cosi-v1alpha1";
 import { DriverWorld } from "../../../support/models/driver-world";
-import { assertEnded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
 import { goaway, SocketProxy } from "../../../support/faults/socket-proxy";
 import { quickSettings } from "../../../support/settings";
 import type { Rpc } from "../../../support/models/objectstorage/storing-driver";
@@ -50,14 +50,14 @@ describe("a connection that breaks", function () {
   async function during(
     stack: SmallStack,
     rpc: Rpc,
-    meanwhile: (earlier: number) => void,
+    onRequest: (earlier: number) => void,
     when: "received" | "done" = "done",
   ): Promise<RunResult> {
     const removes = rpc === "delete" || rpc === "revoke";
-    if (removes && stack.state().size === 0) assertEnded(await stack.up());
+    if (removes && stack.state().size === 0) assertSucceeded(await stack.up());
     let earlier = 0;
     const off = world.driver.on(when, (call) => {
-      if (call.rpc === rpc) meanwhile(earlier++);
+      if (call.rpc === rpc) onRequest(earlier++);
       return Promise.resolve(undefined);
     });
     try {
@@ -65,7 +65,7 @@ describe("a connection that breaks", function () {
       return await (removes ? stack.destroy() : stack.up());
     } finally {
       off();
-      network.heal();
+      network.restore();
     }
   }
 
@@ -73,11 +73,11 @@ describe("a connection that breaks", function () {
   const sent = (rpc: Rpc): number => world.driver.rpcs().filter((known) => known === rpc).length;
 
   async function assertLeavesNothing(stack: SmallStack): Promise<void> {
-    assertEnded(await stack.up());
-    assert.deepEqual(world.holds(), { buckets: 1, keys: 1 });
+    assertSucceeded(await stack.up());
+    assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
     assert.deepEqual(world.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
-    assertEnded(await stack.destroy());
-    assert.deepEqual(world.holds(), { buckets: 0, keys: 0 });
+    assertSucceeded(await stack.destroy());
+    assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
     assert.equal(stack.state().size, 0);
   }
 
@@ -86,9 +86,9 @@ describe("a connection that breaks", function () {
       for (const [where, forward] of Object.entries(cuts)) {
         const stack = world.stack(settings());
         const result = await during(stack, rpc, (earlier) => {
-          if (earlier === 0) network.treat({ forward, fault: "cut" });
+          if (earlier === 0) network.failNextResponse({ forward, fault: "cut" });
         });
-        assertEnded(result, `cut ${where}`);
+        assertSucceeded(result, `cut ${where}`);
         assert.equal(sent(rpc), 2, `cut ${where}`);
         assertLeakWarning(result, rpc);
         await assertLeavesNothing(stack);
@@ -99,9 +99,9 @@ describe("a connection that breaks", function () {
       useFakeClock();
       const stack = world.stack(settings({ callTimeoutSeconds: 0.5 }));
       const result = await during(stack, rpc, (earlier) => {
-        if (earlier === 0) network.treat({ forward: () => 5, fault: "stall" });
+        if (earlier === 0) network.failNextResponse({ forward: () => 5, fault: "stall" });
       });
-      assertEnded(result);
+      assertSucceeded(result);
       assert.ok(sent(rpc) > 1);
       assertLeakWarning(result, rpc);
       await assertLeavesNothing(stack);
@@ -117,19 +117,19 @@ describe("a connection that breaks", function () {
         for (const second of ["up", "destroy"] as const) {
           const stack = world.stack(brief);
           const result = await during(stack, rpc, () => {
-            network.treat({ forward: () => 5, fault });
+            network.failNextResponse({ forward: () => 5, fault });
           });
           assertText(result, stack, rpc);
           if (rpc === "create" || rpc === "grant") {
             const name = rpc === "create" ? "bucket" : "access";
             assert.equal(stack.state().get(name)?.failed, true, "kept as failed");
-            assert.deepEqual(world.holds(), { buckets: 1, keys: rpc === "grant" ? 1 : 0 });
-            if (second === "destroy") assertEnded(await stack.destroy());
+            assert.deepEqual(world.counts(), { buckets: 1, keys: rpc === "grant" ? 1 : 0 });
+            if (second === "destroy") assertSucceeded(await stack.destroy());
           } else {
-            assert.deepEqual(world.holds(), { buckets: rpc === "delete" ? 0 : 1, keys: 0 });
-            assertEnded(await stack.destroy());
+            assert.deepEqual(world.counts(), { buckets: rpc === "delete" ? 0 : 1, keys: 0 });
+            assertSucceeded(await stack.destroy());
           }
-          if (second === "destroy") assert.deepEqual(world.holds(), { buckets: 0, keys: 0 });
+          if (second === "destroy") assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
           await assertLeavesNothing(stack);
         }
       });
@@ -140,7 +140,7 @@ describe("a connection that breaks", function () {
       const result = await during(stack, rpc, () => {
         network.inject(goaway(2 ** 31 - 1));
       });
-      assertEnded(result);
+      assertSucceeded(result);
       assert.deepEqual(result.warnings, []);
       assert.equal(sent(rpc), 1);
       await assertLeavesNothing(stack);
@@ -151,7 +151,7 @@ describe("a connection that breaks", function () {
       const result = await during(stack, rpc, (earlier) => {
         if (earlier === 0) network.inject(goaway(1));
       });
-      assertEnded(result);
+      assertSucceeded(result);
       assert.equal(sent(rpc), 2);
       assertLeakWarning(result, rpc);
       await assertLeavesNothing(stack);

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { answers, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import { failedResource, Lifecycle } from "../../../support/lifecycle";
-import { oddAnswer } from "../../../support/drivers/responses/anomalous-responses";
-import { okAnswer, type RawAnswer } from "../../../support/drivers/responses/raw-response";
+import { anomalousResponse } from "../../../support/drivers/responses/anomalous-responses";
+import { okResponse, type RawResponse } from "../../../support/drivers/responses/raw-response";
 import { RawDriver } from "../../../support/drivers/responses/raw-driver";
 import { beginRun, closeConnections } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
@@ -14,7 +14,7 @@ const message = (response: ReturnType<typeof answers.created>): Uint8Array =>
 
 describe("a create response broken at the transport level", () => {
   const bucket = new Lifecycle(bucketProvider);
-  let creates: RawAnswer[];
+  let creates: RawResponse[];
   let driver: RawDriver;
 
   const create = () =>
@@ -26,8 +26,8 @@ describe("a create response broken at the transport level", () => {
 
   before(async () => {
     driver = await new RawDriver(({ path }) => {
-      if (path === paths.getInfo) return okAnswer(message(answers.info()));
-      return creates.shift() ?? okAnswer(message(answers.created("b1")));
+      if (path === paths.getInfo) return okResponse(message(answers.info()));
+      return creates.shift() ?? okResponse(message(answers.created("b1")));
     }).start();
   });
   beforeEach(beginRun);
@@ -42,7 +42,7 @@ describe("a create response broken at the transport level", () => {
     "a message that is not the gzip it says",
   ]) {
     it(`by ${name}, leaves the bucket in the state as failed [OS1-090]`, async () => {
-      creates = Array.from({ length: 3 }, () => oddAnswer(name)(message(answers.created("b1")), ""));
+      creates = Array.from({ length: 3 }, () => anomalousResponse(name)(message(answers.created("b1")), ""));
       const failed = await failedResource(create());
       assert.equal(failed.properties["bucketId"], null);
       assertCode(failed.message, "DriverCallFailed", "INTERNAL", "returned OK", "cannot be read");
@@ -52,7 +52,7 @@ describe("a create response broken at the transport level", () => {
   for (const code of [11, 12]) {
     it(`by a subsequent stream reset with ${code}, causes a retry [OS1-090]`, async () => {
       creates = [
-        oddAnswer(`a stream that is reset with ${code} behind the message`)(
+        anomalousResponse(`a stream that is reset with ${code} behind the message`)(
           message(answers.created("b1")),
           "",
         ),

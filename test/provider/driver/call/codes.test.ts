@@ -13,7 +13,7 @@ import { forEachContract } from "../../../support/contracts-under-test";
 import { answers, driverName, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
-import { framed, HttpFront, type HttpAnswer } from "../../../support/http-proxy";
+import { framed, HttpProxy, type HttpResponse } from "../../../support/http-proxy";
 import { eventually } from "../../../support/stub-driver";
 import { ctx } from "../../../support/run";
 import { useFakeClock } from "../../../support/fake-clock";
@@ -22,10 +22,10 @@ const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };
 const never = new Promise<never>(() => undefined);
 
 forEachContract("what the caller does after a code", (contract) => {
-  const { obligingDriver, settings, onWire, say, ids } = contract;
+  const { alwaysOkDriver, settings, onWire, translate: say, ids } = contract;
   let driver: FakeDriver;
   let connection: Connection;
-  let front: HttpFront | undefined;
+  let proxy: HttpProxy | undefined;
 
   const use = async (fake: FakeDriver, changes: Partial<ConnectionSettings> = {}): Promise<void> => {
     driver = await fake.start();
@@ -33,18 +33,18 @@ forEachContract("what the caller does after a code", (contract) => {
   };
   /** Responds to create and grant instead of a driver. @param at Receives the number of earlier calls. */
   const useFront = async (
-    at: (path: string, earlier: number) => HttpAnswer | undefined,
+    at: (path: string, earlier: number) => HttpResponse | undefined,
     changes: Partial<ConnectionSettings> = {},
   ): Promise<void> => {
-    driver = await obligingDriver().start();
-    front = await new HttpFront(driver.socket).start();
+    driver = await alwaysOkDriver().start();
+    proxy = await new HttpProxy(driver.socket).start();
     let earlier = 0;
-    front.at = (path, stage) => {
+    proxy.at = (path, stage) => {
       if (stage === "after" || path === onWire(paths.getInfo)) return undefined;
       earlier += 1;
       return at(path, earlier - 1);
     };
-    connection = new Connection(ctx.connections, { ...settings(front.endpoint), ...changes });
+    connection = new Connection(ctx.connections, { ...settings(proxy.endpoint), ...changes });
   };
   const create = () => connection.client.createBucket({ name: "b1", parameters: {} }, target);
   const grant = (name = "a1") =>
@@ -56,14 +56,14 @@ forEachContract("what the caller does after a code", (contract) => {
 
   afterEach(async () => {
     await connection.close();
-    front?.stop();
-    front = undefined;
+    proxy?.stop();
+    proxy = undefined;
     driver.stop();
   });
 
   describe("timeouts and retries", () => {
     it(`have the specified defaults ${ids("[GRPC-051]", "[DEP-047]")}`, () => {
-      driver = obligingDriver();
+      driver = alwaysOkDriver();
       connection = new Connection(ctx.connections, settings(driver.endpoint));
       assert.deepEqual(defaultTimeouts, {
         connectTimeoutSeconds: 30,
@@ -76,7 +76,7 @@ forEachContract("what the caller does after a code", (contract) => {
     it(`stop at the budget and report the attempt count and duration ${ids("[GRPC-051]", "[DEP-047]")}`, async () => {
       useFakeClock();
       await use(
-        obligingDriver().on(paths.create, () => ({ code: status.UNAVAILABLE, message: "out to lunch" })),
+        alwaysOkDriver().on(paths.create, () => ({ code: status.UNAVAILABLE, message: "out to lunch" })),
         { retryBudgetSeconds: 0.5 },
       );
       const { message, details } = await driverError(create());
@@ -98,7 +98,7 @@ forEachContract("what the caller does after a code", (contract) => {
       useFakeClock();
       // The only slot is held by a call that outlasts the other call's budget.
       await use(
-        obligingDriver()
+        alwaysOkDriver()
           .on(paths.create, () => ({ code: status.ABORTED, message: "busy" }))
           .on(paths.grant, async () => (await sleep(700), answers.granted("a1"))),
         { retryBudgetSeconds: 0.3, maxConcurrentCalls: 1, firstRetryDelayMilliseconds: 100 },
@@ -122,7 +122,7 @@ forEachContract("what the caller does after a code", (contract) => {
     it(`have a deadline per attempt that also cancels the call in the driver ${ids("[GRPC-050]", "[DEP-047]")}`, async () => {
       useFakeClock();
       await use(
-        obligingDriver().on(paths.create, () => never),
+        alwaysOkDriver().on(paths.create, () => never),
         { callTimeoutSeconds: 0.2, retryBudgetSeconds: 0.3 },
       );
       const { message, details } = await driverError(create());
@@ -137,7 +137,7 @@ forEachContract("what the caller does after a code", (contract) => {
     it(`have a deadline for DriverGetInfo too ${ids("[GRPC-050]", "[DEP-047]")}`, async () => {
       useFakeClock();
       await use(
-        obligingDriver().on(paths.getInfo, () => never),
+        alwaysOkDriver().on(paths.getInfo, () => never),
         { callTimeoutSeconds: 0.2, connectTimeoutSeconds: 0.3 },
       );
       await assert.rejects(
@@ -151,7 +151,7 @@ forEachContract("what the caller does after a code", (contract) => {
     });
 
     it(`cap backoff at 5 s, so that a call resumes soon after a long outage ${ids("[GRPC-052] [GRPC-078]", "[DEP-047] [DEP-065]")}`, () => {
-      driver = obligingDriver();
+      driver = alwaysOkDriver();
       connection = new Connection(ctx.connections, settings(driver.endpoint));
       // The outage ends 20 s after the first attempt. The next attempt starts within the maximum backoff.
       for (const random of [() => 0, () => 0.5, () => 1, Math.random]) {
@@ -171,7 +171,7 @@ forEachContract("what the caller does after a code", (contract) => {
     it(`is reconnected, even after an outage longer than the connect timeout ${ids("[GRPC-078]", "[DEP-065]")}`, async () => {
       useFakeClock();
       await use(
-        obligingDriver().on(paths.create, async (_, earlier) => {
+        alwaysOkDriver().on(paths.create, async (_, earlier) => {
           if (earlier > 0) return answers.created("b1");
           driver.kill();
           await sleep(900);
@@ -187,7 +187,7 @@ forEachContract("what the caller does after a code", (contract) => {
     it("permanently fails the call, reporting the attempts that reached it", async () => {
       useFakeClock();
       await use(
-        obligingDriver().on(paths.create, () => {
+        alwaysOkDriver().on(paths.create, () => {
           driver.kill();
           return never;
         }),
@@ -208,7 +208,7 @@ forEachContract("what the caller does after a code", (contract) => {
     for (const code of [status.RESOURCE_EXHAUSTED, status.CANCELLED, status.DEADLINE_EXCEEDED]) {
       it(`with ${status[code]} is retried until it recovers ${ids("[GRPC-078]", "[DEP-065]")}`, async () => {
         await use(
-          obligingDriver().on(paths.create, (_, earlier) =>
+          alwaysOkDriver().on(paths.create, (_, earlier) =>
             earlier < 5 ? { code, message: "not yet" } : answers.created("b1"),
           ),
         );
@@ -220,7 +220,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
   it(`retries ABORTED with backoff and blocks other calls for the bucket meanwhile ${ids("[GRPC-070]", "[DEP-061]")}`, async () => {
     await use(
-      obligingDriver().on(paths.grant, (_, earlier) =>
+      alwaysOkDriver().on(paths.grant, (_, earlier) =>
         earlier < 3 ? { code: status.ABORTED, message: "pending" } : answers.granted("a1"),
       ),
       { firstRetryDelayMilliseconds: 100 },
@@ -251,7 +251,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
   it(`never repeats a call that is UNIMPLEMENTED, and names RPC and driver ${ids("[GRPC-073] [CASE-C34]", "[DEP-063]")}`, async () => {
     await use(
-      obligingDriver().on(paths.create, () => ({ code: status.UNIMPLEMENTED, message: "no create" })),
+      alwaysOkDriver().on(paths.create, () => ({ code: status.UNIMPLEMENTED, message: "no create" })),
     );
     const { message } = await driverError(create());
     assert.ok(
@@ -268,7 +268,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
       it(`is tried three times: ${name} twice, then OK, is a success ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
         await use(
-          obligingDriver().on(paths.create, (_, earlier) =>
+          alwaysOkDriver().on(paths.create, (_, earlier) =>
             earlier < 2 ? { code, message: "oops" } : answers.created("b1"),
           ),
         );
@@ -278,7 +278,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
       it(`fails with the last message: ${name} ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
         await use(
-          obligingDriver().on(paths.create, (_, earlier) => ({ code, message: `oops ${earlier + 1}` })),
+          alwaysOkDriver().on(paths.create, (_, earlier) => ({ code, message: `oops ${earlier + 1}` })),
         );
         const { message } = await driverError(create());
         assert.match(
@@ -294,7 +294,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
     /** Returns these codes in order, then OK. */
     const inTurn = (path: string, ok: Answer, codes: readonly number[]): FakeDriver =>
-      obligingDriver().on(path, (_, earlier) => {
+      alwaysOkDriver().on(path, (_, earlier) => {
         const code = codes[earlier];
         return code === undefined ? ok : { code, message: `oops ${earlier + 1}` };
       });
@@ -343,7 +343,7 @@ forEachContract("what the caller does after a code", (contract) => {
     };
     for (const [what, bytes] of Object.entries(faults)) {
       it(`${what} is not retried for a grant and leaves the outcome unknown ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
-        await use(obligingDriver().on(paths.grant, () => bytes));
+        await use(alwaysOkDriver().on(paths.grant, () => bytes));
         const { message, details } = await driverError(grant());
         assertCode(
           message,
@@ -357,7 +357,7 @@ forEachContract("what the caller does after a code", (contract) => {
       });
 
       it(`${what} makes three attempts of a create`, async () => {
-        await use(obligingDriver().on(paths.create, () => bytes));
+        await use(alwaysOkDriver().on(paths.create, () => bytes));
         const { details } = await driverError(create());
         assert.equal(details.outcomeUnknown, true);
         assert.equal(calls(paths.create).length, 3);
@@ -367,7 +367,7 @@ forEachContract("what the caller does after a code", (contract) => {
     const ok = { "grpc-status": "0" };
     const message = Buffer.from(answers.created("b1") as Uint8Array);
     const large = Buffer.alloc(4 * 1024 * 1024 + 1, 0x0a);
-    const compressed = (encoding: string, bytes: Uint8Array): HttpAnswer => ({
+    const compressed = (encoding: string, bytes: Uint8Array): HttpResponse => ({
       headers: { "content-type": "application/grpc", "grpc-encoding": encoding },
       body: framed(bytes, true),
     });
@@ -391,16 +391,16 @@ forEachContract("what the caller does after a code", (contract) => {
       ["that is not deflated", compressed("deflate", message), /Failed to decompress deflate/],
       ["compressed and said not to be", compressed("identity", message), /unknown compression/],
       ["compressed by a method of nobody", compressed("br", message), /unknown compression/],
-    ] as const satisfies readonly (readonly [string, HttpAnswer, RegExp])[]) {
+    ] as const satisfies readonly (readonly [string, HttpResponse, RegExp])[]) {
       it(`${what} counts as a driver error after the call took effect, regardless of the grpc-js code ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
         await useFront(() => ({ ...response, trailers: ok }));
         for (const [call, path, attempts] of [
           [grant, paths.grant, 1],
           [create, paths.create, 3],
         ] as const) {
-          const { message: said, details, code } = await driverError(call());
+          const { message: output, details, code } = await driverError(call());
           assertCode(
-            said,
+            output,
             "DriverCallFailed",
             "INTERNAL",
             "returned OK",
@@ -409,7 +409,7 @@ forEachContract("what the caller does after a code", (contract) => {
             "violates the contract",
           );
           assert.deepEqual([code, details.outcomeUnknown], [status.INTERNAL, true]);
-          assert.equal(front?.paths.filter((asked) => asked === onWire(path)).length, attempts);
+          assert.equal(proxy?.paths.filter((asked) => asked === onWire(path)).length, attempts);
         }
       });
     }
@@ -423,7 +423,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
     for (const length of [100_000, 2_000_000]) {
       it(`is reported after one attempt, with an unknown outcome: ${length} bytes [GRPC-059] [GRPC-062] [GRPC-079]`, async () => {
-        await use(obligingDriver().on(paths.delete, () => rejected(length)));
+        await use(alwaysOkDriver().on(paths.delete, () => rejected(length)));
         const call = connection.client.deleteBucket({ bucketId: "b1", context: {} }, target);
         const { message, details, code } = await driverError(call);
         assertCode(
@@ -440,7 +440,7 @@ forEachContract("what the caller does after a code", (contract) => {
     }
 
     it("is also reported after one attempt for DriverGetInfo", async () => {
-      await use(obligingDriver().on(paths.getInfo, () => rejected(100_000)));
+      await use(alwaysOkDriver().on(paths.getInfo, () => rejected(100_000)));
       await assert.rejects(
         connection.identity(),
         errorWith("DriverCallFailed", "DriverGetInfo: INTERNAL", "64 KB", "driver's log"),
@@ -450,7 +450,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
     it("causes concurrent calls to be retried instead of failing [GRPC-079]", async () => {
       await use(
-        obligingDriver()
+        alwaysOkDriver()
           .on(paths.create, (_, earlier) => (earlier === 0 ? never : answers.created("b2")))
           .on(paths.delete, () => rejected(100_000)),
       );
@@ -504,7 +504,7 @@ forEachContract("what the caller does after a code", (contract) => {
       useFakeClock();
       let left = 3;
       await useFront(() => undefined);
-      const pass = front;
+      const pass = proxy;
       assert.ok(pass !== undefined);
       pass.at = () => (left-- > 0 ? httpError(404) : undefined);
       assert.equal((await connection.identity())?.name, driverName);
@@ -520,7 +520,7 @@ forEachContract("what the caller does after a code", (contract) => {
       );
     });
 
-    const httpError = (code: number): HttpAnswer => ({
+    const httpError = (code: number): HttpResponse => ({
       status: code,
       headers: { "content-type": "text/html" },
       // With HTTP 200, grpc-js parses a page as the frame of a large message.
@@ -530,7 +530,7 @@ forEachContract("what the caller does after a code", (contract) => {
 });
 
 forEachContract("defaultHint", (contract) => {
-  const { say } = contract;
+  const { translate: say } = contract;
   const { terms } = contractOf(contract.name);
   const all: readonly Verb[] = ["identify", "create", "delete", "grant", "revoke"];
   const created: readonly Verb[] = ["create", "grant"];

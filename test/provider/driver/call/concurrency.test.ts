@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { sleep } from "../../../../provider/driver/call/retry";
 import type { DriverReference } from "../../../../provider/driver/reference";
-import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
@@ -16,7 +16,7 @@ describe("Drivers that share an endpoint, one through COSI_ENDPOINT", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = obligingDriver();
+    driver = alwaysOkDriver();
     const slowly = async (answer: Answer): Promise<Answer> => {
       await sleep(20);
       return answer;

@@ -12,7 +12,7 @@ import { driverName } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
 import { DriverWorld } from "../../../support/models/driver-world";
 import { RpcProxy, type RpcName, type RpcStage } from "../../../support/faults/rpc-proxy";
-import { assertEnded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
 import { quickSettings } from "../../../support/settings";
 import { eventually } from "../../../support/stub-driver";
 import { closeConnections, ctx } from "../../../support/run";
@@ -30,11 +30,11 @@ type Provisioner = keyof typeof rpcNames;
 const provisioner: readonly Provisioner[] = ["create", "grant", "revoke", "delete"];
 
 async function assertLeavesNothing(stack: SmallStack, world: DriverWorld): Promise<void> {
-  assertEnded(await stack.up());
-  assert.deepEqual(world.holds(), { buckets: 1, keys: 1 });
+  assertSucceeded(await stack.up());
+  assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
   assert.deepEqual(world.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
-  assertEnded(await stack.destroy());
-  assert.deepEqual(world.holds(), { buckets: 0, keys: 0 });
+  assertSucceeded(await stack.destroy());
+  assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
   assert.equal(stack.state().size, 0);
 }
 
@@ -67,7 +67,7 @@ describe("a driver that takes longer than the deadline", function () {
     times: number,
   ): Promise<RunResult> {
     const removes = rpc === "delete" || rpc === "revoke";
-    if (removes) assertEnded(await stack.up());
+    if (removes) assertSucceeded(await stack.up());
     let left = times;
     network.at = async (point) => {
       if (point.rpc !== rpc || point.stage !== stage || left === 0) return undefined;
@@ -75,14 +75,14 @@ describe("a driver that takes longer than the deadline", function () {
       await sleep(600);
       return undefined;
     };
-    network.front.calls.length = 0;
+    network.server.calls.length = 0;
     const result = await (removes ? stack.destroy() : stack.up());
     network.at = () => undefined;
     return result;
   }
 
   const attempts = (rpc: Provisioner) =>
-    network.front.calls.filter(({ path }) => path.endsWith(`/${rpcNames[rpc]}`));
+    network.server.calls.filter(({ path }) => path.endsWith(`/${rpcNames[rpc]}`));
 
   for (const rpc of provisioner) {
     it(`once for ${rpcNames[rpc]} has the call cancelled and retried [GRPC-050] [GRPC-078]`, async () => {
@@ -90,7 +90,7 @@ describe("a driver that takes longer than the deadline", function () {
       for (const stage of ["before", "after"] as const) {
         const stack = world.stack(settings());
         const result = await delayed(stack, rpc, stage, 1);
-        assertEnded(result);
+        assertSucceeded(result);
         assert.equal(result.warnings.length, rpc === "grant" ? 1 : 0, result.warnings.join("\n"));
         const sent = attempts(rpc);
         assert.ok(sent.length > 1);
@@ -109,7 +109,7 @@ describe("a driver that takes longer than the deadline", function () {
     it(`for every ${rpcNames[rpc]} fails the run with DEADLINE_EXCEEDED without losing state [GRPC-050] [GRPC-051] [GRPC-053]`, async () => {
       useFakeClock();
       const stack = world.stack(settings({ retryBudgetSeconds: 0.6 }));
-      const { message, stoppedAt, ended, began } = await delayed(
+      const { message, stoppedAt, endedAt, startedAt } = await delayed(
         stack,
         rpc,
         "after",
@@ -127,11 +127,11 @@ describe("a driver that takes longer than the deadline", function () {
       assert.ok(message.includes(`driver ${driverName} at unix://`), message);
       assert.match(message, /callTimeoutSeconds/);
       // The budget, one deadline and a margin for a busy machine.
-      assert.ok(ended - began < 20_000);
+      assert.ok(endedAt - startedAt < 20_000);
       assert.equal(stack.state().get(resource)?.failed, rpc === "create" || rpc === "grant");
-      assert.equal(world.holds().buckets, rpc === "delete" ? 0 : 1);
-      assert.equal(world.holds().keys, rpc === "grant" ? 1 : 0);
-      if (rpc === "delete" || rpc === "revoke") assertEnded(await stack.destroy());
+      assert.equal(world.counts().buckets, rpc === "delete" ? 0 : 1);
+      assert.equal(world.counts().keys, rpc === "grant" ? 1 : 0);
+      if (rpc === "delete" || rpc === "revoke") assertSucceeded(await stack.destroy());
       await assertLeavesNothing(stack, world);
     });
   }
@@ -176,11 +176,11 @@ describe("an endpoint without a working driver", function () {
     next = /driver is running/,
     code: ErrorCode = "DriverUnreachable",
   ): Promise<void> {
-    const { stoppedAt, message, began, ended } = await stack.up();
+    const { stoppedAt, message, startedAt, endedAt } = await stack.up();
     assert.equal(stoppedAt, "driver");
     assertCode(message, code, text, world.driver.fake.socket, next);
-    assert.ok(ended - began >= 400, "the wait was used");
-    assert.ok(ended - began < 20_000);
+    assert.ok(endedAt - startedAt >= 400, "the wait was used");
+    assert.ok(endedAt - startedAt < 20_000);
     assert.equal(stack.state().size, 0);
     stop();
     await world.start();
@@ -252,7 +252,7 @@ describe("an endpoint without a working driver", function () {
     await sleep(400);
     fs.rmSync(world.driver.fake.socket);
     await world.start();
-    assertEnded(await running);
+    assertSucceeded(await running);
     await assertLeavesNothing(stack, world);
   });
 
@@ -331,8 +331,8 @@ describe("an endpoint without a working driver", function () {
       await world.start();
       const { socket } = world.driver.fake;
       const stack = world.stack(settings());
-      assertEnded(await stack.up());
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.up());
+      assertSucceeded(await stack.destroy());
       await closeConnections();
       fs.chmodSync(socket, socketMode);
       fs.chmodSync(path.dirname(socket), folderMode);
@@ -349,8 +349,8 @@ describe("an endpoint without a working driver", function () {
       const running = command();
       await sleep(400);
       await world.start();
-      assertEnded(await running);
+      assertSucceeded(await running);
     }
-    assert.deepEqual(world.holds(), { buckets: 0, keys: 0 });
+    assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
   });
 });

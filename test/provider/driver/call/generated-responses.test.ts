@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { ReplyBench } from "../../../support/drivers/responses/response-harness";
+import { ResponseHarness } from "../../../support/drivers/responses/response-harness";
 import { caseArbitrary } from "../../../support/drivers/responses/response-case";
 
 /** About 2100 replies; the soak sends a hundred thousand. */
@@ -7,16 +7,16 @@ const cases = 1500;
 
 describe("valid and malformed driver responses", function () {
   this.timeout(600_000);
-  let bench: ReplyBench;
+  let harness: ResponseHarness;
 
   before(async () => {
-    bench = await new ReplyBench().start();
+    harness = await new ResponseHarness().start();
   });
-  after(() => bench.stop());
+  after(() => harness.stop());
 
   it("yield a correct state or an error that tracks possible resources, with no unrequested delete or exposed secret [OS1-090]", async () => {
     await fc.assert(
-      fc.asyncProperty(caseArbitrary, (given) => bench.judge(given)),
+      fc.asyncProperty(caseArbitrary, (given) => harness.check(given)),
       { numRuns: cases },
     );
   });

@@ -7,7 +7,7 @@ import { beginRun, closeConnections } from "../../../support/run";
 
 /** Resources of a driver whose socket is now served by another driver. */
 forEachContract("a socket that is another driver's by now", (contract) => {
-  const { bucket, access, obligingDriver, driverReference, ids } = contract;
+  const { bucket, access, alwaysOkDriver, driverReference, ids } = contract;
   const ofBucket = { logicalName: "photos", deletionPolicy: "Delete" };
   const ofAccess = { logicalName: "reader", bucketName: "b1", bucketId: "b1" };
   let own: FakeDriver;
@@ -16,8 +16,8 @@ forEachContract("a socket that is another driver's by now", (contract) => {
 
   beforeEach(async () => {
     beginRun();
-    own = await obligingDriver().start();
-    other = await obligingDriver("other.example.com").start();
+    own = await alwaysOkDriver().start();
+    other = await alwaysOkDriver("other.example.com").start();
     elsewhere = { ...driverReference(other.endpoint) };
   });
 

@@ -27,10 +27,10 @@ describe("a delete in progress", () => {
   function begun(changes: Partial<CallTarget> = {}): RetryState {
     mock.timers.enable({ apis: ["Date"] });
     const method = { verb: "delete", path: "/cosi.v1.CosiController/DeleteBucket" } as const;
-    const course = new RetryState(method, { ...target, ...changes }, budgetSeconds, terms);
-    course.begin();
-    course.fail({ failure: inProgress, driver: provisioner, sent: true });
-    return course;
+    const retryState = new RetryState(method, { ...target, ...changes }, budgetSeconds, terms);
+    retryState.begin();
+    retryState.fail({ failure: inProgress, driver: provisioner, sent: true });
+    return retryState;
   }
 
   for (const [what, changes, seconds] of [
@@ -38,13 +38,13 @@ describe("a delete in progress", () => {
     ["as long as the program says", { inProgressTimeoutSeconds: 20 }, 20],
   ] as const) {
     it(`waits ${what}, and reports this in its progress and error [K07-102]`, () => {
-      const course = begun(changes);
+      const retryState = begun(changes);
       mock.timers.tick(seconds * 1000 - 1);
-      assert.equal(course.shouldRetry(inProgress, 0), true);
-      assert.match(course.describe(inProgress), new RegExp(`${seconds} s of ${seconds} s$`));
+      assert.equal(retryState.shouldRetry(inProgress, 0), true);
+      assert.match(retryState.describe(inProgress), new RegExp(`${seconds} s of ${seconds} s$`));
       mock.timers.tick(2);
-      assert.equal(course.shouldRetry(inProgress, 0), false);
-      const { message } = course.error({ failure: inProgress, driver: provisioner, sent: true });
+      assert.equal(retryState.shouldRetry(inProgress, 0), false);
+      const { message } = retryState.error({ failure: inProgress, driver: provisioner, sent: true });
       assert.match(
         message,
         /^\[DriverCallFailed\] .*: at work\. .*\nDeleteBucket: ABORTED \(DELETE_DELETE_INPROGRESS\) /,

@@ -7,8 +7,8 @@ import { assertCode } from "../../../support/errors";
 import { useFakeClock } from "../../../support/fake-clock";
 import { DriverWorld, secretParameter } from "../../../support/models/driver-world";
 import { RpcProxy, type RpcName, type RpcStage } from "../../../support/faults/rpc-proxy";
-import { assertEnded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
-import { framed, HttpFront, type HttpAnswer } from "../../../support/http-proxy";
+import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { framed, HttpProxy, type HttpResponse } from "../../../support/http-proxy";
 import { ctx } from "../../../support/run";
 import { quickSettings } from "../../../support/settings";
 
@@ -71,7 +71,7 @@ const shortBudget = 0.15;
 const shortConnect = 1;
 
 /** The result of one fault. */
-interface Course {
+interface CallOutcome {
   readonly stack: SmallStack;
   readonly result: RunResult;
   /** Arrival times of the RPC attempts, in epoch milliseconds. */
@@ -113,12 +113,12 @@ describe("a driver that returns an error code", function () {
     stage: RpcStage,
     times: Times,
     brief: boolean,
-  ): Promise<Course> {
+  ): Promise<CallOutcome> {
     const stack = world.stack(settings(rpc, brief));
     const removes = rpc === "delete" || rpc === "revoke";
-    if (removes) assertEnded(await stack.up());
+    if (removes) assertSucceeded(await stack.up());
     let left = number[times];
-    network.front.calls.length = 0;
+    network.server.calls.length = 0;
     network.at = (point) => {
       if (point.rpc !== rpc || point.stage !== stage || left === 0) return undefined;
       left -= 1;
@@ -128,7 +128,7 @@ describe("a driver that returns an error code", function () {
     };
     const result = await (removes ? stack.destroy() : stack.up());
     network.at = () => undefined;
-    const attempts = network.front.calls.filter(({ path }) => path === paths[rpc]);
+    const attempts = network.server.calls.filter(({ path }) => path === paths[rpc]);
     assert.equal(new Set(attempts.map(({ body }) => body.toString("hex"))).size, 1, "one request, repeated");
     return { stack, result, times: attempts.map(({ at }) => at) };
   }
@@ -146,19 +146,19 @@ describe("a driver that returns an error code", function () {
               const brief = reaction === "retry" && times === "for ever";
               const where = `${times}, ${stage} the effect`;
               try {
-                const course = await disturbed(rpc, code, stage, times, brief);
+                const outcome = await disturbed(rpc, code, stage, times, brief);
                 const ends = endsWell(reaction, times);
-                assertAttempts(course, reaction, times, rpc);
-                assertWarnings(course.result, rpc, reaction, unknown && (rpc !== "revoke" || !ends));
+                assertAttempts(outcome, reaction, times, rpc);
+                assertWarnings(outcome.result, rpc, reaction, unknown && (rpc !== "revoke" || !ends));
                 assertHeld(rpc, stage, ends, reaction);
                 // The driver reported the bucket as missing, so its operator must clean it up.
                 if (reaction === "done") world.driver.buckets.clear();
-                if (ends) assertEnded(course.result);
+                if (ends) assertSucceeded(outcome.result);
                 else {
-                  assertText(course.result, rpc, code, course.stack);
-                  assertState(course.stack, rpc, unknown);
+                  assertText(outcome.result, rpc, code, outcome.stack);
+                  assertState(outcome.stack, rpc, unknown);
                 }
-                await assertRecovers(course.stack, rpc, ends);
+                await assertRecovers(outcome.stack, rpc, ends);
                 if (times !== "for ever" || ends) continue;
                 await assertRemovable(rpc, code, stage, brief, unknown);
               } catch (error) {
@@ -183,23 +183,23 @@ describe("a driver that returns an error code", function () {
       revoke: { buckets: ends ? 0 : 1, keys: done ? 0 : 1 },
       delete: { buckets: done ? 0 : 1, keys: 0 },
     };
-    assert.deepEqual(world.holds(), held[rpc]);
+    assert.deepEqual(world.counts(), held[rpc]);
   }
 
   /** Repeats the run without a fault and expects the normal result. */
   async function assertRecovers(stack: SmallStack, rpc: RpcName, ended: boolean): Promise<void> {
-    network.front.calls.length = 0;
+    network.server.calls.length = 0;
     if (rpc === "delete" || rpc === "revoke") {
-      assertEnded(await stack.destroy());
+      assertSucceeded(await stack.destroy());
       assert.deepEqual([...stack.state().keys()], []);
     }
-    assertEnded(await stack.up());
-    assert.deepEqual(world.holds(), { buckets: 1, keys: 1 });
+    assertSucceeded(await stack.up());
+    assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
     assert.deepEqual(world.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
     assert.ok([...stack.state().values()].every(({ failed }) => !failed));
-    if (ended && rpc !== "delete" && rpc !== "revoke") assert.deepEqual(network.front.paths(), []);
-    assertEnded(await stack.destroy());
-    assert.deepEqual(world.holds(), { buckets: 0, keys: 0 });
+    if (ended && rpc !== "delete" && rpc !== "revoke") assert.deepEqual(network.server.paths(), []);
+    assertSucceeded(await stack.destroy());
+    assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
     assert.deepEqual([...stack.state().keys()], []);
   }
 
@@ -215,10 +215,10 @@ describe("a driver that returns an error code", function () {
     // Rejecting a call that took effect is a driver bug: no state entry tracks the result.
     if (stage === "after" && !unknown) return;
     const { stack } = await disturbed(rpc, code, stage, "for ever", brief);
-    network.front.calls.length = 0;
-    assertEnded(await stack.destroy());
-    assert.deepEqual(world.holds(), { buckets: 0, keys: 0 });
-    const repeated = network.front
+    network.server.calls.length = 0;
+    assertSucceeded(await stack.destroy());
+    assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
+    const repeated = network.server
       .paths()
       .includes(rpc === "create" ? "DriverCreateBucket" : "DriverGrantBucketAccess");
     assert.equal(repeated, unknown, "asked for again to learn the id, if there may be one");
@@ -228,34 +228,34 @@ describe("a driver that returns an error code", function () {
 describe("a proxy that responds instead of the driver", function () {
   this.timeout(60_000);
   let world: DriverWorld;
-  let front: HttpFront;
+  let proxy: HttpProxy;
 
   before(async () => {
     world = await new DriverWorld().start();
-    front = await new HttpFront(world.driver.fake.socket).start();
+    proxy = await new HttpProxy(world.driver.fake.socket).start();
   });
 
   after(async () => {
-    front.stop();
+    proxy.stop();
     await world.stop();
   });
 
   afterEach(() => {
-    front.at = () => undefined;
+    proxy.at = () => undefined;
     world.driver.buckets.clear();
     world.driver.accounts.clear();
   });
 
   const stack = (): SmallStack =>
     world.stack({
-      ...quickSettings(front.endpoint),
+      ...quickSettings(proxy.endpoint),
       firstRetryDelayMilliseconds: firstPause,
       retryBudgetSeconds: shortBudget,
     });
-  const timedOut: HttpAnswer = { status: 504, headers: {}, body: Buffer.from("<html>timeout</html>") };
-  const unknownRoute: HttpAnswer = { status: 404, headers: {}, body: Buffer.from("<html>?</html>") };
+  const timedOut: HttpResponse = { status: 504, headers: {}, body: Buffer.from("<html>timeout</html>") };
+  const unknownRoute: HttpResponse = { status: 404, headers: {}, body: Buffer.from("<html>?</html>") };
   /** A gRPC-aware proxy's equivalent of HTTP 404. */
-  const inGrpc: HttpAnswer = { headers: { "content-type": "application/grpc", "grpc-status": "12" } };
+  const inGrpc: HttpResponse = { headers: { "content-type": "application/grpc", "grpc-status": "12" } };
 
   for (const rpc of ["create", "grant"] as const) {
     const [resource, learnt] =
@@ -271,7 +271,7 @@ describe("a proxy that responds instead of the driver", function () {
         useFakeClock();
         const small = stack();
         let lost = 0;
-        front.at = (path, stage) => {
+        proxy.at = (path, stage) => {
           if (path !== paths[rpc]) return undefined;
           if (lost > 0 && stage === "before") return rejection;
           if (stage === "before") return undefined;
@@ -282,7 +282,7 @@ describe("a proxy that responds instead of the driver", function () {
         assert.equal(failed.stoppedAt, resource);
         assertCode(failed.message, "DriverCallFailed", text);
         assert.equal(small.state().get(resource)?.failed, true);
-        assert.deepEqual(world.holds(), { buckets: 1, keys: rpc === "create" ? 0 : 1 });
+        assert.deepEqual(world.counts(), { buckets: 1, keys: rpc === "create" ? 0 : 1 });
 
         const kept = await small.destroy();
         assert.equal(kept.stoppedAt, resource);
@@ -290,11 +290,11 @@ describe("a proxy that responds instead of the driver", function () {
         assertCode(kept.message, code, text, "pulumi state delete");
         assert.ok(small.state().has(resource), "the entry stays");
 
-        front.at = () => undefined;
-        front.paths.length = 0;
-        assertEnded(await small.destroy());
-        assert.ok(front.paths.some((path) => path.endsWith(learnt)));
-        assert.deepEqual(world.holds(), { buckets: 0, keys: 0 });
+        proxy.at = () => undefined;
+        proxy.paths.length = 0;
+        assertSucceeded(await small.destroy());
+        assert.ok(proxy.paths.some((path) => path.endsWith(learnt)));
+        assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
         assert.deepEqual([...small.state().keys()], []);
       });
     }
@@ -308,22 +308,22 @@ describe("a proxy that responds instead of the driver", function () {
       useFakeClock();
       const small = stack();
       let left = 2;
-      front.at = (path) => (path === paths.create && left-- > 0 ? { status: code } : undefined);
-      assertEnded(await small.up());
-      assertEnded(await small.destroy());
+      proxy.at = (path) => (path === paths.create && left-- > 0 ? { status: code } : undefined);
+      assertSucceeded(await small.up());
+      assertSucceeded(await small.destroy());
     });
   }
 
   it("with over 4 MiB after decompression causes one grant, which is reported, stored and revoked [GRPC-055] [GRPC-056] [GRPC-079]", async () => {
     world.driver.mintsKeyPerGrant = true;
-    const large: HttpAnswer = {
+    const large: HttpResponse = {
       headers: { "content-type": "application/grpc", "grpc-encoding": "gzip" },
       body: framed(zlib.gzipSync(Buffer.alloc(4 * 1024 * 1024 + 1)), true),
       trailers: { "grpc-status": "0" },
     };
     try {
       const small = stack();
-      front.at = (path, stage) => (path === paths.grant && stage === "after" ? large : undefined);
+      proxy.at = (path, stage) => (path === paths.grant && stage === "after" ? large : undefined);
       const failed = await small.up();
       assert.equal(failed.stoppedAt, "access");
       assertCode(
@@ -336,10 +336,10 @@ describe("a proxy that responds instead of the driver", function () {
       assert.equal(failed.warnings.length, 1);
       assert.match(failed.warnings[0] ?? "", /^warning: access .* credentials may exist/);
       assert.equal(small.state().get("access")?.failed, true);
-      assert.deepEqual(world.holds(), { buckets: 1, keys: 1 });
-      front.at = () => undefined;
-      assertEnded(await small.destroy());
-      assert.deepEqual(world.holds(), { buckets: 0, keys: 0 });
+      assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
+      proxy.at = () => undefined;
+      assertSucceeded(await small.destroy());
+      assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
     } finally {
       world.driver.mintsKeyPerGrant = false;
     }
@@ -352,7 +352,7 @@ function endsWell(reaction: Reaction, times: Times): boolean {
 }
 
 /** How often and when the RPC was sent. Source: sections 1 and 9. */
-function assertAttempts({ result, times }: Course, reaction: Reaction, kind: Times, rpc: RpcName): void {
+function assertAttempts({ result, times }: CallOutcome, reaction: Reaction, kind: Times, rpc: RpcName): void {
   const faults = number[kind];
   if (reaction === "final" || reaction === "done") assert.equal(times.length, 1);
   else if (reaction === "three attempts") assert.equal(times.length, Math.min(faults + 1, 3));
@@ -367,12 +367,15 @@ function assertAttempts({ result, times }: Course, reaction: Reaction, kind: Tim
 }
 
 /** Asserts that retries continued until the next would exceed the budget, given in seconds. */
-function assertSpent(times: readonly number[], { began, ended }: RunResult, budget: number): void {
+function assertSpent(times: readonly number[], { startedAt, endedAt }: RunResult, budget: number): void {
   const [first = 0] = times;
   const last = times.at(-1) ?? 0;
   assert.ok(last - first <= budget * 1000 + 1_000, `an attempt ${last - first} ms after the first`);
   const nextPause = firstPause * 2 ** (times.length - 1);
-  assert.ok(ended - began + nextPause * 1.2 >= budget * 1000, `given up after ${ended - began} ms`);
+  assert.ok(
+    endedAt - startedAt + nextPause * 1.2 >= budget * 1000,
+    `given up after ${endedAt - startedAt} ms`,
+  );
 }
 
 function assertWarnings({ warnings }: RunResult, rpc: RpcName, reaction: Reaction, unknown: boolean): void {

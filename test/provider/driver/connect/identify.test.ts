@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../../provider/driver/connection";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
-import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import { FakeDriver, type Responder } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
@@ -43,7 +43,7 @@ describe("the driver identity call", () => {
   describe("that is UNIMPLEMENTED", () => {
     /** A driver that records all calls and returns grpc-go's error for the identity call. */
     const without = (words: string): FakeDriver =>
-      obligingDriver().on(paths.getInfo, () => ({ code: status.UNIMPLEMENTED, message: words }));
+      alwaysOkDriver().on(paths.getInfo, () => ({ code: status.UNIMPLEMENTED, message: words }));
     const noMethod = "unknown method DriverGetInfo for service cosi.v1alpha1.Identity";
     const noService = "unknown service cosi.v1alpha1.Identity";
     const is: Responder = () => answers.info();
@@ -80,7 +80,7 @@ describe("the driver identity call", () => {
   });
 
   it("has a deadline within the connect timeout [GRPC-050]", async () => {
-    const fake = obligingDriver().on(paths.getInfo, () => new Promise<never>(() => undefined));
+    const fake = alwaysOkDriver().on(paths.getInfo, () => new Promise<never>(() => undefined));
     const began = Date.now();
     const error = await rejection(fake, 0.6);
     assert.ok(Date.now() - began < 5_000, "not the deadline of a call");

@@ -6,7 +6,7 @@ import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../../provider/driver/connection";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { loadInterceptors } from "../../../../provider/driver/connect/interceptors";
-import { driverName, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { driverName, alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
@@ -20,7 +20,7 @@ describe("the user's interceptors", () => {
   let driver: FakeDriver;
 
   beforeEach(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
   });
 
   afterEach(() => {

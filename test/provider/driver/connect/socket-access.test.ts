@@ -8,14 +8,14 @@ import { printed } from "../../../support/lifecycle";
 import { closeConnections } from "../../../support/run";
 
 forEachContract("a socket that somebody else made", (contract) => {
-  const { bucket, obligingDriver, driverReference, ids } = contract;
+  const { bucket, alwaysOkDriver, driverReference, ids } = contract;
   let driver: FakeDriver;
 
   beforeEach(async () => {
     // A private TMPDIR would keep others out already.
     const before = process.env["TMPDIR"];
     process.env["TMPDIR"] = "/tmp";
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     if (before === undefined) delete process.env["TMPDIR"];
     else process.env["TMPDIR"] = before;
   });

@@ -13,11 +13,11 @@ import { tlsProblem, type TlsSettings } from "../../../../provider/driver/connec
 import { sleep } from "../../../../provider/driver/call/retry";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import { CertificateAuthority } from "../../../support/certificate-authority";
-import { driverName, obligingDriver } from "../../../support/cosi-v1alpha1";
+import { driverName, alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
-import { TlsFront } from "../../../support/tls-proxy";
+import { TlsProxy } from "../../../support/tls-proxy";
 import { ctx } from "../../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };
@@ -28,16 +28,16 @@ describe("a driver on the network", () => {
   const client = authority.issue(["client"]);
   const mutual: tls.TlsOptions = { ...server, ca: authority.cert, requestCert: true };
   let driver: FakeDriver;
-  let front: TlsFront;
+  let proxy: TlsProxy;
   let connections: Connection[];
 
   /** A driver with this certificate. */
   const serve = async (options: tls.TlsOptions = server): Promise<void> => {
-    front = await new TlsFront(driver.socket, options).start();
+    proxy = await new TlsProxy(driver.socket, options).start();
   };
   const connect = (tls: ConnectionSettings["tls"], changes: Partial<ConnectionSettings> = {}) => {
     const settings = {
-      ...quickSettings(front.endpoint()),
+      ...quickSettings(proxy.endpoint()),
       ...(tls === undefined ? {} : { tls }),
       ...changes,
     };
@@ -64,12 +64,12 @@ describe("a driver on the network", () => {
 
   beforeEach(async () => {
     connections = [];
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
   });
 
   afterEach(async () => {
     for (const connection of connections) await connection.close();
-    front.stop();
+    proxy.stop();
     driver.stop();
   });
 
@@ -100,7 +100,7 @@ describe("a driver on the network", () => {
 
   it("is also reachable by IP address", async () => {
     await serve();
-    await create(connect({ ca: authority.cert }, { endpoint: front.endpoint("127.0.0.1") }));
+    await create(connect({ ca: authority.cert }, { endpoint: proxy.endpoint("127.0.0.1") }));
     assert.equal(driver.calls.at(-1)?.authority, "127.0.0.1");
   });
 
@@ -302,18 +302,18 @@ describe("a driver on the network", () => {
 
   it("is connected as soon as it starts listening [GRPC-087]", async () => {
     await serve();
-    const { port } = front;
-    front.stop();
+    const { port } = proxy;
+    proxy.stop();
     const call = create(connect({ ca: authority.cert }, { endpoint: `dns:///localhost:${port}` }));
     await sleep(500);
-    front = await new TlsFront(driver.socket, server).start(port);
+    proxy = await new TlsProxy(driver.socket, server).start(port);
     assert.equal((await call).reply.bucketId, "b1");
   });
 
   it("that never responds causes an error with the endpoint and reason", async () => {
     await serve();
-    const { port } = front;
-    front.stop();
+    const { port } = proxy;
+    proxy.stop();
     const nowhere = { endpoint: `dns:///localhost:${port}`, connectTimeoutSeconds: 0.5 };
     await assert.rejects(
       create(connect({ ca: authority.cert }, nowhere)),
@@ -325,9 +325,9 @@ describe("a driver on the network", () => {
     await serve();
     const connection = connect({ ca: authority.cert });
     await create(connection);
-    const { port } = front;
-    front.stop();
-    front = await new TlsFront(driver.socket, server).start(port);
+    const { port } = proxy;
+    proxy.stop();
+    proxy = await new TlsProxy(driver.socket, server).start(port);
     await create(connection);
     assert.equal(driver.bodies("DriverCreateBucket").length, 2);
   });

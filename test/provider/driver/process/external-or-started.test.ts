@@ -52,8 +52,8 @@ describe("the same program with an external driver and a started driver", functi
     const parameters = { tier: "gold" };
     const bucket = new Lifecycle(bucketProvider);
     const photos = { driver, logicalName: "photos", name: "photos", parameters, deletionPolicy: "Delete" };
-    const made = (await bucket.create(photos)).outputs;
-    const { bucketId } = made;
+    const created = (await bucket.create(photos)).outputs;
+    const { bucketId } = created;
     const access = new Lifecycle(accessProvider);
     const reader = { driver, logicalName: "rw", name: "rw", bucketName: "photos", bucketId, parameters };
     const granted = (await access.create({ ...reader, endpoint: "http://127.0.0.1:9", region: "eu-1" }))
@@ -61,7 +61,7 @@ describe("the same program with an external driver and a started driver", functi
     assert.equal(granted["accountId"], "account");
     beginRun();
     await access.delete(granted);
-    await bucket.delete(made);
+    await bucket.delete(created);
     await new Lifecycle(driverProvider).delete(store.outputs);
   };
 

@@ -238,14 +238,14 @@ describe("the error for a started driver that keeps running", function () {
     process.env["PULUMI_COSI_TRACE"] = "1";
     try {
       const words = "login with $PASSWORD failed, tls $TLS, x$PASSWORD";
-      const said = "login with [secret] failed, tls true, xhunter2";
+      const message = "login with [secret] failed, tls true, xhunter2";
       const rejected = talker({ code: status.PERMISSION_DENIED, words });
       const unknown = talker({ identity: status.UNAUTHENTICATED, words });
       const trace = await printed(async () => {
-        assert.ok((await errorOf(create(rejected))).includes(`bucket b1: ${said}. Grant `));
-        assert.ok((await errorOf(create(unknown))).includes(`did not report its name: ${said}. Correct `));
+        assert.ok((await errorOf(create(rejected))).includes(`bucket b1: ${message}. Grant `));
+        assert.ok((await errorOf(create(unknown))).includes(`did not report its name: ${message}. Correct `));
       });
-      assert.equal(trace.filter((line) => line.endsWith(`→ "${said}"`)).length, 2, trace.join("\n"));
+      assert.equal(trace.filter((line) => line.endsWith(`→ "${message}"`)).length, 2, trace.join("\n"));
 
       const lines = await printed(async () => {
         const { reply } = await create(talker({ words: "at $PASSWORD" }));

@@ -17,7 +17,7 @@ import { driverProvider } from "../../../support/providers";
 const root = path.join(__dirname, "..", "..", "..", "..");
 
 forEachContract("a driver that is started for the run", (contract) => {
-  const { bucket, endpointVariable, driverReference, say, ids } = contract;
+  const { bucket, endpointVariable, driverReference, translate: say, ids } = contract;
   let stub: StubDriver;
 
   beforeEach(() => {
@@ -197,10 +197,10 @@ forEachContract("a driver that is started for the run", (contract) => {
 
   it(`fails immediately with its status and masked last line if it exits before serving ${ids("[GRPC-109]", "[DEP-080]")}`, async () => {
     const environment = stub.environment({ STUB_EXIT: "78", STUB_DSN: "hunter2222" });
-    const said = { STUB_SAY: "COSI_STORE is missing, password hunter2222" };
+    const stubEnvironment = { STUB_SAY: "COSI_STORE is missing, password hunter2222" };
     const started = Date.now();
     const create = () => bucket.create(inputs(0, { environment }));
-    await assert.rejects(withEnvironment(said, create), (error: unknown) => {
+    await assert.rejects(withEnvironment(stubEnvironment, create), (error: unknown) => {
       assertCode(
         error,
         "DriverStartFailed",

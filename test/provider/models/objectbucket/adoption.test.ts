@@ -8,10 +8,10 @@ import {
   objectBucketBindingProvider as bindingProvider,
 } from "../../../support/providers";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
-import { claimProgram, type ClaimPlace } from "../../../support/models/objectbucket/claim-program";
+import { claimProgram, type ClaimEnvironment } from "../../../support/models/objectbucket/claim-program";
 import { beginRun } from "../../../support/run";
 
-const place: ClaimPlace = { namespace: "shop", target: {}, endpoint: "unix:///run/cosi/cosi.sock" };
+const place: ClaimEnvironment = { namespace: "shop", target: {}, endpoint: "unix:///run/cosi/cosi.sock" };
 const claim = { namespace: "shop", name: "photos", uid: "8f14e45f-ceea-467e-bd4d-2a3f3c1d9a01" };
 const id = claimIdOf({ ...claim, isExisting: true, bucket: "photos-3b1c" });
 

@@ -147,7 +147,7 @@ export class PluginProcess {
   }
 
   /** Calls Check and then Create, as the engine does. */
-  async make(urn: string, news: Properties): Promise<PluginResource> {
+  async checkAndCreate(urn: string, news: Properties): Promise<PluginResource> {
     const { inputs, failures } = await this.check(urn, news);
     if (failures.length > 0) throw new Error(failures.join("; "));
     const request = new messages.CreateRequest().setUrn(urn).setProperties(toStruct(inputs));
@@ -226,14 +226,14 @@ export class PluginProcess {
   }
 
   /** True until the process exits. */
-  get runs(): boolean {
+  get isRunning(): boolean {
     return this.process.exitCode === null && this.process.signalCode === null;
   }
 
   /** Stops the process as the engine does, and waits for it to exit. */
   async kill(): Promise<void> {
     this.client.close();
-    if (!this.runs) return;
+    if (!this.isRunning) return;
     const ended = once(this.process, "exit");
     this.process.kill("SIGINT");
     await ended;

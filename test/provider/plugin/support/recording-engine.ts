@@ -4,7 +4,7 @@ import { LogSeverity, type LogRequest } from "@pulumi/pulumi/proto/engine_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 
 /** A message logged to the engine. */
-export interface ToldLine {
+export interface LogEntry {
   readonly severity: string | undefined;
   readonly urn: string;
   readonly message: string;
@@ -12,7 +12,7 @@ export interface ToldLine {
 
 /** A fake engine that records a plugin's log messages. */
 export class RecordingEngine {
-  readonly told: ToldLine[] = [];
+  readonly logs: LogEntry[] = [];
   readonly #server = new grpc.Server();
   #port = 0;
 
@@ -21,7 +21,7 @@ export class RecordingEngine {
       log: ({ request }: { request: LogRequest }, done: grpc.sendUnaryData<Empty>) => {
         const [severity] =
           Object.entries(LogSeverity).find(([, value]) => value === request.getSeverity()) ?? [];
-        this.told.push({ severity, urn: request.getUrn(), message: request.getMessage() });
+        this.logs.push({ severity, urn: request.getUrn(), message: request.getMessage() });
         done(null, new Empty());
       },
     });

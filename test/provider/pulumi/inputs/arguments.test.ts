@@ -30,7 +30,7 @@ const classes = [
 ];
 
 /** Returns the error that a program gets when it creates one resource. */
-async function saidOf(make: () => unknown): Promise<string> {
+async function errorOf(make: () => unknown): Promise<string> {
   try {
     await run(make, { preview: true });
   } catch (error) {
@@ -69,26 +69,26 @@ describe("arguments of an untyped program", () => {
     const className = what.replace(/.*\./, "");
 
     it(`are rejected if unknown to ${what}`, async () => {
-      const said = await saidOf(() => make("one", { nonsense: true }));
-      assertCode(said, "InvalidArgument", `${className} one: `, /nonsense .*not a known/, "Valid names");
+      const message = await errorOf(() => make("one", { nonsense: true }));
+      assertCode(message, "InvalidArgument", `${className} one: `, /nonsense .*not a known/, "Valid names");
     });
 
     it(`are required by ${what}`, async () => {
-      const said = await saidOf(() => make("one", null));
-      assertCode(said, "InvalidArgument", `${className} one: args `, /object with \w/);
+      const message = await errorOf(() => make("one", null));
+      assertCode(message, "InvalidArgument", `${className} one: args `, /object with \w/);
     });
   }
 
   for (const [model, { install }] of Object.entries(models)) {
     it(`are rejected if unknown to ${model}.install`, async () => {
-      const said = await saidOf(() => {
+      const message = await errorOf(() => {
         install(untyped({ removeCRDs: true }));
       });
-      assertCode(said, "InvalidArgument", `${model}.install: removeCRDs `, '"removeCrds"');
+      assertCode(message, "InvalidArgument", `${model}.install: removeCRDs `, '"removeCrds"');
     });
   }
 
-  const wrong: readonly (readonly [title: string, make: () => unknown, said: string])[] = [
+  const wrong: readonly (readonly [title: string, make: () => unknown, message: string])[] = [
     [
       "a misspelt policy",
       () => new cosi.Bucket("photos", untyped({ driver: driver(), deletionpolicy: "Delete" })),
@@ -175,17 +175,17 @@ describe("arguments of an untyped program", () => {
 
   for (const [title, make, expected] of wrong) {
     it(`are rejected with ${title}`, async () => {
-      assert.equal(await saidOf(make), `[InvalidArgument] ${expected}`);
+      assert.equal(await errorOf(make), `[InvalidArgument] ${expected}`);
     });
   }
 
   it("may be unset or contain unknown values", async () => {
-    const said = await saidOf(() => {
+    const message = await errorOf(() => {
       const name = pulumi.output("photos-1");
       new cosi.Bucket("photos", untyped({ driver: driver(), name, parameters: null, paramters: undefined }));
       new cosi.Driver("env", untyped({ command: ["x"], environment: { A: undefined, B: name } }));
     });
-    assert.equal(said, "nothing");
+    assert.equal(message, "nothing");
   });
 
   it("give a class its default name if name is null", async () => {
@@ -200,12 +200,12 @@ describe("arguments of an untyped program", () => {
   it("accept a user-defined subclass", async () => {
     class OurClass extends objectstorage.BucketClass {}
     class OurDriver extends cosi.Driver {}
-    const said = await saidOf(() => {
+    const message = await errorOf(() => {
       const ours = new OurDriver("ours", { command: ["cosi-driver-s3"] });
       const gold = new OurClass("gold", { driver: ours, deletionPolicy: "Delete" });
       new objectstorage.BucketClaim("c", { namespace: "a", bucketClass: gold, protocols: ["S3"] });
     });
-    assert.equal(said, "nothing");
+    assert.equal(message, "nothing");
   });
 
   function driver(): cosi.Driver {

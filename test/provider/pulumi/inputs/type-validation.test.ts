@@ -28,7 +28,7 @@ const resources = {
 } as const;
 
 /** Values passed as outputs, whose types only the provider can check. */
-const wrong: readonly (readonly [type: keyof typeof resources, inputs: Properties, said: string])[] = [
+const wrong: readonly (readonly [type: keyof typeof resources, inputs: Properties, message: string])[] = [
   ["Driver", { command: hush }, "command must be a list, not a string"],
   ["Driver", { command: ["driver", { [hush]: 1 }] }, "command[1] must be a string, not a map"],
   ["Driver", { environment: hush }, "environment must be a map, not a string"],
@@ -74,11 +74,11 @@ const wrong: readonly (readonly [type: keyof typeof resources, inputs: Propertie
 describe("inputs passed as outputs", () => {
   beforeEach(beginRun);
 
-  for (const [type, inputs, said] of wrong) {
-    it(`are rejected for a wrong type without printing the value: ${type}, ${said}`, async () => {
+  for (const [type, inputs, message] of wrong) {
+    it(`are rejected for a wrong type without printing the value: ${type}, ${message}`, async () => {
       const { lifecycle, given } = resources[type];
       const { failures } = await lifecycle.check({}, { ...given, logicalName: "one", ...inputs });
-      assert.deepEqual(failures, [`[InvalidArgument] ${said}`]);
+      assert.deepEqual(failures, [`[InvalidArgument] ${message}`]);
     });
   }
 

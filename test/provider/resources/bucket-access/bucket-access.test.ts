@@ -32,14 +32,22 @@ const oddIds = [
 ];
 
 forEachContract("BucketAccess", (contract) => {
-  const { bucket, access, obligingDriver, driverReference, say, ids, credentialsAreFree, credential } =
-    contract;
+  const {
+    bucket,
+    access,
+    alwaysOkDriver,
+    driverReference,
+    translate: say,
+    ids,
+    credentialsAreFree,
+    credential,
+  } = contract;
   let driver: FakeDriver;
   let inputs: (changes?: Properties) => Properties;
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     inputs = (changes = {}) => ({
       driver: reference,
@@ -746,7 +754,7 @@ forEachContract("BucketAccess", (contract) => {
     it("sends nothing to a driver with a different name", async () => {
       const { outputs } = await access.create(inputs());
       beginRun();
-      const other = await obligingDriver("other.example.com").start();
+      const other = await alwaysOkDriver("other.example.com").start();
       try {
         const moved = { ...outputs, driver: driverReference(other.endpoint) };
         await assert.rejects(

@@ -4,7 +4,7 @@ import {
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import { errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
@@ -23,7 +23,7 @@ describe("a new account that an update grants after its class was narrowed [DATA
 
   beforeEach(async () => {
     modes = new Map();
-    driver = await obligingDriver()
+    driver = await alwaysOkDriver()
       .on(paths.grant, (body) => {
         const { name, parameters } = DriverGrantBucketAccessRequest.decode(body);
         const mode = new Map(parameters).get("accessMode");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { withCapabilities } from "../../../../provider/resources/driver/capabilities";
-import { obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle } from "../../../support/lifecycle";
@@ -26,7 +26,7 @@ describe("the typed rights of an AppBucket, with a fake driver that ignores para
 
   beforeEach(async () => {
     beginRun();
-    driver = obligingDriver();
+    driver = alwaysOkDriver();
     await driver.start();
   });
   afterEach(async () => {

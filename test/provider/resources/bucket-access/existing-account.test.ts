@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { answers, obligingDriver, paths, s3Secrets } from "../../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths, s3Secrets } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
@@ -23,7 +23,7 @@ describe("an access with an existing account", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     inputs = (changes = {}) => ({
       driver: reference,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { DriverGrantBucketAccessResponse } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { obligingDriver, paths, s3Secrets, secretKey } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, paths, s3Secrets, secretKey } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
@@ -18,9 +18,9 @@ describe("the credentials of a grant", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
-    const ofIt = { driver: driverReference(driver.endpoint), bucketName: "b1", bucketId: "b1" };
-    inputs = (changes = {}) => ({ ...ofIt, logicalName: "rw", ...changes });
+    driver = await alwaysOkDriver().start();
+    const bucketRef = { driver: driverReference(driver.endpoint), bucketName: "b1", bucketId: "b1" };
+    inputs = (changes = {}) => ({ ...bucketRef, logicalName: "rw", ...changes });
   });
 
   afterEach(async () => {

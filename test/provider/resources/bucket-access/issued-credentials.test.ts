@@ -12,8 +12,8 @@ import { TrackedObject } from "../../../../provider/lifecycle/tracked-object";
 import { bucketAccessKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { objectstorageV1alpha1 } from "../../../../provider/models/objectstorage-v1alpha1/model";
 import { withoutNulls } from "../../../../provider/util/values";
-import { controllerReference, keys, obligingController, paths, replies } from "../../../support/cosi-2020-07";
-import { obligingDriver } from "../../../support/cosi-v1alpha1";
+import { controllerReference, keys, alwaysOkController, paths, replies } from "../../../support/cosi-2020-07";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../../support/lifecycle";
 import { message } from "../../../support/protobuf";
@@ -83,7 +83,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingController().start();
+    driver = await alwaysOkController().start();
     const reference = controllerReference(driver.endpoint);
     inputs = (changes = {}) => ({
       driver: reference,
@@ -360,7 +360,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
     });
 
     it("are absent for cosi.v1alpha1, whose revoke takes no credentials", async () => {
-      const older = await obligingDriver().start();
+      const older = await alwaysOkDriver().start();
       try {
         const { outputs } = await access.create(inputs({ driver: driverReference(older.endpoint) }));
         assert.ok(outputs["issued"] === null && !("revoked" in outputs));

@@ -143,13 +143,13 @@ describe("the old account in a rotation", () => {
 
     it("counts as revoked only once the program sets revokeNotFound: ignore, although the state does not", async () => {
       const created = await rotated();
-      driver.refuse("revoke", gone);
+      driver.reject("revoke", gone);
       await assert.rejects(
         access.delete(old),
         errorWith("RevokeNotFound", 'revokeNotFound to "ignore"', "PULUMI_COSI_REVOKE_NOT_FOUND=ignore"),
       );
       await nextRun(created, inputs(2, { revokeNotFound: "ignore" }));
-      driver.refuse("revoke", gone);
+      driver.reject("revoke", gone);
       const lines = await printed(() => access.delete(old));
       assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
     });
@@ -157,7 +157,7 @@ describe("the old account in a rotation", () => {
     it("fails again once the program removes the option, although the state has it", async () => {
       const created = await rotated();
       await nextRun(created, inputs(2));
-      driver.refuse("revoke", gone);
+      driver.reject("revoke", gone);
       await assert.rejects(
         access.delete({ ...old, revokeNotFound: "ignore" }),
         errorWith("RevokeNotFound", "no such user"),
@@ -167,7 +167,7 @@ describe("the old account in a rotation", () => {
     it("gets an error that suggests only the environment variable if its access was removed from the program", async () => {
       beginRun();
       await access.check({}, inputs(1, { logicalName: "another" }));
-      driver.refuse("revoke", gone);
+      driver.reject("revoke", gone);
       await assert.rejects(
         access.delete(old),
         errorWith("RevokeNotFound", "is gone, set PULUMI_COSI_REVOKE_NOT_FOUND=ignore"),

@@ -7,7 +7,7 @@ import {
 import { bucketAccessKind } from "../../../../provider/plugin/kinds/access";
 import { createProvider as controlledAccess } from "../../../../provider/resources/controller/bucket-access";
 import { AccessStack } from "../../../support/access-stack";
-import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire } from "../../../support/lifecycle";
@@ -28,7 +28,7 @@ describe("a token with an expiry", () => {
 
   beforeEach(async () => {
     [accounts, lifetime, accountIdOf, faults] = [new Map<string, never>(), 3 * day, (name) => name, {}];
-    driver = await obligingDriver()
+    driver = await alwaysOkDriver()
       .on(paths.grant, (body) => {
         const id = accountIdOf(DriverGrantBucketAccessRequest.decode(body).name);
         const expiryTs = new Date(Date.now() + lifetime).toISOString();

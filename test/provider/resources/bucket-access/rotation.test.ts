@@ -167,8 +167,8 @@ describe("the rotation of an access", () => {
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     beginRun();
     await nextRun(old, inputs({ trigger: 2 }));
-    const said = `login as ${String(old["accessKeyId"])}:${String(old["accessSecretKey"])}`;
-    driver.refuse("grant", { code: status.PERMISSION_DENIED, message: said });
+    const message = `login as ${String(old["accessKeyId"])}:${String(old["accessSecretKey"])}`;
+    driver.reject("grant", { code: status.PERMISSION_DENIED, message });
     await assert.rejects(access.create(inputs({ trigger: 2 })), (error: unknown) => {
       assert.match(String(error), /login as \[secret\]/);
       assert.ok(!String(error).includes(String(old["accessSecretKey"])));

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../../index";
 import type { AccessOutputs } from "../../../../provider/resources/bucket-access/state";
 import { secretOutput } from "../../../../provider/util/values";
-import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
@@ -20,7 +20,7 @@ describe("a store location marked as secret", () => {
   beforeEach(async () => {
     beginRun();
     const keys = { accessKeyID: "AKEXAMPLE", accessSecretKey: "s3cr3t" };
-    driver = await obligingDriver()
+    driver = await alwaysOkDriver()
       .on(paths.grant, () => answers.granted("account", keys))
       .start();
   });

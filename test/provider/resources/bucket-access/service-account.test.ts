@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { bundledDriverName } from "../../../../provider/contracts/driver-name";
 import { modelName } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { bucketAccessProvider, driverProvider } from "../../../support/providers";
@@ -136,7 +136,7 @@ describe("access for a ServiceAccount", () => {
 
   it("is not requested from a fake driver that would ignore the ServiceAccount", async () => {
     beginRun();
-    const driver = obligingDriver();
+    const driver = alwaysOkDriver();
     await driver.start();
     try {
       await assert.rejects(

@@ -70,12 +70,12 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
     const gone = { code: status.NOT_FOUND, message: "no such user" };
     const { outputs } = await bucket.create(inputs());
     beginRun();
-    driver.refuse("revoke", gone);
+    driver.reject("revoke", gone);
     await assert.rejects(bucket.delete(outputs), errorWith("RevokeNotFound", "revokeNotFound", '"ignore"'));
     beginRun();
     // The engine makes this call before a replacement, then deletes using the stored state.
     await bucket.check(outputs, inputs({ accessMode: "ro", revokeNotFound: "ignore" }));
-    driver.refuse("revoke", gone);
+    driver.reject("revoke", gone);
     const lines = await printed(() => bucket.delete(outputs));
     assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
   });
@@ -167,14 +167,14 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
       const { properties } = await failedResource(bucket.create(news));
       off();
       beginRun();
-      driver.refuse("create", exists);
+      driver.reject("create", exists);
       let text = "";
       await printed(
         async () => ({ message: text } = await failedResource(bucket.update(wire(properties), news))),
       );
       beginRun();
       driver.forget();
-      driver.refuse("create", exists);
+      driver.reject("create", exists);
       return { olds: wire(properties), text };
     }
 
@@ -231,8 +231,11 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
   }
 
   it("has inputs that other contracts reject", async () => {
-    const july = controllerReference(driver.fake.endpoint);
-    const { failures } = await bucket.check({}, { driver: july, logicalName: "photos", accessMode: "ro" });
+    const driver202007 = controllerReference(driver.fake.endpoint);
+    const { failures } = await bucket.check(
+      {},
+      { driver: driver202007, logicalName: "photos", accessMode: "ro" },
+    );
     assertCode(failures.join(), "InvalidArgument", "accessMode is not supported", "cosi-2020-07");
   });
 
@@ -245,10 +248,10 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
     });
     const mixed = await bucket.check({}, inputs({ objects: objects("objectstorage.k8s.io/v1alpha1") }));
     assertCode(mixed.failures.join(), "InvalidArgument", /driver .*contract cosi-2020-02/, "cosi20200227");
-    const july = controllerReference(driver.fake.endpoint);
+    const driver202007 = controllerReference(driver.fake.endpoint);
     const other = await bucket.check(
       {},
-      { driver: july, logicalName: "x", objects: objects("cosi-2020-02:cosi.io") },
+      { driver: driver202007, logicalName: "x", objects: objects("cosi-2020-02:cosi.io") },
     );
     assertCode(
       other.failures.join(),

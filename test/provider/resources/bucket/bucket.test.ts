@@ -15,13 +15,13 @@ import { beginRun, closeConnections } from "../../../support/run";
 const unknown = pulumi.runtime.unknownValue;
 
 forEachContract("Bucket", (contract) => {
-  const { bucket, obligingDriver, driverReference, say, ids } = contract;
+  const { bucket, alwaysOkDriver, driverReference, translate: say, ids } = contract;
   let driver: FakeDriver;
   let inputs: (changes?: Properties) => Properties;
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     inputs = (changes = {}) => ({ driver: reference, logicalName: "photos", ...changes });
   });
@@ -73,7 +73,7 @@ forEachContract("Bucket", (contract) => {
 
     it("reports a possible replacement if the bucket's name depends on an unknown value", async () => {
       const { outputs } = await bucket.create(inputs({ name: "photos-1" }));
-      const said = async (changes: Properties): Promise<string[]> => {
+      const messagesFor = async (changes: Properties): Promise<string[]> => {
         beginRun();
         const { inputs: checked } = await bucket.check(outputs, inputs(changes));
         return printed(() => bucket.diff(outputs, checked));
@@ -81,11 +81,13 @@ forEachContract("Bucket", (contract) => {
       const replaced =
         "is not known yet. If it changes, the bucket and all its accesses are replaced and their " +
         "keys revoked. This preview does not show that.";
-      assert.deepEqual(await said({ name: unknown }), [say(`warning: bucket photos-1: name ${replaced}`)]);
-      assert.deepEqual(await said({ existingBucketId: unknown }), [
+      assert.deepEqual(await messagesFor({ name: unknown }), [
+        say(`warning: bucket photos-1: name ${replaced}`),
+      ]);
+      assert.deepEqual(await messagesFor({ existingBucketId: unknown }), [
         say(`warning: bucket photos-1: existingBucketId ${replaced}`),
       ]);
-      assert.deepEqual(await said({ name: "photos-1" }), []);
+      assert.deepEqual(await messagesFor({ name: "photos-1" }), []);
     });
 
     it("keeps the driver's seed and name if they are unknown in a preview", async () => {
@@ -467,7 +469,7 @@ forEachContract("Bucket", (contract) => {
 
     it("distinguishes same-named buckets in different stores", async () => {
       const fixed = { deletionPolicy: "Delete", name: "fixed" };
-      const other = await obligingDriver().start();
+      const other = await alwaysOkDriver().start();
       try {
         const elsewhere = driverReference(other.endpoint, { seed: "of-another-driver" });
         const { outputs } = await bucket.create(inputs(fixed));
@@ -498,7 +500,7 @@ forEachContract("Bucket", (contract) => {
     it(`sends nothing to a driver with a different name ${ids("[GRPC-009]", "[DEP-009]")} [DATA-003]`, async () => {
       const { outputs } = await bucket.create(inputs({ deletionPolicy: "Delete" }));
       beginRun();
-      const other = await obligingDriver("other.example.com").start();
+      const other = await alwaysOkDriver("other.example.com").start();
       try {
         const moved = { ...outputs, driver: { ...(outputs["driver"] as object), endpoint: other.endpoint } };
         await assert.rejects(

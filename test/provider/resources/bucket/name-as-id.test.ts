@@ -9,14 +9,14 @@ import { failedResource, printed, wire, type Properties } from "../../../support
 import { beginRun, closeConnections } from "../../../support/run";
 
 forEachContract("nameAsId", (contract) => {
-  const { bucket, obligingDriver, driverReference, say, ids } = contract;
+  const { bucket, alwaysOkDriver, driverReference, translate: say, ids } = contract;
   const taken = () => ({ code: status.ALREADY_EXISTS, message: "taken" });
   let driver: FakeDriver;
   let inputs: (changes?: Properties) => Properties;
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
     inputs = (changes = {}) => ({ driver: reference, logicalName: "photos", nameAsId: true, ...changes });
   });

@@ -5,7 +5,7 @@ import { DriverCreateBucketRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1
 import { createSentAnnotation } from "../../../../provider/lifecycle/pending-operation";
 import { secretOutput } from "../../../../provider/util/values";
 import { modelName } from "../../../../provider/models/objectbucket/kinds";
-import { obligingDriver } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { kubeconfigOf } from "../../../support/kubeconfig";
@@ -52,7 +52,7 @@ describe("resent parameters, when writing the objects fails first", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     server = new ClaimServer();
     const kubeconfig = await server.start();
     inputs = (tier, changes = {}) => ({

@@ -4,10 +4,10 @@ import { forEachContract } from "../../../support/contracts-under-test";
 import { errorWith } from "../../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
-import { lost, type StrictDriver } from "../../../support/strict-driver";
+import { lostResponse, type StrictDriver } from "../../../support/strict-driver";
 
 forEachContract("a replacement that leaves the old bucket", (contract) => {
-  const { bucket, strictDriver, driverReference, say, ids } = contract;
+  const { bucket, strictDriver, driverReference, translate: say, ids } = contract;
   let driver: StrictDriver;
   let inputs: (changes?: Properties) => Properties;
 
@@ -116,7 +116,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
   });
 
   it("is rejected if the bucket may exist, but not if it was never created", async () => {
-    driver.answer("create", lost);
+    driver.answer("create", lostResponse);
     const olds = wire((await failedResource(bucket.create(inputs()))).properties);
     await assert.rejects(
       plan(olds, inputs(changed)),

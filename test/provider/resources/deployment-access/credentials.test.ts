@@ -9,7 +9,7 @@ import { message } from "../../../support/protobuf";
 import { beginRun, closeConnections } from "../../../support/run";
 import { deploymentAccessProvider as provider } from "../../../support/providers";
 
-const { driverReference, obligingDriver } = contractsUnderTest.deployment;
+const { driverReference, alwaysOkDriver } = contractsUnderTest.deployment;
 const secret = "pw-of-an-account";
 
 /** DriverGrantDeploymentAccessResponse with these entries. */
@@ -28,10 +28,15 @@ describe("the credentials of a DeploymentAccess", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const reference = driverReference(driver.endpoint);
-    const ofIt = { deploymentName: "orders-1", deploymentId: "orders-1" };
-    inputs = (changes = {}) => ({ driver: reference, logicalName: "orders-rw", ...ofIt, ...changes });
+    const deploymentRef = { deploymentName: "orders-1", deploymentId: "orders-1" };
+    inputs = (changes = {}) => ({
+      driver: reference,
+      logicalName: "orders-rw",
+      ...deploymentRef,
+      ...changes,
+    });
   });
 
   afterEach(async () => {

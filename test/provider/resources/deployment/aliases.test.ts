@@ -9,7 +9,7 @@ import { Lifecycle, wire, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 import { deploymentProvider as provider } from "../../../support/providers";
 
-const { driverReference, obligingDriver } = contractsUnderTest.deployment;
+const { driverReference, alwaysOkDriver } = contractsUnderTest.deployment;
 
 describe("the specification's aliases for deployment arguments", () => {
   const deployment = new Lifecycle(provider);
@@ -17,7 +17,7 @@ describe("the specification's aliases for deployment arguments", () => {
   let driver: FakeDriver;
 
   before(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     await pulumi.runtime.setMocks({
       call: () => ({}),
       newResource: ({ name, inputs }) => {

@@ -52,14 +52,21 @@ describe("the packages deployment.v1alpha1 and database.v1alpha1", () => {
       const driver = driverReference(recorder.endpoint, { contract });
       const parameters = { k: "v" };
       const given = { driver, logicalName: "b1", name: "b1", parameters };
-      const made = await deployment.create({ ...given, deletionPolicy: "Delete", waitUntilReady: true });
-      const { deploymentId } = made.outputs;
-      const ofIt = { driver, logicalName: "a", name: "a", deploymentName: "b1", deploymentId, parameters };
-      const granted = await access.create(ofIt);
+      const created = await deployment.create({ ...given, deletionPolicy: "Delete", waitUntilReady: true });
+      const { deploymentId } = created.outputs;
+      const deploymentRef = {
+        driver,
+        logicalName: "a",
+        name: "a",
+        deploymentName: "b1",
+        deploymentId,
+        parameters,
+      };
+      const granted = await access.create(deploymentRef);
       assert.deepEqual(granted.outputs["credentials"], { cred: { a: "b" } });
       beginRun();
       await access.delete(granted.outputs);
-      await deployment.delete(made.outputs);
+      await deployment.delete(created.outputs);
       return recorder.requests.map(({ path, body }) => [path, body.toString("hex")]);
     } finally {
       await closeConnections();

@@ -12,7 +12,7 @@ import {
   driverProvider,
 } from "../../../support/providers";
 
-const { driverReference, obligingDriver, settings, strictDriver } = contractsUnderTest.deployment;
+const { driverReference, alwaysOkDriver, settings, strictDriver } = contractsUnderTest.deployment;
 
 describe("a published driver of the Deployment Interface", () => {
   const store = new Lifecycle(driverProvider);
@@ -31,8 +31,13 @@ describe("a published driver of the Deployment Interface", () => {
       deletionPolicy: "Delete",
       ...changes,
     });
-    const ofIt = { deploymentName: "orders-1", deploymentId: "orders-1" };
-    ofAccess = (changes = {}) => ({ driver: reference, logicalName: "orders-rw", ...ofIt, ...changes });
+    const deploymentRef = { deploymentName: "orders-1", deploymentId: "orders-1" };
+    ofAccess = (changes = {}) => ({
+      driver: reference,
+      logicalName: "orders-rw",
+      ...deploymentRef,
+      ...changes,
+    });
   };
 
   beforeEach(beginRun);
@@ -46,7 +51,7 @@ describe("a published driver of the Deployment Interface", () => {
       code: status.UNIMPLEMENTED,
       message: "unknown method DriverGrantDeploymentAccess",
     });
-    await use(obligingDriver().on(paths.grant, unknown).on(paths.revoke, unknown));
+    await use(alwaysOkDriver().on(paths.grant, unknown).on(paths.revoke, unknown));
     const created = await deployment.create(ofDeployment());
     await assert.rejects(access.create(ofAccess()), (error: unknown) => {
       assert.ok(error instanceof Error && !("properties" in error));
@@ -112,7 +117,7 @@ describe("a published driver of the Deployment Interface", () => {
   });
 
   it("that returns plain errors gets three attempts, since they arrive as UNKNOWN [DEP-087]", async () => {
-    await use(obligingDriver().on(paths.create, () => ({ code: status.UNKNOWN, message: "Error: oops" })));
+    await use(alwaysOkDriver().on(paths.create, () => ({ code: status.UNKNOWN, message: "Error: oops" })));
     const failed = await failedResource(deployment.create(ofDeployment()));
     assertCode(
       failed.message,
@@ -127,7 +132,7 @@ describe("a published driver of the Deployment Interface", () => {
   });
 
   it("that revokes nothing and uses one ID for all accounts causes a warning [DEP-087]", async () => {
-    await use(obligingDriver().on(paths.grant, () => answers.granted("admin")));
+    await use(alwaysOkDriver().on(paths.grant, () => answers.granted("admin")));
     let granted: Properties[] = [];
     const lines = await printed(async () => {
       granted = [

@@ -10,7 +10,7 @@ import { beginRun, closeConnections } from "../../../support/run";
 import { deploymentProvider as provider } from "../../../support/providers";
 import { useFakeClock } from "../../../support/fake-clock";
 
-const { obligingDriver, driverReference } = contractsUnderTest.deployment;
+const { alwaysOkDriver, driverReference } = contractsUnderTest.deployment;
 
 const statusPath = "/deployment.v1alpha1.Provisioner/DriverGetDeploymentStatus";
 const statusRpc = "DriverGetDeploymentStatus";
@@ -32,7 +32,7 @@ describe("waiting for a deployment", () => {
 
   beforeEach(() => {
     beginRun();
-    driver = obligingDriver();
+    driver = alwaysOkDriver();
     const reference = driverReference(driver.endpoint, { firstRetryDelayMilliseconds: 50 });
     inputs = (changes = {}) => ({
       driver: reference,

@@ -12,7 +12,7 @@ import { Lifecycle, printed, type Properties } from "../../../support/lifecycle"
 import { beginRun, closeConnections } from "../../../support/run";
 import { deploymentAccessProvider as accessProvider, deploymentProvider } from "../../../support/providers";
 
-const { driverReference, obligingDriver } = contractsUnderTest.deployment;
+const { driverReference, alwaysOkDriver } = contractsUnderTest.deployment;
 const password = "t0ken-of-a-parameter";
 
 describe("secrets of deployments", () => {
@@ -23,7 +23,7 @@ describe("secrets of deployments", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     secret = {
       driver: driverReference(driver.endpoint),
       logicalName: "orders",
@@ -63,13 +63,13 @@ describe("secrets of deployments", () => {
     const texts: string[] = [];
     try {
       const lines = await printed(async () => {
-        const made = await deployment.create({ ...secret, deletionPolicy: "Delete" });
-        const { deploymentId } = made.outputs;
-        const ofIt = { deploymentName: made.id, deploymentId, logicalName: "orders-rw" };
-        const granted = await access.create({ ...secret, ...ofIt });
+        const created = await deployment.create({ ...secret, deletionPolicy: "Delete" });
+        const { deploymentId } = created.outputs;
+        const deploymentRef = { deploymentName: created.id, deploymentId, logicalName: "orders-rw" };
+        const granted = await access.create({ ...secret, ...deploymentRef });
         beginRun();
         await access.delete(granted.outputs).catch((error: unknown) => texts.push(String(error)));
-        await deployment.delete(made.outputs);
+        await deployment.delete(created.outputs);
       });
       texts.push(...lines);
     } finally {

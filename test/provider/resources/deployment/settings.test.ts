@@ -7,7 +7,7 @@ import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { deploymentProvider } from "../../../support/providers";
 import { beginRun, closeConnections } from "../../../support/run";
 
-const { obligingDriver, driverReference } = contractsUnderTest.deployment;
+const { alwaysOkDriver, driverReference } = contractsUnderTest.deployment;
 
 describe("database settings with another driver", () => {
   const deployment = new Lifecycle(deploymentProvider);
@@ -20,7 +20,7 @@ describe("database settings with another driver", () => {
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
   });
 
   afterEach(async () => {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { contractNames, type ContractName } from "../../../../provider/contracts/contract";
-import { handlerReference, paths as february } from "../../../support/cosi-2020-02";
+import { handlerReference, paths as paths202002 } from "../../../support/cosi-2020-02";
 import { StoringHandler } from "../../../support/models/cosi-2020-02/storing-handler";
 import { controllerReference, provisioner } from "../../../support/cosi-2020-07";
 import { StoringController } from "../../../support/models/cosi-2020-07/storing-controller";
-import { obligingDriver, paths } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
@@ -34,7 +34,7 @@ describe("a Driver whose contract is changed", () => {
     beginRun();
     handler = new StoringHandler();
     controller = new StoringController();
-    for (const { fake } of [handler, controller]) obligingDriver(own, fake);
+    for (const { fake } of [handler, controller]) alwaysOkDriver(own, fake);
     await Promise.all([handler.start(), controller.start()]);
   });
 
@@ -75,16 +75,16 @@ describe("a Driver whose contract is changed", () => {
         // Also when the preview knows only the updated Driver's inputs.
         const inPreview = { ...changed, driverName: pulumi.runtime.unknownValue };
         for (const news of [changed, inPreview]) {
-          const [ofIt = ""] = await failuresOf(buckets, ofBucket, reference, news);
+          const [bucketRef = ""] = await failuresOf(buckets, ofBucket, reference, news);
           assert.match(
-            ofIt,
+            bucketRef,
             new RegExp(
               `contract ${after}, .*bucket photos .* ${before},.*second Driver with ${after}.*existingBucketId`,
             ),
           );
-          const said = (await failuresOf(accesses, ofAccess, reference, news)).join();
+          const message = (await failuresOf(accesses, ofAccess, reference, news)).join();
           assertCode(
-            said,
+            message,
             "InvalidArgument",
             "access photos-rw",
             `created with ${before},`,
@@ -98,12 +98,12 @@ describe("a Driver whose contract is changed", () => {
   it("is rejected for a deployment, using deployment terminology", async () => {
     const reference = driverReference("unix:///run/db.sock", { contract: "deployment.v1alpha1" });
     const changed = { ...reference, contract: "cosi.v1alpha1" };
-    const [said = ""] = await failuresOf(deployments, ofBucket, reference, changed);
-    assertCode(said, "InvalidArgument", "deployment photos", "existingDeploymentId");
+    const [message = ""] = await failuresOf(deployments, ofBucket, reference, changed);
+    assertCode(message, "InvalidArgument", "deployment photos", "existingDeploymentId");
   });
 
   it("is updated in place between packages with identical IDs [DEP-089]", async () => {
-    const ofIt = (driver: unknown): Properties => ({
+    const accessInputs = (driver: unknown): Properties => ({
       ...{ driver, logicalName: "a", name: "a", deploymentName: "d", deploymentId: "d" },
     });
     for (const [before, after] of [ofDeployments, [...ofDeployments].reverse()]) {
@@ -112,7 +112,10 @@ describe("a Driver whose contract is changed", () => {
         contract,
       }));
       assert.deepEqual(await failuresOf(deployments, ofBucket, reference ?? {}, changed ?? {}), []);
-      assert.deepEqual(await failuresOf(deploymentAccesses, ofIt, reference ?? {}, changed ?? {}), []);
+      assert.deepEqual(
+        await failuresOf(deploymentAccesses, accessInputs, reference ?? {}, changed ?? {}),
+        [],
+      );
     }
   });
 
@@ -197,7 +200,7 @@ describe("a Driver whose contract is changed", () => {
     await change({ ...before }, newer(before.endpoint ?? ""));
     await buckets.delete(outputs);
     assert.equal(handler.accounts.size, 0);
-    assert.equal(handler.fake.calls.at(-1)?.path, february.revoke);
+    assert.equal(handler.fake.calls.at(-1)?.path, paths202002.revoke);
   });
 
   it("moves all resources to the sister package, which may be the only one served", () => {

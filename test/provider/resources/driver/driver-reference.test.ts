@@ -16,14 +16,14 @@ const unknown = pulumi.runtime.unknownValue;
 const other = { endpoint: "unix:///elsewhere.sock", seed: "fe".repeat(16) };
 
 forEachContract("the reference to a driver", (contract) => {
-  const { bucket, access, obligingDriver, driverReference, ids } = contract;
+  const { bucket, access, alwaysOkDriver, driverReference, ids } = contract;
   const drivers = new Lifecycle(driverProvider);
   let driver: FakeDriver;
   let reference: Properties;
 
   beforeEach(async () => {
     beginRun();
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     reference = { ...driverReference(driver.endpoint) };
   });
 

@@ -9,19 +9,28 @@ import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
-import { TlsFront } from "../../../support/tls-proxy";
+import { TlsProxy } from "../../../support/tls-proxy";
 import { driverProvider as provider } from "../../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 
 forEachContract("Driver", (contract) => {
-  const { bucket, access, endpointVariable, obligingDriver, settings, driverReference, say, ids } = contract;
+  const {
+    bucket,
+    access,
+    endpointVariable,
+    alwaysOkDriver,
+    settings,
+    driverReference,
+    translate: say,
+    ids,
+  } = contract;
   const store = new Lifecycle(provider);
   let driver: FakeDriver;
   let inputs: (changes?: Properties) => Properties;
 
   beforeEach(async () => {
-    driver = await obligingDriver().start();
+    driver = await alwaysOkDriver().start();
     const given: Properties = { ...settings(driver.endpoint), logicalName: "store" };
     inputs = (changes = {}) => ({ ...given, ...changes });
   });
@@ -319,7 +328,7 @@ forEachContract("Driver", (contract) => {
     it(`see no difference between machines whose COSI_ENDPOINT differs, one a socket, one a host with TLS ${ids("[GRPC-085]", "[DEP-069]")}`, async () => {
       const authority = new CertificateAuthority();
       const { cert, key } = authority.issue(["localhost"]);
-      const front = await new TlsFront(driver.socket, { cert, key }).start();
+      const proxy = await new TlsProxy(driver.socket, { cert, key }).start();
       const given: Properties = { ...settings(""), tls: { ca: authority.cert } };
       Reflect.deleteProperty(given, "endpoint");
       const anywhere = { ...given, logicalName: "store" };
@@ -329,7 +338,7 @@ forEachContract("Driver", (contract) => {
       };
       const states: Properties[][] = [];
       try {
-        for (const endpoint of [driver.endpoint, front.endpoint()]) {
+        for (const endpoint of [driver.endpoint, proxy.endpoint()]) {
           process.env[endpointVariable] = endpoint;
           await closeConnections();
           const { outputs } = await store.create(anywhere);
@@ -337,7 +346,7 @@ forEachContract("Driver", (contract) => {
         }
         const [info, create] = ["DriverGetInfo", "DriverCreateBucket"];
         assert.deepEqual(driver.paths(), [info, create, info, create]);
-        for (const endpoint of [front.endpoint(), driver.endpoint, "unix:///nowhere.sock"]) {
+        for (const endpoint of [proxy.endpoint(), driver.endpoint, "unix:///nowhere.sock"]) {
           process.env[endpointVariable] = endpoint;
           for (const [outputs = {}, created = {}] of states) {
             const { inputs: news } = await store.check(outputs, anywhere);
@@ -349,15 +358,15 @@ forEachContract("Driver", (contract) => {
       } finally {
         Reflect.deleteProperty(process.env, endpointVariable);
         await closeConnections();
-        front.stop();
+        proxy.stop();
       }
     });
 
     it("treat a renewed certificate as an update of driver and bucket, with no call for the bucket", async () => {
       const authority = new CertificateAuthority();
-      const front = await new TlsFront(driver.socket, authority.issue(["localhost"])).start();
+      const proxy = await new TlsProxy(driver.socket, authority.issue(["localhost"])).start();
       const first = {
-        endpoint: front.endpoint(),
+        endpoint: proxy.endpoint(),
         tls: { ca: authority.cert, ...authority.issue(["client"]) },
       };
       const second = { ...first, tls: { ca: authority.cert, ...authority.issue(["client"]) } };
@@ -385,13 +394,13 @@ forEachContract("Driver", (contract) => {
         assert.deepEqual(driver.bodies("DriverCreateBucket"), []);
       } finally {
         await closeConnections();
-        front.stop();
+        proxy.stop();
       }
     });
 
     it("preserve name and seed when the endpoint changes", async () => {
       const { outputs } = await store.create(inputs());
-      const elsewhere = await obligingDriver().start();
+      const elsewhere = await alwaysOkDriver().start();
       try {
         const moved = await store.update(outputs, inputs({ endpoint: elsewhere.endpoint }));
         assert.equal(moved["endpoint"], elsewhere.endpoint);
@@ -404,7 +413,7 @@ forEachContract("Driver", (contract) => {
 
     it("accept a new driver name only if the program specifies it", async () => {
       const { outputs } = await store.create(inputs());
-      const renamed = await obligingDriver("renamed.example.com").start();
+      const renamed = await alwaysOkDriver("renamed.example.com").start();
       try {
         const there = { endpoint: renamed.endpoint };
         await assert.rejects(

@@ -1,15 +1,15 @@
 import fc from "fast-check";
-import { frame, grpcHeaders, statusAnswer, type RawAnswer } from "./raw-response";
+import { frame, grpcHeaders, statusResponse, type RawResponse } from "./raw-response";
 
 /** Builds a response with a transport-level anomaly from a valid message and a string. */
-export type OddAnswer = (message: Uint8Array, text: string) => RawAnswer;
+export type AnomalousResponse = (message: Uint8Array, text: string) => RawResponse;
 
 const ok = { "grpc-status": "0" };
 const more = { headers: grpcHeaders, trailers: ok, end: "trailers" } as const;
 /** Makes a string valid as a header value. */
 const headerText = (text: string): string => text.replaceAll(/[^\x20-\x7e]/g, "?").trim();
 
-const oddAnswers: Readonly<Record<string, OddAnswer>> = {
+const oddAnswers: Readonly<Record<string, AnomalousResponse>> = {
   "no message": () => ({ ...more, body: Buffer.alloc(0) }),
   "no message and no trailers of their own": () => ({ ...more, trailers: ok }),
   "a frame that ends too early": (message) => ({ ...more, body: frame(message, 0, message.length + 9) }),
@@ -43,7 +43,7 @@ const oddAnswers: Readonly<Record<string, OddAnswer>> = {
     trailers: { "grpc-status": "1e99" },
   }),
   "a message behind which comes a refusal": (message, text) => ({
-    ...statusAnswer(13, text),
+    ...statusResponse(13, text),
     body: frame(message),
   }),
   "a status message that is badly escaped": (_, text) => ({
@@ -51,13 +51,13 @@ const oddAnswers: Readonly<Record<string, OddAnswer>> = {
     trailers: { "grpc-status": "13", "grpc-message": `%ZZ%${headerText(text)}%` },
   }),
   "trailers of other kinds": (_, text) =>
-    statusAnswer(14, text, {
+    statusResponse(14, text, {
       "x-secret": headerText(text),
       "grpc-status-details-bin": Buffer.from(text).toString("base64"),
       "retry-after": "never",
       "grpc-retry-pushback-ms": "-7",
     }),
-  "binary trailers that are no base64": () => statusAnswer(13, "odd", { "x-odd-bin": "%%% no base64" }),
+  "binary trailers that are no base64": () => statusResponse(13, "odd", { "x-odd-bin": "%%% no base64" }),
   "a web page": (_, text) => ({
     headers: { ":status": 200, "content-type": "text/html" },
     body: Buffer.from(`<html>${text}</html>`),
@@ -65,7 +65,7 @@ const oddAnswers: Readonly<Record<string, OddAnswer>> = {
     end: "trailers",
   }),
   ...Object.fromEntries(
-    [302, 400, 401, 403, 404, 429, 500, 502, 503, 504].map((code): [string, OddAnswer] => [
+    [302, 400, 401, 403, 404, 429, 500, 502, 503, 504].map((code): [string, AnomalousResponse] => [
       `HTTP ${code}`,
       (_, text) => ({
         headers: { ":status": code, "content-type": "text/plain" },
@@ -76,7 +76,7 @@ const oddAnswers: Readonly<Record<string, OddAnswer>> = {
     ]),
   ),
   ...Object.fromEntries(
-    [0, 1, 2, 5, 7, 8, 11, 12].flatMap((reset): [string, OddAnswer][] => [
+    [0, 1, 2, 5, 7, 8, 11, 12].flatMap((reset): [string, AnomalousResponse][] => [
       [`a stream that is reset with ${reset}`, () => ({ trailers: {}, end: { reset } })],
       [
         `a stream that is reset with ${reset} behind the message`,
@@ -86,7 +86,7 @@ const oddAnswers: Readonly<Record<string, OddAnswer>> = {
   ),
 };
 
-const cuts: Readonly<Record<string, OddAnswer>> = {
+const cuts: Readonly<Record<string, AnomalousResponse>> = {
   "a connection that ends": () => ({ trailers: {}, end: "cut" }),
   "a connection that ends within the message": (message) => ({
     headers: grpcHeaders,
@@ -97,16 +97,16 @@ const cuts: Readonly<Record<string, OddAnswer>> = {
   "a message above 4 MiB": () => ({ ...more, body: frame(Buffer.alloc(4 * 1024 * 1024 + 1, 0x41)) }),
 };
 
-export const oddAnswerNames = [...Object.keys(oddAnswers), ...Object.keys(cuts)];
+export const anomalyNames = [...Object.keys(oddAnswers), ...Object.keys(cuts)];
 
-export function oddAnswer(name: string): OddAnswer {
+export function anomalousResponse(name: string): AnomalousResponse {
   const answer = oddAnswers[name] ?? cuts[name];
   if (answer === undefined) throw new Error(`there is no odd answer ${name}`);
   return answer;
 }
 
 /** Generates anomaly names. Those that drop the connection or use much memory are rare. */
-export const oddAnswerArbitrary: fc.Arbitrary<string> = fc.oneof(
+export const anomalyArbitrary: fc.Arbitrary<string> = fc.oneof(
   { weight: 60, arbitrary: fc.constantFrom(...Object.keys(oddAnswers)) },
   { weight: 1, arbitrary: fc.constantFrom(...Object.keys(cuts)) },
 );

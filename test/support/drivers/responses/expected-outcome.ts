@@ -3,13 +3,13 @@ import type { Rpc } from "./response-bytes";
 import { credentialsIn, idIn } from "./wire-decoder";
 
 /** The outcome for a resource: succeeded, stored as failed, absent from the state, or unchanged. */
-export type Ending = "done" | "kept" | "dropped" | "stays";
+export type Outcome = "done" | "kept" | "dropped" | "stays";
 
 /** The result required by the cosi.v1alpha1 requirement list, sections 1 and 9. */
 export interface Expected {
   /** Attempts of the RPC. */
   readonly attempts: number;
-  readonly ending: Ending;
+  readonly ending: Outcome;
   /** The created resource's ID, if the driver returned it. */
   readonly id?: string;
 }
@@ -30,7 +30,7 @@ const maximumFaults = 3;
  * @param sent The requested name. After ALREADY_EXISTS, a unique name is used as the ID.
  * @returns `undefined` if a response may be either accepted or rejected.
  */
-export function expectedEnding(
+export function expectedOutcome(
   rpc: Exclude<Rpc, "getInfo">,
   replies: readonly Reply[],
   sent: { readonly name: string; readonly named: boolean },

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as http2 from "node:http2";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { RawAnswer } from "./raw-response";
+import type { RawResponse } from "./raw-response";
 
 /** A call as it came over the wire. */
 export interface RawCall {
@@ -12,7 +12,7 @@ export interface RawCall {
   readonly body: Buffer;
 }
 
-export type RawResponder = (call: RawCall) => RawAnswer;
+export type RawResponder = (call: RawCall) => RawResponse;
 
 const frameHeaderBytes = 5;
 
@@ -64,7 +64,7 @@ export class RawDriver {
   }
 }
 
-function send(stream: http2.ServerHttp2Stream, { headers, body, trailers, end }: RawAnswer): void {
+function send(stream: http2.ServerHttp2Stream, { headers, body, trailers, end }: RawResponse): void {
   if (stream.destroyed) return;
   if (end === "cut" && headers === undefined) {
     stream.session?.destroy();

@@ -1,7 +1,7 @@
 import type { OutgoingHttpHeaders } from "node:http2";
 
 /** The HTTP/2 frames of a response. */
-export interface RawAnswer {
+export interface RawResponse {
   /** If absent, no headers are sent. */
   readonly headers?: OutgoingHttpHeaders;
   /** The content of the DATA frames. If absent, the response is trailers-only. */
@@ -22,16 +22,16 @@ export function frame(message: Uint8Array, flag = 0, length = message.length): B
 }
 
 /** A standard OK response with one message. */
-export function okAnswer(message: Uint8Array): RawAnswer {
+export function okResponse(message: Uint8Array): RawResponse {
   return { headers: grpcHeaders, body: frame(message), trailers: { "grpc-status": "0" }, end: "trailers" };
 }
 
 /** A status other than OK. @param more Further trailers. */
-export function statusAnswer(
+export function statusResponse(
   code: number | string,
   message: string,
   more: OutgoingHttpHeaders = {},
-): RawAnswer {
+): RawResponse {
   const trailers = { ...more, "grpc-status": String(code), "grpc-message": percentEncoded(message) };
   return { headers: grpcHeaders, trailers, end: "trailers" };
 }

@@ -6,7 +6,7 @@ import { secretArbitrary } from "./secret-texts";
 export type Rpc = keyof typeof paths;
 
 /** A response message. */
-export interface ReplyBytes {
+export interface ResponseBytes {
   readonly bytes: Buffer;
   /** Whether a decoder must accept it, must reject it, or may do either. */
   readonly readable: "yes" | "no" | "maybe";
@@ -239,11 +239,11 @@ const twice = (rpc: Rpc): fc.Arbitrary<Buffer> =>
   fc.tuple(wellFormed(rpc), wellFormed(rpc)).map((both) => Buffer.concat(both));
 
 /** Generates valid and invalid response messages for an RPC. */
-export function replyBytes(rpc: Rpc): fc.Arbitrary<ReplyBytes> {
+export function responseBytes(rpc: Rpc): fc.Arbitrary<ResponseBytes> {
   const of = (
-    readable: ReplyBytes["readable"],
+    readable: ResponseBytes["readable"],
     arbitrary: fc.Arbitrary<Uint8Array>,
-  ): fc.Arbitrary<ReplyBytes> => arbitrary.map((bytes) => ({ bytes: Buffer.from(bytes), readable }));
+  ): fc.Arbitrary<ResponseBytes> => arbitrary.map((bytes) => ({ bytes: Buffer.from(bytes), readable }));
   return fc.oneof(
     { weight: 8, arbitrary: of("yes", wellFormed(rpc)) },
     { weight: 1, arbitrary: of("yes", fc.constant(Buffer.alloc(0))) },

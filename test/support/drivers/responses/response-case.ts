@@ -1,22 +1,22 @@
 import fc from "fast-check";
-import { oddAnswer, oddAnswerArbitrary } from "./anomalous-responses";
-import { okAnswer, statusAnswer, type RawAnswer } from "./raw-response";
-import { replyBytes, type ReplyBytes, type Rpc } from "./response-bytes";
-import { messageArbitrary, secretArbitrary, spoken, type MessagePart } from "./secret-texts";
+import { anomalousResponse, anomalyArbitrary } from "./anomalous-responses";
+import { okResponse, statusResponse, type RawResponse } from "./raw-response";
+import { responseBytes, type ResponseBytes, type Rpc } from "./response-bytes";
+import { messageArbitrary, secretArbitrary, renderMessage, type MessagePart } from "./secret-texts";
 
 /** The driver's response to one attempt. */
 export type Reply =
-  | { readonly kind: "message"; readonly message: ReplyBytes }
+  | { readonly kind: "message"; readonly message: ResponseBytes }
   | { readonly kind: "status"; readonly code: number; readonly text: readonly MessagePart[] }
   | {
       readonly kind: "odd";
       readonly name: string;
-      readonly message: ReplyBytes;
+      readonly message: ResponseBytes;
       readonly text: readonly MessagePart[];
     };
 
 /** A resource operation with scripted responses to one RPC, and the command that follows it. */
-export interface ReplyCase {
+export interface ResponseCase {
   readonly rpc: Rpc;
   /** Responses to the first attempts. Later attempts get valid responses. */
   readonly replies: readonly Reply[];
@@ -42,7 +42,10 @@ const code = fc.oneof(
 
 function reply(rpc: Rpc): fc.Arbitrary<Reply> {
   return fc.oneof(
-    { weight: 6, arbitrary: fc.record({ kind: fc.constant("message" as const), message: replyBytes(rpc) }) },
+    {
+      weight: 6,
+      arbitrary: fc.record({ kind: fc.constant("message" as const), message: responseBytes(rpc) }),
+    },
     {
       weight: 5,
       arbitrary: fc.record({ kind: fc.constant("status" as const), code, text: messageArbitrary }),
@@ -51,8 +54,8 @@ function reply(rpc: Rpc): fc.Arbitrary<Reply> {
       weight: 2,
       arbitrary: fc.record({
         kind: fc.constant("odd" as const),
-        name: oddAnswerArbitrary,
-        message: replyBytes(rpc),
+        name: anomalyArbitrary,
+        message: responseBytes(rpc),
         text: messageArbitrary,
       }),
     },
@@ -61,7 +64,7 @@ function reply(rpc: Rpc): fc.Arbitrary<Reply> {
 
 const secrets = fc.record({ parameter: secretArbitrary, keyId: secretArbitrary, secretKey: secretArbitrary });
 
-function caseOf(rpc: Rpc): fc.Arbitrary<ReplyCase> {
+function caseOf(rpc: Rpc): fc.Arbitrary<ResponseCase> {
   return fc.record({
     rpc: fc.constant(rpc),
     replies: fc.array(reply(rpc), { minLength: 1, maxLength: 4 }),
@@ -77,7 +80,7 @@ function caseOf(rpc: Rpc): fc.Arbitrary<ReplyCase> {
  * Generates cases for all RPCs. Each identity case needs a new connection, because the name is requested once
  * per connection.
  */
-export const caseArbitrary: fc.Arbitrary<ReplyCase> = fc.oneof(
+export const caseArbitrary: fc.Arbitrary<ResponseCase> = fc.oneof(
   { weight: 1, arbitrary: caseOf("getInfo") },
   { weight: 4, arbitrary: caseOf("create") },
   { weight: 6, arbitrary: caseOf("grant") },
@@ -90,13 +93,13 @@ export const caseArbitrary: fc.Arbitrary<ReplyCase> = fc.oneof(
  *
  * @param known Secrets that the driver may echo in its messages.
  */
-export function answerOf(given: Reply, known: readonly string[]): RawAnswer {
+export function responseOf(given: Reply, known: readonly string[]): RawResponse {
   switch (given.kind) {
     case "message":
-      return okAnswer(given.message.bytes);
+      return okResponse(given.message.bytes);
     case "status":
-      return statusAnswer(given.code, spoken(given.text, known));
+      return statusResponse(given.code, renderMessage(given.text, known));
     case "odd":
-      return oddAnswer(given.name)(given.message.bytes, spoken(given.text, known));
+      return anomalousResponse(given.name)(given.message.bytes, renderMessage(given.text, known));
   }
 }

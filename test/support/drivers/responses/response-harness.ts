@@ -8,11 +8,11 @@ import type { Answer } from "../../fake-driver";
 import { Lifecycle, wire, type Properties } from "../../lifecycle";
 import { beginRun, closeConnections } from "../../run";
 import { driverReference, quickSettings } from "../../settings";
-import { expectedEnding, type Ending } from "./expected-outcome";
-import { grpcHeaders, okAnswer, statusAnswer, type RawAnswer } from "./raw-response";
+import { expectedOutcome, type Outcome } from "./expected-outcome";
+import { grpcHeaders, okResponse, statusResponse, type RawResponse } from "./raw-response";
 import { RawDriver, type RawCall } from "./raw-driver";
 import type { Rpc } from "./response-bytes";
-import { answerOf, type Reply, type ReplyCase } from "./response-case";
+import { responseOf, type Reply, type ResponseCase } from "./response-case";
 import { credentialsIn, idIn, readFields } from "./wire-decoder";
 import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../providers";
 
@@ -32,7 +32,7 @@ const waits = {
 };
 
 /** Runs resource operations against a driver that sends invalid responses, and checks the results. */
-export class ReplyBench {
+export class ResponseHarness {
   /** The number of responses sent to the operations under test. */
   sent = 0;
   readonly #driver = new RawDriver((call) => this.#answer(call));
@@ -41,7 +41,7 @@ export class ReplyBench {
   readonly #store = new Lifecycle(driverProvider);
   readonly #unhandled: unknown[] = [];
   /** The properties of a valid bucket and access. */
-  #made: { readonly bucket: Properties; readonly access: Properties } = { bucket: {}, access: {} };
+  #created: { readonly bucket: Properties; readonly access: Properties } = { bucket: {}, access: {} };
   #run = new CaseRun();
 
   async start(): Promise<this> {
@@ -52,7 +52,7 @@ export class ReplyBench {
     const shown = capture();
     try {
       beginRun();
-      this.#made = {
+      this.#created = {
         bucket: (await this.#bucket.create(this.#bucketInputs("recorded", "secret/parameter"))).outputs,
         access: (await this.#access.create(this.#accessInputs("secret/parameter"))).outputs,
       };
@@ -75,7 +75,7 @@ export class ReplyBench {
    *
    * @throws AssertionError that names the violated property.
    */
-  async judge(given: ReplyCase): Promise<void> {
+  async check(given: ResponseCase): Promise<void> {
     beginRun();
 
     this.#run = new CaseRun();
@@ -88,7 +88,7 @@ export class ReplyBench {
       shown.release();
     }
     assert.deepEqual(this.#unhandled.splice(0), [], "nothing is thrown beside the step");
-    this.#judgeSecrets(given, [...shown.lines, ...this.#run.texts]);
+    this.#assertSecrets(given, [...shown.lines, ...this.#run.texts]);
   }
 
   readonly #note = (reason: unknown): void => {
@@ -96,7 +96,7 @@ export class ReplyBench {
   };
 
   /** Runs the operation under test, then the user's next command. */
-  async #steps(given: ReplyCase): Promise<void> {
+  async #steps(given: ResponseCase): Promise<void> {
     const { parameter, keyId, secretKey } = given.secrets;
     switch (given.rpc) {
       case "getInfo":
@@ -105,27 +105,27 @@ export class ReplyBench {
       case "create": {
         this.#run.script("create", given.replies, [parameter]);
         const inputs = this.#bucketInputs(given.named ? "photos" : undefined, parameter);
-        await this.#make(given, this.#bucket, inputs, "bucketId");
+        await this.#create(given, this.#bucket, inputs, "bucketId");
         break;
       }
       case "grant": {
         this.#run.script("grant", given.replies, [parameter]);
         this.#run.script("revoke", given.revokes, [parameter], "granted");
-        await this.#make(given, this.#access, this.#accessInputs(parameter), "accountId");
+        await this.#create(given, this.#access, this.#accessInputs(parameter), "accountId");
         break;
       }
       case "delete": {
         this.#run.script("delete", given.replies, [parameter]);
-        this.#run.tell("create", String(this.#made.bucket["bucketId"]));
-        const outputs = { ...this.#made.bucket, parameters: { password: parameter } };
+        this.#run.recordId("create", String(this.#created.bucket["bucketId"]));
+        const outputs = { ...this.#created.bucket, parameters: { password: parameter } };
         await this.#remove(given, this.#bucket, outputs);
         break;
       }
       case "revoke": {
         this.#run.script("revoke", given.replies, [parameter, keyId, secretKey]);
-        this.#run.tell("grant", String(this.#made.access["accountId"]));
+        this.#run.recordId("grant", String(this.#created.access["accountId"]));
         const granted = { protocol: "S3", secrets: { accessKeyID: keyId, accessSecretKey: secretKey } };
-        const outputs = { ...this.#made.access, parameters: { password: parameter }, granted };
+        const outputs = { ...this.#created.access, parameters: { password: parameter }, granted };
         await this.#remove(given, this.#access, outputs);
         break;
       }
@@ -133,25 +133,25 @@ export class ReplyBench {
   }
 
   /** Requests the driver's name on a new connection. Only the recorded driver may receive further calls. */
-  async #connect(given: ReplyCase): Promise<void> {
+  async #connect(given: ResponseCase): Promise<void> {
     await closeConnections();
     this.#run.script("getInfo", given.replies, []);
-    this.#run.tell("create", String(this.#made.bucket["bucketId"]));
+    this.#run.recordId("create", String(this.#created.bucket["bucketId"]));
     const step =
       given.asks === "driver"
         ? this.#store.create({ ...quickSettings(this.#driver.endpoint), ...waits, logicalName: "store" })
-        : this.#bucket.delete(this.#made.bucket);
+        : this.#bucket.delete(this.#created.bucket);
     const { error } = await this.#attempt<unknown>(step);
     const named = this.#run.answered("getInfo").at(-1)?.id?.toString().toLowerCase();
     if (given.asks === "bucket" && error === undefined) assert.equal(named, driverName);
     const others = this.#run.calls.filter(({ rpc }) => rpc !== "getInfo");
     if (named !== driverName) assert.deepEqual(others, [], "another driver is sent nothing");
-    this.#judgeIds("delete", "create");
+    this.#assertIds("delete", "create");
     await closeConnections();
   }
 
-  async #make(
-    given: ReplyCase,
+  async #create(
+    given: ResponseCase,
     life: Lifecycle,
     inputs: Properties,
     idKey: "bucketId" | "accountId",
@@ -161,10 +161,13 @@ export class ReplyBench {
     const { error, result } = await this.#attempt(life.create(inputs));
     const name = result?.id ?? (error instanceof FailedResourceError ? error.id : "");
     const state = error instanceof FailedResourceError ? error.properties : result?.raw;
-    const ending: Ending = error === undefined ? "done" : state === undefined ? "dropped" : "kept";
+    const ending: Outcome = error === undefined ? "done" : state === undefined ? "dropped" : "kept";
     const revoked = this.#run.calls.filter((call) => call.rpc === "revoke").length;
-    const good: Reply = { kind: "message", message: { bytes: this.#fine(rpc, name), readable: "yes" } };
-    const expected = expectedEnding(rpc, [...given.replies, good], { name, named: given.named });
+    const good: Reply = {
+      kind: "message",
+      message: { bytes: this.#validResponse(rpc, name), readable: "yes" },
+    };
+    const expected = expectedOutcome(rpc, [...given.replies, good], { name, named: given.named });
     const attempts = this.#run.calls.filter((call) => call.rpc === rpc).length;
     if (expected !== undefined) {
       assert.equal(attempts, expected.attempts, "attempts");
@@ -175,39 +178,44 @@ export class ReplyBench {
       else assert.equal(revoked, 0, "nothing is revoked");
       if (ending === "done") assert.equal(state?.[idKey], expected.id);
     }
-    const told = this.#run.answered(rpc).filter(({ id }) => id !== undefined && id.length > 0);
-    if (ending === "dropped" && told.length > 0) assert.ok(revoked > 0, "what was told is not forgotten");
+    const returned = this.#run.answered(rpc).filter(({ id }) => id !== undefined && id.length > 0);
+    if (ending === "dropped" && returned.length > 0) assert.ok(revoked > 0, "what was told is not forgotten");
     this.#run.adopt(rpc, name);
     if (state !== undefined) {
       this.#run.texts.push(withoutSecrets(state));
       this.#run.unscript();
-      await this.#goOn(given, life, inputs, wire(state));
-      const lives = this.#run.lives(rpc, end);
+      await this.#continue(given, life, inputs, wire(state));
+      const lives = this.#run.liveId(rpc, end);
       if (expected !== undefined) assert.deepEqual(lives, [], "nothing is orphaned");
     }
-    this.#judgeIds(end, rpc);
+    this.#assertIds(end, rpc);
   }
 
   /** The outcome of a grant with unusable credentials, given the responses to its revoke. */
-  #afterWithdrawal(given: ReplyCase, name: string): Ending | undefined {
+  #afterWithdrawal(given: ResponseCase, name: string): Outcome | undefined {
     const good: Reply = { kind: "message", message: { bytes: Buffer.alloc(0), readable: "yes" } };
-    const revoke = expectedEnding("revoke", [...given.revokes, good], { name, named: true });
+    const revoke = expectedOutcome("revoke", [...given.revokes, good], { name, named: true });
     if (revoke === undefined) return undefined;
     return revoke.ending === "done" ? "dropped" : "kept";
   }
 
-  async #goOn(given: ReplyCase, life: Lifecycle, inputs: Properties, state: Properties): Promise<void> {
+  async #continue(
+    given: ResponseCase,
+    life: Lifecycle,
+    inputs: Properties,
+    state: Properties,
+  ): Promise<void> {
     beginRun();
     const outputs = given.next === "up" ? await life.update(state, inputs) : state;
     beginRun();
     await life.delete(outputs);
   }
 
-  async #remove(given: ReplyCase, life: Lifecycle, outputs: Properties): Promise<void> {
+  async #remove(given: ResponseCase, life: Lifecycle, outputs: Properties): Promise<void> {
     const rpc = given.rpc === "delete" ? "delete" : "revoke";
     const { error } = await this.#attempt(life.delete(outputs));
     const good: Reply = { kind: "message", message: { bytes: Buffer.alloc(0), readable: "yes" } };
-    const expected = expectedEnding(rpc, [...given.replies, good], { name: "", named: true });
+    const expected = expectedOutcome(rpc, [...given.replies, good], { name: "", named: true });
     if (expected !== undefined) {
       const attempts = this.#run.calls.filter((call) => call.rpc === rpc).length;
       assert.equal(attempts, expected.attempts, "attempts");
@@ -216,7 +224,7 @@ export class ReplyBench {
     this.#run.unscript();
     beginRun();
     if (error !== undefined) await life.delete(outputs);
-    this.#judgeIds(rpc, rpc === "delete" ? "create" : "grant");
+    this.#assertIds(rpc, rpc === "delete" ? "create" : "grant");
   }
 
   async #attempt<Result>(
@@ -233,12 +241,12 @@ export class ReplyBench {
   }
 
   /** Asserts that every delete or revoke uses an ID that the driver returned, byte for byte. */
-  #judgeIds(rpc: "delete" | "revoke", toldBy: "create" | "grant"): void {
+  #assertIds(rpc: "delete" | "revoke", returnedBy: "create" | "grant"): void {
     for (const call of this.#run.calls.filter((one) => one.rpc === rpc)) {
       const id = idIn(call.body, rpc === "delete" ? 1 : 2) ?? Buffer.alloc(0);
       assert.ok(id.length > 0, `a ${rpc} without an id`);
       assert.ok(
-        this.#run.hasTold(toldBy, id),
+        this.#run.hasReturned(returnedBy, id),
         `a ${rpc} of ${JSON.stringify(id.toString())}, which was not told`,
       );
       if (rpc === "revoke") assert.equal(String(idIn(call.body)), "b1");
@@ -247,24 +255,24 @@ export class ReplyBench {
     assert.ok(!this.#run.calls.some((call) => call.rpc === other), `a ${other} beside a ${rpc}`);
   }
 
-  #judgeSecrets({ rpc, secrets }: ReplyCase, texts: readonly string[]): void {
+  #assertSecrets({ rpc, secrets }: ResponseCase, texts: readonly string[]): void {
     const known: Record<string, string> = { parameter: secrets.parameter };
     if (rpc === "revoke") Object.assign(known, { keyId: secrets.keyId, secretKey: secrets.secretKey });
     if (rpc === "getInfo") Reflect.deleteProperty(known, "parameter");
-    for (const [index, secret] of this.#run.handed().entries()) known[`handed ${index}`] = secret;
+    for (const [index, secret] of this.#run.grantedSecrets().entries()) known[`handed ${index}`] = secret;
     const all = Object.fromEntries(texts.map((text, index) => [`text ${index}`, text]));
     const found = new SecretScanner(known).find(all);
     const quoted = found.map((line) => `${line}: ${all[line.split(" in ").at(-1) ?? ""] ?? ""}`);
     assert.deepEqual(quoted, [], "no secret is shown");
   }
 
-  #answer(call: RawCall): RawAnswer {
+  #answer(call: RawCall): RawResponse {
     const [rpc] = rpcs.find(([, path]) => path === call.path) ?? [];
-    if (rpc === undefined) return statusAnswer(unimplemented, "unknown service");
+    if (rpc === undefined) return statusResponse(unimplemented, "unknown service");
     return this.#run.answer(
       rpc,
       call.body,
-      () => this.#fine(rpc, nameIn(rpc, call.body)),
+      () => this.#validResponse(rpc, nameIn(rpc, call.body)),
       () => {
         this.sent += 1;
       },
@@ -272,7 +280,7 @@ export class ReplyBench {
   }
 
   /** A valid response. IDs differ from names, so that tests detect a mix-up. */
-  #fine(rpc: Rpc, name: string): Buffer {
+  #validResponse(rpc: Rpc, name: string): Buffer {
     const all: Readonly<Record<Rpc, () => Answer>> = {
       getInfo: () => answers.info(),
       create: () => answers.created(`id of ${name}`),
@@ -314,13 +322,13 @@ class CaseRun {
   readonly texts: string[] = [];
   readonly #scripts = new Map<Rpc, { readonly replies: Reply[]; readonly known: () => readonly string[] }>();
   readonly #answered: { readonly rpc: Rpc; readonly message: Buffer; readonly seen: boolean }[] = [];
-  readonly #told: { readonly rpc: Rpc; readonly id: Buffer }[] = [];
+  readonly #returnedIds: { readonly rpc: Rpc; readonly id: Buffer }[] = [];
 
   /** @param more Additional secrets that the driver knows because it granted them. */
   script(rpc: Rpc, replies: readonly Reply[], known: readonly string[], more?: "granted"): void {
     this.#scripts.set(rpc, {
       replies: [...replies],
-      known: () => (more === undefined ? known : [...known, ...this.handed()]),
+      known: () => (more === undefined ? known : [...known, ...this.grantedSecrets()]),
     });
   }
 
@@ -329,17 +337,17 @@ class CaseRun {
     this.#scripts.clear();
   }
 
-  answer(rpc: Rpc, body: Buffer, fine: () => Buffer, count: () => void): RawAnswer {
+  answer(rpc: Rpc, body: Buffer, fine: () => Buffer, count: () => void): RawResponse {
     this.calls.push({ rpc, body });
     const script = this.#scripts.get(rpc);
     const reply = script?.replies.shift();
     if (script === undefined || reply === undefined) {
       const message = fine();
       this.#note(rpc, message);
-      return okAnswer(message);
+      return okResponse(message);
     }
     count();
-    const answer = answerOf(reply, script.known());
+    const answer = responseOf(reply, script.known());
     const tells = reply.kind !== "status" && reply.message.readable !== "no";
     if (tells && carries(answer, reply.message.bytes)) {
       // A client never sees a message that is followed by an error status.
@@ -349,25 +357,25 @@ class CaseRun {
   }
 
   /** Records an ID that is in the state, or that a program adopts by name. */
-  tell(rpc: Rpc, id: string): void {
-    this.#told.push({ rpc, id: Buffer.from(id) });
+  recordId(rpc: Rpc, id: string): void {
+    this.#returnedIds.push({ rpc, id: Buffer.from(id) });
   }
 
   /** After ALREADY_EXISTS, a name used as the ID counts as returned by the driver. */
   adopt(rpc: Rpc, name: string): void {
-    if (rpc === "create") this.tell(rpc, name);
+    if (rpc === "create") this.recordId(rpc, name);
   }
 
   answered(rpc: Rpc): { readonly id: Buffer | undefined }[] {
     return this.#answered.filter((one) => one.rpc === rpc).map(({ message }) => ({ id: idIn(message) }));
   }
 
-  hasTold(rpc: Rpc, id: Buffer): boolean {
-    return this.#told.some((told) => told.rpc === rpc && told.id.equals(id));
+  hasReturned(rpc: Rpc, id: Buffer): boolean {
+    return this.#returnedIds.some((returned) => returned.rpc === rpc && returned.id.equals(id));
   }
 
   /** The last returned ID that has not been deleted or revoked. */
-  lives(rpc: Rpc, end: "delete" | "revoke"): string[] {
+  liveId(rpc: Rpc, end: "delete" | "revoke"): string[] {
     const last = this.answered(rpc).at(-1)?.id;
     if (last === undefined || last.length === 0) return [];
     const ended = this.calls
@@ -377,7 +385,7 @@ class CaseRun {
   }
 
   /** The granted secrets, except those that the driver also put in a non-secret field. */
-  handed(): string[] {
+  grantedSecrets(): string[] {
     const grants = this.#answered
       .filter(({ rpc, seen }) => rpc === "grant" && seen)
       .map(({ message }) => message);
@@ -401,12 +409,12 @@ class CaseRun {
   #note(rpc: Rpc, message: Buffer, seen = true): void {
     this.#answered.push({ rpc, message, seen });
     const id = idIn(message);
-    if (id !== undefined) this.#told.push({ rpc, id });
+    if (id !== undefined) this.#returnedIds.push({ rpc, id });
   }
 }
 
 /** Whether the response contains the complete message in a gRPC frame. */
-function carries({ headers, body = new Uint8Array() }: RawAnswer, message: Buffer): boolean {
+function carries({ headers, body = new Uint8Array() }: RawResponse, message: Buffer): boolean {
   return headers?.[":status"] === grpcHeaders[":status"] && Buffer.from(body).includes(message);
 }
 

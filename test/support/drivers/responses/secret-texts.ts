@@ -28,7 +28,7 @@ export const encodingNames = Object.keys(encodings) as Encoding[];
 export type MessagePart = { readonly words: string } | { readonly secret: number; readonly as: Encoding };
 
 /** Renders a message with the secrets that the driver currently knows. */
-export function spoken(parts: readonly MessagePart[], known: readonly string[]): string {
+export function renderMessage(parts: readonly MessagePart[], known: readonly string[]): string {
   return parts
     .map((part) => {
       if ("words" in part) return part.words;

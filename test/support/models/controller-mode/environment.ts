@@ -132,7 +132,7 @@ export async function startControllerEnvironment({ storeName = "seaweedfs", oper
     },
 
     async stop(): Promise<void> {
-      await controller.play("stuck");
+      await controller.setBehavior("stuck");
       await real?.stop();
       await Promise.all([driver.stop(), store.stop(), cluster.stop()]);
     },

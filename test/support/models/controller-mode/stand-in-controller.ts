@@ -81,7 +81,7 @@ export class StandInController {
   }
 
   /** Switches the behavior. `normal` also catches up on pending work. */
-  async play(behavior: Behavior): Promise<void> {
+  async setBehavior(behavior: Behavior): Promise<void> {
     const catchesUp = behavior === "normal" && this.#behavior !== "normal";
     this.#behavior = behavior;
     for (const kind of catchesUp ? this.#kinds : []) {
@@ -91,7 +91,7 @@ export class StandInController {
 
   #reconcile(kind: KubernetesKind, { metadata }: KubernetesObject): Promise<void> {
     const step = async () => {
-      // A step that is in progress ignores `play`.
+      // A step that is in progress ignores `setBehavior`.
       const behavior = this.#behavior;
       if (behavior === "slow") await pause(300);
       const object = behavior === "stuck" ? undefined : await this.client.get(kind, metadata);

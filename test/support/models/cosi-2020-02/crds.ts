@@ -7,10 +7,10 @@ import { customResourceDefinitionsProvider as definitions } from "../../provider
 export const group = "february.cosi.io";
 
 /** API model of the proposal of 2020-02-27 in that group. */
-export const february = modelNameOf(group);
+export const model202002 = modelNameOf(group);
 export const kinds = kindsOf(group);
 
 /** Installs the three kinds, once per cluster. */
-export async function installFebruary({ target }: Cluster): Promise<void> {
-  await definitions.create({ kubernetes: target, model: february, owner });
+export async function installCrds202002({ target }: Cluster): Promise<void> {
+  await definitions.create({ kubernetes: target, model: model202002, owner });
 }

@@ -12,17 +12,17 @@ import {
   type ApiProtocol,
 } from "../../../../provider/models/cosi-proposals/protocols";
 import { stackId } from "../../kubernetes/shared-cluster";
-import { february, kinds } from "./crds";
+import { model202002, kinds } from "./crds";
 import { createOwned, owner } from "../objectstorage/objects";
 import { handlerReference, provisioner } from "../../cosi-2020-02";
 import { Lifecycle, type Properties } from "../../lifecycle";
 import { beginRun } from "../../run";
-import type { FebruaryWorkflow } from "./workflow";
+import type { Workflow202002 } from "./workflow";
 import {
   bucketProvider,
-  februaryBucketBindingProvider as bindingProvider,
-  februaryContentBindingProvider as contentProvider,
-  februarySourceSecretProvider as sourceProvider,
+  bucketBindingProvider202002 as bindingProvider,
+  contentBindingProvider202002 as contentProvider,
+  sourceSecretProvider202002 as sourceProvider,
 } from "../../providers";
 
 /** The package's providers, called as Pulumi's provider host calls them. */
@@ -34,7 +34,7 @@ export const lifecycles = {
 } as const;
 
 /** A resource that is in the state. */
-export interface Kept {
+export interface StoredResource {
   readonly inputs: Properties;
   outputs: Properties;
   readonly id: string;
@@ -43,11 +43,11 @@ export interface Kept {
 /** A Bucket and the resources created for it so far. */
 export interface BucketSteps {
   readonly bucket: ObjectIdentity;
-  readonly content: Kept;
+  readonly content: StoredResource;
   /** The backend bucket; `undefined` for a static Bucket. */
-  made?: Kept;
-  source?: Kept;
-  bound?: Kept;
+  created?: StoredResource;
+  source?: StoredResource;
+  bound?: StoredResource;
 }
 
 export interface BucketOptions {
@@ -64,11 +64,11 @@ export interface BucketOptions {
  * Runs the steps of the Bucket component individually, so that tests can stop, fail or repeat one. This class
  * writes the Bucket object in place of @pulumi/kubernetes. All other steps use the package's providers.
  */
-export class FebruarySteps {
+export class Steps202002 {
   readonly #target: Properties;
 
   constructor(
-    private readonly workflow: FebruaryWorkflow,
+    private readonly workflow: Workflow202002,
     readonly namespace = workflow.namespace,
   ) {
     this.#target = { ...workflow.cluster.target, stackId };
@@ -114,7 +114,7 @@ export class FebruarySteps {
       kubernetes: this.#target,
       owner,
       resource: name,
-      model: february,
+      model: model202002,
       bucket,
       requestProtocol,
       bucketPrefix,
@@ -132,7 +132,7 @@ export class FebruarySteps {
   /** Creates a Bucket and its BucketContent without calling the driver. */
   async bindContent(name: string, options: BucketOptions = {}): Promise<BucketSteps> {
     const { bucket, inputs } = await this.bucket(name, options);
-    return { bucket, content: await keep(lifecycles.content, inputs) };
+    return { bucket, content: await createResource(lifecycles.content, inputs) };
   }
 
   bucketInputs({ bucket, content }: BucketSteps): Properties {
@@ -155,7 +155,7 @@ export class FebruarySteps {
       parameters: driverParameters(copy, protocol),
       deletionPolicy: copy.releasePolicy,
       objects: {
-        model: february,
+        model: model202002,
         kubernetes: this.#target,
         owner,
         claim: bucket,
@@ -166,9 +166,9 @@ export class FebruarySteps {
   }
 
   /** Creates a Bucket and its backend bucket. */
-  async make(name: string, options: BucketOptions = {}): Promise<BucketSteps> {
+  async create(name: string, options: BucketOptions = {}): Promise<BucketSteps> {
     const steps = await this.bindContent(name, options);
-    return { ...steps, made: await keep(lifecycles.bucket, this.bucketInputs(steps)) };
+    return { ...steps, created: await createResource(lifecycles.bucket, this.bucketInputs(steps)) };
   }
 
   /** Inputs of the source Secret. */
@@ -176,11 +176,11 @@ export class FebruarySteps {
     return {
       kubernetes: this.#target,
       owner,
-      model: february,
+      model: model202002,
       content: this.contentName(steps),
       bucket: steps.bucket,
       namespace: this.workflow.sourceNamespace,
-      data: steps.made?.outputs["credentials"],
+      data: steps.created?.outputs["credentials"],
       provisioner,
     };
   }
@@ -192,13 +192,13 @@ export class FebruarySteps {
     return {
       kubernetes: this.#target,
       owner,
-      model: february,
+      model: model202002,
       content: name,
       bucket: steps.bucket,
       secretName: steps.content.outputs["secretName"],
       secretTimeoutSeconds: 1,
       source: secretRef ?? { namespace: this.workflow.sourceNamespace, name },
-      revision: steps.made?.outputs["checksum"],
+      revision: steps.created?.outputs["checksum"],
       provisioner,
     };
   }
@@ -206,29 +206,29 @@ export class FebruarySteps {
   /** Runs all steps for a Bucket. */
   async up(name: string, options: BucketOptions = {}): Promise<BucketSteps> {
     const steps = await this.bindContent(name, options);
-    return this.deliver(steps);
+    return this.complete(steps);
   }
 
   /** Runs the remaining steps for a Bucket. */
-  async deliver(steps: BucketSteps): Promise<BucketSteps> {
+  async complete(steps: BucketSteps): Promise<BucketSteps> {
     if (steps.content.outputs["isManaged"] === true) {
-      steps.made ??= await keep(lifecycles.bucket, this.bucketInputs(steps));
-      steps.source ??= await keep(lifecycles.source, this.sourceInputs(steps));
+      steps.created ??= await createResource(lifecycles.bucket, this.bucketInputs(steps));
+      steps.source ??= await createResource(lifecycles.source, this.sourceInputs(steps));
     }
-    steps.bound ??= await keep(lifecycles.binding, this.bindingInputs(steps));
+    steps.bound ??= await createResource(lifecycles.binding, this.bindingInputs(steps));
     return steps;
   }
 
   /** Deletes a Bucket as `destroy` does. A resource whose deletion fails remains in the state. */
   async destroy(steps: BucketSteps): Promise<void> {
     beginRun();
-    const { bound, source, made } = steps;
+    const { bound, source, created } = steps;
     if (bound !== undefined) await lifecycles.binding.delete(bound.outputs);
     delete steps.bound;
     if (source !== undefined) await lifecycles.source.delete(source.outputs);
     delete steps.source;
-    if (made !== undefined) await lifecycles.bucket.delete(made.outputs);
-    delete steps.made;
+    if (created !== undefined) await lifecycles.bucket.delete(created.outputs);
+    delete steps.created;
     await lifecycles.content.delete(steps.content.outputs);
     await this.#delete(steps.bucket);
   }
@@ -253,7 +253,7 @@ export class FebruarySteps {
 }
 
 /** Creates a resource as `up` does. */
-export async function keep(lifecycle: Lifecycle, inputs: Properties): Promise<Kept> {
+export async function createResource(lifecycle: Lifecycle, inputs: Properties): Promise<StoredResource> {
   const { id, outputs } = await lifecycle.create(inputs);
   return { id, inputs, outputs };
 }

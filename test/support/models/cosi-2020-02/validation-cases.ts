@@ -1,4 +1,4 @@
-import type { Verdict } from "../objectstorage/validation-cases";
+import type { ValidationCase } from "../objectstorage/validation-cases";
 import { brownfield, bucketSpec, contentSpec, greenfield, kinds, staticClass } from "./sample-objects";
 
 type Row = [what: string, fields: object, rejects?: RegExp | undefined];
@@ -111,7 +111,7 @@ const bucketClass: Row[] = [
   ["a number as parameter", { ...greenfield, parameters: { size: 1 } }, /parameters\.size/],
 ];
 
-const verdict = (kind: Verdict["kind"], [what, fields, rejects]: Row): Verdict => ({
+const verdict = (kind: ValidationCase["kind"], [what, fields, rejects]: Row): ValidationCase => ({
   what: `${kind.kind} with ${what}`,
   kind,
   fields: { ...fields },
@@ -119,7 +119,7 @@ const verdict = (kind: Verdict["kind"], [what, fields, rejects]: Row): Verdict =
 });
 
 /** Sample objects and their expected CRD validation results. */
-export const verdicts: readonly Verdict[] = [
+export const validationCases: readonly ValidationCase[] = [
   ...bucket.map(([what, spec, rejects]) =>
     verdict(kinds.bucket, [what, { spec: { ...bucketSpec, ...spec } }, rejects]),
   ),

@@ -1,6 +1,6 @@
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { cluster, newNamespace } from "../../kubernetes/shared-cluster";
-import { group, installFebruary, kinds } from "./crds";
+import { group, installCrds202002, kinds } from "./crds";
 import { RecordedWorkflow, type WorkflowParts } from "../recorded-workflow";
 import { Timeline } from "../timeline";
 import { provisioner } from "../../cosi-2020-02";
@@ -18,7 +18,7 @@ const rpcNames = {
  * A fixture for the 2020-02-27 proposal: a real API server without a controller, a test namespace, a
  * namespace for source Secrets, a fake driver, and a combined timeline.
  */
-export class FebruaryWorkflow extends RecordedWorkflow<StoringHandler> {
+export class Workflow202002 extends RecordedWorkflow<StoringHandler> {
   private constructor(
     parts: WorkflowParts<StoringHandler>,
     /** The namespace of the source Secrets, which users do not read. */
@@ -27,9 +27,9 @@ export class FebruaryWorkflow extends RecordedWorkflow<StoringHandler> {
     super(parts, rpcNames);
   }
 
-  static async start(): Promise<FebruaryWorkflow> {
+  static async start(): Promise<Workflow202002> {
     const kube = await cluster();
-    await installFebruary(kube);
+    await installCrds202002(kube);
     const namespace = await newNamespace(kube);
     const sourceNamespace = await newNamespace(kube);
     const driver = await new StoringHandler().start();
@@ -41,7 +41,7 @@ export class FebruaryWorkflow extends RecordedWorkflow<StoringHandler> {
     ]);
     await timeline.whenWatchable();
     const parts = { cluster: kube, namespace, driver, timeline, kubeconfigPath: path };
-    return new FebruaryWorkflow(parts, sourceNamespace);
+    return new Workflow202002(parts, sourceNamespace);
   }
 
   /** A program preamble that sets the test API group and declares `driver` and `namespace`. */

@@ -9,7 +9,7 @@ import {
 } from "../../../../provider/kubernetes/object";
 import { readBucket, readContent } from "../../../../provider/models/cosi-2020-02/records";
 import { cluster, newNamespace, stackId, type Cluster } from "../../kubernetes/shared-cluster";
-import { february, installFebruary, kinds } from "./crds";
+import { model202002, installCrds202002, kinds } from "./crds";
 import { owner } from "../objectstorage/objects";
 import { handlerReference, provisioner } from "../../cosi-2020-02";
 import type { ApiProxy } from "../../faults/api-proxy";
@@ -21,9 +21,9 @@ import { StoringHandler } from "./storing-handler";
 import { closeConnections } from "../../run";
 import {
   bucketProvider,
-  februaryBucketBindingProvider as bindingProvider,
-  februaryContentBindingProvider as contentProvider,
-  februarySourceSecretProvider as sourceProvider,
+  bucketBindingProvider202002 as bindingProvider,
+  contentBindingProvider202002 as contentProvider,
+  sourceSecretProvider202002 as sourceProvider,
 } from "../../providers";
 
 /** The cases that call the driver. */
@@ -47,17 +47,17 @@ const existingBucket = "archive-2019";
  * 2020-02-27 Bucket component. Writes of the Bucket object, normally by `@pulumi/kubernetes`, bypass the
  * proxy.
  */
-export class FebruaryWorld {
+export class World202002 {
   private constructor(
     readonly cluster: Cluster,
     readonly driver: StoringHandler,
     private readonly proxy: ClusterProxy,
   ) {}
 
-  static async start(): Promise<FebruaryWorld> {
+  static async start(): Promise<World202002> {
     const real = await cluster();
-    await installFebruary(real);
-    return new FebruaryWorld(real, await new StoringHandler().start(), await ClusterProxy.start(real));
+    await installCrds202002(real);
+    return new World202002(real, await new StoringHandler().start(), await ClusterProxy.start(real));
   }
 
   get api(): ApiProxy {
@@ -83,8 +83,8 @@ export class FebruaryWorld {
    */
   async assertBound({ stack, bucketCase, namespace, sourceNamespace }: BucketStack): Promise<void> {
     const { client } = this.cluster;
-    const made = bucketCase === "greenfield" ? [stack.outputs("bucket")["name"]] : [];
-    assert.deepEqual([...this.driver.buckets.keys()], made);
+    const created = bucketCase === "greenfield" ? [stack.outputs("bucket")["name"]] : [];
+    assert.deepEqual([...this.driver.buckets.keys()], created);
     const [account, ...others] = this.driver.accounts.values();
     assert.ok(account !== undefined && others.length === 0, "there is not one account");
     const bucket = await client.get(kinds.bucket, { namespace, name: "photos" });
@@ -99,8 +99,11 @@ export class FebruaryWorld {
       { phase, isDeleting, uuid: bucketRef["uuid"], secretRef, key: protocolFields["accessKeyId"] },
       { phase: "Bound", isDeleting: false, uuid: uid, secretRef: source, key: account.accessKeyId },
     );
-    const told = readBucket(bucket);
-    assert.deepEqual([told.phase, told.isDeleting, told.bucketContentName], ["Bound", false, name]);
+    const reported = readBucket(bucket);
+    assert.deepEqual(
+      [reported.phase, reported.isDeleting, reported.bucketContentName],
+      ["Bound", false, name],
+    );
     for (const reference of [source, { namespace, name: secretName }]) {
       assert.equal(await this.#keyIn(reference), account.secretKey, reference.name);
     }
@@ -145,7 +148,7 @@ export class FebruaryWorld {
 
   #program(bucketCase: CalledCase, namespace: string, sourceNamespace: string): readonly ProgramResource[] {
     const kubernetes = { kubeconfig: fs.readFileSync(this.api.kubeconfig, "utf8"), stackId };
-    const common = { kubernetes, owner, model: february };
+    const common = { kubernetes, owner, model: model202002 };
     const isNew = bucketCase === "greenfield";
     const bucketIdentifier = isNew ? null : { bucketName: existingBucket, region: "eu-1" };
     const bucketClass = {

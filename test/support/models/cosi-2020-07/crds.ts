@@ -4,12 +4,12 @@ import { owner } from "../objectstorage/objects";
 import { customResourceDefinitionsProvider as definitions } from "../../providers";
 
 /** API model of the proposal of 2020-07-08 in its own group. */
-export const july = modelNameOf("cosi.io");
+export const model202007 = modelNameOf("cosi.io");
 export const kinds = kindsOf("cosi.io");
 
 /** Installs the six kinds, once per cluster. */
-export async function installJuly({ target }: Cluster): Promise<void> {
-  await definitions.create({ kubernetes: target, model: july, owner });
+export async function installCrds202007({ target }: Cluster): Promise<void> {
+  await definitions.create({ kubernetes: target, model: model202007, owner });
 }
 
 export const provisioner = "ceph-rgw/ceph-rgw.cosi.ceph.com";

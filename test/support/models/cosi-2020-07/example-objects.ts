@@ -1,14 +1,14 @@
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { kindsOf } from "../../../../provider/models/cosi-2020-07/kinds";
 import { readBucket, readStatus } from "../../../../provider/models/cosi-2020-07/records";
-import { proposalKinds, type Cluster } from "../../kubernetes/cluster";
+import { objectKinds202007, type Cluster } from "../../kubernetes/cluster";
 import { ExampleObjects } from "../../examples/objects";
 
 /** The kinds of cosi.io/v1alpha1. */
 export const kinds = kindsOf("cosi.io");
 
 /** The Bucket fields that the example tests read. */
-export interface BucketLook {
+export interface BucketView {
   readonly phase: string;
   readonly bindings: readonly string[];
   readonly finalizers: readonly string[];
@@ -16,13 +16,13 @@ export interface BucketLook {
 }
 
 /** Reads the proposal's objects from a cluster. */
-export class JulyObjects extends ExampleObjects {
+export class ExampleObjects202007 extends ExampleObjects {
   constructor(cluster: Cluster) {
-    super(cluster, proposalKinds);
+    super(cluster, objectKinds202007);
   }
 
   /** @returns `undefined` if there is none. */
-  async bucket(name: string): Promise<BucketLook | undefined> {
+  async bucket(name: string): Promise<BucketView | undefined> {
     const object = await this.cluster.client.get(kinds.bucket, { name });
     if (object === undefined) return undefined;
     return {
@@ -34,7 +34,7 @@ export class JulyObjects extends ExampleObjects {
   }
 
   /** All non-secret data, including Secret metadata, as text by kind. */
-  async openTexts(): Promise<Record<string, string>> {
+  async nonSecretTexts(): Promise<Record<string, string>> {
     const secrets = (await this.list(secretKind)).map(({ metadata }) => metadata);
     return { ...(await this.cluster.textOfAllButSecrets()), Secrets: JSON.stringify(secrets) };
   }

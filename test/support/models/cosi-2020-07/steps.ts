@@ -4,19 +4,19 @@ import { accessNameOf, bucketNameOf } from "../../../../provider/models/cosi-202
 import type { AccessClassCopy, BucketClassCopy } from "../../../../provider/models/cosi-2020-07/specs";
 import { protocolOf } from "../../../../provider/models/cosi-proposals/protocols";
 import { stackId } from "../../kubernetes/shared-cluster";
-import { july, kinds } from "./crds";
+import { model202007, kinds } from "./crds";
 import { createOwned, owner } from "../objectstorage/objects";
 import { controllerReference } from "../../cosi-2020-07";
 import { Lifecycle, type Properties } from "../../lifecycle";
 import { beginRun } from "../../run";
-import type { ProposalWorkflow } from "./workflow";
+import type { Workflow202007 } from "./workflow";
 import {
   bucketAccessProvider as accessProvider,
   bucketProvider,
   secretProvider,
-  julyAccessRequestBindingProvider as accessRequestProvider,
-  julyBucketBindingProvider as bindingProvider,
-  julyRequestBindingProvider as requestProvider,
+  accessRequestBindingProvider202007 as accessRequestProvider,
+  bucketBindingProvider202007 as bindingProvider,
+  requestBindingProvider202007 as requestProvider,
 } from "../../providers";
 
 /** The package's providers, called as Pulumi's provider host calls them. */
@@ -30,7 +30,7 @@ export const lifecycles = {
 } as const;
 
 /** A resource that is in the state. */
-export interface Kept {
+export interface StoredResource {
   readonly inputs: Properties;
   outputs: Properties;
   readonly id: string;
@@ -41,18 +41,18 @@ export interface RequestSteps {
   readonly request: { namespace: string; name: string; uid: string };
   /** Name of the Bucket object. */
   readonly bucketName: string;
-  readonly binding: Kept;
+  readonly binding: StoredResource;
   /** The backend bucket; `undefined` if the request names an existing Bucket. */
-  bucket?: Kept;
+  bucket?: StoredResource;
 }
 
 /** A BucketAccessRequest and the resources created for it. */
 export interface AccessSteps {
   readonly request: { namespace: string; name: string; uid: string };
-  readonly binding: Kept;
-  readonly access: Kept;
-  readonly secrets: readonly Kept[];
-  readonly bound: Kept;
+  readonly binding: StoredResource;
+  readonly access: StoredResource;
+  readonly secrets: readonly StoredResource[];
+  readonly bound: StoredResource;
 }
 
 export interface RequestOptions {
@@ -76,13 +76,13 @@ export interface AccessOptions {
  * stacks. This class writes objects in place of @pulumi/kubernetes. All other steps use the package's
  * providers.
  */
-export class ProposalSteps {
+export class Steps202007 {
   readonly #owner: string;
   readonly #target: Properties;
 
   /** @param stack Distinguishes the stacks of one test. */
   constructor(
-    private readonly workflow: ProposalWorkflow,
+    private readonly workflow: Workflow202007,
     readonly namespace = workflow.namespace,
     stack = "test",
   ) {
@@ -145,7 +145,7 @@ export class ProposalSteps {
   /** Creates a BucketRequest and its Bucket object without calling the driver. */
   async bindRequest(name: string, options: RequestOptions = {}): Promise<RequestSteps> {
     const { request, inputs } = await this.request(name, options);
-    const binding = await keep(lifecycles.request, inputs);
+    const binding = await createResource(lifecycles.request, inputs);
     const bucketName = options.bucketInstanceName ?? bucketNameOf(request);
     return { request, bucketName, binding };
   }
@@ -162,7 +162,7 @@ export class ProposalSteps {
       parameters: copy.parameters,
       deletionPolicy: copy.releasePolicy,
       objects: {
-        model: july,
+        model: model202007,
         kubernetes: this.#target,
         owner: this.#owner,
         claim: request,
@@ -173,10 +173,10 @@ export class ProposalSteps {
   }
 
   /** Creates a request and its backend bucket. */
-  async make(name: string, options: RequestOptions = {}): Promise<RequestSteps> {
+  async create(name: string, options: RequestOptions = {}): Promise<RequestSteps> {
     const steps = await this.bindRequest(name, options);
     if (options.bucketInstanceName !== undefined) return steps;
-    return { ...steps, bucket: await keep(lifecycles.bucket, this.bucketInputs(steps, options)) };
+    return { ...steps, bucket: await createResource(lifecycles.bucket, this.bucketInputs(steps, options)) };
   }
 
   /** Creates a BucketAccessRequest and its BucketAccess without calling the driver. */
@@ -195,7 +195,7 @@ export class ProposalSteps {
       ...(serviceAccountName === undefined ? { accessSecretName } : { serviceAccountName }),
     });
     const request = { namespace, name, uid: object.metadata.uid };
-    const binding = await keep(lifecycles.accessRequest, {
+    const binding = await createResource(lifecycles.accessRequest, {
       ...this.#common(name),
       request,
       bucketRequest: { namespace: bucketRequest.namespace, name: bucketRequest.name },
@@ -228,7 +228,7 @@ export class ProposalSteps {
       serviceAccount:
         serviceAccountName === null ? null : { namespace: request.namespace, name: serviceAccountName },
       objects: {
-        model: july,
+        model: model202007,
         kubernetes: this.#target,
         owner: this.#owner,
         access: request,
@@ -242,27 +242,27 @@ export class ProposalSteps {
   }
 
   /** Creates the Secrets and the binding of a granted access. */
-  async deliver(steps: Pick<AccessSteps, "request" | "binding" | "access">): Promise<AccessSteps> {
+  async complete(steps: Pick<AccessSteps, "request" | "binding" | "access">): Promise<AccessSteps> {
     const { request, binding, access } = steps;
     const name = accessNameOf(request);
     const account = { name, uid: binding.id };
     const data = { accessKeyID: String(access.outputs["accessKeyId"]) };
     const { accessSecretName, bucketInstance, bucketRequest } = binding.outputs;
-    const secrets: Kept[] = [];
+    const secrets: StoredResource[] = [];
     if (typeof accessSecretName === "string") {
       const [namespace = ""] = this.workflow.provisioner.split("/");
-      const common = { kubernetes: this.#target, data, model: july };
+      const common = { kubernetes: this.#target, data, model: model202007 };
       const { apiVersion } = kinds;
       const source = { apiVersion, kind: kinds.bucketAccess.kind, ...account };
       const copy = { apiVersion, kind: kinds.bucketAccessRequest.kind, name: request.name, uid: request.uid };
-      secrets.push(await keep(lifecycles.secret, { ...common, namespace, name, owner: source }));
+      secrets.push(await createResource(lifecycles.secret, { ...common, namespace, name, owner: source }));
       const own = { namespace: request.namespace, name: accessSecretName, owner: copy, moves: true };
-      secrets.push(await keep(lifecycles.secret, { ...common, ...own }));
+      secrets.push(await createResource(lifecycles.secret, { ...common, ...own }));
     }
-    const bound = await keep(lifecycles.binding, {
+    const bound = await createResource(lifecycles.binding, {
       kubernetes: this.#target,
       owner: this.#owner,
-      model: july,
+      model: model202007,
       bucket: bucketInstance,
       access: account,
       accessRequest: request,
@@ -275,11 +275,14 @@ export class ProposalSteps {
   /** Runs all steps for an access. */
   async grant(name: string, to: RequestSteps, options: AccessOptions = {}): Promise<AccessSteps> {
     const steps = await this.bindAccess(name, to, options);
-    return this.deliver({ ...steps, access: await keep(lifecycles.access, this.accessInputs(steps)) });
+    return this.complete({
+      ...steps,
+      access: await createResource(lifecycles.access, this.accessInputs(steps)),
+    });
   }
 
   /** Deletes the binding and the Secrets of an access: the first steps of a destroy. */
-  async withdraw({ bound, secrets }: AccessSteps): Promise<void> {
+  async deleteBindingAndSecrets({ bound, secrets }: AccessSteps): Promise<void> {
     beginRun();
     await lifecycles.binding.delete(bound.outputs);
     for (const secret of secrets) await lifecycles.secret.delete(secret.outputs);
@@ -287,7 +290,7 @@ export class ProposalSteps {
 
   /** Deletes an access and its objects. */
   async destroyAccess(steps: AccessSteps): Promise<void> {
-    await this.withdraw(steps);
+    await this.deleteBindingAndSecrets(steps);
     await lifecycles.access.delete(steps.access.outputs);
     await lifecycles.accessRequest.delete(steps.binding.outputs);
     await this.#delete(kinds.bucketAccessRequest, steps.request.name);
@@ -302,7 +305,7 @@ export class ProposalSteps {
   }
 
   #common(name: string): Properties {
-    return { kubernetes: this.#target, owner: this.#owner, resource: name, model: july };
+    return { kubernetes: this.#target, owner: this.#owner, resource: name, model: model202007 };
   }
 
   #create(kind: (typeof kinds)["bucketRequest"], name: string, spec: object): ReturnType<typeof createOwned> {
@@ -329,7 +332,7 @@ export class ProposalSteps {
 }
 
 /** Creates a resource as `up` does. */
-export async function keep(lifecycle: Lifecycle, inputs: Properties): Promise<Kept> {
+export async function createResource(lifecycle: Lifecycle, inputs: Properties): Promise<StoredResource> {
   const { id, outputs } = await lifecycle.create(inputs);
   return { id, inputs, outputs };
 }

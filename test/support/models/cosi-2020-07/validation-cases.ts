@@ -1,8 +1,8 @@
 import { kinds, bucketSpec, provisioner } from "./crds";
-import type { Verdict } from "../objectstorage/validation-cases";
+import type { ValidationCase } from "../objectstorage/validation-cases";
 
-const bucket = (changes: object): Verdict["fields"] => ({ spec: { ...bucketSpec, ...changes } });
-const withProtocol = (protocol: object): Verdict["fields"] => bucket({ protocol });
+const bucket = (changes: object): ValidationCase["fields"] => ({ spec: { ...bucketSpec, ...changes } });
+const withProtocol = (protocol: object): ValidationCase["fields"] => bucket({ protocol });
 
 const bucketClass = { provisioner, protocol: "s3" };
 const accessClass = { provisioner, protocol: "gcs" };
@@ -15,7 +15,7 @@ const access = {
 };
 
 /** Applies the same rule to every provisioner field in the proposal. */
-const provisioners: Verdict[] = ["rgw", "a/b/c", "/x", "x/", "Upper/x", "a/b c"].flatMap((wrong) => [
+const provisioners: ValidationCase[] = ["rgw", "a/b/c", "/x", "x/", "Upper/x", "a/b c"].flatMap((wrong) => [
   {
     what: `Bucket of ${wrong}`,
     kind: kinds.bucket,
@@ -31,7 +31,7 @@ const provisioners: Verdict[] = ["rgw", "a/b/c", "/x", "x/", "Upper/x", "a/b c"]
 ]);
 
 /** Sample objects and their expected CRD validation results. */
-export const verdicts: readonly Verdict[] = [
+export const validationCases: readonly ValidationCase[] = [
   ...provisioners,
   { what: "Bucket with what is required", kind: kinds.bucket, fields: bucket({}) },
   {

@@ -1,6 +1,6 @@
 import { namespaceKind, secretKind } from "../../../../provider/kubernetes/object";
 import { cluster, newNamespace } from "../../kubernetes/shared-cluster";
-import { installJuly, kinds } from "./crds";
+import { installCrds202007, kinds } from "./crds";
 import { RecordedWorkflow, type WorkflowParts } from "../recorded-workflow";
 import { Timeline } from "../timeline";
 import { StoringController } from "./storing-controller";
@@ -17,7 +17,7 @@ const rpcNames = {
  * A fixture for the 2020-07-08 proposal: a real API server without a controller, a test namespace, a
  * provisioner namespace, a fake driver, and a combined timeline.
  */
-export class ProposalWorkflow extends RecordedWorkflow<StoringController> {
+export class Workflow202007 extends RecordedWorkflow<StoringController> {
   private constructor(
     parts: WorkflowParts<StoringController>,
     /** `<namespace>/<name>` of the driver. */
@@ -26,9 +26,9 @@ export class ProposalWorkflow extends RecordedWorkflow<StoringController> {
     super(parts, rpcNames);
   }
 
-  static async start(): Promise<ProposalWorkflow> {
+  static async start(): Promise<Workflow202007> {
     const kube = await cluster();
-    await installJuly(kube);
+    await installCrds202007(kube);
     const namespace = await newNamespace(kube);
     const provisionerNamespace = await newNamespace(kube);
     const driver = await new StoringController().start();
@@ -43,7 +43,7 @@ export class ProposalWorkflow extends RecordedWorkflow<StoringController> {
     await timeline.whenWatchable();
     const provisioner = `${provisionerNamespace}/rgw.example.com`;
     const parts = { cluster: kube, namespace, driver, timeline, kubeconfigPath: path };
-    return new ProposalWorkflow(parts, provisioner);
+    return new Workflow202007(parts, provisioner);
   }
 
   /**

@@ -9,7 +9,7 @@ import {
 import { accessNameOf, bucketNameOf } from "../../../../provider/models/cosi-2020-07/names";
 import { readBucket, readStatus } from "../../../../provider/models/cosi-2020-07/records";
 import { cluster, newNamespace, stackId, type Cluster } from "../../kubernetes/shared-cluster";
-import { installJuly, july, kinds } from "./crds";
+import { installCrds202007, model202007, kinds } from "./crds";
 import { createOwned, owner } from "../objectstorage/objects";
 import { controllerReference } from "../../cosi-2020-07";
 import type { ApiProxy } from "../../faults/api-proxy";
@@ -22,9 +22,9 @@ import {
   bucketAccessProvider as accessProvider,
   bucketProvider,
   secretProvider,
-  julyAccessRequestBindingProvider as accessRequestProvider,
-  julyBucketBindingProvider as bindingProvider,
-  julyRequestBindingProvider as requestProvider,
+  accessRequestBindingProvider202007 as accessRequestProvider,
+  bucketBindingProvider202007 as bindingProvider,
+  requestBindingProvider202007 as requestProvider,
 } from "../../providers";
 
 /** A stack with one request and one access, and its namespaces. */
@@ -41,17 +41,17 @@ const accessSecretName = "web-creds";
  * A stateful fake driver and a real API server behind a fault proxy. Programs contain the resources of the
  * 2020-07-08 components. Writes that `@pulumi/kubernetes` would send bypass the proxy.
  */
-export class ProposalWorld {
+export class World202007 {
   private constructor(
     readonly cluster: Cluster,
     readonly driver: StoringController,
     private readonly proxy: ClusterProxy,
   ) {}
 
-  static async start(): Promise<ProposalWorld> {
+  static async start(): Promise<World202007> {
     const real = await cluster();
-    await installJuly(real);
-    return new ProposalWorld(real, await new StoringController().start(), await ClusterProxy.start(real));
+    await installCrds202007(real);
+    return new World202007(real, await new StoringController().start(), await ClusterProxy.start(real));
   }
 
   get api(): ApiProxy {
@@ -138,7 +138,7 @@ export class ProposalWorld {
     const kubernetes = { kubeconfig: fs.readFileSync(this.api.kubeconfig, "utf8"), stackId };
     const provisioner = `${driverNamespace}/rgw.example.com`;
     const driver = controllerReference(this.driver.fake.endpoint, { driverName: provisioner });
-    const common = { kubernetes, owner, model: july };
+    const common = { kubernetes, owner, model: model202007 };
     const bucketName = bucketNameOf({ namespace, name: "photos" });
     const accessName = accessNameOf({ namespace, name: "web" });
     const { apiVersion } = kinds;
@@ -162,7 +162,7 @@ export class ProposalWorld {
       provider: secretProvider,
       inputs: (outputs) => ({
         kubernetes,
-        model: july,
+        model: model202007,
         data: { key: outputs("access")["accessKeyId"] },
         ...inputs(outputs),
       }),
@@ -302,8 +302,8 @@ export class ProposalWorld {
       check: (_olds: Properties, news: Properties) => Promise.resolve({ inputs: news }),
       diff: () => Promise.resolve({ changes: false }),
       create: async (news: Properties) => {
-        const made = await createOwned(this.cluster, kind, { ...reference, spec });
-        return { id: made.metadata.name, outs: { ...news, uid: made.metadata.uid } };
+        const created = await createOwned(this.cluster, kind, { ...reference, spec });
+        return { id: created.metadata.name, outs: { ...news, uid: created.metadata.uid } };
       },
       delete: async () => {
         await client.delete(kind, reference);

@@ -1,5 +1,5 @@
 import { defaultGroup, kindsOf } from "../../../../provider/models/deployment/kinds";
-import type { Verdict } from "../objectstorage/validation-cases";
+import type { ValidationCase } from "../objectstorage/validation-cases";
 
 const { deployment, deploymentClass, deploymentRequest, deploymentAccess, deploymentAccessClass } =
   kindsOf(defaultGroup);
@@ -10,7 +10,7 @@ const access = {
 };
 
 /** Expected validation results of the platform.plural.sh/v1alpha1 CRDs, from the table in DEP-091. */
-export const deploymentVerdicts: readonly Verdict[] = [
+export const deploymentValidationCases: readonly ValidationCase[] = [
   {
     what: "DeploymentClass in full",
     kind: deploymentClass,
@@ -129,7 +129,7 @@ export const deploymentVerdicts: readonly Verdict[] = [
     rejects: /deploymentRequest/,
   },
   { what: "DeploymentAccess in full", kind: deploymentAccess, fields: { spec: access } },
-  ...Object.keys(access).flatMap((key): Verdict[] => [
+  ...Object.keys(access).flatMap((key): ValidationCase[] => [
     {
       what: `DeploymentAccess without ${key}`,
       kind: deploymentAccess,

@@ -95,8 +95,8 @@ export class RequestWorld {
    */
   async assertBound({ stack, requestCase, namespace }: RequestStack): Promise<void> {
     const { deploymentName } = stack.outputs("binding");
-    const made = requestCase === "greenfield" ? [deploymentName] : [];
-    assert.deepEqual([...this.driver.buckets.keys()], made);
+    const created = requestCase === "greenfield" ? [deploymentName] : [];
+    assert.deepEqual([...this.driver.buckets.keys()], created);
     const accountId = `${accountPrefix}${String(stack.outputs("DeploymentAccess")["uid"])}`;
     const credentials = credentialsOf(stack.outputs("access"));
     assert.deepEqual([...this.driver.accounts.keys()], [accountId]);
@@ -105,7 +105,7 @@ export class RequestWorld {
     const secret = await this.#object(secretKind, { namespace, name: secretName });
     assert.deepEqual(decoded(secretFormat, secret), credentials);
     const deployment = await this.#object(kinds.deployment, { name: String(deploymentName) });
-    assert.deepEqual(deployment["status"], { ready: true, deploymentID: made[0] ?? existingId });
+    assert.deepEqual(deployment["status"], { ready: true, deploymentID: created[0] ?? existingId });
     const request = await this.#object(kinds.deploymentRequest, { namespace, name: requestName });
     assert.deepEqual(request["status"], { ready: true, deploymentName });
     const access = await this.#object(kinds.deploymentAccess, { namespace, name: accessName });

@@ -10,26 +10,26 @@ import {
 } from "../../../../provider/models/objectbucket/records";
 import { SmallStack } from "../../faults/small-stack";
 import type { Properties } from "../../lifecycle";
-import { claimProgram, type ClaimOptions, type ClaimPlace } from "./claim-program";
+import { claimProgram, type ClaimOptions, type ClaimEnvironment } from "./claim-program";
 import { ClaimWorkflow } from "./workflow";
 
 /** Creates one stack per claim, and reads the claims' objects from the API server. */
-export class ClaimBench {
+export class ClaimHarness {
   constructor(
     readonly workflow: ClaimWorkflow,
     readonly namespace = workflow.namespace,
   ) {}
 
-  static async start(): Promise<ClaimBench> {
-    return new ClaimBench(await ClaimWorkflow.start());
+  static async start(): Promise<ClaimHarness> {
+    return new ClaimHarness(await ClaimWorkflow.start());
   }
 
   /** A fixture with the same servers and a new namespace. */
-  async elsewhere(): Promise<ClaimBench> {
-    return new ClaimBench(this.workflow, await this.workflow.otherNamespace());
+  async inNewNamespace(): Promise<ClaimHarness> {
+    return new ClaimHarness(this.workflow, await this.workflow.otherNamespace());
   }
 
-  get place(): ClaimPlace {
+  get place(): ClaimEnvironment {
     const { cluster, driver } = this.workflow;
     return { namespace: this.namespace, target: cluster.target, endpoint: driver.fake.endpoint };
   }
@@ -83,7 +83,7 @@ export class ClaimBench {
   }
 
   /** Which of the claim's four objects still exist. */
-  async left(name: string): Promise<string[]> {
+  async remainingObjects(name: string): Promise<string[]> {
     const found = Object.entries(await this.objects(name));
     return found.filter(([, object]) => object !== undefined).map(([kind]) => kind);
   }

@@ -33,7 +33,7 @@ import type { Properties } from "../../lifecycle";
 import { driverReference } from "../../settings";
 
 /** Where a claim's objects and its driver are. */
-export interface ClaimPlace {
+export interface ClaimEnvironment {
   readonly namespace: string;
   readonly target: KubernetesTarget;
   /** Endpoint of the driver. */
@@ -55,7 +55,7 @@ export interface ClaimOptions {
 }
 
 /** The claim's copy of a class declared in the program. */
-export function claimClass(place: ClaimPlace, changes: Partial<ClaimClass> = {}): ClaimClass {
+export function claimClass(place: ClaimEnvironment, changes: Partial<ClaimClass> = {}): ClaimClass {
   return {
     name: `gold-${place.namespace}`,
     reclaimPolicy: "Delete",
@@ -66,7 +66,7 @@ export function claimClass(place: ClaimPlace, changes: Partial<ClaimClass> = {})
 
 /** The child resources of a claim component, in order. The class is not one of them. */
 export function claimProgram(
-  place: ClaimPlace,
+  place: ClaimEnvironment,
   name: string,
   options: ClaimOptions = {},
 ): readonly ProgramResource[] {

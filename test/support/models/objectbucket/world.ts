@@ -28,11 +28,11 @@ import { cluster, newNamespace, type Cluster } from "../../kubernetes/shared-clu
 import { handlerReference, place } from "../../cosi-2020-02";
 import { StoringHandler } from "../cosi-2020-02/storing-handler";
 import type { Answer } from "../../fake-driver";
-import type { ApiPoint, ApiProxy, Refusal } from "../../faults/api-proxy";
+import type { ApiPoint, ApiProxy, Rejection } from "../../faults/api-proxy";
 import { ClusterProxy } from "../../faults/cluster-proxy";
 import type { Command } from "../../faults/recorded-writes";
 import { RequestDeadlines } from "../../faults/request-deadlines";
-import { assertEnded, SmallStack, type ProgramResource, type RunResult } from "../../faults/small-stack";
+import { assertSucceeded, SmallStack, type ProgramResource, type RunResult } from "../../faults/small-stack";
 import type { Properties } from "../../lifecycle";
 import { closeConnections } from "../../run";
 import { StoringDriver, type Rpc } from "../objectstorage/storing-driver";
@@ -54,7 +54,7 @@ interface ClaimChoice {
   readonly maxObjects: string;
 }
 
-const firstChoice: ClaimChoice = { note: "of the user", maxObjects: "1000" };
+const initialChoice: ClaimChoice = { note: "of the user", maxObjects: "1000" };
 
 /** A stack with one claim, and its namespace. */
 export interface ClaimStack {
@@ -71,10 +71,10 @@ const claimName = "photos";
 const existingBucket = "archive-2019";
 
 /** The bucket location that {@link StoringDriver} returns. */
-const told = { endpoint: "http://127.0.0.1:9", region: "eu-1" };
+const location = { endpoint: "http://127.0.0.1:9", region: "eu-1" };
 
 /** Rejects the writes of a run after its simulated kill. */
-const neverWritten: Refusal = { code: 403, reason: "Forbidden", message: "whoever asks was killed" };
+const neverWritten: Rejection = { code: 403, reason: "Forbidden", message: "whoever asks was killed" };
 const neverSent: Answer = { code: status.INVALID_ARGUMENT, message: "whoever asks was killed" };
 
 /** An account with valid credentials. */
@@ -136,7 +136,7 @@ export class ClaimWorld {
   /** A stack in a new namespace, for either a new bucket with policy Delete or an existing bucket. */
   async stack(claimCase: ClaimCase): Promise<ClaimStack> {
     const namespace = await newNamespace(this.cluster);
-    const choice = firstChoice;
+    const choice = initialChoice;
     return {
       claimCase,
       namespace,
@@ -150,10 +150,10 @@ export class ClaimWorld {
    * edited.
    */
   async claimFor(claimCase: ClaimCase, command: Command): Promise<ClaimStack> {
-    const made = await this.stack(claimCase);
-    if (command !== "up") assertEnded(await made.stack.up());
-    if (command === "update") this.edit(made);
-    return made;
+    const fixture = await this.stack(claimCase);
+    if (command !== "up") assertSucceeded(await fixture.stack.up());
+    if (command === "update") this.edit(fixture);
+    return fixture;
   }
 
   /** Runs a command. For `update`, edit the program first. */
@@ -162,8 +162,8 @@ export class ClaimWorld {
   }
 
   /** Simulates a hung server by expiring the request deadlines immediately. */
-  never(): Promise<never> {
-    this.#deadlines.pass();
+  hang(): Promise<never> {
+    this.#deadlines.expire();
     return new Promise(() => undefined);
   }
 
@@ -172,20 +172,20 @@ export class ClaimWorld {
    *
    * @throws Error if the kill point is never reached.
    */
-  async kill(made: ClaimStack, command: Command, isMoment: (point: ApiPoint) => boolean): Promise<void> {
+  async kill(fixture: ClaimStack, command: Command, isMoment: (point: ApiPoint) => boolean): Promise<void> {
     let state: SmallStack | undefined;
     this.api.at = (point) => {
       if (state !== undefined) return neverWritten;
       if (!isMoment(point)) return undefined;
-      state = made.stack.withProgram(this.#program(made.claimCase, made.namespace, made.choice));
+      state = fixture.stack.withProgram(this.#program(fixture.claimCase, fixture.namespace, fixture.choice));
       this.#isDead = true;
-      return this.never();
+      return this.hang();
     };
-    this.api.atRead = () => (state === undefined ? undefined : this.never());
-    await this.run(made, command);
-    this.#calm();
+    this.api.atRead = () => (state === undefined ? undefined : this.hang());
+    await this.run(fixture, command);
+    this.#clearFaults();
     if (state === undefined) throw new Error("the moment of the kill did not come");
-    made.stack = state;
+    fixture.stack = state;
   }
 
   /**
@@ -193,11 +193,13 @@ export class ClaimWorld {
    *
    * @param maxObjects The bucket setting. Defaults to a new value in cases where an update calls the driver.
    */
-  edit(made: ClaimStack, maxObjects?: string): void {
-    const isSent = made.claimCase === "greenfield";
-    const other = isSent ? "2000" : firstChoice.maxObjects;
-    made.choice = { note: "of the user, later", maxObjects: maxObjects ?? other };
-    made.stack = made.stack.withProgram(this.#program(made.claimCase, made.namespace, made.choice));
+  edit(fixture: ClaimStack, maxObjects?: string): void {
+    const isSent = fixture.claimCase === "greenfield";
+    const other = isSent ? "2000" : initialChoice.maxObjects;
+    fixture.choice = { note: "of the user, later", maxObjects: maxObjects ?? other };
+    fixture.stack = fixture.stack.withProgram(
+      this.#program(fixture.claimCase, fixture.namespace, fixture.choice),
+    );
   }
 
   /** The RPCs of both drivers, in order. */
@@ -234,14 +236,14 @@ export class ClaimWorld {
     assert.ok(account !== undefined && others.length === 0, "there is not one account");
     const [keys, ...furtherKeys] = account.keys;
     assert.ok(keys !== undefined && furtherKeys.length === 0, "there is not one key");
-    const at = claimCase === "bucket with account" ? place : told;
+    const at = claimCase === "bucket with account" ? place : location;
     const objectBucketName = objectBucketNameOf({ namespace, name: claimName });
 
     const claim = await this.#object(objectBucketClaimKind, { namespace, name: claimName });
     const { phase, bucketName, objectBucketName: linked, additionalConfig } = readClaim(claim);
     const deleteSent = hasAnnotation(claim, deleteSentAnnotation);
     assert.deepEqual(
-      { phase, bucketName, linked, additionalConfig, deleteSent, marks: marksOf(claim) },
+      { phase, bucketName, linked, additionalConfig, deleteSent, marks: annotationsOf(claim) },
       {
         phase: "Bound",
         bucketName: bucket,
@@ -282,12 +284,12 @@ export class ClaimWorld {
   }
 
   /** Asserts the result of a command, and that a destroy then leaves nothing behind. */
-  async assertDone(made: ClaimStack, command: Command): Promise<void> {
+  async assertDone(fixture: ClaimStack, command: Command): Promise<void> {
     if (command !== "destroy") {
-      await this.assertBound(made);
-      assertEnded(await made.stack.destroy());
+      await this.assertBound(fixture);
+      assertSucceeded(await fixture.stack.destroy());
     }
-    await this.assertNothingLeft(made);
+    await this.assertNothingLeft(fixture);
   }
 
   /** Asserts that nothing remains in the state, the drivers or the cluster. */
@@ -312,7 +314,7 @@ export class ClaimWorld {
 
   /** Removes a test's hooks and leftovers. */
   reset(): void {
-    this.#calm();
+    this.#clearFaults();
     this.called = () => undefined;
     this.forget();
     for (const driver of [this.driver, this.handler]) {
@@ -321,7 +323,7 @@ export class ClaimWorld {
     }
   }
 
-  #calm(): void {
+  #clearFaults(): void {
     this.api.at = () => undefined;
     this.api.atRead = () => undefined;
     this.#isDead = false;
@@ -365,8 +367,8 @@ function ofBucketWithAccount(resources: readonly ProgramResource[]): ProgramReso
 
 /** Maps a bucket's credentials to the output names of an access. */
 function accountIn({ credentials }: Properties): Properties {
-  const told = isRecord(credentials) ? credentials : {};
-  const { userName, accessKeyId, secretKey, endpoint, region } = told;
+  const reported = isRecord(credentials) ? credentials : {};
+  const { userName, accessKeyId, secretKey, endpoint, region } = reported;
   return { accountId: userName, accessKeyId, accessSecretKey: secretKey, endpoint, region };
 }
 
@@ -378,7 +380,7 @@ const marksOfCase = {
   "bucket with account": ["create-sent"],
 } satisfies Record<string, readonly string[]>;
 
-function marksOf({ metadata }: KubernetesObject): string[] {
+function annotationsOf({ metadata }: KubernetesObject): string[] {
   const { annotations = {} } = metadata;
   const ofCalls = ["account", "create-sent", "end-sent", "revoke-sent", "last-error"];
   return ofCalls.filter((mark) => annotations[`pulumi-cosi/${mark}`] !== undefined);

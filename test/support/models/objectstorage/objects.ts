@@ -18,7 +18,7 @@ import { customResourceDefinitionsProvider as definitions } from "../../provider
 export const owner = "organization/shop/test";
 
 /** That stack's ownership annotations. */
-export const marks = { [ownerAnnotation]: owner, [stackIdAnnotation]: stackId };
+export const ownerAnnotations = { [ownerAnnotation]: owner, [stackIdAnnotation]: stackId };
 
 /** Inputs for creating an object. */
 interface ObjectInput {
@@ -37,7 +37,7 @@ export async function installDefinitions({ target }: Cluster): Promise<void> {
 export async function createOwned(
   { client }: Cluster,
   kind: KubernetesKind,
-  { name, namespace, spec, annotations = marks }: ObjectInput,
+  { name, namespace, spec, annotations = ownerAnnotations }: ObjectInput,
 ): Promise<KubernetesObject & { metadata: ObjectMetadata & { uid: string } }> {
   const metadata = { name, annotations, ...(namespace === undefined ? {} : { namespace }) };
   const created = await client.create(kind, { metadata, spec });
@@ -104,15 +104,15 @@ export async function accessTo(
 /** Inputs of an access to a created bucket, as the components pass them. */
 export function accessInputs<Objects extends { access: { uid: string } }>(
   driver: unknown,
-  made: Properties,
+  created: Properties,
   logicalName: string,
   objects: Objects,
 ): Properties & { objects: Objects } {
   return {
     driver,
     logicalName,
-    bucketName: made["name"],
-    bucketId: made["bucketId"],
+    bucketName: created["name"],
+    bucketId: created["bucketId"],
     name: `ba-${objects.access.uid}`,
     objects,
   };

@@ -74,7 +74,7 @@ export class StoringDriver extends StoringFake<Requests> {
   }
 
   /** Simulates a different driver on the same socket. */
-  async becomes(name: string): Promise<void> {
+  async restartAs(name: string): Promise<void> {
     this.fake.kill();
     this.name = name;
     await this.fake.start();

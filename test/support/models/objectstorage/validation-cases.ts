@@ -8,7 +8,7 @@ import {
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 
 /** An object and its validation result under the CRDs of COSI v0.2.2. */
-export interface Verdict {
+export interface ValidationCase {
   readonly what: string;
   readonly kind: KubernetesKind;
   readonly fields: Readonly<Record<string, unknown>>;
@@ -24,7 +24,11 @@ function without(object: Readonly<Record<string, unknown>>, key: string): Record
   return Object.fromEntries(Object.entries(object).filter(([name]) => name !== key));
 }
 
-function missing(kind: KubernetesKind, object: Readonly<Record<string, unknown>>, wrap: boolean): Verdict[] {
+function missing(
+  kind: KubernetesKind,
+  object: Readonly<Record<string, unknown>>,
+  wrap: boolean,
+): ValidationCase[] {
   return Object.keys(object).map((key) => ({
     what: `${kind.kind} without ${key}`,
     kind,
@@ -34,7 +38,7 @@ function missing(kind: KubernetesKind, object: Readonly<Record<string, unknown>>
 }
 
 /** Derived from the CRDs of COSI v0.2.2, which have required keys and types but no enums, patterns or rules. */
-export const verdicts: readonly Verdict[] = [
+export const validationCases: readonly ValidationCase[] = [
   {
     what: "BucketClass in full",
     kind: bucketClassKind,

@@ -70,13 +70,13 @@ export class ClaimWorld {
   }
 
   /** Counts the driver's buckets and valid access keys. */
-  holds(): { buckets: number; keys: number } {
+  counts(): { buckets: number; keys: number } {
     return { buckets: this.driver.buckets.size, keys: this.driver.liveKeys().length };
   }
 
   /** Asserts one bucket, and one key that matches the state and the Secret. */
   async assertBound({ stack, namespace }: ClaimStack): Promise<void> {
-    assert.deepEqual(this.holds(), { buckets: 1, keys: 1 });
+    assert.deepEqual(this.counts(), { buckets: 1, keys: 1 });
     assert.deepEqual(this.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
     const secret = await this.cluster.client.get(secretKind, { namespace, name: secretName });
     const data = isRecord(secret?.["data"]) ? secret["data"] : {};
@@ -90,7 +90,7 @@ export class ClaimWorld {
    */
   async assertNothingLeft({ stack, namespace }: ClaimStack): Promise<void> {
     assert.deepEqual([...stack.state().keys()], []);
-    assert.deepEqual(this.holds(), { buckets: 0, keys: 0 });
+    assert.deepEqual(this.counts(), { buckets: 0, keys: 0 });
     assert.deepEqual(await this.cluster.client.list(secretKind, { namespace }), []);
   }
 

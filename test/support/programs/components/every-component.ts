@@ -2,19 +2,19 @@ import type { ComponentResourceOptions, CustomResourceOptions, Resource } from "
 import type * as cosiPackage from "../../../../index";
 
 /** Creates one of the package's resources with a given name and options. */
-export interface Maker {
+export interface ResourceFactory {
   /** The exported name, such as `objectstorage.BucketClaim`. */
   readonly what: string;
   /** Arguments that `ignoreChanges` may name, each with a value. */
   readonly ignorable: readonly string[];
-  readonly make: (name: string, opts: ComponentResourceOptions & CustomResourceOptions) => Resource;
+  readonly create: (name: string, opts: ComponentResourceOptions & CustomResourceOptions) => Resource;
 }
 
 const namespace = "shop";
 const metadata = ["labels", "annotations"];
 
 /** The cluster settings that a component with an explicit Kubernetes provider needs. */
-export interface Told {
+export interface ClusterSettings {
   readonly kubeconfig?: string;
 }
 
@@ -24,21 +24,24 @@ export interface Told {
  *
  * Only the package's types are imported, so that a test program can pass in its installed copy.
  */
-export function everyComponent(cosi: typeof cosiPackage, told: Told = {}): Maker[] {
-  cosi.cosi20200227.install({ group: "february.cosi.io", ...told });
+export function everyComponent(
+  cosi: typeof cosiPackage,
+  clusterSettings: ClusterSettings = {},
+): ResourceFactory[] {
+  cosi.cosi20200227.install({ group: "february.cosi.io", ...clusterSettings });
   return [
     ...plainResources(cosi),
-    ...objectstorage(cosi, told),
-    ...objectbucket(cosi, told),
-    ...deployment(cosi, told),
-    ...cosi20200708(cosi, told),
-    ...cosi20200227(cosi, told),
+    ...objectstorage(cosi, clusterSettings),
+    ...objectbucket(cosi, clusterSettings),
+    ...deployment(cosi, clusterSettings),
+    ...cosi20200708(cosi, clusterSettings),
+    ...cosi20200227(cosi, clusterSettings),
   ];
 }
 
 const endpoint = "unix:///run/cosi/cosi.sock";
 
-function plainResources(cosi: typeof cosiPackage): Maker[] {
+function plainResources(cosi: typeof cosiPackage): ResourceFactory[] {
   const driver = new cosi.Driver("of-plain", { endpoint });
   const postgres = new cosi.Driver("of-plain-deployments", { endpoint, contract: "deployment.v1alpha1" });
   const bucket = new cosi.Bucket("of-plain", { driver });
@@ -47,43 +50,43 @@ function plainResources(cosi: typeof cosiPackage): Maker[] {
     {
       what: "Driver",
       ignorable: ["endpoint"],
-      make: (name, opts) => new cosi.Driver(name, { endpoint }, opts),
+      create: (name, opts) => new cosi.Driver(name, { endpoint }, opts),
     },
     {
       what: "Bucket",
       ignorable: ["deletionPolicy", "parameters"],
-      make: (name, opts) => new cosi.Bucket(name, { driver, parameters: { tier: "hot" } }, opts),
+      create: (name, opts) => new cosi.Bucket(name, { driver, parameters: { tier: "hot" } }, opts),
     },
     {
       what: "BucketAccess",
       ignorable: ["bucket", "endpoint", "parameters", "region"],
-      make: (name, opts) => new cosi.BucketAccess(name, { bucket, region: "eu-1" }, opts),
+      create: (name, opts) => new cosi.BucketAccess(name, { bucket, region: "eu-1" }, opts),
     },
     {
       what: "Deployment",
       ignorable: ["deletionPolicy", "deploymentContext", "parameters"],
-      make: (name, opts) => new cosi.Deployment(name, { driver: postgres }, opts),
+      create: (name, opts) => new cosi.Deployment(name, { driver: postgres }, opts),
     },
     {
       what: "DeploymentAccess",
       ignorable: ["deployment", "parameters"],
-      make: (name, opts) => new cosi.DeploymentAccess(name, { deployment: database }, opts),
+      create: (name, opts) => new cosi.DeploymentAccess(name, { deployment: database }, opts),
     },
   ];
 }
 
-function objectstorage(cosi: typeof cosiPackage, told: Told): Maker[] {
+function objectstorage(cosi: typeof cosiPackage, clusterSettings: ClusterSettings): ResourceFactory[] {
   const model = cosi.objectstorage;
   const driver = new cosi.Driver("of-objectstorage", { endpoint });
-  const bucketClass = new model.BucketClass("of-objectstorage", { ...told, driver });
+  const bucketClass = new model.BucketClass("of-objectstorage", { ...clusterSettings, driver });
   const bucketAccessClass = new model.BucketAccessClass("of-objectstorage", {
-    ...told,
+    ...clusterSettings,
     driver,
     authenticationType: "Key",
   });
   const protocols = ["S3"];
   const bucketClaim = new model.BucketClaim("of-objectstorage", {
-    ...told,
+    ...clusterSettings,
     namespace,
     bucketClass,
     protocols,
@@ -92,29 +95,34 @@ function objectstorage(cosi: typeof cosiPackage, told: Told): Maker[] {
     {
       what: "objectstorage.BucketClass",
       ignorable: [...metadata, "deletionPolicy", "parameters"],
-      make: (name, opts) => new model.BucketClass(name, { ...told, driver }, opts),
+      create: (name, opts) => new model.BucketClass(name, { ...clusterSettings, driver }, opts),
     },
     {
       what: "objectstorage.BucketAccessClass",
       ignorable: [...metadata, "authenticationType", "parameters"],
-      make: (name, opts) =>
-        new model.BucketAccessClass(name, { ...told, driver, authenticationType: "Key" }, opts),
+      create: (name, opts) =>
+        new model.BucketAccessClass(name, { ...clusterSettings, driver, authenticationType: "Key" }, opts),
     },
     {
       what: "objectstorage.BucketClaim",
       ignorable: [...metadata, "deletionPolicy", "protectData", "settings"],
-      make: (name, opts) => new model.BucketClaim(name, { ...told, namespace, bucketClass, protocols }, opts),
+      create: (name, opts) =>
+        new model.BucketClaim(name, { ...clusterSettings, namespace, bucketClass, protocols }, opts),
     },
     {
       what: "objectstorage.Bucket",
       ignorable: [...metadata, "parameters", "settings"],
-      make: (name, opts) =>
-        new model.Bucket(name, { ...told, bucketClass, existingBucketId: "archive", protocols }, opts),
+      create: (name, opts) =>
+        new model.Bucket(
+          name,
+          { ...clusterSettings, bucketClass, existingBucketId: "archive", protocols },
+          opts,
+        ),
     },
     {
       what: "objectstorage.BucketMirror",
       ignorable: [...metadata, "bucketClassName", "protocols"],
-      make: (name, opts) => new model.BucketMirror(name, { ...told, driver }, opts),
+      create: (name, opts) => new model.BucketMirror(name, { ...clusterSettings, driver }, opts),
     },
     {
       what: "objectstorage.BucketAccess",
@@ -127,31 +135,33 @@ function objectstorage(cosi: typeof cosiPackage, told: Told): Maker[] {
         "secretAnnotations",
         "secretLabels",
       ],
-      make: (name, opts) =>
+      create: (name, opts) =>
         new model.BucketAccess(
           name,
-          { ...told, namespace, bucketClaim, bucketAccessClass, credentialsSecretName: name },
+          { ...clusterSettings, namespace, bucketClaim, bucketAccessClass, credentialsSecretName: name },
           opts,
         ),
     },
   ];
 }
 
-function objectbucket(cosi: typeof cosiPackage, told: Told): Maker[] {
+function objectbucket(cosi: typeof cosiPackage, clusterSettings: ClusterSettings): ResourceFactory[] {
   const model = cosi.objectbucket;
   const driver = new cosi.Driver("of-objectbucket", { endpoint });
-  const storageClass = new model.StorageClass("of-objectbucket", { ...told, driver });
+  const storageClass = new model.StorageClass("of-objectbucket", { ...clusterSettings, driver });
   const subjects = [{ kind: "Group", name: "web" }];
   return [
     {
       what: "objectbucket.StorageClass",
       ignorable: metadata,
-      make: (name, opts) => new model.StorageClass(name, { ...told, driver, viewers: subjects }, opts),
+      create: (name, opts) =>
+        new model.StorageClass(name, { ...clusterSettings, driver, viewers: subjects }, opts),
     },
     {
       what: "objectbucket.ClaimUserRole",
       ignorable: [...metadata, "subjects"],
-      make: (name, opts) => new model.ClaimUserRole(name, { ...told, namespace, subjects }, opts),
+      create: (name, opts) =>
+        new model.ClaimUserRole(name, { ...clusterSettings, namespace, subjects }, opts),
     },
     {
       what: "objectbucket.ObjectBucketClaim",
@@ -164,27 +174,27 @@ function objectbucket(cosi: typeof cosiPackage, told: Told): Maker[] {
         "rotation",
         "settings",
       ],
-      make: (name, opts) =>
+      create: (name, opts) =>
         new model.ObjectBucketClaim(
           name,
-          { ...told, namespace, storageClass, generateBucketName: name },
+          { ...clusterSettings, namespace, storageClass, generateBucketName: name },
           opts,
         ),
     },
   ];
 }
 
-function deployment(cosi: typeof cosiPackage, told: Told): Maker[] {
+function deployment(cosi: typeof cosiPackage, clusterSettings: ClusterSettings): ResourceFactory[] {
   const model = cosi.deployment;
   const driver = new cosi.Driver("of-deployment", { endpoint, contract: "deployment.v1alpha1" });
-  const deploymentClass = new model.DeploymentClass("of-deployment", { ...told, driver });
+  const deploymentClass = new model.DeploymentClass("of-deployment", { ...clusterSettings, driver });
   const deploymentAccessClass = new model.DeploymentAccessClass("of-deployment", {
-    ...told,
+    ...clusterSettings,
     driver,
     authenticationType: "Key",
   });
   const deploymentRequest = new model.DeploymentRequest("of-deployment", {
-    ...told,
+    ...clusterSettings,
     namespace,
     deploymentClass,
   });
@@ -192,46 +202,66 @@ function deployment(cosi: typeof cosiPackage, told: Told): Maker[] {
     {
       what: "deployment.DeploymentClass",
       ignorable: [...metadata, "deletionPolicy", "parameters"],
-      make: (name, opts) => new model.DeploymentClass(name, { ...told, driver }, opts),
+      create: (name, opts) => new model.DeploymentClass(name, { ...clusterSettings, driver }, opts),
     },
     {
       what: "deployment.DeploymentAccessClass",
       ignorable: [...metadata, "authenticationType", "parameters"],
-      make: (name, opts) =>
-        new model.DeploymentAccessClass(name, { ...told, driver, authenticationType: "Key" }, opts),
+      create: (name, opts) =>
+        new model.DeploymentAccessClass(
+          name,
+          { ...clusterSettings, driver, authenticationType: "Key" },
+          opts,
+        ),
     },
     {
       what: "deployment.DeploymentRequest",
       ignorable: [...metadata, "deletionPolicy", "protectData", "readyTimeoutSeconds", "waitUntilReady"],
-      make: (name, opts) => new model.DeploymentRequest(name, { ...told, namespace, deploymentClass }, opts),
+      create: (name, opts) =>
+        new model.DeploymentRequest(name, { ...clusterSettings, namespace, deploymentClass }, opts),
     },
     {
       what: "deployment.Deployment",
       ignorable: [...metadata, "parameters"],
-      make: (name, opts) =>
-        new model.Deployment(name, { ...told, deploymentClass, existingDeploymentId: "orders" }, opts),
+      create: (name, opts) =>
+        new model.Deployment(
+          name,
+          { ...clusterSettings, deploymentClass, existingDeploymentId: "orders" },
+          opts,
+        ),
     },
     {
       what: "deployment.DeploymentAccess",
       ignorable: [...metadata, "revokeNotFound", "rotation", "secretAnnotations", "secretLabels"],
-      make: (name, opts) =>
+      create: (name, opts) =>
         new model.DeploymentAccess(
           name,
-          { ...told, namespace, deploymentRequest, deploymentAccessClass, credentialsSecretName: name },
+          {
+            ...clusterSettings,
+            namespace,
+            deploymentRequest,
+            deploymentAccessClass,
+            credentialsSecretName: name,
+          },
           opts,
         ),
     },
   ];
 }
 
-function cosi20200708(cosi: typeof cosiPackage, told: Told): Maker[] {
+function cosi20200708(cosi: typeof cosiPackage, clusterSettings: ClusterSettings): ResourceFactory[] {
   const model = cosi.cosi20200708;
   const driverName = "stores/s3.example.com";
   const driver = new cosi.Driver("of-july", { endpoint, contract: "cosi-2020-07", driverName });
   const protocol = "s3";
-  const bucketClass = new model.BucketClass("of-july", { ...told, driver, protocol });
-  const bucketAccessClass = new model.BucketAccessClass("of-july", { ...told, driver, protocol });
-  const bucketRequest = new model.BucketRequest("of-july", { ...told, namespace, bucketClass, protocol });
+  const bucketClass = new model.BucketClass("of-july", { ...clusterSettings, driver, protocol });
+  const bucketAccessClass = new model.BucketAccessClass("of-july", { ...clusterSettings, driver, protocol });
+  const bucketRequest = new model.BucketRequest("of-july", {
+    ...clusterSettings,
+    namespace,
+    bucketClass,
+    protocol,
+  });
   return [
     {
       what: "cosi20200708.BucketClass",
@@ -242,60 +272,75 @@ function cosi20200708(cosi: typeof cosiPackage, told: Told): Maker[] {
         "isDefaultBucketClass",
         "releasePolicy",
       ],
-      make: (name, opts) =>
-        new model.BucketClass(name, { ...told, driver, protocol, isDefaultBucketClass: true }, opts),
+      create: (name, opts) =>
+        new model.BucketClass(
+          name,
+          { ...clusterSettings, driver, protocol, isDefaultBucketClass: true },
+          opts,
+        ),
     },
     {
       what: "cosi20200708.BucketAccessClass",
       ignorable: [...metadata, "parameters", "policyActions"],
-      make: (name, opts) => new model.BucketAccessClass(name, { ...told, driver, protocol }, opts),
+      create: (name, opts) =>
+        new model.BucketAccessClass(name, { ...clusterSettings, driver, protocol }, opts),
     },
     {
       what: "cosi20200708.BucketRequest",
       ignorable: [...metadata, "deleteTimeoutSeconds", "protectData", "releasePolicy"],
-      make: (name, opts) =>
-        new model.BucketRequest(name, { ...told, namespace, bucketClass, protocol }, opts),
+      create: (name, opts) =>
+        new model.BucketRequest(name, { ...clusterSettings, namespace, bucketClass, protocol }, opts),
     },
     {
       what: "cosi20200708.Bucket",
       ignorable: [...metadata, "anonymousAccessMode", "parameters", "permittedNamespaces"],
-      make: (name, opts) =>
+      create: (name, opts) =>
         new model.Bucket(
           name,
-          { ...told, driver, protocol: { s3: { bucketName: "archive" } }, permittedNamespaces: [] },
+          {
+            ...clusterSettings,
+            driver,
+            protocol: { s3: { bucketName: "archive" } },
+            permittedNamespaces: [],
+          },
           opts,
         ),
     },
     {
       what: "cosi20200708.BucketAccessRequest",
       ignorable: [...metadata, "revokeNotFound", "secretLabels"],
-      make: (name, opts) =>
+      create: (name, opts) =>
         new model.BucketAccessRequest(
           name,
-          { ...told, namespace, bucketRequest, bucketAccessClass, accessSecretName: name },
+          { ...clusterSettings, namespace, bucketRequest, bucketAccessClass, accessSecretName: name },
           opts,
         ),
     },
   ];
 }
 
-function cosi20200227(cosi: typeof cosiPackage, told: Told): Maker[] {
+function cosi20200227(cosi: typeof cosiPackage, clusterSettings: ClusterSettings): ResourceFactory[] {
   const model = cosi.cosi20200227;
   const driverName = "s3.example.com";
   const driver = new cosi.Driver("of-february", { endpoint, contract: "cosi-2020-02", driverName });
   const supportedProtocols = ["s3"];
-  const bucketClass = new model.BucketClass("of-february", { ...told, driver, supportedProtocols });
+  const bucketClass = new model.BucketClass("of-february", {
+    ...clusterSettings,
+    driver,
+    supportedProtocols,
+  });
   return [
     {
       what: "cosi20200227.BucketClass",
       ignorable: [...metadata, "accessMode", "releasePolicy", "secretRef", "supportedProtocols"],
-      make: (name, opts) => new model.BucketClass(name, { ...told, driver, supportedProtocols }, opts),
+      create: (name, opts) =>
+        new model.BucketClass(name, { ...clusterSettings, driver, supportedProtocols }, opts),
     },
     {
       what: "cosi20200227.Bucket",
       ignorable: [...metadata, "protectData", "releasePolicy", "revokeNotFound", "secretTimeout"],
-      make: (name, opts) =>
-        new model.Bucket(name, { ...told, namespace, requestProtocol: "s3", bucketClass }, opts),
+      create: (name, opts) =>
+        new model.Bucket(name, { ...clusterSettings, namespace, requestProtocol: "s3", bucketClass }, opts),
     },
   ];
 }

@@ -8,7 +8,7 @@ import {
   DriverRevokeBucketAccessRequest,
   type Protocol,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { answers, obligingDriver, paths, s3Secrets } from "../../cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths, s3Secrets } from "../../cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../fake-driver";
 
 const { accessKeyID = "", accessSecretKey = "", endpoint = "", region = "" } = s3Secrets();
@@ -63,7 +63,7 @@ export function replyingDriver(
   refused: ReadonlySet<string>,
   look: (call: BucketCall) => Promise<void>,
 ): FakeDriver {
-  return obligingDriver()
+  return alwaysOkDriver()
     .on(paths.create, async (body) => {
       const request = DriverCreateBucketRequest.decode(body);
       await look({ rpc: "create", bucket: request.name });

@@ -3,13 +3,13 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { isInternal } from "../../../../provider/pulumi/internal-properties";
 import type { Stack } from "../../stack";
-import { settled, shownResources } from "./preview-text";
+import { normalizeText, shownResources } from "./preview-text";
 import { classPreviewEnvironment, withoutClientSideLabel } from "../../models/objectbucket/class-preview";
 
 const folder = path.join(__dirname, "../../../integration/programs/previews/golden");
 
 /** The environment in which an API model is previewed. */
-export interface PreviewPlace {
+export interface PreviewEnvironment {
   /** Maps run-specific names to placeholders. */
   readonly names: Readonly<Record<string, string>>;
   stack(source: string): Promise<Stack>;
@@ -35,7 +35,7 @@ export interface PreviewedPrograms {
  * were copied from is edited.
  * @param ids Optional tags of the requirements that the files cover.
  */
-export function describePreviews<Place extends PreviewPlace>(
+export function describePreviews<Place extends PreviewEnvironment>(
   model: string,
   start: () => Promise<Place>,
   programs: (place: Place) => PreviewedPrograms,
@@ -53,7 +53,7 @@ export function describePreviews<Place extends PreviewPlace>(
       const { created, before: first, after: second } = programs(place);
       const stack = await place.stack(created);
       const keep = (file: string, resources: readonly { readonly text: string }[]): void => {
-        shown.set(file, `${resources.map(({ text }) => settled(text, place.names)).join("\n")}\n`);
+        shown.set(file, `${resources.map(({ text }) => normalizeText(text, place.names)).join("\n")}\n`);
       };
       keep("create", shownResources(await stack.succeed(["preview", "--diff"])));
       stack.write(first);

@@ -50,7 +50,7 @@ const changing: readonly (readonly [RegExp, string])[] = [
  *
  * @param names Maps run-specific names to placeholders.
  */
-export function settled(text: string, names: Readonly<Record<string, string>>): string {
+export function normalizeText(text: string, names: Readonly<Record<string, string>>): string {
   const named = Object.entries(names).reduce((all, [name, word]) => all.replaceAll(name, word), text);
   return changing.reduce(
     (all, [pattern, word]) => {

@@ -1,11 +1,11 @@
 import type { Rpc } from "../../models/storing-fake";
 import type { RecordedWorkflow, RecordingDriver } from "../../models/recorded-workflow";
-import type { PreviewPlace } from "./golden-previews";
+import type { PreviewEnvironment } from "./golden-previews";
 
 /** A workflow's cluster and driver, for previews. */
-export class WorkflowPlace<
+export class WorkflowEnvironment<
   Flow extends RecordedWorkflow<RecordingDriver & { rpcs(): readonly Rpc[] }>,
-> implements PreviewPlace {
+> implements PreviewEnvironment {
   /** @param more Maps additional namespaces to placeholders. */
   constructor(
     readonly flow: Flow,

@@ -7,9 +7,9 @@ import type { Outcome } from "./harness";
  */
 export function assertRecovered(outcome: Outcome | undefined): asserts outcome is Outcome {
   assert.ok(outcome !== undefined);
-  const { point, code, text = "", struckAt, problem } = outcome;
+  const { point, code, text = "", killedAt, problem } = outcome;
   assert.equal(problem, undefined, problem);
-  assert.ok(struckAt !== undefined, "the moment did not come");
+  assert.ok(killedAt !== undefined, "the moment did not come");
   // A brief driver outage must not fail the command.
   if (point.victim === "driver for a moment") assert.equal(code, 0, text);
   // A destroy may already have started its last step when Ctrl-C arrives.

@@ -24,8 +24,8 @@ export const claimedCommands: readonly Command[] = [
 /** A rotated account's name has a random suffix. */
 const rotatedName = /(-r\d+)-[0-9a-f]{6}\b/g;
 
-/** {@link Subject.steady} for these models. */
-export function steadyClaims(text: string, choice: ProgramChoice): string {
+/** {@link Subject.normalizeNames} for these models. */
+export function normalizeClaimNames(text: string, choice: ProgramChoice): string {
   return withoutClasses(text, choice).replaceAll(rotatedName, "$1");
 }
 

@@ -4,22 +4,22 @@ import type { Folders } from "../../../drivers/common/support/folders";
 import { startDriver } from "../../../drivers/postgres/support/driver-process";
 import { PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin";
 import type { Backend, BackendAccount, RunningDriver } from "./backend";
-import { Newcomers } from "./new-name-tracker";
+import { NewNameTracker } from "./new-name-tracker";
 
 /**
  * A dedicated PostgreSQL server, because a user-supplied one would be shared by all lanes. Passwords cannot
  * be read back, so a key is a connection URL that is validated by logging in.
  */
-export class OwnPostgres implements Backend {
-  readonly #own = new Newcomers();
+export class DedicatedPostgres implements Backend {
+  readonly #own = new NewNameTracker();
   readonly #admin: PostgresAdmin;
 
   private constructor(private readonly server: LocalPostgres) {
     this.#admin = new PostgresAdmin(server);
   }
 
-  static async start(): Promise<OwnPostgres> {
-    const postgres = new OwnPostgres(await startLocalPostgres());
+  static async start(): Promise<DedicatedPostgres> {
+    const postgres = new DedicatedPostgres(await startLocalPostgres());
     await postgres.ignorePresent();
     return postgres;
   }
@@ -36,13 +36,13 @@ export class OwnPostgres implements Backend {
   /** Names of databases. */
   async buckets(): Promise<string[]> {
     const rows = await this.query("SELECT datname FROM pg_database");
-    return this.#own.among(rows.map(({ datname }) => String(datname)));
+    return this.#own.newNames(rows.map(({ datname }) => String(datname)));
   }
 
   /** All roles, including a deployment's internal roles that cannot log in. */
   async accounts(): Promise<BackendAccount[]> {
     const roles = await this.#roles();
-    return this.#own.among([...roles.keys()]).map((name) => ({
+    return this.#own.newNames([...roles.keys()]).map((name) => ({
       name,
       liveKeys: roles.get(name) === true ? 1 : 0,
       accepts: (url) => logsIn(url, name),

@@ -6,20 +6,20 @@ import { startDriver } from "../../../drivers/s3/support/driver-process";
 import { StoreAdmin } from "../../../drivers/s3/support/store-admin";
 import { s3DriverEnvironment } from "../../drivers/s3-driver-environment";
 import type { Backend, BackendAccount, RunningDriver } from "./backend";
-import { Newcomers } from "./new-name-tracker";
+import { NewNameTracker } from "./new-name-tracker";
 
 /** A dedicated S3 store. Keys are access key IDs. */
-export class OwnStore implements Backend {
-  readonly #own = new Newcomers();
+export class DedicatedStore implements Backend {
+  readonly #own = new NewNameTracker();
 
   private constructor(
     readonly access: Store,
     private readonly admin: StoreAdmin,
   ) {}
 
-  static async start(): Promise<OwnStore> {
+  static async start(): Promise<DedicatedStore> {
     const access = await startStore();
-    const store = new OwnStore(access, new StoreAdmin(access));
+    const store = new DedicatedStore(access, new StoreAdmin(access));
     await store.ignorePresent();
     return store;
   }
@@ -35,11 +35,11 @@ export class OwnStore implements Backend {
 
   async buckets(): Promise<string[]> {
     const { Buckets = [] } = await this.admin.s3.send(new ListBucketsCommand({}));
-    return this.#own.among(Buckets.map(({ Name = "" }) => Name));
+    return this.#own.newNames(Buckets.map(({ Name = "" }) => Name));
   }
 
   async users(): Promise<string[]> {
-    return this.#own.among(await this.admin.users());
+    return this.#own.newNames(await this.admin.users());
   }
 
   async accounts(): Promise<BackendAccount[]> {

@@ -30,7 +30,7 @@ export interface StoreDump {
 }
 
 /** A program and its environment. */
-export interface DumpedPlace {
+export interface DumpSource {
   readonly subject: Subject;
   readonly cluster: Cluster;
   readonly backend: Backend;
@@ -45,7 +45,7 @@ export interface DumpedPlace {
  *
  * @param rename Normalizes values that differ between lanes.
  */
-export async function dumpPlace(place: DumpedPlace, rename: (text: string) => string): Promise<Dump> {
+export async function takeDump(place: DumpSource, rename: (text: string) => string): Promise<Dump> {
   const objects = await objectsOf(place);
   const living = objects.flatMap(({ metadata: { uid } }) => uid ?? []);
   const state = await dumpState(place.stack, living);
@@ -65,7 +65,7 @@ function sorted<T>(values: readonly T[], keyOf: (value: T) => string): T[] {
 }
 
 /** The objects in the namespaces, and the cluster-scoped objects that the stack wrote. */
-async function objectsOf({ subject, cluster, namespace, owner }: DumpedPlace): Promise<KubernetesObject[]> {
+async function objectsOf({ subject, cluster, namespace, owner }: DumpSource): Promise<KubernetesObject[]> {
   const namespaces = subject.namespaces(namespace);
   const lists = [...subject.kinds, secretKind].map(async (kind) =>
     (await cluster.client.list(kind)).map((object) => ({ ...object, kind: kind.kind })),
@@ -104,7 +104,7 @@ function essence(object: KubernetesObject): Essence {
 }
 
 async function storeOf(
-  { subject, backend }: DumpedPlace,
+  { subject, backend }: DumpSource,
   objects: readonly KubernetesObject[],
 ): Promise<StoreDump> {
   const present = await backend.accounts();

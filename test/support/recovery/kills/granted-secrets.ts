@@ -4,15 +4,15 @@ import type { Stack } from "../../stack";
 import type { Subject } from "./subject";
 
 /** Registers the keys and passwords in a response for the stack's leak detection. */
-export function knowGranted(
-  stack: Pick<Stack, "know">,
+export function registerGrantedSecrets(
+  stack: Pick<Stack, "registerSecret">,
   { secretsOfReply }: Pick<Subject, "secretsOfReply">,
   rpc: RpcName,
   reply: Uint8Array,
 ): void {
   for (const [name, value] of secretsOfReply(rpc, reply)) {
     const isKey = /key|token|password/i.test(name) && typeof value === "string" && value !== "";
-    if (isKey) stack.know(`${name} of a ${rpc} (${digest(value)})`, value);
+    if (isKey) stack.registerSecret(`${name} of a ${rpc} (${digest(value)})`, value);
   }
 }
 

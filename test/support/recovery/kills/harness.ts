@@ -4,22 +4,22 @@ import { commandNamed, pathTo, type Command } from "./commands";
 import { differences } from "./difference";
 import type { Dump } from "./dump";
 import { Lane } from "./lane";
-import type { Passage, Point } from "./point";
-import { runStruck } from "./run-with-kill";
+import type { ProxyEvent, Point } from "./point";
+import { runWithKill } from "./run-with-kill";
 import type { Subject } from "./subject";
 import { customResourceDefinitionsProvider as definitions } from "../../providers";
 
 /** The result and the traffic of an uninterrupted command. */
 export interface Reference {
   readonly dump: Dump;
-  readonly passages: readonly Passage[];
+  readonly events: readonly ProxyEvent[];
 }
 
 /** The result of testing one kill point. */
 export interface Outcome {
   readonly point: Point;
   /** The event at which the kill happened; `undefined` if the kill point was never reached. */
-  readonly struckAt?: Passage;
+  readonly killedAt?: ProxyEvent;
   /** The CLI's exit code, or `null` if a signal terminated it. */
   readonly code?: number | null;
   /** The output of the killed command. */
@@ -123,17 +123,17 @@ export class KillHarness {
       const command = commandNamed(this.subject, point.command);
       await bring(lane, command.from);
       lane.prepare(command);
-      const { code, text, struckAt } = await runStruck(lane, command, point);
+      const { code, text, killedAt } = await runWithKill(lane, command, point);
       const happened = {
         point,
         code,
         text,
-        ...(struckAt === undefined ? {} : { struckAt }),
+        ...(killedAt === undefined ? {} : { killedAt }),
         ...(point.victim === "interrupt" ? { recorded: await recordedUrns(lane) } : {}),
       };
       const problem = await this.#problem(lane, command);
       if (problem === undefined) return happened;
-      return { ...happened, problem: `${problem}\nThe struck run had said:\n${text}` };
+      return { ...happened, problem: `${problem}\nOutput of the killed run:\n${text}` };
     } catch (error) {
       return { point, problem: error instanceof Error ? (error.stack ?? error.message) : String(error) };
     }
@@ -172,10 +172,10 @@ export class KillHarness {
 async function referenceOf(lane: Lane, command: Command): Promise<Reference> {
   await bring(lane, command.from);
   lane.prepare(command);
-  const { code, text, passages } = await runStruck(lane, command);
+  const { code, text, events } = await runWithKill(lane, command);
   if (code !== 0) throw new Error(`an undisturbed ${command.name} ended with ${code}:\n${text}`);
   lane.condition = command.to;
-  return { dump: await lane.dump(), passages };
+  return { dump: await lane.dump(), events };
 }
 
 function reasonOf(end: PromiseSettledResult<void>): string {

@@ -12,7 +12,7 @@ export const oneLiveKey = {
 } as const satisfies Omit<StoreDump, "buckets">;
 
 /** A suite's harness and outcomes. Valid only inside its tests. */
-export interface Strikes {
+export interface KillScenarios {
   readonly harness: KillHarness;
   /** The outcome of the first matching kill point. */
   readonly outcomeOf: (fits: (point: Point) => boolean) => Promise<Outcome | undefined>;
@@ -24,11 +24,11 @@ export interface Strikes {
  * @param commands The commands that get a reference run. Defaults to those of the points.
  * @param idsOf Returns the requirement tags for a point's test title.
  */
-export function strikesAt(
+export function defineKillTests(
   subject: Subject,
   namedPoints: readonly NamedPoint[],
-  { commands, idsOf = () => "" }: StrikeOptions = {},
-): () => Strikes {
+  { commands, idsOf = () => "" }: KillTestOptions = {},
+): () => KillScenarios {
   const points = namedPoints.map(([, point]) => point);
   let harness: KillHarness | undefined;
   let outcomes: readonly Promise<Outcome>[] = [];
@@ -53,34 +53,34 @@ export function strikesAt(
   };
 }
 
-interface StrikeOptions {
+interface KillTestOptions {
   readonly commands?: readonly string[];
   readonly idsOf?: (what: string) => string;
 }
 
 /** Asserts that the command leaves one bucket with one valid key. */
-export async function assertOneLiveKey({ harness }: Strikes, command: string): Promise<void> {
+export async function assertOneLiveKey({ harness }: KillScenarios, command: string): Promise<void> {
   const { buckets, ...users } = (await harness.reference(command)).dump.store;
   assert.equal(buckets.length, 1);
   assert.deepEqual(users, oneLiveKey);
 }
 
 /** Asserts that the command leaves one bucket and two accesses with one valid key each. */
-export async function assertShared({ harness }: Strikes, command: string): Promise<void> {
+export async function assertShared({ harness }: KillScenarios, command: string): Promise<void> {
   const { buckets, accounts } = (await harness.reference(command)).dump.store;
   assert.equal(buckets.length, 1);
   assert.deepEqual(accounts, [...oneLiveKey.accounts, ...oneLiveKey.accounts]);
 }
 
 /** Asserts that the command leaves no objects, buckets or accounts. */
-export async function assertNothingLeft({ harness }: Strikes, command: string): Promise<void> {
+export async function assertNothingLeft({ harness }: KillScenarios, command: string): Promise<void> {
   const { objects, store } = (await harness.reference(command)).dump;
   assert.deepEqual(objects, []);
   assert.deepEqual(store, { buckets: [], usersWithoutAccess: [], accounts: [] });
 }
 
 /** Asserts that the command has the same result as `up`. */
-export async function assertAsAfterUp({ harness }: Strikes, command: string): Promise<void> {
+export async function assertAsAfterUp({ harness }: KillScenarios, command: string): Promise<void> {
   const { dump } = await harness.reference(command);
   assert.deepEqual(dump, (await harness.reference("up")).dump);
 }

@@ -8,8 +8,8 @@ import { RpcProxy } from "../../faults/rpc-proxy";
 import { Stack } from "../../stack";
 import type { Backend, RunningDriver } from "./backend";
 import type { Command, Condition } from "./commands";
-import { dumpPlace, type Dump } from "./dump";
-import { firstChoice, type ProgramChoice, type Subject } from "./subject";
+import { takeDump, type Dump } from "./dump";
+import { initialChoice, type ProgramChoice, type Subject } from "./subject";
 
 interface Place {
   readonly stack: Stack;
@@ -24,7 +24,7 @@ interface Place {
  */
 export class Lane {
   condition: Condition = "empty";
-  #choice = firstChoice;
+  #choice = initialChoice;
   #driver: RunningDriver | undefined;
   #place: Place | undefined;
 
@@ -70,7 +70,7 @@ export class Lane {
   async renew(): Promise<void> {
     const namespace = `kill-${randomBytes(4).toString("hex")}`;
     for (const name of this.subject.namespaces(namespace)) await this.cluster.createNamespace(name);
-    await this.#begin(namespace, firstChoice);
+    await this.#begin(namespace, initialChoice);
     this.condition = "empty";
     await this.backend.ignorePresent();
   }
@@ -93,12 +93,12 @@ export class Lane {
 
   /** Edits the program for a command. An empty stack starts from the initial program. */
   prepare({ change = (choice) => choice }: Pick<Command, "change">): void {
-    this.#choice = change(this.condition === "empty" ? firstChoice : this.#choice);
+    this.#choice = change(this.condition === "empty" ? initialChoice : this.#choice);
     this.stack.write(this.subject.programText(this.#where.namespace, this.rpc.endpoint, this.#choice));
   }
 
   /** Removes all faults and ensures that the driver is running. */
-  async calm(): Promise<void> {
+  async clearFaults(): Promise<void> {
     this.rpc.at = () => undefined;
     this.api.at = () => undefined;
     this.api.atRead = () => undefined;
@@ -115,8 +115,8 @@ export class Lane {
     const rename = (text: string): string =>
       Object.entries(own).reduce((renamed, [name, value]) => renamed.replaceAll(value, name), text);
     const { subject, cluster, backend } = this;
-    return dumpPlace({ ...this.#where, subject, cluster, backend }, (text) =>
-      subject.steady(rename(text), this.#choice),
+    return takeDump({ ...this.#where, subject, cluster, backend }, (text) =>
+      subject.normalizeNames(rename(text), this.#choice),
     );
   }
 

@@ -1,5 +1,5 @@
 /** Separates new names from pre-existing ones. */
-export class Newcomers {
+export class NewNameTracker {
   #before: ReadonlySet<string> = new Set();
 
   /** Records names as pre-existing. */
@@ -8,7 +8,7 @@ export class Newcomers {
   }
 
   /** The new names, sorted. */
-  among(names: readonly string[]): string[] {
+  newNames(names: readonly string[]): string[] {
     return names.filter((name) => !this.#before.has(name)).sort();
   }
 }

@@ -1,7 +1,7 @@
 import type { RpcName, RpcStage } from "../../faults/rpc-proxy";
 
 /** A proxy event: an RPC or an API server request. */
-export interface Passage {
+export interface ProxyEvent {
   /** `rpc create`, or method and path. */
   readonly what: string;
   /** Before the request is delivered, or after it takes effect but before the response. */
@@ -24,7 +24,7 @@ export type Moment = (
  * The kill targets: all of the command's processes; only the CLI, the host or the driver; the driver with a
  * quick restart; or the command through Ctrl-C.
  */
-export const victims = [
+export const killTargets = [
   "all",
   "cli",
   "host",
@@ -33,7 +33,7 @@ export const victims = [
   "interrupt",
   "interrupt twice",
 ] as const;
-export type Victim = (typeof victims)[number];
+export type KillTarget = (typeof killTargets)[number];
 
 /** Must exceed the restart of a driver, which takes over 10 s on a busy machine. A dead driver costs this long. */
 export const retryBudgetSeconds = 40;
@@ -43,7 +43,7 @@ export interface Point {
   /** Name of the command. */
   readonly command: string;
   readonly moment: Moment;
-  readonly victim: Victim;
+  readonly victim: KillTarget;
 }
 
 /** A kill point with a description. */
@@ -52,43 +52,46 @@ export type NamedPoint = readonly [what: string, point: Point];
 /** Builds the named kill points of one command. */
 export function pointsOf(
   command: string,
-  points: readonly (readonly [string, Moment, Victim])[],
+  points: readonly (readonly [string, Moment, KillTarget])[],
 ): NamedPoint[] {
   return points.map(([what, moment, victim]) => [`${command}: ${what}`, { command, moment, victim }]);
 }
 
 /** Whether the latest event is the selected one. */
-export function isMoment(moment: Moment, passages: readonly Passage[]): boolean {
+export function isMoment(moment: Moment, events: readonly ProxyEvent[]): boolean {
   const { since } = moment;
   const begin =
     since === undefined
       ? 0
-      : passages.findIndex((passage) => isOfKind({ rpc: since, stage: "after" }, passage));
+      : events.findIndex((passage) => isOfKind({ rpc: since, stage: "after" }, passage));
   if (begin < 0) return false;
   const first =
     "passage" in moment
       ? moment.passage
-      : passages.findIndex((passage, index) => index >= begin && isOfKind(moment, passage));
-  return first >= 0 && first + (moment.later ?? 0) === passages.length - 1;
+      : events.findIndex((passage, index) => index >= begin && isOfKind(moment, passage));
+  return first >= 0 && first + (moment.later ?? 0) === events.length - 1;
 }
 
-function isOfKind(moment: Exclude<Moment, { readonly passage: number }>, { what, stage }: Passage): boolean {
+function isOfKind(
+  moment: Exclude<Moment, { readonly passage: number }>,
+  { what, stage }: ProxyEvent,
+): boolean {
   if (moment.stage !== stage) return false;
   return "rpc" in moment ? what === `rpc ${moment.rpc}` : moment.request.test(what);
 }
 
 /** Formats an indexed kill point, such as `destroy/17/host`. */
-export function pointText(command: string, passage: number, victim: Victim): string {
+export function pointText(command: string, passage: number, victim: KillTarget): string {
   return [command, passage, victim].join("/");
 }
 
 /** @throws Error unless the text has the format of {@link pointText}. */
 export function parsePoint(text: string): Point {
   const [command = "", passage = "", name = "", ...rest] = text.split("/");
-  const victim = victims.find((each) => each === name);
+  const victim = killTargets.find((each) => each === name);
   if (command === "" || !/^\d+$/.test(passage) || victim === undefined || rest.length > 0) {
     throw new Error(
-      `${JSON.stringify(text)} is no point: give command/number/victim, with one of the victims ${victims.join(", ")}`,
+      `${JSON.stringify(text)} is no point: give command/number/victim, with one of the victims ${killTargets.join(", ")}`,
     );
   }
   return { command, moment: { passage: Number(passage) }, victim };

@@ -1,27 +1,31 @@
 import { status } from "@grpc/grpc-js";
 import type { Answer } from "../../fake-driver";
-import type { Refusal } from "../../faults/api-proxy";
+import type { Rejection } from "../../faults/api-proxy";
 import type { Command } from "./commands";
-import { knowGranted } from "./granted-secrets";
+import { registerGrantedSecrets } from "./granted-secrets";
 import { KillableCommand } from "./killable-command";
 import type { Lane } from "./lane";
-import { isMoment, type Moment, type Passage, type Victim } from "./point";
+import { isMoment, type Moment, type ProxyEvent, type KillTarget } from "./point";
 
 /** The result of a command that was killed or only observed. */
-export interface StruckRun {
+export interface KilledRunResult {
   readonly code: number | null;
   readonly text: string;
   /** All proxy events, in order. */
-  readonly passages: readonly Passage[];
+  readonly events: readonly ProxyEvent[];
   /** The event at which the kill happened; `undefined` if the kill point was never reached. */
-  readonly struckAt?: Passage;
+  readonly killedAt?: ProxyEvent;
 }
 
 /** Whether the message at the kill point is forwarded or dropped. */
-type Fate = "passes" | "lost";
+type ProxyAction = "passes" | "lost";
 
 const lostCall: Answer = { code: status.UNAVAILABLE, message: "the connection was lost" };
-const lostRequest: Refusal = { code: 503, reason: "ServiceUnavailable", message: "the connection was lost" };
+const lostRequest: Rejection = {
+  code: 503,
+  reason: "ServiceUnavailable",
+  message: "the connection was lost",
+};
 
 /** Long enough for an interrupted command to act prematurely, if it is going to. */
 const interruptedMs = 700;
@@ -30,34 +34,34 @@ const hostGoneMs = 300;
 /**
  * Runs a command and kills the target at the selected event.
  *
- * @param strike If omitted, the command is only observed.
+ * @param kill If omitted, the command is only observed.
  */
-export async function runStruck(
+export async function runWithKill(
   lane: Lane,
   { args, reads = false }: Command,
-  strike?: { readonly moment: Moment; readonly victim: Victim },
-): Promise<StruckRun> {
-  const passages: Passage[] = [];
-  let struckAt: Passage | undefined;
-  let struck: Promise<Fate> | undefined;
+  kill?: { readonly moment: Moment; readonly victim: KillTarget },
+): Promise<KilledRunResult> {
+  const events: ProxyEvent[] = [];
+  let killedAt: ProxyEvent | undefined;
+  let struck: Promise<ProxyAction> | undefined;
   const command = new KillableCommand(lane.stack, args, lane.temporary);
-  const pass = async (passage: Passage): Promise<Fate> => {
-    passages.push(passage);
-    if (strike === undefined || struckAt !== undefined) return "passes";
-    if (!isMoment(strike.moment, passages)) return "passes";
-    struckAt = passage;
-    struck = hit(lane, command, strike.victim);
+  const pass = async (passage: ProxyEvent): Promise<ProxyAction> => {
+    events.push(passage);
+    if (kill === undefined || killedAt !== undefined) return "passes";
+    if (!isMoment(kill.moment, events)) return "passes";
+    killedAt = passage;
+    struck = hit(lane, command, kill.victim);
     return struck;
   };
   lane.rpc.at = async ({ rpc, stage, reply }) => {
     // These secrets may never reach the state, so register them here.
-    if (reply !== undefined) knowGranted(lane.stack, lane.subject, rpc, reply);
+    if (reply !== undefined) registerGrantedSecrets(lane.stack, lane.subject, rpc, reply);
     return (await pass({ what: `rpc ${rpc}`, stage })) === "lost" ? lostCall : undefined;
   };
   lane.api.at = async ({ method, path, stage }) =>
     // Unless all processes were killed, the sender may still be running. The proxy drops requests from killed
     // ones.
-    (await pass({ what: `${method} ${path}`, stage })) === "lost" && strike?.victim === "all"
+    (await pass({ what: `${method} ${path}`, stage })) === "lost" && kill?.victim === "all"
       ? lostRequest
       : undefined;
   lane.api.atRead = async (path) => {
@@ -69,11 +73,11 @@ export async function runStruck(
   await command.hostEnded();
   // Pulumi's plugins outlive a killed CLI.
   command.killAll();
-  await lane.calm();
-  return { code, text, passages, ...(struckAt === undefined ? {} : { struckAt }) };
+  await lane.clearFaults();
+  return { code, text, events, ...(killedAt === undefined ? {} : { killedAt }) };
 }
 
-async function hit(lane: Lane, command: KillableCommand, victim: Victim): Promise<Fate> {
+async function hit(lane: Lane, command: KillableCommand, victim: KillTarget): Promise<ProxyAction> {
   switch (victim) {
     case "all":
       command.killAll();

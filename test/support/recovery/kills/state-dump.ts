@@ -67,13 +67,13 @@ function dumped(urn: string, outputs: object, unknown: readonly string[]): unkno
     ([key, value]) =>
       key !== "uid" || !urn.includes(guard) || (typeof value === "string" && unknown.includes(value)),
   );
-  return steady(Object.fromEntries(entries));
+  return normalize(Object.fromEntries(entries));
 }
 
-function steady(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(steady);
+function normalize(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(normalize);
   if (!isRecord(value)) return value;
   if ("ciphertext" in value) return "secret";
   const entries = Object.entries(value).filter(([key]) => !unsteady.has(key));
-  return Object.fromEntries(entries.map(([key, each]) => [key, steady(each)]));
+  return Object.fromEntries(entries.map(([key, each]) => [key, normalize(each)]));
 }

@@ -19,7 +19,7 @@ export interface ProgramChoice {
   readonly isConfigChanged?: boolean;
 }
 
-export const firstChoice: ProgramChoice = { bucketClass: "gold", accessClass: "keys" };
+export const initialChoice: ProgramChoice = { bucketClass: "gold", accessClass: "keys" };
 
 /** An access read from the cluster. */
 export interface FoundAccess {
@@ -55,7 +55,7 @@ export interface Subject {
    */
   programText(namespace: string, endpoint: string, choice: ProgramChoice): string;
   /** Normalizes the parts of object names that are random or depend on `choice`. */
-  steady(text: string, choice: ProgramChoice): string;
+  normalizeNames(text: string, choice: ProgramChoice): string;
   /**
    * Finds the accesses among a program's objects.
    *

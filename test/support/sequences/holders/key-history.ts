@@ -77,7 +77,7 @@ export class KeyHistory {
   beginRun({ failsPodLists = false }: Command): void {
     const { timeline } = this;
     // The package may count a Pod that started shortly before a grant as a holder, because clocks differ.
-    timeline.pass(20 * 60_000);
+    timeline.advance(20 * 60_000);
     timeline.endings.length = 0;
     timeline.server.failsPodLists = failsPodLists;
     this.#start = { startedAt: Date.now(), holdersBefore: timeline.holders };

@@ -88,12 +88,12 @@ export class Timeline {
       write(workload.outputs["spec"] as WorkloadSpec);
     } else application.apply([{ secretRef: { name } }], {});
     this.applications.push(application);
-    this.pass(10_000);
+    this.advance(10_000);
     return application;
   }
 
   /** Every rollout ends within minutes, so the rest of a longer time passes at once. */
-  pass(milliseconds: number): void {
+  advance(milliseconds: number): void {
     this.observe();
     for (let passed = 0; passed < milliseconds;) {
       const step = Math.min(milliseconds - passed, passed < 120_000 ? 5000 : Infinity);

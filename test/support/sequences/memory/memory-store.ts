@@ -1,5 +1,5 @@
 import type { S3Response } from "../stores/s3-request";
-import { StoreFront } from "../stores/store-proxy";
+import { StoreProxy } from "../stores/store-proxy";
 import { TestStore, type Backend, type Login } from "../stores/test-store";
 import { FakeMinio, fakeProvider } from "./fake-minio";
 
@@ -9,11 +9,11 @@ const subjectOf = (serviceAccount: string) => `system:serviceaccount:${serviceAc
 export class MemoryStore extends TestStore {
   readonly #minio: FakeMinio;
 
-  private constructor(backend: Backend, front: StoreFront, minio: FakeMinio) {
+  private constructor(backend: Backend, proxy: StoreProxy, minio: FakeMinio) {
     const key = { accessKeyId: "fake-administrator", secretAccessKey: "fake-administrator-secret" };
     const server = {
       ...key,
-      endpoint: front.endpoint,
+      endpoint: proxy.endpoint,
       region: "us-east-1",
       local: true,
       stop: () => Promise.resolve(),
@@ -22,18 +22,18 @@ export class MemoryStore extends TestStore {
       url: fakeProvider.issuer,
       token: (account: string) => Promise.resolve(subjectOf(account)),
     };
-    super(backend, server, server, front, backend === "minio" ? issuer : undefined);
+    super(backend, server, server, proxy, backend === "minio" ? issuer : undefined);
     this.#minio = minio;
   }
 
   static override async start(backend: Backend): Promise<MemoryStore> {
     if (backend === "garage") throw new Error("Garage has no fake. Run this sequence on real stores.");
     const minio = new FakeMinio();
-    const front = await StoreFront.start(
+    const proxy = await StoreProxy.start(
       (request) => Promise.resolve(minio.answer(request)),
       backend === "minio",
     );
-    return new MemoryStore(backend, front, minio);
+    return new MemoryStore(backend, proxy, minio);
   }
 
   /** The secret key of each account. */
@@ -57,7 +57,7 @@ export class MemoryStore extends TestStore {
 
   override clear(): Promise<void> {
     this.#minio.clear();
-    this.front?.forget();
+    this.proxy?.forget();
     return Promise.resolve();
   }
 
@@ -65,7 +65,7 @@ export class MemoryStore extends TestStore {
     const restore = this.#minio.snapshot();
     return () => {
       restore();
-      this.front?.forget();
+      this.proxy?.forget();
     };
   }
 

@@ -14,7 +14,7 @@ import type { ApiRequest } from "../../../../provider/kubernetes/transport";
 import type * as errors from "../../../../provider/util/errors";
 import type { Logger } from "../../../../provider/util/logger";
 import type { Timeline } from "../holders/timeline";
-import type { StoreFront } from "../stores/store-proxy";
+import type { StoreProxy } from "../stores/store-proxy";
 import type { TestStore } from "../stores/test-store";
 import { built, load } from "./built";
 import type { FakeApiServer } from "./fake-api-server";
@@ -37,7 +37,7 @@ interface SdkRequest {
 }
 
 /** Creating the SDK's clients takes longer than most runs. */
-const clientsOf = new WeakMap<StoreFront, store.Store>();
+const clientsOf = new WeakMap<StoreProxy, store.Store>();
 
 /** @returns A function that undoes the wiring. */
 export function wireInMemory(
@@ -82,10 +82,10 @@ export function wireInMemory(
 
   const { connectStore } = built("drivers/s3/core/store") as typeof store;
   replace(built("drivers/s3/core/store"), "connectStore", (...args: Parameters<typeof connectStore>) => {
-    const front = stores.find(({ server }) => server.endpoint === args[0].s3Endpoint)?.front;
-    if (front === undefined) throw new Error(`No fake store has the endpoint ${String(args[0].s3Endpoint)}.`);
-    const connected = clientsOf.get(front) ?? redirected(connectStore(...args), front);
-    clientsOf.set(front, connected);
+    const proxy = stores.find(({ server }) => server.endpoint === args[0].s3Endpoint)?.proxy;
+    if (proxy === undefined) throw new Error(`No fake store has the endpoint ${String(args[0].s3Endpoint)}.`);
+    const connected = clientsOf.get(proxy) ?? redirected(connectStore(...args), proxy);
+    clientsOf.set(proxy, connected);
     return connected;
   });
   replace(built("drivers/s3/backends/minio/encryption"), "encryptBody", (_password: string, body: string) =>
@@ -113,7 +113,7 @@ export function wireInMemory(
   const { setTimeout: sleep, setImmediate: nextTurn } = timers;
   replace(timers, "setTimeout", (...args: Parameters<typeof sleep>) => {
     if (args[2]?.ref === false) return sleep(...args);
-    timeline?.pass(args[0] ?? 0);
+    timeline?.advance(args[0] ?? 0);
     return nextTurn(args[1]);
   });
   // The Pulumi SDK captures a stack trace for every promise, which takes most of a program's time.
@@ -138,12 +138,12 @@ function serve(variables: object): { services: Service[] } {
 }
 
 /** Sends the clients' requests to the front, unsigned. */
-function redirected(clients: store.Store, front: StoreFront): store.Store {
+function redirected(clients: store.Store, proxy: StoreProxy): store.Store {
   const handle = async ({ method, path, query, headers, body = "" }: SdkRequest) => {
-    if (isUnreachable(front.endpoint))
+    if (isUnreachable(proxy.endpoint))
       throw Object.assign(new Error("The fake store is down."), { code: "ECONNREFUSED" });
     const url = `${path}?${new URLSearchParams(query).toString()}`;
-    const reply = await front.answer({ method, url, headers, body });
+    const reply = await proxy.answer({ method, url, headers, body });
     return {
       response: { statusCode: reply.status, headers: {}, body: Readable.from([Buffer.from(reply.body)]) },
     };

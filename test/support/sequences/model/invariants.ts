@@ -33,7 +33,7 @@ import {
   waitingAccounts,
   wasLost,
   type Address,
-  type Handout,
+  type KeyLocation,
   type Run,
 } from "./world";
 
@@ -110,7 +110,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     // A killed run cannot record its last revoke.
     if (run.result.status === "killed") return;
     const programs = isFullUpdate(run) ? [run.stack.program] : programsOf(run);
-    for (const handout of run.handouts) {
+    for (const handout of run.keyLocations) {
       const { key, access, place } = handout;
       // Until an update completes, a workload can have the rights of an earlier program. The next invariant covers that.
       if (key.isDeleted || ((place !== "outputs" || key.isReissued) && !isFullUpdate(run))) continue;
@@ -134,7 +134,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       for (const access of accessesOf(bucket)) {
         const { name, serviceAccount } = access;
         const place = bucket.isApp || bucket.isClaim ? "Secret" : "outputs";
-        const handout = run.handouts.find((each) => each.access === name && each.place === place);
+        const handout = run.keyLocations.find((each) => each.access === name && each.place === place);
         const address = addressOf(run.stack.program, bucket, run.stateAfter);
         const trusted = serviceAccount && `${namespaceOf(run.stack.name, bucket, access)}/${serviceAccount}`;
         if (handout === undefined) yield `${name} has no key in its ${place}`;
@@ -151,7 +151,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
   },
 
   *"a workload is never deleted, and its key and the key in its Secret keep working"(run) {
-    const { stack, command, result, before, after, stateAfter, handouts } = run;
+    const { stack, command, result, before, after, stateAfter, keyLocations } = run;
     if (command.command === "destroy") return;
     for (const { urn, outputs } of stack.state.filter((each) => each.urn.includes(":Workload::"))) {
       const [, slot, role] = urn.split("::").at(-1)?.split("-") ?? [];
@@ -166,7 +166,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     if (isRolling && result.output.includes("[AccessInterrupted]")) yield "a move revokes a key first";
     // A forced replacement reissues the key of the same account.
     if (result.output.includes("[AccessInterrupted]") || command.role !== undefined) return;
-    for (const { key, access, place } of handouts.filter((each) => each.place !== "outputs")) {
+    for (const { key, access, place } of keyLocations.filter((each) => each.place !== "outputs")) {
       if (key.isReissued) continue;
       // Only a workload that has Pods can keep a waiting key valid.
       if (place === "workload" && waitingAccounts(stack.state).includes(key.accessKeyId)) continue;
@@ -182,8 +182,8 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
 
   *"after an update or destroy, no other key of the stack works"(run) {
     if (!isConclusive(run)) return;
-    const { stack, before, after, creators, handouts } = run;
-    const inUse = new Set(handouts.map(({ key }) => key.account));
+    const { stack, before, after, creators, keyLocations } = run;
+    const inUse = new Set(keyLocations.map(({ key }) => key.account));
     // `keyInvariants` checks why a key waits.
     const waiting = run.keys === undefined ? [] : waitingAccounts(run.stateAfter);
     for (const account of after.accounts) {
@@ -192,7 +192,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       if (isOwn && !inUse.has(account) && !isReported(run, account)) yield `the account ${account} remains`;
     }
     for (const [key, rights] of after.rights) {
-      if (key.stack !== stack.name || key.isForgotten || handouts.some((handout) => handout.key === key))
+      if (key.stack !== stack.name || key.isForgotten || keyLocations.some((handout) => handout.key === key))
         continue;
       if (waiting.includes(key.accessKeyId)) continue;
       const isOwn = creators.get(key.account) === stack.name && !isReported(run, key.account);
@@ -316,7 +316,7 @@ function possibleDeclarations(run: Run, address: Address): BucketSpec[] {
 }
 
 /** The rights that a program can stand for. A key from a class keeps its terms, which every update must warn about. */
-function declaredRights(run: Run, declared: Program, { access: name, key }: Handout): object[] {
+function declaredRights(run: Run, declared: Program, { access: name, key }: KeyLocation): object[] {
   // An alias renames a resource in the state even if the run fails before it changes the key.
   const program = withReverseAliases(
     declared,
@@ -353,6 +353,6 @@ function includesRights(
   );
 }
 
-function isCheckable({ after }: Run, { key }: Handout, address: Address): boolean {
+function isCheckable({ after }: Run, { key }: KeyLocation, address: Address): boolean {
   return after.buckets.has(address) && !key.lostBuckets.has(address);
 }

@@ -14,7 +14,7 @@ import {
 /** What must hold when a run follows a failed one. Each yields its violations. */
 export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
   *"a failed update and its revert leave every object, working key and Secret that existed before"(run) {
-    const { reverts, before, after, result, handouts } = run;
+    const { reverts, before, after, result, keyLocations } = run;
     if (reverts === undefined) return;
     // The failed update itself may have deleted what its program asked to delete. Only a Secret or a key can return.
     for (const address of reverts.before.buckets.keys()) {
@@ -27,8 +27,8 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
         yield `the Secret ${path} is gone`;
     }
     if (!isComplete) return;
-    for (const { access, place, key } of reverts.handouts) {
-      const now = handouts.find((each) => each.access === access && each.place === place);
+    for (const { access, place, key } of reverts.keyLocations) {
+      const now = keyLocations.find((each) => each.access === access && each.place === place);
       if (key.isDeleted || key.isForgotten) continue;
       for (const address of Object.keys(reverts.before.rights.get(key) ?? {}) as Address[]) {
         if (key.lostBuckets.has(address) || reverts.failed.some((failed) => wasLost(address, failed)))

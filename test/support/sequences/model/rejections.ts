@@ -215,7 +215,7 @@ const reasons: Readonly<Record<string, Reason>> = {
 
   "the Secret of a claim's access would get a key that may be revoked": {
     error: /\[CredentialsRevoked\]/,
-    applies: ({ handouts }) => handouts.some(({ key }) => key.isDeleted),
+    applies: ({ keyLocations }) => keyLocations.some(({ key }) => key.isDeleted),
   },
 
   "a bucket has another owner than takeOwnershipFrom names": {

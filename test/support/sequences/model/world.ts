@@ -42,7 +42,7 @@ export interface Key extends AccessKey {
 }
 
 /** Where a workload finds a key. */
-export interface Handout {
+export interface KeyLocation {
   /** The logical name of the access. */
   readonly access: string;
   readonly place: "outputs" | "Secret" | "workload";
@@ -128,14 +128,14 @@ export interface Run {
   readonly before: Observation;
   readonly after: Observation;
   readonly stateAfter: readonly StateResource[];
-  readonly handouts: readonly Handout[];
+  readonly keyLocations: readonly KeyLocation[];
   /** Only in a sequence with fake Pods. */
   readonly keys: KeyEvents | undefined;
   /** For a retry: the first attempt, as it would have ended without an injected fault. */
   readonly retries?: (Change & Pick<Result, "status">) | undefined;
   /** For the revert to a program that was applied completely: the situation then, and the runs that failed since. */
   readonly reverts?:
-    | (Pick<Run, "before" | "handouts"> & Pick<StackModel, "state"> & { readonly failed: readonly Run[] })
+    | (Pick<Run, "before" | "keyLocations"> & Pick<StackModel, "state"> & { readonly failed: readonly Run[] })
     | undefined;
 }
 

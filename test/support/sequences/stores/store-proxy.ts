@@ -29,7 +29,7 @@ export function forwardTo(endpoint: string): Forward {
 }
 
 /** A proxy through which the drivers reach a store. It returns stale reads only on request. */
-export class StoreFront {
+export class StoreProxy {
   endpoint = "";
   #stale = new StaleReads<StoreReply>();
 
@@ -43,12 +43,12 @@ export class StoreFront {
    *
    * @param hasTags False rejects bucket tags, as Cloudflare R2 does.
    */
-  static async start(forward: Forward, hasTags: boolean): Promise<StoreFront> {
-    const front = new StoreFront(forward, hasTags);
+  static async start(forward: Forward, hasTags: boolean): Promise<StoreProxy> {
+    const proxy = new StoreProxy(forward, hasTags);
     const server = createServer((message, response) => {
       const { method = "", url = "", headers } = message;
       buffer(message)
-        .then((body) => front.answer({ method, url, headers, body }))
+        .then((body) => proxy.answer({ method, url, headers, body }))
         .then(
           (reply) => response.writeHead(reply.status, reply.headers).end(reply.body),
           () => response.destroy(),
@@ -57,8 +57,8 @@ export class StoreFront {
     server.keepAliveTimeout = 0;
     server.on("connection", (socket) => socket.unref());
     await once(server.listen(0, "127.0.0.1").unref(), "listening");
-    front.endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    return front;
+    proxy.endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    return proxy;
   }
 
   answer(given: StoreRequest): Promise<StoreReply> {
@@ -70,10 +70,10 @@ export class StoreFront {
   }
 
   /** Until {@link settle}, the first reads of each setting return its previous value, and so do some after each write. */
-  fallBehind(seed: number): void {
+  startStaleReads(seed: number): void {
     this.#stale.randomize(seed, 3);
     // The driver does not expect MinIO to return the ownership record of an earlier run.
-    this.#stale.relapse(/ (?!tagging)/, [true, true]);
+    this.#stale.serveStale(/ (?!tagging)/, [true, true]);
   }
 
   settle(): void {

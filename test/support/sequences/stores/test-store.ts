@@ -7,7 +7,7 @@ import { garageCall } from "../../../../tools/local/stores/garage";
 import { audience, openSession, type TokenIssuer } from "../../stores/token-issuer";
 import { startWebhook } from "../../stores/webhook";
 import { s3Request, type S3Response } from "./s3-request";
-import { forwardTo, StoreFront } from "./store-proxy";
+import { forwardTo, StoreProxy } from "./store-proxy";
 import { elements } from "./xml";
 
 /** `plain` is MinIO without bucket tags, which the driver manages with the S3 API alone. */
@@ -55,7 +55,7 @@ export class TestStore {
     /** As the drivers reach it. */
     readonly server: Server,
     private readonly direct: Server,
-    readonly front: StoreFront | undefined,
+    readonly proxy: StoreProxy | undefined,
     private readonly issuer: Issuer | undefined,
   ) {}
 
@@ -65,15 +65,15 @@ export class TestStore {
       issuer === undefined
         ? await startLocalStore(backend === "plain" ? "minio" : backend)
         : await issuer.startStore("minio", await startWebhook());
-    const front =
+    const proxy =
       backend === "garage"
         ? undefined
-        : await StoreFront.start(forwardTo(direct.endpoint), backend === "minio");
+        : await StoreProxy.start(forwardTo(direct.endpoint), backend === "minio");
     return new TestStore(
       backend,
-      { ...direct, endpoint: front?.endpoint ?? direct.endpoint },
+      { ...direct, endpoint: proxy?.endpoint ?? direct.endpoint },
       direct,
-      front,
+      proxy,
       issuer,
     );
   }
@@ -255,7 +255,7 @@ export class TestStore {
 
   /** @returns The body, which is empty for a document that the bucket does not have. */
   async #request(method: string, target: string, content = "", headers = {}): Promise<string> {
-    if (method !== "GET" && !/^\/[^/]+\/./.test(target)) this.front?.forget();
+    if (method !== "GET" && !/^\/[^/]+\/./.test(target)) this.proxy?.forget();
     const { status, body } = await this.send(undefined, method, target, content, headers);
     if (method === "GET" && status === 404) return "";
     if (status >= 300) throw new Error(`${method} ${target} returned ${status} on ${this.backend}: ${body}`);

@@ -5,7 +5,7 @@ import {
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { answers, obligingDriver, paths } from "../../cosi-v1alpha1";
+import { answers, alwaysOkDriver, paths } from "../../cosi-v1alpha1";
 import type { FakeDriver } from "../../fake-driver";
 import type { Azurite, StoredPolicy } from "./azurite";
 
@@ -20,7 +20,7 @@ export function azureDriver(azurite: Azurite, nextExpiry: () => Date): FakeDrive
     return (await azurite.administered(container).getAccessPolicy()).signedIdentifiers;
   }
 
-  return obligingDriver("azure.example.com")
+  return alwaysOkDriver("azure.example.com")
     .on(paths.create, async (body) => {
       const { name } = DriverCreateBucketRequest.decode(body);
       await azurite.administered(name).createIfNotExists();

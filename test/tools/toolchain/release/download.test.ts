@@ -88,7 +88,7 @@ describe("downloading a release with curl", () => {
     await proxy.start();
     try {
       assert.equal(await outcome(tool, { HTTP_PROXY: proxy.url }), "downloaded");
-      assert.deepEqual(proxy.asked, [`GET ${server().url}${SUMS}`, `GET ${server().url}${ARCHIVE}`]);
+      assert.deepEqual(proxy.requested, [`GET ${server().url}${SUMS}`, `GET ${server().url}${ARCHIVE}`]);
     } finally {
       await proxy.stop();
     }

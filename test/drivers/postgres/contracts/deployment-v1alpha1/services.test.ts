@@ -10,7 +10,7 @@ import {
   AuthenticationType,
   DriverGrantDeploymentAccessRequest,
 } from "../../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
-import { refusal } from "../../../common/support/calls";
+import { rejectionOf } from "../../../common/support/calls";
 import { makeFolders } from "../../../common/support/folders";
 import { RawClient } from "../../../common/support/raw-client";
 import { DriverClient } from "../../support/driver-client";
@@ -66,13 +66,13 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
     };
     for (const method of Identity) await raw.call(`/deployment.v1alpha1.Identity/${method}`, "");
     for (const method of Provisioner) {
-      await refusal(raw.call(`/deployment.v1alpha1.Provisioner/${method}`, ""), status.INVALID_ARGUMENT);
+      await rejectionOf(raw.call(`/deployment.v1alpha1.Provisioner/${method}`, ""), status.INVALID_ARGUMENT);
     }
-    await refusal(
+    await rejectionOf(
       raw.call("/deployment.v1alpha1.Provisioner/DriverUpdateDeployment", ""),
       status.UNIMPLEMENTED,
     );
-    await refusal(raw.call("/deployment.v1alpha1.Identity/Odd", ""), status.UNIMPLEMENTED);
+    await rejectionOf(raw.call("/deployment.v1alpha1.Identity/Odd", ""), status.UNIMPLEMENTED);
   });
 
   it("decodes the published field numbers [DEP-001]", async () => {
@@ -85,7 +85,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
       ["DriverDeleteDeployment", "0a026231", /"b1"/],
       ["DriverGetDeploymentStatus", "0a026231", /"b1"/],
     ] as const) {
-      const { details } = await refusal(raw.call(`${at}/${method}`, bytes), status.PERMISSION_DENIED);
+      const { details } = await rejectionOf(raw.call(`${at}/${method}`, bytes), status.PERMISSION_DENIED);
       assert.match(details, named);
     }
     // The parameter k=v, which this driver does not support.
@@ -93,7 +93,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
       ["DriverCreateDeployment", "0a02623112060a016b120176"],
       ["DriverGrantDeploymentAccess", "0a026231120161180122060a016b120176"],
     ] as const) {
-      const { details } = await refusal(raw.call(`${at}/${method}`, bytes), status.INVALID_ARGUMENT);
+      const { details } = await rejectionOf(raw.call(`${at}/${method}`, bytes), status.INVALID_ARGUMENT);
       assert.match(details, /parameters: key "k"/);
     }
   });
@@ -111,7 +111,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
   ] as const) {
     it(`rejects a call without ${field} and names the field: ${call.toString().slice(13)} [DEP-043]`, async () => {
       const before = server.connections;
-      const { details } = await refusal(call(), status.INVALID_ARGUMENT);
+      const { details } = await rejectionOf(call(), status.INVALID_ARGUMENT);
       assert.match(details, new RegExp(`\\b${field} is required`));
       assert.equal(server.connections, before);
     });
@@ -122,7 +122,10 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
     // Decoded from bytes, because the generated enum has no such value.
     const three = DriverGrantDeploymentAccessRequest.decode(Buffer.from("1803", "hex")).authenticationType;
     for (const type of [UnknownAuthenticationType, three, IAM]) {
-      const { details } = await refusal(client.grant("orders", "reader", {}, type), status.INVALID_ARGUMENT);
+      const { details } = await rejectionOf(
+        client.grant("orders", "reader", {}, type),
+        status.INVALID_ARGUMENT,
+      );
       assert.match(details, /authentication_type/);
       assert.match(details, /"reader".*"orders"/);
     }
@@ -147,7 +150,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
   ] as const) {
     it(`rejects an oversized field and names it: ${call.toString().slice(13)} [DEP-041]`, async () => {
       const before = server.connections;
-      const { details } = await refusal(call(), status.INVALID_ARGUMENT);
+      const { details } = await rejectionOf(call(), status.INVALID_ARGUMENT);
       assert.match(details, new RegExp(`\\b${field} has \\d+ (bytes|characters)`));
       assert.equal(server.connections, before);
     });
@@ -156,7 +159,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
   for (const name of ["postgres", "template0", "template1", "maintenance", "pg_x", "a\nb", "a\u0000b"]) {
     it(`rejects the deployment name ${JSON.stringify(name)} with a reason [DEP-056]`, async () => {
       const before = server.connections;
-      const { details } = await refusal(client.create(name), status.INVALID_ARGUMENT);
+      const { details } = await rejectionOf(client.create(name), status.INVALID_ARGUMENT);
       assert.match(details, /name (is reserved|has a control character)/);
       assert.equal(server.connections, before);
     });
@@ -164,7 +167,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
 
   for (const name of ["public", "none", "pg_read_all_data", "a\tb"]) {
     it(`rejects the account name ${JSON.stringify(name)} with a reason [DEP-056]`, async () => {
-      const { details } = await refusal(client.grant("orders", name), status.INVALID_ARGUMENT);
+      const { details } = await rejectionOf(client.grant("orders", name), status.INVALID_ARGUMENT);
       assert.match(details, /name (is reserved|has a control character)/);
     });
   }
@@ -194,7 +197,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
     it(`rejects unknown keys and invalid values on ${what} without contacting the server [DEP-032]`, async () => {
       const before = server.connections;
       for (const key of wrong) {
-        const { details } = await refusal(call({ [key]: "'; none" }), status.INVALID_ARGUMENT);
+        const { details } = await rejectionOf(call({ [key]: "'; none" }), status.INVALID_ARGUMENT);
         assert.match(details, new RegExp(`"orders".*key "${key}": `));
       }
       assert.equal(server.connections, before);
@@ -203,13 +206,16 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
 
   it("returns OUT_OF_RANGE for an out-of-range number and INVALID_ARGUMENT for letters [DEP-056]", async () => {
     for (const limit of ["0", "-1", "10001", "99999999999999999999"]) {
-      const { details } = await refusal(client.create("b", { connectionLimit: limit }), status.OUT_OF_RANGE);
+      const { details } = await rejectionOf(
+        client.create("b", { connectionLimit: limit }),
+        status.OUT_OF_RANGE,
+      );
       assert.match(details, new RegExp(`key "connectionLimit": ${limit} is not from 1 to 10000`));
-      await refusal(client.grant("b", "a", { connectionLimit: limit }), status.OUT_OF_RANGE);
+      await rejectionOf(client.grant("b", "a", { connectionLimit: limit }), status.OUT_OF_RANGE);
     }
     for (const limit of ["ten", "1e3", "", "0x10", " 5"]) {
-      await refusal(client.create("b", { connectionLimit: limit }), status.INVALID_ARGUMENT);
-      await refusal(client.grant("b", "a", { connectionLimit: limit }), status.INVALID_ARGUMENT);
+      await rejectionOf(client.create("b", { connectionLimit: limit }), status.INVALID_ARGUMENT);
+      await rejectionOf(client.grant("b", "a", { connectionLimit: limit }), status.INVALID_ARGUMENT);
     }
   });
 
@@ -246,7 +252,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
     it(`maps server error ${code} to ${status[grpc]} [DEP-052] [DEP-060]`, async () => {
       server.answer = { code, message: `${code} said the server` };
       for (const [object, call] of everyCall()) {
-        const { details, metadata } = await refusal(call(), grpc);
+        const { details, metadata } = await rejectionOf(call(), grpc);
         assert.match(details, new RegExp(`"${object}".*${code}: ${code} said the server`));
         assert.deepEqual(metadata.get("grpc-status-details-bin"), []);
       }
@@ -256,7 +262,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
   it("returns UNAVAILABLE for a dropped connection [DEP-052]", async () => {
     server.answer = undefined;
     for (const [object, call] of everyCall()) {
-      const { details } = await refusal(call(), status.UNAVAILABLE);
+      const { details } = await rejectionOf(call(), status.UNAVAILABLE);
       assert.match(details, new RegExp(`"${object}".*cannot be reached`));
     }
   });
@@ -274,7 +280,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
       ),
     );
     const caller = new DriverClient(second.socket);
-    const { details } = await refusal(caller.create("orders"), status.UNAVAILABLE);
+    const { details } = await rejectionOf(caller.create("orders"), status.UNAVAILABLE);
     assert.match(details, /"orders".*ECONNREFUSED/);
     caller.close();
     await running.stop(Promise.resolve());
@@ -282,15 +288,18 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
   });
 
   it("survives a 1 MB name and a long name of surrogate pairs", async () => {
-    await refusal(client.create("b".repeat(1 << 20)), status.INVALID_ARGUMENT);
-    await refusal(client.create("😀".repeat(1 << 10)), status.INVALID_ARGUMENT);
+    await rejectionOf(client.create("b".repeat(1 << 20)), status.INVALID_ARGUMENT);
+    await rejectionOf(client.create("😀".repeat(1 << 10)), status.INVALID_ARGUMENT);
     assert.deepEqual(await client.getInfo(), { name: "postgres.test.dev" });
   });
 
   for (const key of ["onDelete", "connectionLimit", "encoding", "locale", "icuLocale", "extensions"]) {
     it(`survives a long multibyte value of ${key} that the error must truncate [DEP-052]`, async () => {
       for (const value of ["😀".repeat(500), `a${"😀".repeat(500)}`]) {
-        const { details } = await refusal(client.create("orders", { [key]: value }), status.INVALID_ARGUMENT);
+        const { details } = await rejectionOf(
+          client.create("orders", { [key]: value }),
+          status.INVALID_ARGUMENT,
+        );
         assert.match(details, new RegExp(`"orders".*key "${key}": `));
       }
       assert.deepEqual(await client.getInfo(), { name: "postgres.test.dev" });
@@ -300,8 +309,8 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () =>
   it("logs one line per call, with names and codes and no secret [DEP-081]", async () => {
     server.answer = { code: "42501", message: "no" };
     logLines.length = 0;
-    await refusal(client.grant("orders", "reader", { mode: "readonly" }), status.PERMISSION_DENIED);
-    await refusal(client.create("orders", { token: "s3cr3t-parameter" }), status.INVALID_ARGUMENT);
+    await rejectionOf(client.grant("orders", "reader", { mode: "readonly" }), status.PERMISSION_DENIED);
+    await rejectionOf(client.create("orders", { token: "s3cr3t-parameter" }), status.INVALID_ARGUMENT);
     const text = logLines.join("");
     assert.equal(logLines.filter((line) => line.includes('"call failed"')).length, 2);
     assert.match(text, /"rpc":"DriverGrantDeploymentAccess".*orders.*reader.*"code":"PERMISSION_DENIED"/);

@@ -114,12 +114,12 @@ describe("cosi-2020-02 of the S3 driver, on a fake store", () => {
 
   it("is served on the same socket as the other contracts", async () => {
     store.answer = withBuckets;
-    const [newest, july] = [new DriverClient(folders.socket), new ControllerClient(folders.socket)];
+    const [newest, client202007] = [new DriverClient(folders.socket), new ControllerClient(folders.socket)];
     assert.deepEqual(await newest.getInfo(), { name: DRIVER });
     await newest.create("photos");
-    await july.create("photos");
+    await client202007.create("photos");
     newest.close();
-    july.close();
+    client202007.close();
     const { Authentication, ...bucket } = await client.create("photos");
     assert.deepEqual(bucket, { BucketName: "photos", Region: "eu-test-1", Endpoint: store.endpoint });
     assert.match(Authentication?.UserName ?? "", /^cosi-photos-[0-9a-f]{20}-[0-9a-f]{20}$/);

@@ -51,8 +51,8 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
   });
 
   /** Simulates at most one bucket, and users without tags or policies, unless the rules override it. */
-  function answerWith(rules: Rules = () => undefined, { made = false, tags = "" } = {}): void {
-    let isMade = made;
+  function answerWith(rules: Rules = () => undefined, { isCreated = false, tags = "" } = {}): void {
+    let isMade = isCreated;
     let tagSet = tags;
     store.answer = (request) => {
       const { method, url, action } = request;
@@ -82,7 +82,7 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
       .map(({ method, url, action }) => action ?? `${method} ${url.replace(/&.*|^\/photos\/?/g, "")}`);
   }
 
-  const ours = { made: true, tags: tag("cosi-driver", "s3.test.dev") + tag("cosi-parameters", "") };
+  const ours = { isCreated: true, tags: tag("cosi-driver", "s3.test.dev") + tag("cosi-parameters", "") };
   const writes = (requests: readonly string[]) => requests.filter((line) => !/^(GET|Get|List)/.test(line));
 
   for (const key of ["maxObjects", "bucketMaxObjects"]) {
@@ -243,7 +243,7 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
                   "cosi-parameters": "region=eu-test-2",
                 })
               : undefined,
-          { made: true, tags },
+          { isCreated: true, tags },
         );
         const requests = await asked(async () => {
           const { details } = await refusal(
@@ -297,7 +297,7 @@ describe("ObjectBucketClaim settings, on a fake store", () => {
       ["olaf_policy", []],
     ] as const) {
       answerWith(({ action }) => (action === "ListUserPolicies" ? policiesOf(listed) : undefined), {
-        made: true,
+        isCreated: true,
         tags: ours.tags + tag("cosi-user", "olaf"),
       });
       const requests = await asked(() => client.delete("photos"));

@@ -6,7 +6,7 @@ import { secretKind, type KubernetesObject } from "../../../../../provider/kuber
 import { defaultGroup, kindsOf, modelNameOf } from "../../../../../provider/models/cosi-2020-02/kinds";
 import { readContent } from "../../../../../provider/models/cosi-2020-02/records";
 import { paths } from "../../../cosi-2020-02";
-import { OwnStore } from "../dedicated-store";
+import { DedicatedStore } from "../dedicated-store";
 import { dataOf, withoutClasses, type FoundAccess, type ProgramChoice, type Subject } from "../subject";
 import { commands } from "./commands";
 import { guestNamespace, programText, secretNames, sourceNamespace } from "./program";
@@ -21,11 +21,11 @@ export const proposal202002: Subject = {
   apiVersion: kinds.apiVersion,
   kinds: [kinds.bucketClass, kinds.bucket, kinds.bucketContent],
   rpcPaths: paths,
-  startBackend: () => OwnStore.start(),
+  startBackend: () => DedicatedStore.start(),
   commands,
   namespaces: (namespace) => [namespace, guestNamespace(namespace), sourceNamespace(namespace)],
   programText,
-  steady,
+  normalizeNames,
   accesses: (objects) =>
     objects.filter(({ kind }) => kind === kinds.bucketContent.kind).map((content) => found(content, objects)),
   secretsOfReply(rpc, reply) {
@@ -49,7 +49,7 @@ export const proposal202002: Subject = {
  */
 const unsteady = /"(userName|accessKeyId|resourceVersion|revision)":"[^"]+"/g;
 
-function steady(text: string, choice: ProgramChoice): string {
+function normalizeNames(text: string, choice: ProgramChoice): string {
   return withoutClasses(text, choice)
     .replaceAll(secretNames.moved, secretNames.first)
     .replace(unsteady, '"$1":"some"');

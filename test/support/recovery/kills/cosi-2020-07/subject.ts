@@ -3,7 +3,7 @@ import { secretKind, type KubernetesObject } from "../../../../../provider/kuber
 import { defaultGroup, kindsOf, modelNameOf } from "../../../../../provider/models/cosi-2020-07/kinds";
 import { paths } from "../../../cosi-2020-07";
 import type { BackendAccount } from "../backend";
-import { OwnStore } from "../dedicated-store";
+import { DedicatedStore } from "../dedicated-store";
 import { dataOf, withoutClasses, type FoundAccess, type Subject } from "../subject";
 import { commands } from "./commands";
 import { driverNamespace, guestNamespace, programText } from "./program";
@@ -25,11 +25,11 @@ export const proposal202007: Subject = {
     kinds.bucketAccess,
   ],
   rpcPaths: paths,
-  startBackend: () => OwnStore.start(),
+  startBackend: () => DedicatedStore.start(),
   commands,
   namespaces: (namespace) => [namespace, guestNamespace(namespace), driverNamespace(namespace)],
   programText,
-  steady: withoutClasses,
+  normalizeNames: withoutClasses,
   accesses: (objects, accounts) =>
     Promise.all(
       objects

@@ -5,8 +5,8 @@ import {
 } from "../../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import type { KubernetesObject } from "../../../../../provider/kubernetes/object";
 import { defaultGroup, kindsOf, modelNameOf } from "../../../../../provider/models/deployment/kinds";
-import { accessesOf, claimedCommands, secretsOfGrant, steadyClaims } from "../claim-commands";
-import { OwnPostgres } from "../dedicated-postgres";
+import { accessesOf, claimedCommands, secretsOfGrant, normalizeClaimNames } from "../claim-commands";
+import { DedicatedPostgres } from "../dedicated-postgres";
 import { dataOf, type Subject } from "../subject";
 import { programText } from "./program";
 
@@ -32,11 +32,12 @@ export const deployments: Subject = {
     grant: ProvisionerService.driverGrantDeploymentAccess.path,
     revoke: ProvisionerService.driverRevokeDeploymentAccess.path,
   },
-  startBackend: () => OwnPostgres.start(),
+  startBackend: () => DedicatedPostgres.start(),
   commands: claimedCommands,
   namespaces: (namespace) => [namespace],
   programText,
-  steady: (text, choice) => steadyClaims(text, choice).replaceAll(ownRole, "$1 of a deployment"),
+  normalizeNames: (text, choice) =>
+    normalizeClaimNames(text, choice).replaceAll(ownRole, "$1 of a deployment"),
   accesses: accessesOf(kinds.deploymentAccess, (secret) => [dataOf(secret, "DATABASE_URL"), urlIn(secret)]),
   secretsOfReply: secretsOfGrant((reply) => DriverGrantDeploymentAccessResponse.decode(reply)),
 };

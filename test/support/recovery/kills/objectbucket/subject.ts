@@ -14,7 +14,7 @@ import {
   readObjectBucket,
 } from "../../../../../provider/models/objectbucket/records";
 import { paths } from "../../../cosi-v1alpha1";
-import { OwnStore } from "../dedicated-store";
+import { DedicatedStore } from "../dedicated-store";
 import { dataOf, withoutClasses, type FoundAccess, type ProgramChoice, type Subject } from "../subject";
 import { commands } from "./commands";
 import { configOf, guestNamespace, programText } from "./program";
@@ -27,11 +27,11 @@ export const objectBuckets: Subject = {
   apiVersion,
   kinds: [storageClassKind, objectBucketClaimKind, objectBucketKind, configMapKind],
   rpcPaths: paths,
-  startBackend: () => OwnStore.start(),
+  startBackend: () => DedicatedStore.start(),
   commands,
   namespaces: (namespace) => [namespace, guestNamespace(namespace)],
   programText,
-  steady,
+  normalizeNames,
   accesses: (objects) =>
     objects.filter(({ kind }) => kind === objectBucketKind.kind).map((bucket) => found(bucket, objects)),
   secretsOfReply(rpc, reply) {
@@ -50,7 +50,7 @@ const rotatedName = /-[0-9a-f]{8}-[0-9a-f-]{10,27}(-r\d+)-[0-9a-f]{6}\b/g;
 /** Each lane has its own store, and a claim's objects hold its port in a separate field. */
 const port = /"(port|bucketPort|(?:S3_)?BUCKET_PORT)":"?\d+"?/g;
 
-function steady(text: string, choice: ProgramChoice): string {
+function normalizeNames(text: string, choice: ProgramChoice): string {
   return withoutClasses(text, choice)
     .replaceAll(`"maxSize":"${configOf(choice).maxSize}"`, '"maxSize":"as the program says"')
     .replace(accountId, '"$1":"some"')

@@ -7,8 +7,8 @@ import {
 } from "../../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { paths } from "../../../cosi-v1alpha1";
 import { objectStorageKinds } from "../../../kubernetes/cluster";
-import { accessesOf, claimedCommands, secretsOfGrant, steadyClaims } from "../claim-commands";
-import { OwnStore } from "../dedicated-store";
+import { accessesOf, claimedCommands, secretsOfGrant, normalizeClaimNames } from "../claim-commands";
+import { DedicatedStore } from "../dedicated-store";
 import { dataOf, type Subject } from "../subject";
 import { programText } from "./program";
 
@@ -20,11 +20,11 @@ export const objectStorage: Subject = {
   apiVersion,
   kinds: objectStorageKinds,
   rpcPaths: paths,
-  startBackend: () => OwnStore.start(),
+  startBackend: () => DedicatedStore.start(),
   commands: claimedCommands,
   namespaces: (namespace) => [namespace],
   programText,
-  steady: steadyClaims,
+  normalizeNames: normalizeClaimNames,
   accesses: accessesOf(bucketAccessKind, (secret) => [keyIn(secret)]),
   secretsOfReply: secretsOfGrant((reply) => DriverGrantBucketAccessResponse.decode(reply)),
 };
