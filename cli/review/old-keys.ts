@@ -71,7 +71,12 @@ export function predictRevoke(
     cause: cause === "routine" ? (waiting?.cause ?? cause) : cause,
     replacement: op === "update" && (hasNoAccount(before) || hasNoKeys(before)) ? "notGranted" : undefined,
     listed: true,
-    overlap: overlapOf(waiting ?? { since: new Date().toISOString() }, rotation, waiting !== undefined),
+    overlap: overlapOf(
+      waiting ?? { since: new Date().toISOString() },
+      rotation,
+      waiting !== undefined,
+      Date.now(),
+    ),
     holders: { leaving: [], upcoming: [], staying },
     whenInUse: rotation.whenInUse,
   });

@@ -1,4 +1,5 @@
-// The only place that decides whether a key is revoked. facts.ts gathers the facts, and revoke.ts acts.
+// The only place that decides whether a key is revoked. Read this folder in the order decision.ts, situation.ts (the
+// cause and the limits), holders.ts (the Pods), facts.ts (the requests), revoke.ts and waiting-list.ts (the actions).
 
 /** Why a key is due to be revoked. */
 export type RevokeCause =
@@ -72,7 +73,7 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   if (replacement === "notGranted") return { action: "reject", reason: replacement };
   if (replacement === "sameKey") return { action: "release", reason: replacement };
   if (facts.overlap === "cancelled") return revoke;
-  // The old bucket of a move may be deleted, and a removed access has no state to list its key.
+  // After a move the old bucket may be deleted, and after a removal no state can list the key. So neither keeps it.
   const canStay = cause !== "move" && cause !== "removal";
   if (facts.overlap === "running" && listed && canStay) return { action: "keep", reason: "overlap" };
   if (replacement === "notInSecret") return { action: listed ? "keep" : "reject", reason: replacement };
@@ -80,10 +81,12 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
 
   const waitFor = (reason: "leaving" | "unknown") =>
     ({ action: mayWait ? "wait" : "reject", reason }) as const;
+  // A removal cannot keep its key, so at the limit it revokes where the other causes fail.
   if (cause === "removal" && !mayWait) return revoke;
   if (holders === "unknown") return waitFor("unknown");
   if (cause === "removal") return holders.leaving.length > 0 ? waitFor("leaving") : revoke;
 
+  // After a `trigger` the key may have leaked, so by default Pods that nothing restarts do not keep it valid.
   const keeps = canStay && (facts.whenInUse ?? (cause === "trigger" ? "revoke" : "keep")) === "keep";
   const isStaying = holders.staying.length > 0;
   if (cause === "reissue" && (isStaying || holders.upcoming.length > 0))

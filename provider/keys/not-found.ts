@@ -4,7 +4,7 @@ import type { RunContext } from "../run/context";
 import type { RevokeNotFound } from "../run/revoke-policies";
 import { CosiError, errorDetail } from "../util/errors";
 
-/** Replaces the `revokeNotFound` input for resources that are no longer in the program. */
+/** A resource that has left the program has no `revokeNotFound` input to edit, so this takes its place. */
 const revokeNotFoundVariable = "PULUMI_COSI_REVOKE_NOT_FOUND";
 
 export interface RevokedFrom {

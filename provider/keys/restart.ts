@@ -40,7 +40,7 @@ export async function requireRestartRights(client: KubernetesClient, secret: Sec
 }
 
 async function missingRights(client: KubernetesClient, namespace: string): Promise<string[]> {
-  // The server authorizes a request before it looks for the object.
+  // The server authorizes a request before it looks for the object, so a request for an absent one tests the right.
   const absent = { namespace, name: "pulumi-cosi-rights-check" };
   const denied = (right: string, request: Promise<unknown>) =>
     request.then(
@@ -83,7 +83,7 @@ export async function restartSecretUsers(
   }
   if (owned.size > 0) await pause(operatorDelayMs);
   for (const [name, { kind, object }] of owned) {
-    // The restart for another Secret may have set a third value.
+    // The restart for another Secret may have set a third value, so only the former value or none shows a revert.
     const current = await client.get(kind, object.metadata);
     if (current && [null, lastRestart(object)].includes(lastRestart(current)))
       blocked.add(`${name} (reverted by its operator)`);
@@ -98,19 +98,17 @@ interface RollingWorkload {
   readonly object: KubernetesObject;
 }
 
-async function findWorkloads(client: KubernetesClient, { namespace, name: secretName }: SecretReference) {
+async function findWorkloads(client: KubernetesClient, secret: SecretReference) {
   const rolling = new Map<string, RollingWorkload>();
   const blocked = new Set<string>();
-  for (const { workload, terminatesAt, annotations } of await listSecretUsers(client, namespace, [
-    secretName,
-  ])) {
+  for (const { workload, terminatesAt, annotations } of await listSecretUsers(client, secret)) {
     if (terminatesAt !== undefined) continue;
     const { object, obstacle, isReplacingPod } = workload;
-    const name = `${workload.kind} ${namespace}/${workload.name}`;
+    const name = `${workload.kind} ${secret.namespace}/${workload.name}`;
     const kind = rollingKinds.find((known) => known.kind === workload.kind);
     if (obstacle !== undefined) blocked.add(obstacle === "Job" ? name : `${name} (${obstacle})`);
-    // The program rolls these out.
-    else if (checksumAnnotation(secretName) in annotations) continue;
+    // A workload with `podAnnotations` is rolled out by the program, so it needs no restart.
+    else if (checksumAnnotation(secret.name) in annotations) continue;
     else if (kind !== undefined && object !== undefined) rolling.set(name, { kind, object });
     else if (!isReplacingPod) blocked.add(`${name} (unsupported kind)`);
   }

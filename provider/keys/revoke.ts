@@ -1,4 +1,4 @@
-// The only place that acts on `decideRevoke`: it waits, explains the result, and permits the revoke.
+// The only place that acts on decision.ts: it waits, explains the result, and permits the revoke.
 import { setTimeout as pause } from "node:timers/promises";
 import { Progress, wholeSeconds } from "../driver/progress";
 import { RejectedError } from "../kubernetes/kubernetes-error";
@@ -9,7 +9,6 @@ import {
   gatherReissueFacts,
   gatherRevertFacts,
   gatherRevokeFacts,
-  waitVariable,
   type GatheredFacts,
   type Observations,
   type OldKey,
@@ -23,6 +22,7 @@ import {
   type KeyEvidence,
   type RevokeDecision,
 } from "./decision";
+import { waitVariable } from "./situation";
 
 const pollMs = 1000;
 const maxNamedWorkloads = 20;
@@ -66,14 +66,14 @@ export async function revokeKey(
   return decision;
 }
 
-/** Revokes a key without looking for its Pods, if the evidence allows it. */
+/** Revokes a key if the evidence allows it. A caller that cannot keep a valid key must say so with `losesRecord`. */
 export async function revokeByEvidence(evidence: KeyEvidence, send: Send): Promise<EvidenceDecision> {
   const decision = decideByEvidence(evidence, Date.now());
   if (decision.action === "revoke") await send(permit);
   return decision;
 }
 
-/** Call before a grant. The grant for an account that exists can end its key. See {@link gatherReissueFacts}. */
+/** A grant for an account that exists can end its key, so call this first. See {@link gatherReissueFacts}. */
 export async function permitReissue(
   ctx: RunContext,
   account: Account,
@@ -88,7 +88,7 @@ export async function permitReissue(
   if (facts.error === undefined) warnOfHolders(ctx, account.label, facts);
 }
 
-/** Call after a revert has restored a Secret. The key that it had since that time is revoked next. */
+/** After a revert has restored a Secret, the key that it had `since` then is revoked. This waits for that key's Pods. */
 export async function requireNoReadersSince(
   ctx: RunContext,
   secret: WorkloadSecret,

@@ -9,7 +9,7 @@ export interface SecretUser {
   readonly name: string;
   /** When its oldest running container read the Secret. Infinite if none is running. */
   readonly readAt: number;
-  /** When its newest container did. Infinite if it mounts the Secret, because it can then read it at any time. */
+  /** When its newest container did. A mounted Secret can be read at any time, so this is then infinite. */
   readonly lastReadAt: number;
   /** The end of its grace period, if it is terminating. */
   readonly terminatesAt: number | undefined;
@@ -17,37 +17,33 @@ export interface SecretUser {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** Lists the Pods that use one of the Secrets in a variable or a volume. */
+export function isRunning({ readAt }: SecretUser): boolean {
+  return Number.isFinite(readAt);
+}
+
+/** Lists the Pods that use the Secret in a variable or a volume. */
 export async function listSecretUsers(
   client: KubernetesClient,
-  namespace: string,
-  secretNames: readonly string[],
+  { namespace, name }: { readonly namespace: string; readonly name: string },
 ): Promise<SecretUser[]> {
   const pods = await listPods(client, namespace);
   const workloadOf = workloadReader(client, namespace, pods);
-  const isListed = (name: unknown) => secretNames.some((own) => own === name);
+  const users = pods.filter((pod) => usedSecretsOf(pod).includes(name));
   return Promise.all(
-    pods
-      .filter((pod) => secretsOf(pod).some(isListed))
-      .map(async (pod) => ({
-        ...userOf(pod, mountedSecretsOf(pod).some(isListed)),
-        namespace,
-        workload: await workloadOf(pod),
-      })),
+    users.map(async (pod) => ({ ...userOf(pod, name), namespace, workload: await workloadOf(pod) })),
   );
 }
 
 /** The names of the Secrets that the Pods of a namespace use. */
 export async function listUsedSecrets(client: KubernetesClient, namespace: string): Promise<string[]> {
-  const names = (await listPods(client, namespace)).flatMap(secretsOf);
-  return [...new Set(names.filter((name) => typeof name === "string"))];
+  return [...new Set((await listPods(client, namespace)).flatMap(usedSecretsOf))];
 }
 
 function listPods(client: KubernetesClient, namespace: string): Promise<readonly KubernetesObject[]> {
   return client.list(podKind, { namespace, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" });
 }
 
-function secretsOf(pod: KubernetesObject): unknown[] {
+export function usedSecretsOf(pod: KubernetesObject): string[] {
   const containers = [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")];
   return [
     ...containers.flatMap((container) => [
@@ -55,7 +51,7 @@ function secretsOf(pod: KubernetesObject): unknown[] {
       ...listAt(container, "env").map((variable) => fieldAt(variable, "valueFrom", "secretKeyRef", "name")),
     ]),
     ...mountedSecretsOf(pod),
-  ];
+  ].filter((name) => typeof name === "string");
 }
 
 function mountedSecretsOf(pod: KubernetesObject): unknown[] {
@@ -65,20 +61,21 @@ function mountedSecretsOf(pod: KubernetesObject): unknown[] {
   ]);
 }
 
-function userOf(
-  { metadata, status }: KubernetesObject,
-  isMounted: boolean,
+export function userOf(
+  pod: KubernetesObject,
+  secretName: string,
 ): Omit<SecretUser, "namespace" | "workload"> {
+  const { metadata, status } = pod;
   const { name, annotations = {}, deletionTimestamp } = metadata;
   const starts = [...listAt(status, "containerStatuses"), ...listAt(status, "initContainerStatuses")]
     .map((container) => Date.parse(String(fieldAt(container, "state", "running", "startedAt"))))
     .filter(Number.isFinite);
-  // A node's clock can be behind, but no container starts before its Pod is created.
+  // A node's clock can be behind, so a start before the Pod's creation counts as that creation.
   const createdAt = Date.parse(String(fieldAt(metadata, "creationTimestamp")));
   return {
     name,
     readAt: Math.max(createdAt, Math.min(...starts)),
-    lastReadAt: isMounted ? Infinity : Math.max(createdAt, ...starts),
+    lastReadAt: mountedSecretsOf(pod).includes(secretName) ? Infinity : Math.max(createdAt, ...starts),
     terminatesAt: deletionTimestamp === undefined ? undefined : Date.parse(deletionTimestamp),
     annotations,
   };

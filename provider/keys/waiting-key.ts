@@ -33,7 +33,7 @@ export interface WaitingKey {
 
 const hourInMilliseconds = 3_600_000;
 
-/** The waiting keys of a stored access. A key without a recorded cause may have leaked if the access has a trigger. */
+/** The waiting keys of a stored access. Release 0.4.0 stored no cause, so with a trigger its keys count as leaked. */
 export function waitingKeysOf<Key extends Partial<WaitingKey>>(stored: {
   readonly retiredAccounts?: readonly Key[] | undefined;
   readonly rotation?: RotationSchedule | undefined;
@@ -58,9 +58,10 @@ export function overlapOf(
   key: Pick<WaitingKey, "since" | "overlapHours">,
   rotation: RotationSchedule | undefined,
   wasWaiting: boolean,
+  now: number,
 ): RevokeFacts["overlap"] {
   if (wasWaiting && rotation?.overlapHours === 0) return "cancelled";
-  return Date.now() < overlapEnd(key, rotation) ? "running" : undefined;
+  return now < overlapEnd(key, rotation) ? "running" : undefined;
 }
 
 /** True if the trigger was added or changed. */

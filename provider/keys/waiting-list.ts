@@ -18,10 +18,10 @@ export interface Revoker<Key extends WaitingKey> {
 /** Says what happens to each waiting key. @returns True if an update has to decide about one. */
 export function announceWaitingKeys(ctx: RunContext, account: Account): boolean {
   const { label, rotation, credentials, waitingKeys } = account;
-  // After a failed grant, the Secret still has the listed key.
+  // After a failed grant the Secret still has the listed key, so even an overlap of 0 does not end it.
   const isCancelled = rotation?.overlapHours === 0 && credentials !== undefined;
   const ends = waitingKeys.map((key) => {
-    // The Secret has masked the access key ID, which many stores also use as the account's id.
+    // Many stores use the access key ID as the account's ID. The Secret has masked it, so unmask it for the warning.
     ctx.log.secrets.forget(key.accountId);
     const end = overlapEnd(key, rotation);
     const until = Number.isFinite(end) ? new Date(end).toISOString() : "its overlap ends";
@@ -48,21 +48,16 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
 ): Promise<{ keys: Key[]; announce: (listed: readonly Key[]) => void }> {
   const { record, rotation, label } = successor;
   if (record.replaced === undefined) return { keys: [], announce: () => undefined };
-  // A record belongs to one mode.
+  // A record belongs to one mode, so its accounts have the same type of key.
   const account = record.replaced.account as Account<Key>;
   const own = record.replaced.adopted ? undefined : account.credentials?.key;
   const holders = new Map<Key, string>();
+  const call = { method: "create", account, successor } as const;
   for (const key of own === undefined ? account.waitingKeys : [...account.waitingKeys, own]) {
-    const facts = await gatherRevokeFacts(ctx, {
-      method: "create",
-      account,
-      key,
-      successor,
-      startedAt: Date.now(),
-    });
+    const facts = await gatherRevokeFacts(ctx, { ...call, key, startedAt: Date.now() });
     const { secrets = [], overwrittenAt } = facts;
     if (overwrittenAt !== undefined) record.overwrittenAt.set(key.name, overwrittenAt);
-    // Listing a key is harmless if the delete revokes it after all.
+    // If the Pods cannot be read, the delete may find some. It can still revoke a listed key, so assume that one stays.
     const assumed =
       facts.holders === "unknown" ? { leaving: [], upcoming: [], staying: [{}] } : facts.holders;
     if (decideRevoke({ ...facts, holders: assumed }).action !== "keep") continue;
@@ -96,7 +91,7 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
   account: Account<Key>,
   revoker: Revoker<Key>,
 ): Promise<Key[]> {
-  // The overlap starts once the new key exists.
+  // After a failed grant there is no new key yet, so every key stays and its overlap starts again.
   const remaining =
     account.credentials === undefined
       ? account.waitingKeys.map((key) => ({ ...key, since: new Date().toISOString() }))
@@ -108,7 +103,7 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
   return remaining.map((key) => withOverlap(key, account));
 }
 
-/** An engine's call, before one of the account's keys is chosen. */
+/** A call from Pulumi, before one of the account's keys is chosen. */
 export type KeyCall<Key extends WaitingKey> = Omit<OldKey, "key"> & { readonly account: Account<Key> };
 
 /** The call in which a state entry is deleted. */
@@ -116,12 +111,8 @@ export function deleteCall<Key extends WaitingKey>(ctx: RunContext, entry: Accou
   const account = { ...entry, record: ctx.accesses.ofDeleted(entry) };
   const { current } = account.record;
   const isOwnFailedGrant = current?.name === account.name && current.credentials === undefined;
-  return {
-    method: "delete",
-    account,
-    successor: isOwnFailedGrant ? undefined : current,
-    startedAt: Date.now(),
-  };
+  const successor = isOwnFailedGrant ? undefined : current;
+  return { method: "delete", account, successor, startedAt: Date.now() };
 }
 
 /** Decides about each waiting key, oldest first. @returns Those that are kept. */

@@ -9,7 +9,7 @@ import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
 import { listAt, fieldAt, stringAt } from "../../kubernetes/fields";
 import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
-import { isWrittenFor } from "../../keys/facts";
+import { isWrittenFor } from "../../keys/holders";
 import { permitReissue } from "../../keys/revoke";
 import { waitingKeysOf } from "../../keys/waiting-key";
 import { ownersOf } from "../driver/store-record";

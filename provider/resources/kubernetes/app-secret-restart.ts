@@ -3,7 +3,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
 import { secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { requireRestartRights, restartSecretUsers } from "../../keys/restart";
-import { listSecretUsers } from "../../keys/secret-users";
+import { isRunning, listSecretUsers } from "../../keys/secret-users";
 import type { Logger } from "../../util/logger";
 import { sameValue } from "../../util/values";
 import { managedPart } from "./adopted-secret";
@@ -29,8 +29,7 @@ async function changesData(client: KubernetesClient, content: Content): Promise<
   if (found !== undefined)
     return !sameValue(decoded(secretFormat, managedPart(found, content)), content.data);
   // Pods that wait for the Secret start by themselves. Running ones have the data of a deleted Secret.
-  const users = await listSecretUsers(client, content.namespace, [content.name]);
-  return users.some(({ readAt }) => Number.isFinite(readAt));
+  return (await listSecretUsers(client, content)).some(isRunning);
 }
 
 /** Completes the restart that this write or an interrupted one has marked. */

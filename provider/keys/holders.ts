@@ -1,0 +1,163 @@
+// Pure rules for what the Secret and the Pods say about a key. Times are in milliseconds since the epoch.
+import { KubernetesError } from "../kubernetes/kubernetes-error";
+import { checksumAnnotation } from "../kubernetes/names";
+import type { KubernetesObject } from "../kubernetes/object";
+import { isOwnedByUid, resourceAnnotation } from "../kubernetes/ownership";
+import { rollingKinds } from "../kubernetes/workloads";
+import type { WorkloadSecret } from "../run/access-records";
+import type { CosiError } from "../util/errors";
+import { belowStack } from "../util/type-token";
+import type { Holders, RevokeFacts } from "./decision";
+import { isRunning, type SecretUser } from "./secret-users";
+import type { Entry, Situation } from "./situation";
+import type { WaitingKey } from "./waiting-key";
+
+/** The kubelet updates a mounted Secret within about 90 seconds. */
+const catchUpMs = 120_000;
+/** A Pod that is still listed this long after its grace period is held by a finalizer or an unreachable node. */
+const overdueMs = 30_000;
+/** The most that S3 signatures tolerate. */
+const clockSkewMs = 900_000;
+
+/** A Secret as the API server has it. */
+export interface LiveSecret {
+  readonly values: readonly string[];
+  readonly writtenAt: number;
+  readonly object: KubernetesObject;
+}
+
+/** The Pods that use a Secret, and when that Secret got a newer key. A former Secret never got one. */
+export interface SecretUsage {
+  readonly name: string;
+  readonly overwrittenAt?: number | undefined;
+  readonly pods: readonly SecretUser[];
+}
+
+/** True if the Secret names the account's component as its writer. */
+export function isWrittenFor({ component }: Entry, { object }: LiveSecret): boolean {
+  return (
+    component !== undefined && object.metadata.annotations?.[resourceAnnotation] === belowStack(component)
+  );
+}
+
+/** True if the Secret belongs to the account, whatever its name. */
+export function isSecretOf(account: Entry, live: LiveSecret): boolean {
+  return isWrittenFor(account, live) || account.credentials?.areIn(live.values) === true;
+}
+
+/** True if the new key should be in the Secret by now but is not, as after `--target`. */
+export function lacksNewKey(situation: Situation, { ownerUid }: WorkloadSecret, live?: LiveSecret): boolean {
+  if (situation.successor === undefined || situation.method === "create") return false;
+  if (live === undefined) return ownerUid !== undefined;
+  return !hasNewerKey(situation, live) || (ownerUid !== undefined && !isOwnedByUid(live.object, ownerUid));
+}
+
+/** True if the Secret has a later key than the one in question. */
+export function hasNewerKey({ method, account, key, successor }: Situation, { values }: LiveSecret): boolean {
+  if (key === account.credentials?.key)
+    return method === "delete" && !account.credentials.areIn(values, successor?.credentials?.login);
+  // The state has no credentials of a waiting key, so only those of a later account prove that it was overwritten.
+  return [account.credentials, successor?.credentials].some(
+    (later) => later !== undefined && (later.login.length === 0 || later.areIn(values)),
+  );
+}
+
+/** The Pods that hold the key. A `create` gets a prediction: the holders that will remain after the update. */
+export function holdersOf(
+  situation: Situation,
+  secrets: readonly SecretUsage[],
+  now: number,
+): Holders<SecretUser> {
+  const holders: Record<keyof Holders, SecretUser[]> = { leaving: [], upcoming: [], staying: [] };
+  for (const { name, overwrittenAt = Infinity, pods } of secrets) {
+    const until = Math.min(overwrittenAt, timeOf(situation.key.overwrittenAt, situation.overwrittenAt));
+    for (const pod of pods.filter((one) => mayHold(one, situation.key, until))) {
+      const group = isOverdue(pod, now) ? "staying" : groupOf(pod, situation, name, until);
+      if (group !== undefined) holders[group].push(pod);
+    }
+  }
+  return holders;
+}
+
+/** True if the Pod read the Secret between the key's grant and `until`, when the key left the Secret. */
+function mayHold(pod: SecretUser, key: WaitingKey, until: number): boolean {
+  if (!isRunning(pod) || pod.lastReadAt < timeOf(key.grantedAt, 0) - clockSkewMs) return false;
+  // Times have whole seconds, so a Pod can start in the second of the write. It is new, unless it is already terminating.
+  return pod.terminatesAt === undefined ? pod.readAt < until : pod.readAt <= until;
+}
+
+/** What moves a Pod to the new key. `undefined` if it has that key, or in a prediction will have it. */
+function groupOf(
+  { annotations, workload, readAt, terminatesAt }: SecretUser,
+  { method, account, key, successor, declaredSecret, isDeclared = false }: Situation,
+  secretName: string,
+  until: number,
+): keyof Holders | undefined {
+  if (terminatesAt !== undefined) return method === "create" ? undefined : "leaving";
+  if (workload.obstacle !== undefined) return "staying";
+  const checksums = [key, ...account.waitingKeys, account.credentials?.key].map((one) => one?.checksum);
+  const isAnnotated =
+    checksumAnnotation(secretName) in annotations ||
+    Object.values(annotations).some((value) => checksums.includes(value));
+  const isRestarted =
+    declaredSecret?.restartWorkloads === true && rollingKinds.some(({ kind }) => kind === workload.kind);
+  // During a `create` the Secret still has the old key, and a running rollout gives it to its new Pods. So only a
+  // rollout that this update starts moves the Pod.
+  if (method === "create") return isAnnotated || isRestarted ? undefined : "staying";
+  // If a rollout of ours is stuck, this update may bring the fix, so it goes on. After a `trigger` the key may have
+  // leaked and the update must not succeed while it is valid, so it waits.
+  const mayBeRepaired = method === "update" && key.cause !== "trigger" && (isAnnotated || isRestarted);
+  if (workload.isReplacingPod) return mayBeRepaired ? "upcoming" : "leaving";
+  if (!isAnnotated) return "staying";
+  // If an access is deleted before its replacement, its workloads roll out only after the new grant, so their Pods
+  // stay. If it is removed, Pulumi has already updated or deleted them, so their Pods leave.
+  if (successor === undefined) return isDeclared ? "staying" : "leaving";
+  // A write that keeps the key, such as a new label, advances the Secret's time, and the Pods of a finished rollout
+  // then look old. So a Pod that started after the key was replaced has the new one.
+  const replacedAt = key === account.credentials?.key ? successor.credentials?.key.grantedAt : key.since;
+  if (Number.isFinite(until) && readAt > timeOf(replacedAt)) return undefined;
+  return method === "update" ? "upcoming" : "leaving";
+}
+
+/** The holders of a key that a grant may reissue, and that the Secret has had `since` then. Nothing moves them first. */
+export function reissueHolders(pods: readonly SecretUser[], since: number | undefined): Holders<SecretUser> {
+  const staying = pods.filter((pod) => isRunning(pod) && since !== undefined && pod.lastReadAt >= since);
+  return { leaving: [], upcoming: [], staying };
+}
+
+/** The holders of a key that was in the Secret from `since` until a revert restored the earlier one. */
+export function revertHolders(
+  pods: readonly SecretUser[],
+  { since, restoredAt }: { readonly since: number; readonly restoredAt: number },
+  now: number,
+): Holders<SecretUser> {
+  // A revert starts its Pods just before it restores the Secret, so a Pod of the same second holds the key.
+  const holders = pods.filter(
+    (pod) => pod.readAt >= since && pod.readAt <= restoredAt && !isOverdue(pod, now),
+  );
+  const staying = holders.filter((pod) => pod.terminatesAt === undefined && !pod.workload.isReplacingPod);
+  return { leaving: holders.filter((pod) => !staying.includes(pod)), upcoming: [], staying };
+}
+
+/** An `update` finds a Secret that an earlier run wrote, so its time to catch up may be over before it waits. */
+export function mayCatchUp({ method }: Situation, waitedMs: number, sinceWriteMs: number): boolean {
+  return (method === "update" ? Math.max(waitedMs, sinceWriteMs) : waitedMs) < catchUpMs;
+}
+
+/** After a failed request Pods may still hold the key, so the holders are unknown rather than none. */
+export function unknownHolders(facts: RevokeFacts, error: CosiError, wasNeverReached: boolean) {
+  if (error instanceof KubernetesError && error.forbidden) return { holders: "forbidden" } as const;
+  // A cluster that a removal never reached may be deleted (see pulumi/unreachable-cluster.ts). Waiting neither restores
+  // it nor repairs a kubeconfig, so only an outage is waited for.
+  const mayBeDeleted = facts.cause === "removal" && wasNeverReached;
+  const mayWait = facts.mayWait === true && !mayBeDeleted && error.errorCode === "KubernetesUnavailable";
+  return { holders: "unknown", mayWait } as const;
+}
+
+function isOverdue({ terminatesAt = Infinity }: SecretUser, now: number): boolean {
+  return now >= terminatesAt + overdueMs;
+}
+
+function timeOf(text: string | null | undefined, otherwise = Infinity): number {
+  return typeof text === "string" ? Date.parse(text) : otherwise;
+}

@@ -1,0 +1,318 @@
+import assert from "node:assert/strict";
+import type { Holders, RevokeFacts } from "../../../provider/keys/decision";
+import {
+  hasNewerKey,
+  holdersOf,
+  isSecretOf,
+  lacksNewKey,
+  mayCatchUp,
+  reissueHolders,
+  revertHolders,
+  unknownHolders,
+  type LiveSecret,
+} from "../../../provider/keys/holders";
+import type { SecretUser } from "../../../provider/keys/secret-users";
+import type { Entry, Situation } from "../../../provider/keys/situation";
+import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
+import { podKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { CosiError } from "../../../provider/util/errors";
+import { belowStack } from "../../../provider/util/type-token";
+import { entry, hour, iso, key, ownKey, rotatedAt, waitingKey } from "./support/situations";
+
+const grantedAt = rotatedAt - 24 * hour;
+const writtenAt = rotatedAt + 10_000;
+const now = rotatedAt + hour;
+const old = entry("old", {}, { grantedAt: iso(grantedAt) });
+const next = entry("new", {}, { grantedAt: iso(rotatedAt) });
+const creating = ownKey("create", old, entry("new", { credentials: undefined }));
+const updating = waitingKey(key("old", { grantedAt: iso(grantedAt) }));
+const deleting = ownKey("delete", old, next);
+const removing = ownKey("delete", old, undefined);
+
+/** A Pod of a Deployment that started an hour before the rotation. */
+function pod(...changes: Partial<SecretUser>[]): SecretUser {
+  const workload = { kind: "Deployment", name: "web", isReplacingPod: false };
+  const plain = { namespace: "shop", name: "web-1", terminatesAt: undefined, workload, annotations: {} };
+  return changes.reduce<SecretUser>((all, one) => ({ ...all, ...one }), {
+    ...plain,
+    ...startedAt(rotatedAt - hour),
+  });
+}
+const startedAt = (time: number) => ({ readAt: time, lastReadAt: time });
+const workload = (fields: Partial<SecretUser["workload"]>) => ({
+  workload: { ...pod().workload, ...fields },
+});
+const annotated = { annotations: { "checksum.pulumi-cosi/creds": "any" } };
+const rolling = workload({ isReplacingPod: true });
+const terminating = { terminatesAt: now };
+
+/** The group of the only Pod, or `-`. */
+function groupIn(holders: Holders): string {
+  return (
+    (["leaving", "upcoming", "staying"] as const).filter((group) => holders[group].length > 0).join() || "-"
+  );
+}
+
+function groupOf(situation: Situation, user: SecretUser, overwrittenAt?: number): string {
+  return groupIn(holdersOf(situation, [{ name: "creds", overwrittenAt, pods: [user] }], now));
+}
+
+describe("the Pods that hold a key [DATA-015]", () => {
+  const stored = { ...deleting, key: { ...deleting.key, overwrittenAt: iso(rotatedAt) } };
+  const rows: [string, SecretUser, boolean, Situation?][] = [
+    ["started before the write", pod(startedAt(writtenAt - 1000)), true],
+    ["started in the second of the write", pod(startedAt(writtenAt)), false],
+    ["started in that second and is terminating", pod(startedAt(writtenAt), terminating), true],
+    ["started later and is terminating", pod(startedAt(writtenAt + 1000), terminating), false],
+    ["started 15 minutes before the grant", pod(startedAt(grantedAt - 900_000)), true],
+    ["started even earlier", pod(startedAt(grantedAt - 901_000)), false],
+    ["started earlier and read the Secret again", pod({ readAt: grantedAt - hour }), true],
+    [
+      "started at any time before a grant of unknown time",
+      pod(startedAt(0)),
+      true,
+      ownKey("delete", entry("old"), next),
+    ],
+    ["started after the stored time of the write", pod(startedAt(rotatedAt)), false, stored],
+    [
+      "started after the write that the create saw",
+      pod(startedAt(rotatedAt)),
+      false,
+      { ...deleting, overwrittenAt: rotatedAt },
+    ],
+    [
+      "started before the stored time, which takes precedence",
+      pod(),
+      true,
+      { ...stored, overwrittenAt: grantedAt },
+    ],
+  ];
+  for (const [title, user, holds, situation = deleting] of rows) {
+    it(`${holds ? "include" : "exclude"} one that ${title}`, () => {
+      assert.equal(groupOf(situation, user, writtenAt) !== "-", holds);
+    });
+  }
+
+  it("include a new Pod of a former Secret, but none of the overwritten one", () => {
+    const [former, current] = [pod(startedAt(now), { name: "former" }), pod(startedAt(now))];
+    const secrets = [
+      { name: "former", pods: [former] },
+      { name: "creds", overwrittenAt: writtenAt, pods: [current] },
+    ];
+    assert.deepEqual(holdersOf(deleting, secrets, now).staying, [former]);
+  });
+
+  it("exclude one that has never started, even if it is terminating", () => {
+    assert.equal(groupOf(removing, pod(startedAt(Infinity), terminating)), "-");
+  });
+});
+
+describe("what moves a holder to the new key [DATA-015]", () => {
+  const restarts = { declaredSecret: { namespace: "shop", name: "creds", restartWorkloads: true } };
+  const afterTrigger = { ...updating, key: { ...updating.key, cause: "trigger" as const } };
+  const situations = [
+    creating,
+    updating,
+    afterTrigger,
+    deleting,
+    removing,
+    { ...removing, isDeclared: true },
+  ];
+  // The columns: create, update, update after a trigger, delete, removal, delete before the replacement.
+  const rows: [string, SecretUser, string, Partial<Situation>?][] = [
+    ["a plain Pod", pod(), "staying staying staying staying staying staying"],
+    ["a terminating Pod", pod(terminating), "- leaving leaving leaving leaving leaving"],
+    [
+      "a Pod that is almost overdue",
+      pod({ terminatesAt: now - 29_999 }),
+      "- leaving leaving leaving leaving leaving",
+    ],
+    [
+      "an overdue Pod",
+      pod({ terminatesAt: now - 30_000 }),
+      "staying staying staying staying staying staying",
+    ],
+    [
+      "a paused workload",
+      pod(annotated, workload({ obstacle: "paused" })),
+      "staying staying staying staying staying staying",
+    ],
+    ["someone else's rollout", pod(rolling), "staying leaving leaving leaving leaving leaving"],
+    ["podAnnotations", pod(annotated), "- upcoming upcoming leaving leaving staying"],
+    [
+      "the key's checksum",
+      pod({ annotations: { own: "sum-old" } }),
+      "- upcoming upcoming leaving leaving staying",
+    ],
+    [
+      "another Secret's podAnnotations",
+      pod({ annotations: { "checksum.pulumi-cosi/other": "sum-other" } }),
+      "staying staying staying staying staying staying",
+    ],
+    ["podAnnotations in a rollout", pod(annotated, rolling), "- upcoming leaving leaving leaving leaving"],
+    ["restartWorkloads without a rollout", pod(), "- staying staying staying staying staying", restarts],
+    ["restartWorkloads in a rollout", pod(rolling), "- upcoming leaving leaving leaving leaving", restarts],
+    [
+      "restartWorkloads and an unsupported kind",
+      pod(workload({ kind: "Rollout" })),
+      "staying staying staying staying staying staying",
+      restarts,
+    ],
+  ];
+  for (const [title, user, expected, fields] of rows) {
+    it(`is found in each call for ${title}`, () => {
+      const groups = situations.map((situation) => groupOf({ ...situation, ...fields }, user, writtenAt));
+      assert.equal(groups.join(" "), expected);
+    });
+  }
+
+  it("is our rollout if the Pod has the checksum of any of the entry's keys", () => {
+    const situation = {
+      ...updating,
+      account: { ...updating.account, waitingKeys: [updating.key, key("other")] },
+    };
+    for (const own of ["sum-new", "sum-other"])
+      assert.equal(groupOf(situation, pod({ annotations: { own } }), writtenAt), "upcoming");
+  });
+
+  it("is nothing if our rollout has finished and a later write kept the key", () => {
+    const user = pod(annotated, startedAt(rotatedAt + 1000));
+    assert.deepEqual([groupOf(updating, user, now), groupOf(deleting, user, now)], ["-", "-"]);
+    assert.equal(groupOf(deleting, pod(annotated, startedAt(rotatedAt)), now), "leaving");
+    assert.equal(groupOf(deleting, user), "leaving");
+  });
+
+  it("is timed by the successor's grant for an own key, and by the listing for a waiting key", () => {
+    const user = pod(annotated, startedAt(rotatedAt + 1000));
+    const successor = entry("new", {}, { grantedAt: iso(rotatedAt + 2000) });
+    assert.equal(groupOf({ ...deleting, successor }, user, now), "leaving");
+    assert.equal(groupOf({ ...updating, successor }, user, now), "-");
+  });
+});
+
+describe("the holders of a key that is reissued or reverted [DATA-015]", () => {
+  const since = rotatedAt;
+  const rows: [string, SecretUser, reissued: string, reverted: string][] = [
+    ["started before the key was written", pod(startedAt(since - 1000)), "-", "-"],
+    ["started before that and mounts the Secret", pod({ lastReadAt: Infinity }), "staying", "-"],
+    ["started with the key", pod(startedAt(since)), "staying", "staying"],
+    ["started in the second of the restore", pod(startedAt(writtenAt)), "staying", "staying"],
+    ["started after the restore", pod(startedAt(writtenAt + 1000)), "staying", "-"],
+    ["has never started", pod(startedAt(Infinity)), "-", "-"],
+    ["is in a rollout", pod(startedAt(since), rolling), "staying", "leaving"],
+    ["is terminating", pod(startedAt(since), terminating), "staying", "leaving"],
+    ["is overdue", pod(startedAt(since), { terminatesAt: now - 30_000 }), "staying", "-"],
+  ];
+  for (const [title, user, reissued, reverted] of rows) {
+    it(`place a Pod that ${title}`, () => {
+      assert.equal(groupIn(reissueHolders([user], since)), reissued);
+      assert.equal(groupIn(revertHolders([user], { since, restoredAt: writtenAt }, now)), reverted);
+    });
+  }
+
+  it("are none if the Secret never had the reissued key", () => {
+    assert.equal(groupIn(reissueHolders([pod()], undefined)), "-");
+  });
+});
+
+describe("the key in a Secret [DATA-015]", () => {
+  const reference = { namespace: "shop", name: "creds" };
+  const live = (account: string, metadata: Partial<KubernetesObject["metadata"]> = {}): LiveSecret => ({
+    values: [`${account}-password`],
+    writtenAt,
+    object: { apiVersion: "v1", kind: "Secret", metadata: { ...reference, ...metadata } },
+  });
+  const withLogin = (login: string[]): Entry => ({
+    ...next,
+    credentials: { login, areIn: () => false, key: key("new") },
+  });
+  const older = { key: key("older") };
+  const rows: [string, Situation, string, isNewer: boolean, isLacking: boolean][] = [
+    ["a create", creating, "old", false, false],
+    ["a create after an edit of the Secret", creating, "other", false, false],
+    ["a delete", deleting, "new", true, false],
+    ["a delete after --target", deleting, "old", false, true],
+    [
+      "a delete whose successor shares the value",
+      { ...deleting, successor: withLogin(["old-password"]) },
+      "old",
+      true,
+      false,
+    ],
+    ["a removal", removing, "old", false, false],
+    ["an update", updating, "new", true, false],
+    ["an update that finds another key", updating, "other", false, true],
+    [
+      "an update of an account without a password",
+      { ...updating, successor: withLogin([]) },
+      "other",
+      true,
+      false,
+    ],
+    ["the delete of a waiting key, with the entry's key", { ...deleting, ...older }, "old", true, false],
+    ["the delete of a waiting key, with the successor's key", { ...deleting, ...older }, "new", true, false],
+  ];
+  for (const [title, situation, account, isNewer, isLacking] of rows) {
+    it(`is ${isNewer ? "newer" : "not newer"} in ${title}`, () => {
+      assert.equal(hasNewerKey(situation, live(account)), isNewer);
+      assert.equal(lacksNewKey(situation, reference, live(account)), isLacking);
+    });
+  }
+
+  it("is lacking in controller mode until the Secret exists with its owner", () => {
+    const ownedBy = (uid: string) =>
+      live("new", { ownerReferences: [{ apiVersion: "v1", kind: "Claim", name: "a", uid }] });
+    const lacks = (found?: LiveSecret) => lacksNewKey(deleting, { ...reference, ownerUid: "claim" }, found);
+    assert.deepEqual([lacks(), lacks(ownedBy("other")), lacks(ownedBy("claim"))], [true, true, false]);
+    assert.equal(lacksNewKey(deleting, reference), false);
+  });
+
+  it("identifies a renamed Secret, and so does its annotation", () => {
+    const component = "urn:pulumi:dev::shop::cosi:index:AppBucket::photos";
+    const writtenBy = (resource: string) =>
+      live("other", { annotations: { "pulumi-cosi/resource": resource } });
+    const found = [live("old"), writtenBy(belowStack(component)), writtenBy("other"), live("other")];
+    assert.deepEqual(
+      found.map((secret) => isSecretOf({ ...old, component }, secret)),
+      [true, true, false, false],
+    );
+  });
+});
+
+describe("the time for Pods to catch up", () => {
+  const rows: [Situation, waited: number, sinceWrite: number, boolean][] = [
+    [deleting, 119_999, hour, true],
+    [deleting, 120_000, 0, false],
+    [updating, 0, 119_999, true],
+    [updating, 0, 120_000, false],
+    [updating, 120_000, 0, false],
+  ];
+  for (const [situation, waited, sinceWrite, expected] of rows) {
+    it(`${expected ? "runs" : "is over"} in ${situation.method} after ${waited} ms, ${sinceWrite} ms after the write`, () => {
+      assert.equal(mayCatchUp(situation, waited, sinceWrite), expected);
+    });
+  }
+});
+
+describe("the holders after a failed request [DATA-015]", () => {
+  const failure = { verb: "list", kind: podKind, reference: { name: "" }, detail: "denied" };
+  const outage = new CosiError("KubernetesUnavailable", "no response");
+  const rows: [string, Partial<RevokeFacts>, CosiError, neverReached: boolean, mayWait: boolean][] = [
+    ["an outage", {}, outage, true, true],
+    ["an outage at the limit", { mayWait: false }, outage, false, false],
+    ["an invalid kubeconfig", {}, new CosiError("InvalidKubeconfig", "no context"), false, false],
+    ["an outage during a removal", { cause: "removal" }, outage, false, true],
+    ["a removal that never reached the cluster", { cause: "removal" }, outage, true, false],
+  ];
+  for (const [title, facts, error, neverReached, mayWait] of rows) {
+    it(`are unknown and ${mayWait ? "are" : "are not"} waited for after ${title}`, () => {
+      const found = unknownHolders({ cause: "routine", mayWait: true, ...facts }, error, neverReached);
+      assert.deepEqual(found, { holders: "unknown", mayWait });
+    });
+  }
+
+  it("are forbidden if RBAC denies the request", () => {
+    const error = new KubernetesError({ ...failure, code: 403, reason: "Forbidden" });
+    assert.deepEqual(unknownHolders({ cause: "routine" }, error, false), { holders: "forbidden" });
+  });
+});

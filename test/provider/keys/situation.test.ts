@@ -1,0 +1,183 @@
+import assert from "node:assert/strict";
+import type { DriverReference } from "../../../provider/driver/reference";
+import type { RevokeFacts } from "../../../provider/keys/decision";
+import {
+  limitsOf,
+  secretsOf,
+  situationFacts,
+  type Entry,
+  type Situation,
+} from "../../../provider/keys/situation";
+import type { RotationSchedule } from "../../../provider/keys/waiting-key";
+import { entry, hour, iso, key, ownKey, rotatedAt, waitingKey } from "./support/situations";
+
+const old = entry("old");
+const replacedBy = (
+  successor: Partial<Entry>,
+  account: Partial<Entry> = {},
+  fields: Partial<Situation> = {},
+) => ownKey("delete", entry("old", account), entry("new", successor), fields);
+
+describe("the cause of a revoke [DATA-015] [DATA-016]", () => {
+  const driver = (seed: string) => ({
+    driver: {
+      reference: { seed } as DriverReference,
+      differsFrom: (other: DriverReference) => other.seed !== seed,
+    },
+  });
+  const trigger = (value: number) => ({ rotation: { trigger: value } });
+  const buckets = (...additional: string[]) => ({ buckets: ["photos", ...additional] });
+  const leaked = key("older", { cause: "trigger" });
+  const rows: [string, Situation, RevokeFacts["cause"]][] = [
+    ["no successor", ownKey("delete", old, undefined), "removal"],
+    ["a delete before the replacement", ownKey("delete", old, undefined, { isDeclared: true }), "removal"],
+    ["--replace", ownKey("delete", old, undefined, { isDeclared: true, isForced: true }), "reissue"],
+    ["a successor on the same terms", replacedBy({}), "routine"],
+    ["an added trigger", replacedBy(trigger(1)), "trigger"],
+    ["a changed trigger", replacedBy(trigger(2), trigger(1)), "trigger"],
+    ["an unchanged trigger", replacedBy(trigger(1), trigger(1)), "routine"],
+    ["a removed trigger", replacedBy({}, trigger(1)), "routine"],
+    [
+      "a failed update's entry, if the replaced entry's trigger changed",
+      replacedBy(trigger(2), trigger(2), { replaced: { account: entry("first", trigger(1)) } }),
+      "trigger",
+    ],
+    ["another Driver", replacedBy(driver("b"), driver("a")), "move"],
+    ["the same Driver", replacedBy(driver("a"), driver("a")), "routine"],
+    ["another bucket and a trigger", replacedBy({ buckets: ["videos"], ...trigger(1) }), "move"],
+    ["an added bucket", replacedBy(buckets("a")), "routine"],
+    ["a removed bucket", replacedBy({}, buckets("a")), "routine"],
+    ["a swapped bucket in a retry", replacedBy(buckets("b"), buckets("a")), "move"],
+    [
+      "an edited list of buckets",
+      replacedBy(buckets("b"), buckets("a"), { replaced: { account: old } }),
+      "routine",
+    ],
+    [
+      "a replaced additional bucket",
+      replacedBy({}, {}, { replaced: { account: old, losesBucket: true } }),
+      "move",
+    ],
+    [
+      "another entry's replaced bucket",
+      replacedBy({}, {}, { replaced: { account: entry("first"), losesBucket: true } }),
+      "routine",
+    ],
+    ["the successor's listing", replacedBy({ waitingKeys: [key("old", { cause: "trigger" })] }), "trigger"],
+    ["a listing without a cause", replacedBy({ waitingKeys: [key("old")], ...trigger(1) }), "routine"],
+    ["a leaked waiting key in an update", waitingKey(leaked), "trigger"],
+    [
+      "a leaked waiting key in a routine rotation",
+      ownKey("create", old, entry("new"), { key: leaked }),
+      "trigger",
+    ],
+    [
+      "a routine waiting key when the trigger changes",
+      ownKey("create", old, entry("new", trigger(1)), { key: key("older", { cause: "routine" }) }),
+      "trigger",
+    ],
+  ];
+  for (const [title, situation, cause] of rows) {
+    it(`is ${cause} for ${title}`, () => {
+      assert.equal(situationFacts(situation, rotatedAt).cause, cause);
+    });
+  }
+});
+
+describe("the listing, overlap and replacement of a key [DATA-015]", () => {
+  const overlap = (overlapHours: number) => ({ rotation: { overlapHours } });
+  const pending = { credentials: undefined };
+  const rows: [string, Situation, string][] = [
+    ["a create", ownKey("create", old, entry("new", pending)), "listed"],
+    ["a create with an overlap", ownKey("create", old, entry("new", overlap(2))), "listed running"],
+    ["a delete of an unlisted key", replacedBy({ waitingKeys: [key("older")] }), ""],
+    ["a delete of a listed key", replacedBy({ waitingKeys: [key("old")] }), "listed"],
+    ["a delete after a failed grant", replacedBy(pending), "notGranted"],
+    ["a delete with overlapHours 0", replacedBy(overlap(0)), ""],
+    [
+      "a delete whose listing has an earlier start",
+      replacedBy({ ...overlap(2), waitingKeys: [key("old", { since: iso(rotatedAt - hour) })] }),
+      "listed",
+    ],
+    ["a removal with an overlap", ownKey("delete", entry("old", overlap(2)), undefined), ""],
+    ["an update in the overlap", waitingKey(key("old"), overlap(2)), "listed running"],
+    ["an update at the end of the overlap", waitingKey(key("old"), overlap(1)), "listed"],
+    ["an update in the stored overlap", waitingKey(key("old", { overlapHours: 2 })), "listed running"],
+    [
+      "an update with overlapHours 0",
+      waitingKey(key("old", { overlapHours: 2 }), overlap(0)),
+      "listed cancelled",
+    ],
+  ];
+  for (const [title, situation, expected] of rows) {
+    it(`are "${expected}" after an hour in ${title}`, () => {
+      const facts = situationFacts(situation, rotatedAt + hour);
+      const found = [facts.listed === true && "listed", facts.overlap, facts.replacement];
+      assert.equal(found.filter(Boolean).join(" "), expected);
+    });
+  }
+});
+
+describe("the limits of the wait for Pods", () => {
+  const rows: [RotationSchedule | undefined, string | undefined, number, "wait" | "stop" | "force"][] = [
+    [undefined, undefined, 299_999, "wait"],
+    [undefined, "", 300_000, "stop"],
+    [{ waitSeconds: 10 }, undefined, 9999, "wait"],
+    [{ waitSeconds: 10 }, undefined, 10_000, "stop"],
+    [{ waitSeconds: 0 }, undefined, -1, "stop"],
+    [{ waitSeconds: 10 }, "20", 10_000, "wait"],
+    [{ waitSeconds: 10 }, "0", 0, "force"],
+  ];
+  for (const [rotation, variable, waited, expected] of rows) {
+    it(`${expected} after ${waited} ms with waitSeconds ${rotation?.waitSeconds} and the variable ${JSON.stringify(variable)}`, () => {
+      const { mayWait, forced } = limitsOf(rotation, waited, variable);
+      assert.deepEqual([mayWait, forced], [expected === "wait", expected === "force"]);
+    });
+  }
+
+  it("include whenInUse", () => {
+    assert.equal(limitsOf({ whenInUse: "revoke" }, 0).whenInUse, "revoke");
+  });
+
+  it("reject a variable that is no whole number", () => {
+    for (const value of ["-1", "1.5", "5m"])
+      assert.throws(() => limitsOf(undefined, 0, value), { errorCode: "InvalidArgument" });
+  });
+});
+
+describe("the Secrets from which Pods may have read a key", () => {
+  const secret = (name: string) => ({ namespace: "shop", name });
+  const having = (name: string) => ({ secrets: [secret(name)] });
+  const renamed = { ...secret("declared"), formerName: "former" };
+  const deletedSecret = secret("deleted");
+  const rows: [string, Situation, string][] = [
+    ["an access without a Secret", replacedBy({}), ""],
+    [
+      "a renamed Secret",
+      replacedBy(having("next"), having("own"), { declaredSecret: renamed, deletedSecret }),
+      "shop/declared shop/next shop/former shop/own",
+    ],
+    [
+      "a Secret in a new namespace",
+      replacedBy({}, {}, { declaredSecret: { ...renamed, formerNamespace: "lab" } }),
+      "shop/declared lab/former",
+    ],
+    [
+      "a removal",
+      ownKey("delete", entry("old", having("own")), undefined, { deletedSecret }),
+      "shop/deleted shop/own",
+    ],
+    [
+      "a listed key",
+      replacedBy({ ...having("next"), waitingKeys: [key("old", having("stored"))] }),
+      "shop/next shop/stored",
+    ],
+    ["a waiting key whose cluster is unknown", waitingKey(key("old", having("stored"))), ""],
+  ];
+  for (const [title, situation, expected] of rows) {
+    it(`are "${expected}" for ${title}`, () => {
+      const paths = secretsOf(situation).map(({ namespace, name }) => `${namespace}/${name}`);
+      assert.equal(paths.join(" "), expected);
+    });
+  }
+});
