@@ -1,6 +1,6 @@
 import { describeDriver } from "../driver/settings";
 import type { RunContext } from "../run/context";
-import type { OwnedObject, OwnershipIndex } from "../run/ownership";
+import type { OwnedObject } from "../run/ownership";
 import { CosiError } from "../util/errors";
 import { describeResource } from "../util/type-token";
 import { decideDeletion, type DeletionFacts } from "./decision";
@@ -20,16 +20,17 @@ interface DeletedResource {
 /**
  * Warns and returns true if another resource uses the backend object. The caller then removes only the state.
  *
+ * @param kind `access`, or the contract's term for a bucket.
  * @throws CosiError if that cannot be determined and `facts` would delete the object, which keeps the resource in the state.
  */
 export function isUsedByAnotherResource(
   ctx: RunContext,
-  ownership: OwnershipIndex,
+  kind: string,
   object: OwnedObject,
   { name, logicalName, parent, nothingMade = false }: DeletedResource,
-  { kind, action }: { readonly kind: string; readonly action: "deleted" | "revoked" },
   facts: DeletionFacts = { state: "Delete" },
 ): boolean {
+  const [ownership, action] = kind === "access" ? [ctx.accounts, "revoked"] : [ctx.buckets, "deleted"];
   const entry = describeResource(logicalName, parent);
   const usage = ownership.usageOf(object, entry);
   if (usage === "kept" && ownership.wasCreatedBy(object, entry)) {

@@ -113,9 +113,7 @@ export interface KeyEvidence extends Pick<RevokeFacts, "adopted" | "shared"> {
   readonly losesRecord?: boolean;
 }
 
-export type EvidenceDecision =
-  | Extract<RevokeDecision, { action: "revoke" | "release" }>
-  | { readonly action: "keep"; readonly reason: "valid" };
+type EvidenceDecision = Extract<RevokeDecision, { action: "revoke" | "release" }> | { action: "keep" };
 
 /** Decides what happens to a key without regard to Pods. The first rule that applies wins. */
 export function decideByEvidence(key: KeyEvidence, now: number): EvidenceDecision {
@@ -126,5 +124,5 @@ export function decideByEvidence(key: KeyEvidence, now: number): EvidenceDecisio
   if (Date.parse(key.expiry ?? "") <= now) return revoke;
   // The key still works, and Pods may hold it. Without a record no later run could revoke it, so it is revoked now.
   if (key.losesRecord === true) return revoke;
-  return { action: "keep", reason: "valid" };
+  return { action: "keep" };
 }

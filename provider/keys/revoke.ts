@@ -17,7 +17,6 @@ import { errorDetail, withCode, type ErrorCode } from "../util/errors";
 import {
   decideByEvidence,
   decideRevoke,
-  type EvidenceDecision,
   type Holders,
   type KeyEvidence,
   type RevokeDecision,
@@ -67,7 +66,7 @@ export async function revokeKey(
 }
 
 /** Revokes a key if the evidence allows it. A caller that cannot keep a valid key must say so with `losesRecord`. */
-export async function revokeByEvidence(evidence: KeyEvidence, send: Send): Promise<EvidenceDecision> {
+export async function revokeByEvidence(evidence: KeyEvidence, send: Send) {
   const decision = decideByEvidence(evidence, Date.now());
   if (decision.action === "revoke") await send(permit);
   return decision;

@@ -204,16 +204,7 @@ function mayExistNotice({ driver }: CheckedInputs): string {
 /** True if another resource uses or requests the account. Throws if that cannot be determined. */
 export function isUsedElsewhere(ctx: RunContext, outputs: AccessOutputs, accountId: string | null): boolean {
   const movedTo = ctx.accesses.of(outputs).current?.driver?.reference;
-  return isUsedByAnotherResource(
-    ctx,
-    ctx.accounts,
-    { ...ownedAccount(outputs, accountId), movedTo },
-    outputs,
-    {
-      kind: "access",
-      action: "revoked",
-    },
-  );
+  return isUsedByAnotherResource(ctx, "access", { ...ownedAccount(outputs, accountId), movedTo }, outputs);
 }
 
 /** Revokes an unusable account, unless it is shared, and returns the error to report. */

@@ -95,23 +95,17 @@ export async function revokeExpired(
 ): Promise<KnownAccount> {
   if (account.renewal === undefined) return account;
   const resource = describeResource(inputs.logicalName, inputs.parent);
-  const superseded: WaitingToken[] = [];
-  for (const entry of account.renewal.superseded) {
-    const { accountId, expiry } = entry;
-    if (accountId === null) {
-      superseded.push(entry);
-      continue;
-    }
+  const revoke = async ({ accountId, expiry }: WaitingToken) => {
+    if (accountId === null) return false;
     const shared = ctx.accounts.usageOf(ownedAccount(inputs, accountId), resource) !== undefined;
-    const isRevoked = await revokeAccount(ctx, inputs, { accountId }, { shared, expiry }).catch(
-      (error: unknown) => {
-        const text = `the expired account ${accountId} was not revoked. The next update retries. ${errorDetail(error)}`;
-        ctx.log.warn("access", inputs.name, text);
-        return false;
-      },
-    );
-    if (!isRevoked) superseded.push(entry);
-  }
+    return revokeAccount(ctx, inputs, { accountId }, { shared, expiry }).catch((error: unknown) => {
+      const text = `the expired account ${accountId} was not revoked. The next update retries. ${errorDetail(error)}`;
+      ctx.log.warn("access", inputs.name, text);
+      return false;
+    });
+  };
+  const superseded: WaitingToken[] = [];
+  for (const token of account.renewal.superseded) if (!(await revoke(token))) superseded.push(token);
   return { ...account, renewal: { ...account.renewal, superseded } };
 }
 
@@ -125,18 +119,10 @@ export async function revokeWaitingTokens(
     const access = { ...inputs, name };
     const account = accountId === null ? await recoverAccount(ctx, access) : { accountId };
     if (account === null || account.accountId === current.accountId) continue;
-    const owned = ownedAccount(access, account.accountId);
-    const shared = isUsedByAnotherResource(ctx, ctx.accounts, owned, access, {
-      kind: "access",
-      action: "revoked",
-    });
-    // Only the entry of a failed renewal has no expiry.
-    await revokeAccount(ctx, access, account, {
-      shared,
-      handedOut: expiry !== null,
-      expiry,
-      losesRecord: true,
-    });
+    const shared = isUsedByAnotherResource(ctx, "access", ownedAccount(access, account.accountId), access);
+    // A failed renewal stores no expiry, so a token without one was never handed out.
+    const evidence = { shared, expiry, handedOut: expiry !== null, losesRecord: true };
+    await revokeAccount(ctx, access, account, evidence);
   }
 }
 

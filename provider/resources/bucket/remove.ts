@@ -114,7 +114,6 @@ function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs): boolean {
 /** True if another resource of this run uses or declares a bucket that would be deleted. Throws if that is unclear. */
 async function isInUse(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): Promise<boolean> {
   if (!deletesData(storedFacts(outputs))) return false;
-  const terms = { kind: contractTerms(outputs.driver).object, action: "deleted" } as const;
   const bucket = ownedBucket(outputs, bucketId);
   const entry = describeResource(outputs.logicalName, outputs.parent);
   const distinctFrom = [];
@@ -125,7 +124,8 @@ async function isInUse(ctx: RunContext, outputs: BucketOutputs, bucketId: string
     if (isSame === false) distinctFrom.push(driver);
   }
   const facts = gatherFacts(ctx, { stored: outputs, bucket: outputs });
-  return isUsedByAnotherResource(ctx, ctx.buckets, { ...bucket, distinctFrom }, outputs, terms, facts);
+  const kind = contractTerms(outputs.driver).object;
+  return isUsedByAnotherResource(ctx, kind, { ...bucket, distinctFrom }, outputs, facts);
 }
 
 /** Records at the store that the bucket has lost its resource, or the policy of the resource that owns it now. */
