@@ -16,7 +16,7 @@ export {
   type DeploymentAccessArgs,
   type ExistingDeploymentAccount,
 } from "./provider/resources/deployment-access/deployment-access";
-export type { RevokeNotFound } from "./provider/run/revoke-policies";
+export type { RevokeNotFound } from "./provider/keys/not-found";
 export type { Suggested } from "./provider/util/suggested";
 export type { DeletionPolicy } from "./provider/resources/bucket/state";
 export type {

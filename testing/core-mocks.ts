@@ -90,7 +90,7 @@ function access(
   const authenticationType = stringAt(given, "authenticationType")?.toUpperCase() === "IAM" ? "IAM" : "Key";
   const accountId = stringAt(given, "accountId") ?? stringAt(given, "existingAccount", "accountId") ?? name;
   const inputs = { ...withoutNulls(given), name, authenticationType } as CheckedInputs;
-  const tokenFile = newTokenFile({ ...inputs, logicalName: resource.name });
+  const tokenFile = newTokenFile({ ...inputs, logicalName: resource.name }, withoutNulls(given));
   if (tokenFile !== undefined) inputs.tokenFile = tokenFile;
   // A rotation issues another key.
   const account = JSON.stringify([accountId, fieldAt(given, "rotation", "trigger")]);

@@ -14,7 +14,7 @@ import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
-import type { RevokeNotFound } from "../../provider/run/revoke-policies";
+import type { RevokeNotFound } from "../../provider/keys/not-found";
 import { select } from "../../provider/util/select";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";

@@ -11,7 +11,7 @@ import { isSecretInput } from "../../provider/pulumi/secret-input";
 import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
-import type { RevokeNotFound } from "../../provider/run/revoke-policies";
+import type { RevokeNotFound } from "../../provider/keys/not-found";
 import { select } from "../../provider/util/select";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
 import { exactlyOne, type ObjectOutputs } from "../cosi-proposals/values";

@@ -5,7 +5,7 @@ import {
   DeploymentAccess as DriverAccess,
   type ExistingDeploymentAccount,
 } from "../../provider/resources/deployment-access/deployment-access";
-import type { RevokeNotFound } from "../../provider/run/revoke-policies";
+import type { RevokeNotFound } from "../../provider/keys/not-found";
 import { select } from "../../provider/util/select";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";

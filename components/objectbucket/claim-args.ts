@@ -4,7 +4,7 @@ import type { BucketNaming, ObjectBucketNaming } from "../../provider/models/obj
 import type { Dialect } from "../../provider/models/objectbucket/status";
 import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
 import type { Driver } from "../../provider/resources/driver/driver";
-import type { RevokeNotFound } from "../../provider/run/revoke-policies";
+import type { RevokeNotFound } from "../../provider/keys/not-found";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";
 import type { AdditionalBucketClaim } from "../claimed/additional-claims";

@@ -9,7 +9,7 @@ import {
   type ExistingBucketAccount,
 } from "../../provider/resources/bucket-access/bucket-access";
 import { hasSecretOptions } from "../../provider/resources/bucket-access/secret-data";
-import type { RevokeNotFound } from "../../provider/run/revoke-policies";
+import type { RevokeNotFound } from "../../provider/keys/not-found";
 import { select } from "../../provider/util/select";
 import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
 import type { Suggested } from "../../provider/util/suggested";

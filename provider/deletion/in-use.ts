@@ -2,17 +2,15 @@ import { describeDriver } from "../driver/settings";
 import type { RunContext } from "../run/context";
 import type { OwnedObject } from "../run/ownership";
 import { CosiError } from "../util/errors";
-import { describeResource } from "../util/type-token";
+import { identifyAccess, identifyBucket, type DriverResource } from "../run/resource-id";
 import { decideDeletion, type DeletionFacts } from "./decision";
 
 /** Lists ids that name different objects at drivers of the same name. */
 const distinctVariable = "PULUMI_COSI_DISTINCT_IDS";
 
 /** The state of a resource that Pulumi is deleting. */
-interface DeletedResource {
+interface DeletedResource extends DriverResource {
   readonly name: string;
-  readonly logicalName: string;
-  readonly parent?: string;
   /** No backend object was created. @default false */
   readonly nothingMade?: boolean | undefined;
 }
@@ -27,11 +25,12 @@ export function isUsedByAnotherResource(
   ctx: RunContext,
   kind: string,
   object: OwnedObject,
-  { name, logicalName, parent, nothingMade = false }: DeletedResource,
+  deleted: DeletedResource,
   facts: DeletionFacts = { state: "Delete" },
 ): boolean {
   const [ownership, action] = kind === "access" ? [ctx.accounts, "revoked"] : [ctx.buckets, "deleted"];
-  const entry = describeResource(logicalName, parent);
+  const { name, nothingMade = false } = deleted;
+  const entry = (kind === "access" ? identifyAccess : identifyBucket)(deleted).id;
   const usage = ownership.usageOf(object, entry);
   if (usage === "kept" && ownership.wasCreatedBy(object, entry)) {
     const remedy =

@@ -13,7 +13,7 @@ import { isRunning, listSecretUsers, listUsedSecrets, type SecretUser } from "./
 import { limitsOf, secretsOf, situationFacts, waitVariable, type Situation } from "./situation";
 
 /** A key that is due to be revoked. */
-export interface OldKey extends Pick<Situation, "method" | "key" | "successor"> {
+export interface OldKey extends Pick<Situation, "method" | "key" | "successor" | "isDeclared" | "isForced"> {
   readonly account: Account;
   /** When the call began to wait. Its keys share one limit. */
   readonly startedAt: number;
@@ -70,16 +70,13 @@ export async function gatherRevokeFacts(
 }
 
 function situationOf(ctx: RunContext, old: OldKey): Situation {
-  const { declaredAs, current, replaced, revokedFirst, secret, overwrittenAt } = old.account.record;
+  const { record } = old.account;
   return {
     ...old,
-    isDeclared: (declaredAs ?? revokedFirst) !== undefined,
-    // `--replace` skips `diff`, so the record of a forced replacement has no plan.
-    isForced: declaredAs !== undefined && (current ?? replaced ?? revokedFirst) === undefined,
-    replaced,
-    declaredSecret: secret,
+    replaced: record.replaced,
+    declaredSecret: record.secret,
     deletedSecret: ctx.accesses.deletedSecretOf(old.account),
-    overwrittenAt: overwrittenAt.get(old.key.name),
+    overwrittenAt: record.key(old.key.name).overwrittenAt,
   };
 }
 

@@ -1,8 +1,12 @@
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../driver/call/outcome";
 import type { RunContext } from "../run/context";
-import type { RevokeNotFound } from "../run/revoke-policies";
+import type { Identity } from "../run/resource-id";
+import { isDeclared } from "../run/steps";
 import { CosiError, errorDetail } from "../util/errors";
+
+/** How to treat NOT_FOUND in response to a revoke. */
+export type RevokeNotFound = "fail" | "ignore";
 
 /** A resource that has left the program has no `revokeNotFound` input to edit, so this takes its place. */
 const revokeNotFoundVariable = "PULUMI_COSI_REVOKE_NOT_FOUND";
@@ -12,8 +16,7 @@ export interface RevokedFrom {
   readonly name: string;
   /** The recorded setting. The current program takes precedence. @default "fail" */
   readonly revokeNotFound?: RevokeNotFound | undefined;
-  /** The resource's key in `RunContext.revokePolicies`. */
-  readonly entry: string;
+  readonly entry: Identity;
 }
 
 /**
@@ -37,9 +40,13 @@ export function requireRevoked(
     return;
   }
   if (!isNotFound) throw error;
-  const policy = ctx.revokePolicies.get(entry) ?? revokeNotFound;
+  // Pulumi never updates the state of an entry that is pending deletion, so the program's input counts.
+  const { inputs } = ctx.steps.of<Pick<RevokedFrom, "revokeNotFound">>(entry);
+  const policy = inputs === undefined ? revokeNotFound : inputs.revokeNotFound;
   if (policy !== "ignore" && process.env[revokeNotFoundVariable] !== "ignore") {
-    const byProgram = ctx.revokePolicies.isConfigurable(entry) ? 'revokeNotFound to "ignore", or ' : "";
+    // The input cannot help a resource that the program has removed. A `destroy` runs no program.
+    const isConfigurable = inputs !== undefined || !ctx.steps.all(entry.type).some(isDeclared);
+    const byProgram = isConfigurable ? 'revokeNotFound to "ignore", or ' : "";
     throw new CosiError(
       "RevokeNotFound",
       `${errorDetail(error)} Some drivers return this when their admin credentials are missing, although the ` +

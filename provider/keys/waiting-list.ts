@@ -8,6 +8,7 @@ import { decideRevoke } from "./decision";
 import { pick } from "../util/select";
 import { overlapEnd, type WaitingKey } from "./waiting-key";
 import { revokeKey, workloadsOf, type RevokePermit } from "./revoke";
+import type { DeleteStep } from "../run/steps";
 
 /** How a mode revokes a waiting key. */
 export interface Revoker<Key extends WaitingKey> {
@@ -56,7 +57,7 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
   for (const key of own === undefined ? account.waitingKeys : [...account.waitingKeys, own]) {
     const facts = await gatherRevokeFacts(ctx, { ...call, key, startedAt: Date.now() });
     const { secrets = [], overwrittenAt } = facts;
-    if (overwrittenAt !== undefined) record.overwrittenAt.set(key.name, overwrittenAt);
+    if (overwrittenAt !== undefined) record.recordKey(key.name, { overwrittenAt });
     // If the Pods cannot be read, the delete may find some. It can still revoke a listed key, so assume that one stays.
     const assumed =
       facts.holders === "unknown" ? { leaving: [], upcoming: [], staying: [{}] } : facts.holders;
@@ -107,12 +108,18 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
 export type KeyCall<Key extends WaitingKey> = Omit<OldKey, "key"> & { readonly account: Account<Key> };
 
 /** The call in which a state entry is deleted. */
-export function deleteCall<Key extends WaitingKey>(ctx: RunContext, entry: Account<Key>): KeyCall<Key> {
-  const account = { ...entry, record: ctx.accesses.ofDeleted(entry) };
+export function deleteCall<Key extends WaitingKey>(
+  ctx: RunContext,
+  entry: Account<Key>,
+  step: DeleteStep,
+): KeyCall<Key> {
+  const account = { ...entry, record: ctx.accesses.ofDeleted(entry, step.history) };
   const { current } = account.record;
   const isOwnFailedGrant = current?.name === account.name && current.credentials === undefined;
   const successor = isOwnFailedGrant ? undefined : current;
-  return { method: "delete", account, successor, startedAt: Date.now() };
+  const isDeclared = step.removal === "deleteFirst" || step.removal === "superseded";
+  const isForced = step.isForced && current === undefined;
+  return { method: "delete", account, successor, isDeclared, isForced, startedAt: Date.now() };
 }
 
 /** Decides about each waiting key, oldest first. @returns Those that are kept. */
@@ -124,11 +131,11 @@ export async function revokeWaitingKeys<Key extends WaitingKey>(
   const { record, waitingKeys } = call.account;
   const kept: Key[] = [];
   for (const key of waitingKeys) {
-    if (record.revoked.has(key.name)) continue;
+    if (record.key(key.name).revokedAs !== undefined) continue;
     const send = (permit: RevokePermit) => revoker.send(permit, key);
     const { action } = await revokeKey(ctx, { ...call, key }, revoker.observe(key), send);
     if (action === "keep") kept.push(key);
-    if (action === "revoke") record.revoked.set(key.name, "waiting");
+    if (action === "revoke") record.recordKey(key.name, { revokedAs: "waiting" });
   }
   return kept;
 }

@@ -27,7 +27,7 @@ export async function requireSecretName(
   const reference = { namespace: access.namespace, name: secretName };
   const found = await client.get(secretKind, reference);
   if (found === undefined) return requireSecretCreatable(client, reference);
-  if (found.metadata.ownerReferences?.some(({ uid }) => ctx.objectUsage.isReplaced(uid)) === true) return;
+  if (found.metadata.ownerReferences?.some(({ uid }) => ctx.accesses.ofReplacedObject(uid)) === true) return;
   requireOwnedByUid(secretKind, found, { ...access, kind: kind.kind });
 }
 

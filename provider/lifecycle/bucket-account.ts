@@ -5,7 +5,7 @@ import { contractTraits } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import type { RunContext } from "../run/context";
 import type { OwnedObject } from "../run/ownership";
-import { canonical, secretOutput, digest } from "../util/values";
+import { canonical, secretOutput } from "../util/values";
 
 /** The account that a create issues, in contracts without a separate grant. */
 export interface BucketAccount {
@@ -23,17 +23,6 @@ export interface BucketAccountOutputs extends BucketAccount {
 /** True if the contract's create also issues an account. */
 export function hasAccount({ driver }: { readonly driver: DriverReference }): boolean {
   return contractTraits[driver.contract].grantsAtCreate;
-}
-
-/** The key under which the run records the account's revoke policy. */
-export function revokedEntry({
-  driver,
-  name,
-}: {
-  readonly driver: DriverReference;
-  readonly name?: string;
-}): string {
-  return digest(["bucket", driver.seed, name]);
 }
 
 /** The outputs are `null` in contracts with a separate grant. */

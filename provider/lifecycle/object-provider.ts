@@ -8,6 +8,8 @@ import { type CompleteProvider, hosted } from "../pulumi/hosted";
 import type { DeepInput } from "../pulumi/resource";
 import type { RunContext } from "../run/context";
 import { errorText } from "../util/error-text";
+import { withSteps } from "../pulumi/operations";
+import type { Identity } from "../run/resource-id";
 
 /** A resource that manages or checks Kubernetes objects and calls no driver. */
 interface ObjectResource<Inputs, Outputs> extends Pick<
@@ -16,6 +18,8 @@ interface ObjectResource<Inputs, Outputs> extends Pick<
 > {
   /** Names the resource in messages. */
   readonly type: string;
+  /** Shows its calls to `ctx.steps`. */
+  readonly identify?: (properties: Inputs | Outputs) => Identity;
   /** The outputs that a refresh also returns as inputs. */
   readonly inputKeys: readonly (keyof Outputs)[];
   /** Inputs that refer to an object by UID. See {@link keepUid}. */
@@ -33,7 +37,7 @@ export function objectProvider<
   Inputs extends { kubernetes?: KubernetesTarget | null | undefined },
   Outputs extends object,
 >(ctx: RunContext, resource: ObjectResource<Inputs, Outputs>): CompleteProvider<Inputs, Outputs> {
-  return hosted<Inputs, Outputs>(ctx, {
+  const operations: CompleteProvider<Inputs, Outputs> = {
     check(olds, news) {
       const failures = new CheckFailures();
       const inputs: Inputs = {
@@ -51,7 +55,8 @@ export function objectProvider<
       return outputs === undefined ? {} : refreshed(id, outputs, resource.inputKeys);
     },
     delete: (id, props) => resource.delete?.(id, props) ?? Promise.resolve(),
-  });
+  };
+  return hosted(ctx, resource.identify ? withSteps(ctx, resource.identify, operations) : operations);
 }
 
 /** Constructor arguments for a provider's inputs. */

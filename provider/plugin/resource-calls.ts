@@ -15,6 +15,7 @@ import { withCode } from "../util/errors";
 import { decodeState } from "../pulumi/state-properties";
 import type { BucketInputs } from "../resources/bucket/state";
 import { originOf } from "../contracts/origin";
+import { identifyBucket, resourceId } from "../run/resource-id";
 
 /** Stored inputs use the program's names, and outputs the provider's. */
 export interface ResourceState {
@@ -206,5 +207,6 @@ export function followAlias(ctx: RunContext, urn: string, outputs: Properties): 
   const { driver, logicalName, deletionPolicy } = stored;
   if (driver === undefined || logicalName === undefined || deletionPolicy === undefined) return;
   const current = parseUrn(urn);
-  ctx.records.followAlias({ ...stored, driver, logicalName }, { ...current, logicalName: current.name });
+  const entry = identifyBucket({ ...stored, driver, logicalName });
+  ctx.steps.followAlias(entry, resourceId(entry.type, current.name, current.parent));
 }

@@ -87,9 +87,10 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         const { aliased } = checked as { aliased?: Aliased };
         Reflect.deleteProperty(checked, "aliased");
         if (aliased) ctx.state.name = aliased.stack;
-        if (aliased?.namesNewData) ctx.state.dataResources.set(aliased.urn, aliased.aliases);
+        // The children of a component all report its URN.
+        if (aliased && !ctx.state.declared.get(aliased.urn)?.namesNewData)
+          ctx.state.declared.set(aliased.urn, aliased);
         if (aliased?.aliases.length && Object.keys(before).length === 0) {
-          ctx.records.declareAliases(aliased.urn, aliased.aliases);
           ctx.identity.recordAliases(aliased.urn, aliased.aliases);
           await rejectMissingAlias(ctx, aliased);
         }

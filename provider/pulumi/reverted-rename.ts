@@ -42,7 +42,7 @@ export async function rejectRevertedRename(
   const { resource } = object;
   const renames = await renamesIn(ctx);
   // Once two resources share a claim, nothing shows that the deletion of the renamed one is a mistake.
-  if (renames === undefined && ctx.state.dataResources.has(resource)) {
+  if (renames === undefined && ctx.state.declared.get(resource)?.namesNewData) {
     throw new RejectedError(
       "DataProtected",
       `${describe(kind, object)} exists and was not changed. It may belong to a renamed resource that Pulumi would ` +
@@ -93,7 +93,8 @@ export async function rejectDeletionByRevert(
   firstUrn: string,
   subject: string,
 ): Promise<void> {
-  const [urn] = [...ctx.state.dataResources].find(([, aliases]) => aliases.includes(firstUrn)) ?? [];
+  const [urn] =
+    [...ctx.state.declared].find(([, one]) => one.namesNewData && one.aliases.includes(firstUrn)) ?? [];
   if (urn === undefined) return;
   const kept = `${subject} was not deleted: it was created as "${firstUrn}", which is an alias of "${urn}".`;
   const renames = await renamesIn(ctx);

@@ -66,7 +66,7 @@ async function sendMirroredIfPossible(
   send: () => Promise<unknown>,
 ): Promise<void> {
   const { driver, parent = "", bucketId } = call;
-  const { kubeconfig, context } = driver.pod ?? secretClusterOf(ctx, call) ?? {};
+  const { kubeconfig, context } = driver.pod ?? secretClusterOf(ctx, parent) ?? {};
   // The seed stands for a stack id, which only an installation records.
   const stack = { owner: stackOf(parent), kubernetes: { kubeconfig, context, stackId: digest(driver.seed) } };
   const progress = { isSent: false };

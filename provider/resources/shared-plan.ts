@@ -11,9 +11,11 @@ import type { CheckFailures } from "../pulumi/check-failures";
 import { describeDriver } from "../driver/settings";
 import type { OwnershipIndex } from "../run/ownership";
 import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
-import { describeResource, nameInputOf } from "../util/type-token";
+import { describeResource } from "../run/resource-id";
+import type { History } from "../run/steps";
+import { nameInputOf } from "../util/type-token";
 import { computedName } from "../contracts/fields/naming";
-import type { RevokeNotFound } from "../run/revoke-policies";
+import type { RevokeNotFound } from "../keys/not-found";
 
 /**
  * Preserves the parent that a name was derived from, so that a rename with an alias changes nothing.
@@ -81,6 +83,18 @@ interface Entry {
 }
 
 /**
+ * Keeps the owner of a name across a replacement. A driver that records owners serves a name only to its first owner,
+ * but the second `check` of a replacement has no state.
+ *
+ * @param first The result of the first `check`, if it had the same name.
+ */
+export function keepOwner(driver: DriverReference, first: Entry | undefined): DriverReference {
+  const ownerSeed = first?.driver?.ownerSeed ?? first?.driver?.seed ?? driver.seed;
+  const isKnown = !containsUnknown([first?.name, first?.driver?.seed, driver.seed]);
+  return isKnown && ownerSeed !== driver.seed ? { ...driver, ownerSeed } : driver;
+}
+
+/**
  * Rejects a change of the Driver's contract, because the new contract could not revoke or delete the existing
  * resource. Switching to another Driver is allowed and replaces the resource.
  */
@@ -109,12 +123,7 @@ export function validateContractChange(
 interface Sender {
   readonly driver: DriverReference;
   readonly name: string | undefined;
-  /** The resource as the program declares it. */
-  readonly resource: {
-    readonly logicalName: string;
-    readonly parent?: string;
-    readonly objects?: { readonly model: string };
-  };
+  readonly history: History<Pick<Entry, "objects"> & { readonly parent?: string }>;
 }
 
 /**
@@ -124,10 +133,11 @@ interface Sender {
 export function duplicateNameProblem(
   ownership: OwnershipIndex,
   kind: string,
-  { driver, name, resource: { logicalName, parent, objects } }: Sender,
+  { driver, name, history }: Sender,
 ): string | undefined {
+  const { parent, objects } = history.inputs ?? {};
   if (name === undefined || containsUnknown([name, parent])) return undefined;
-  const other = ownership.reserveName({ driver, ids: [[name]] }, describeResource(logicalName, parent));
+  const other = ownership.reserveName({ driver, ids: [[name]] }, history.id);
   if (other === undefined) return undefined;
   const to = isUnknown(driver.driverName)
     ? `the driver at ${describeDriver(driver)}`
@@ -136,7 +146,7 @@ export function duplicateNameProblem(
   const ownInput = kind === contractTerms(driver).object ? nameInputOf(parent) : "name";
   const input = objects?.model === objectBucketModel ? "bucketName" : ownInput;
   return (
-    `${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${other}. Give one of them another ` +
+    `${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${describeResource(other)}. Give one of them another ` +
     `${input}. After a rename, change the new resource.`
   );
 }

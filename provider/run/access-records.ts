@@ -1,13 +1,13 @@
-import { traitsOf } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
-import type { DataObjectContent } from "../kubernetes/data-object-format";
-import { stringAt } from "../kubernetes/fields";
-import type { KubernetesTarget } from "../kubernetes/target";
-import { belowStack, describeResource } from "../util/type-token";
-import { canonical, containsUnknown } from "../util/values";
 import type { RotationSchedule, WaitingKey } from "../keys/waiting-key";
+import type { DataObjectContent } from "../kubernetes/data-object-format";
+import type { KubernetesTarget } from "../kubernetes/target";
+import { belowStack } from "../util/type-token";
+import { containsUnknown } from "../util/values";
 import type { CurrentClass } from "./current-classes";
-import type { PlannedRotation, RecordedRotation, ReplacedAccount, StoredAccess } from "./rotations";
+import { identifyAccess, type DriverAccess } from "./resource-id";
+import type { ReplacedAccount } from "./rotations";
+import { isDeclared, type History, type Steps } from "./steps";
 
 /** The Secret from which Pods read a key. */
 export interface WorkloadSecret {
@@ -68,215 +68,148 @@ export interface KeyPlan {
   readonly address: KeyAddress | undefined;
 }
 
-/** What this run has learned about one access, across its accounts. */
-export interface AccessRecord {
-  /** The resource of the program that has this record. */
-  declaredAs?: string;
+/** What this run has learned about one access, across its accounts. Only its methods change it. */
+export type AccessRecord = Readonly<Access>;
+
+class Access {
   /** The Secret in the program. An AppBucket's access does not store it, so that moving it never touches the key. */
-  secret?: WorkloadSecret;
-  /** For the `check` of the Secret, to which a preview passes an unknown key. */
-  plan?: KeyPlan;
+  secret: WorkloadSecret | undefined;
   /** Where a grant finds the class, because the checked inputs may hold an older copy. */
-  currentClass?: CurrentClass | undefined;
-
-  // For the second `check` and the `create` of a replacement, which receive no state. `--replace` sets none of them.
-  stored?: StoredAccess;
-  storedRotation?: RecordedRotation;
-  plannedRotation?: PlannedRotation;
+  currentClass: CurrentClass | undefined;
   /** Its next account gets a generated name, and can exist beside the current one. */
-  hasGeneratedName?: boolean;
-  /** The account that stays valid until its replacement is in use. */
-  replaced?: ReplacedAccount;
-  /** Controller mode: the generation that a rotation creates. */
-  nextGeneration?: { readonly generation: number; readonly name: string; readonly resource: string };
+  hasGeneratedName = false;
+  /** For the `check` of the Secret, to which a preview passes an unknown key. */
+  plan: KeyPlan | undefined;
   /** One of its additional buckets is replaced in this run. */
-  hasStaleBucketList?: boolean;
-
-  // For `delete`, which receives nothing of the program.
+  hasStaleBucketList = false;
+  /** The account that stays valid until its replacement is in use. */
+  replaced: ReplacedAccount | undefined;
   /** The account that the program uses. With `--continue-on-error`, deletes run even if its grant failed. */
-  current?: Account | undefined;
-  /** The name of the account that is revoked before its replacement is granted. */
-  revokedFirst?: string;
-  /** Must pass before anything of that account is deleted. `diff` sets it, because it cannot make calls itself. */
-  precondition?: () => Promise<void>;
-  /** By name, when its waiting keys left the Secret. The Secret shows that only until it gets the next key. */
-  readonly overwrittenAt: Map<string, number>;
-  /** The names of the accounts that this run has revoked, as a state entry or as a waiting key. */
-  readonly revoked: Map<string, "entry" | "waiting">;
+  current: Account | undefined;
+  /** Must pass before anything of a replaced account is deleted. `diff` cannot make calls itself. */
+  precondition: (() => Promise<unknown>) | undefined;
+  readonly #keys = new Map<string, KeyRecord>();
+
+  /** Records the results of `check`. */
+  declare(facts: Partial<Pick<Access, "secret" | "currentClass" | "hasGeneratedName">>): void {
+    Object.assign(this, facts);
+  }
+
+  /** Records the results of `diff`. */
+  expect(facts: Partial<Pick<Access, "plan" | "hasStaleBucketList" | "replaced" | "precondition">>): void {
+    Object.assign(this, facts);
+  }
+
+  /** Records the account that the program uses, or with `undefined` that the engine replaces it. */
+  use(account: Account | undefined): void {
+    this.current = account;
+  }
+
+  recordKey(name: string, facts: KeyRecord): void {
+    this.#keys.set(name, { ...this.key(name), ...facts });
+  }
+
+  key(name: string): KeyRecord {
+    return this.#keys.get(name) ?? {};
+  }
+
+  hasRevokedKey(): boolean {
+    return [...this.#keys.values()].some(({ revokedAs }) => revokedAs !== undefined);
+  }
 }
 
-/** An access in direct mode, as the program declares it or the state stores it. */
-export interface AccessIdentity {
-  readonly driver: Pick<DriverReference, "contract" | "seed">;
-  readonly logicalName: string;
-  readonly parent?: string;
-  readonly name?: string;
-  readonly rotation?: { readonly firstName: string };
-  readonly lineage?: string;
-  readonly objects?: { readonly access: { readonly uid: string } };
+/** What this run has learned about one key of an access. */
+interface KeyRecord {
+  /** When it left the Secret. The Secret shows that only until it gets the next key. */
+  readonly overwrittenAt?: number;
+  /** This run has revoked it, as a state entry or as a waiting key. */
+  readonly revokedAs?: "entry" | "waiting";
 }
 
-/** An access in controller mode. The name of the controller's first Secret outlasts its rotations and renames. */
-export interface ControlledIdentity {
-  readonly kubernetes: KubernetesTarget | null;
-  readonly namespace: string;
-  readonly spec: object;
+/** The Secret of an app component. */
+interface ComponentSecret {
+  /** The content in the program. */
+  readonly declared?: DataObjectContent;
+  /** The Secret that has left the state, for the delete of its access, which follows. */
+  readonly deleted?: (WorkloadSecret & Pick<DataObjectContent, "data">) | undefined;
+  /** The cluster of the deleted Secret. */
+  readonly cluster?: KubernetesTarget;
 }
 
-type DeletedSecret = WorkloadSecret & Pick<DataObjectContent, "data">;
-
-/** A name under which a call can find a record. */
-type Index =
-  | readonly [by: "program", resource: string]
-  | readonly [by: "account", resource: string, name: string | undefined]
-  | readonly [by: "lineage", seedOrResource: string, firstName: string | undefined]
-  | readonly [by: "object", uid: string]
-  | readonly [by: "component", urn: string]
-  | readonly [by: "controller", stackId: string | null | undefined, namespace: string, secret: string | null];
-
-/**
- * One record for each access. Pulumi passes no program to `delete` and no state to `create`, so a record is indexed by
- * each name that a later call may have. The names differ after an alias, a rotation or a rename of the Driver.
- */
+/** One record for each access. It belongs to the {@link History} of the access, which follows aliases and rotations. */
 export class AccessRecords {
-  readonly #records = new Map<string, AccessRecord>();
-  /** The Secrets of app components, by the component's URN below the stack. */
-  readonly #declaredSecrets = new Map<string, DataObjectContent>();
-  readonly #deletedSecrets = new Map<string, DeletedSecret>();
+  /** Also by the URN of an app component and by the UID of an object, for the calls of other resources. */
+  readonly #records = new Map<History | string, AccessRecord>();
+  /** By the component's URN below the stack. */
+  readonly #secrets = new Map<string, ComponentSecret>();
 
-  /** Starts the `check` of an access. @param stored Its inputs in the state. */
-  declare(access: AccessIdentity, stored: AccessIdentity | undefined): AccessRecord {
-    const resource = resourceOf(access);
-    const found = stored === undefined ? this.#get(["program", resource]) : this.of(stored);
-    // Another resource may have taken over the account's name.
-    const record = found !== undefined && (found.declaredAs ?? resource) === resource ? found : newRecord();
-    record.declaredAs = resource;
-    this.#set(["program", resource], record);
-    // The engine can replace an access against the result of `diff`.
-    if (stored === undefined) record.current = undefined;
-    else this.index(stored, record);
+  constructor(private readonly steps: Steps) {}
+
+  /** The record of checked inputs or of a state entry in direct mode. */
+  of(access: DriverAccess): AccessRecord {
+    return this.at(this.steps.of(identifyAccess(access)));
+  }
+
+  /** @param key A history, or the URN of an app component below the stack. */
+  at(key: History | string): AccessRecord {
+    const record = this.#records.get(key) ?? new Access();
+    this.#records.set(key, record);
     return record;
   }
 
-  /** Lets the calls for an account find the record. */
-  index(access: AccessIdentity, record: AccessRecord): void {
-    for (const index of indexesOf(access)) this.#set(index, record);
+  /** Records that the access of an object is replaced or recreated, so the object's Secret is too. */
+  replaceObject(uid: string | undefined, record: AccessRecord): void {
+    if (uid) this.#records.set(uid, record);
   }
 
-  /** The record of checked inputs or of a state entry. */
-  of(access: AccessIdentity): AccessRecord {
-    const indexes = indexesOf(access);
-    return indexes.map((index) => this.#get(index)).find(Boolean) ?? this.#at(indexes[1]);
-  }
-
-  /** Like {@link of}, for a planned replacement. The engine may delete it first, and then checks it without a state. */
-  ofReplaced(access: AccessIdentity): AccessRecord {
-    const record = this.of(access);
-    const program = ["program", resourceOf(access)] as const;
-    if (record.declaredAs === undefined && this.#get(program) === undefined) this.#set(program, record);
-    if (access.objects !== undefined) this.#set(["object", access.objects.access.uid], record);
-    return record;
+  ofReplacedObject(uid = ""): AccessRecord | undefined {
+    return uid === "" ? undefined : this.#records.get(uid);
   }
 
   /** `--replace` can give a component an unrelated account. Its Secret stays, so that account is the successor. */
-  ofDeleted(account: Account): AccessRecord {
+  ofDeleted(account: Account, history: History): AccessRecord {
     const { record, component = "" } = account;
-    const declared = this.#get(["component", belowStack(component)]);
-    if (record.declaredAs !== undefined || declared?.current === undefined) return record;
+    const declared = this.#records.get(belowStack(component));
+    if (isDeclared(history) || declared?.current === undefined) return record;
     return this.deletedSecretOf(account) === undefined ? declared : record;
-  }
-
-  /** The record of a replaced access, by the UID of its Kubernetes object. */
-  ofObject(uid: string): AccessRecord | undefined {
-    return this.#get(["object", uid]);
-  }
-
-  ofControlled({ kubernetes, namespace, spec }: ControlledIdentity): AccessRecord {
-    return this.#at(["controller", kubernetes?.stackId, namespace, stringAt(spec, "credentialsSecretName")]);
-  }
-
-  /** The record of an app component's access, by the component's URN below the stack. */
-  ofComponent(component: string): AccessRecord {
-    return this.#at(["component", component]);
   }
 
   /** Records the Secret that an app component declares for its access. */
   declareSecret(record: AccessRecord, component: string, secret: WorkloadSecret | undefined): void {
     if (secret === undefined) return;
-    if (!containsUnknown(secret)) record.secret = secret;
-    this.#set(["component", belowStack(component)], record);
+    if (!containsUnknown(secret)) record.declare({ secret });
+    this.#records.set(belowStack(component), record);
   }
 
   /** Records the checked Secret, which keeps its default name when the component is renamed. */
   confirmSecret(
     component: string,
-    secret: WorkloadSecret & DataObjectContent,
+    declared: WorkloadSecret & DataObjectContent,
     stored: Partial<WorkloadSecret>,
   ): void {
-    this.#declaredSecrets.set(component, secret);
-    const record = this.ofComponent(component);
-    const { kubernetes, namespace, name } = secret;
-    record.secret = { ...record.secret, kubernetes, namespace, name };
-    if (stored.name !== undefined)
-      record.secret = { ...record.secret, formerName: stored.name, formerNamespace: stored.namespace };
+    this.recordSecret(component, { declared });
+    const record = this.at(component);
+    const { kubernetes, namespace, name } = declared;
+    const former = stored.name !== undefined && {
+      formerName: stored.name,
+      formerNamespace: stored.namespace,
+    };
+    record.declare({ secret: { ...record.secret, kubernetes, namespace, name, ...former } });
   }
 
-  /** The content that the program declares for a component's Secret. */
-  declaredSecret(component = ""): DataObjectContent | undefined {
-    return this.#declaredSecrets.get(component);
+  recordSecret(component: string, facts: ComponentSecret): void {
+    this.#secrets.set(component, { ...this.secretOf(component), ...facts });
   }
 
-  /** Records a Secret that leaves the state, for the delete of its access, which follows. `undefined` undoes that. */
-  deleteSecret(component: string, secret: DeletedSecret | undefined): void {
-    if (secret === undefined) this.#deletedSecrets.delete(component);
-    else this.#deletedSecrets.set(component, secret);
+  secretOf(component = ""): ComponentSecret {
+    return this.#secrets.get(belowStack(component)) ?? {};
   }
 
   /** After an alias, a Secret and its access can store different URNs. The key then identifies the Secret. */
   deletedSecretOf({ component, credentials }: Account): WorkloadSecret | undefined {
     if (component === undefined) return undefined;
-    return (
-      this.#deletedSecrets.get(belowStack(component)) ??
-      [...this.#deletedSecrets.values()].find(({ data }) => credentials?.areIn(Object.values(data)))
-    );
+    const hasKey = ({ deleted }: ComponentSecret) =>
+      deleted && credentials?.areIn(Object.values(deleted.data));
+    return this.secretOf(component).deleted ?? [...this.#secrets.values()].find(hasKey)?.deleted;
   }
-
-  #get(index: Index): AccessRecord | undefined {
-    return this.#records.get(canonical(index));
-  }
-
-  /** In a preview, unknown names would be equal. */
-  #set(index: Index, record: AccessRecord): void {
-    if (!containsUnknown(index)) this.#records.set(canonical(index), record);
-  }
-
-  #at(index: Index): AccessRecord {
-    const record = this.#get(index) ?? newRecord();
-    this.#set(index, record);
-    return record;
-  }
-}
-
-function newRecord(): AccessRecord {
-  return { overwrittenAt: new Map(), revoked: new Map() };
-}
-
-/** An access to a bucket and one to a database can have the same logical name. */
-function resourceOf({ driver, logicalName, parent }: AccessIdentity): string {
-  return `${traitsOf(driver.contract)?.terms.object ?? "bucket"} ${describeResource(logicalName, parent)}`;
-}
-
-/** The name of the first account identifies an access across its rotations and replacements. */
-export function firstAccountOf({ name, rotation, lineage }: Partial<AccessIdentity>): string | undefined {
-  return lineage ?? rotation?.firstName ?? name;
-}
-
-/** Most specific first. An alias changes the resource's name, and a rename of the Driver changes the seed. */
-function indexesOf(access: AccessIdentity): [Index, Index, Index] {
-  const [resource, first] = [resourceOf(access), firstAccountOf(access)];
-  return [
-    ["account", resource, access.name],
-    ["lineage", access.driver.seed, first],
-    ["lineage", resource, first],
-  ];
 }

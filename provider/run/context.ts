@@ -1,25 +1,22 @@
 import { DriverPool } from "../driver/driver-pool";
 import { ClusterPool } from "../kubernetes/cluster-pool";
 import { StackIdentity } from "../kubernetes/stack-identity";
-import type { KubernetesTarget, SecretTarget } from "../kubernetes/target";
 import { ObjectWriters } from "../kubernetes/writers";
 import type { CosiError } from "../util/errors";
 import { KeyedLock } from "../util/locks";
 import { Logger } from "../util/logger";
-import { ControllerObjects } from "./controller-objects";
 import { AccessRecords } from "./access-records";
 import { ResourceRecords } from "./resource-records";
 import { DefaultClasses } from "./default-classes";
-import { DriverNames, Drivers, OwnerSeeds } from "./drivers";
+import { DriverNames, Drivers } from "./drivers";
 import { ObjectUsage } from "./object-usage";
 import { SecretWriters } from "./secret-writers";
 import { SettingWriters } from "./setting-writers";
-import { RevokePolicies } from "./revoke-policies";
 import { BucketRecords } from "./store-records";
 import { OwnershipIndex } from "./ownership";
 import { FormerBuckets } from "./former-buckets";
 import { StackState } from "./stack-state";
-import { Origins } from "./origins";
+import { Steps } from "./steps";
 
 /**
  * The services and state that all resources share during one preview or update.
@@ -34,48 +31,37 @@ export class RunContext {
   /** Serializes changes to a finalizer that several resources share. */
   readonly objectLocks = new KeyedLock();
 
-  // Identity of the stack and its drivers.
+  /** Which resource each call is about, and why the engine makes it. */
+  readonly steps = new Steps();
+
+  // The stack and its drivers.
   readonly identity = new StackIdentity();
+  readonly state = new StackState();
   readonly drivers = new Drivers();
   readonly driverNames = new DriverNames();
-  readonly ownerSeeds = new OwnerSeeds();
-  readonly origins = new Origins();
-  readonly state = new StackState();
-  /** From the state of unchanged Driver resources, by seed. */
-  readonly recordedCapabilities = new Map<string, readonly string[] | undefined>();
-  /** The kind of store that each Driver has recorded, by seed. */
-  readonly recordedProducts = new Map<string, string | undefined>();
-  /** The seeds of the Drivers that have reported the extension, in this run or an earlier one. */
-  readonly extensionDrivers = new Set<string>();
   /** From the drivers themselves, by connection. */
   readonly reportedCapabilities = new Map<object, Promise<readonly string[]>>();
   /** Why a store could not be asked, by connection. */
   readonly unreachableStores = new Map<object, CosiError>();
 
   // Which resource uses which backend or Kubernetes object.
-  readonly buckets = new OwnershipIndex(this.drivers);
-  readonly accounts = new OwnershipIndex(this.drivers);
+  readonly buckets = new OwnershipIndex(this.drivers, this.steps);
+  readonly accounts = new OwnershipIndex(this.drivers, this.steps);
   readonly bucketRecords = new BucketRecords();
   readonly objectUsage = new ObjectUsage();
   readonly objectWriters = new ObjectWriters(this.clusters);
   readonly secretWriters = new SecretWriters();
   readonly settingWriters = new SettingWriters(this.drivers);
   readonly defaultClasses = new DefaultClasses(this.clusters);
+  /** The ObjectBucketClaims that this run creates for a controller, by cluster and explicit bucket name. */
+  readonly requestedBuckets = new Map<string, readonly { holder: string; storageClassName: string }[]>();
   /** URNs of the existing components whose cluster is not that of their provider. */
   readonly conflictingComponents = new Set<string>();
 
-  // Program settings that `delete` and `diff` do not receive.
-  readonly records = new ResourceRecords();
-  readonly accesses = new AccessRecords();
-  readonly revokePolicies = new RevokePolicies();
-  /** By the name and parent of a bucket or an access. */
-  readonly secretTargets = new Map<string, SecretTarget | undefined>();
-  /** By the URN of the Secret's component, below the stack. */
-  readonly deletedSecretClusters = new Map<string, KubernetesTarget>();
+  // What the program declares and `diff` has planned, for the calls that do not receive it.
+  readonly records = new ResourceRecords(this.steps, this.state);
+  readonly accesses = new AccessRecords(this.steps);
+  readonly formerBuckets = new FormerBuckets(this.records, this.log);
   /** The controller check by `<apiVersion>/<namespace>`. `null` means `allowController`. */
   readonly controllerChecks = new Map<string, string | null>();
-
-  // Replacements in progress.
-  readonly formerBuckets = new FormerBuckets(this.records, this.log);
-  readonly controllerObjects = new ControllerObjects();
 }

@@ -1,29 +1,49 @@
 import { type DriverReference, sharesIds } from "../driver/reference";
 import { select } from "../util/select";
-import { containsUnknown, isUnknown, digest } from "../util/values";
+import { containsUnknown, isUnknown } from "../util/values";
 import { describeDriver, isLocationKnown, locationKey, type ConnectionSettings } from "../driver/settings";
 
 /** Connection settings and the expected driver name. */
 export type ResolvedDriver = Omit<DriverReference, "seed" | "ownerSeed">;
+
+/** What this run has learned about a Driver resource. */
+interface DriverRecord {
+  settings?: ResolvedDriver;
+  /** From its state, unless it changes. */
+  capabilities?: readonly string[] | undefined;
+  /** The kind of store that its state records. */
+  product?: string | undefined;
+  /** It has reported the extension, in this run or an earlier one. */
+  servesExtension?: boolean;
+}
 
 /**
  * The current settings of each Driver resource. A bucket or access that is being deleted still has the settings
  * of its last update, although the driver may have moved.
  */
 export class Drivers {
-  readonly #found = new Map<string, ResolvedDriver>();
+  /** By seed. */
+  readonly #records = new Map<string, DriverRecord>();
   readonly #seeds = new Map<string, Set<string>>();
 
   /**
    * Records a Driver resource's own settings once they are fully known. Never pass the copy in a bucket's state.
    */
   record(reference: DriverReference): void {
-    if (!containsUnknown(reference)) this.#found.set(reference.seed, reference);
+    if (!containsUnknown(reference)) this.learn(reference.seed, { settings: reference });
   }
 
-  /** The seeds of the Drivers that this run has seen so far. */
-  seeds(): string[] {
-    return [...this.#found.keys()];
+  learn(seed: string, facts: DriverRecord): void {
+    this.#records.set(seed, { ...this.of(seed), ...facts });
+  }
+
+  of(seed: string): Readonly<DriverRecord> {
+    return this.#records.get(seed) ?? {};
+  }
+
+  /** The seeds of the Drivers for which this run has learned a fact so far. */
+  seedsWith(fact: keyof DriverRecord): string[] {
+    return [...this.#records.keys()].filter((seed) => this.of(seed)[fact] !== undefined);
   }
 
   /** Records a Driver in the state. Drivers with different parents can share an id. */
@@ -49,7 +69,7 @@ export class Drivers {
    * incompatible ids, the recorded contract and identity still apply.
    */
   current(recorded: DriverReference): ResolvedDriver {
-    const found = this.#found.get(recorded.seed);
+    const found = this.of(recorded.seed).settings;
     if (found === undefined) return recorded;
     if (sharesIds(recorded.contract, found.contract)) return found;
     const reached = { ...found };
@@ -86,27 +106,5 @@ export class DriverNames {
     }
     this.#known.set(driverName, { ...driver, endpoint });
     return undefined;
-  }
-}
-
-/**
- * Preserves the owner of a name across a replacement. A driver that records owners serves a name only to its
- * first owner, but the engine's second `check` of a replacement does not receive the old inputs.
- */
-export class OwnerSeeds {
-  readonly #seeds = new Map<string, string>();
-
-  /**
-   * Returns the reference with the name's original owner.
-   *
-   * @param request The resource's name in the program, and the name that it sends.
-   * @param inState The reference comes from the state and already has its owner.
-   */
-  keep(driver: DriverReference, request: readonly [string, string], inState: boolean): DriverReference {
-    if (containsUnknown([request, driver.seed])) return driver;
-    const key = digest(request);
-    if (inState) this.#seeds.set(key, driver.ownerSeed ?? driver.seed);
-    const ownerSeed = this.#seeds.get(key) ?? driver.seed;
-    return inState || ownerSeed === driver.seed ? driver : { ...driver, ownerSeed };
   }
 }

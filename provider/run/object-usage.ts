@@ -1,5 +1,6 @@
 import { containsUnknown, digest } from "../util/values";
 import type { KubernetesTarget } from "../kubernetes/target";
+import type { ResourceId } from "./resource-id";
 
 /** The Kubernetes objects of a bucket or an access. */
 interface Objects {
@@ -15,47 +16,31 @@ interface Objects {
  * new resource share them, so deleting the old one must not release them.
  */
 export class ObjectUsage {
-  readonly #used = new Set<string>();
-  /** The program and state names of the resources that declare the objects. */
-  readonly #declared = new Map<string, Set<string>>();
-  /** UIDs of access objects. */
-  readonly #replaced = new Set<string>();
+  /** The resources that declare the objects, under their program and stored IDs, or `used` once one has them. */
+  readonly #users = new Map<string, readonly ResourceId[] | "used">();
 
-  /** Records that a resource was created or kept with these objects. */
-  use(objects: Objects | undefined): void {
-    if (objects !== undefined) this.#used.add(keyOf(objects));
+  /** Records that a resource was created or kept with these objects, or in controller mode with this UID. */
+  use(objects: Objects | string | undefined): void {
+    if (objects !== undefined) this.#users.set(keyOf(objects), "used");
   }
 
-  /** Records that the program declares the objects. @param names The resource's program and state names. */
-  declare(objects: Objects | undefined, names: readonly string[]): void {
+  /** Records that the program declares the objects. */
+  declare(objects: Objects | undefined, ids: readonly ResourceId[]): void {
     if (objects === undefined || containsUnknown(objects)) return;
-    const key = keyOf(objects);
-    this.#declared.set(key, new Set([...(this.#declared.get(key) ?? []), ...names]));
+    const known = this.#users.get(keyOf(objects)) ?? [];
+    if (known !== "used") this.#users.set(keyOf(objects), [...known, ...ids]);
   }
 
-  /**
-   * True if there is nothing to release: another resource uses the objects, or there are none.
-   *
-   * @param resource State name of the resource being deleted.
-   */
-  isUsed(objects: Objects | undefined, resource: string): boolean {
-    if (objects === undefined) return true;
-    const key = keyOf(objects);
-    return this.#used.has(key) || this.#declared.get(key)?.has(resource) === false;
-  }
-
-  /** Records that an access is being replaced, so its dependents are deleted in this run too. */
-  replace(objects: Required<Objects> | undefined): void {
-    if (objects !== undefined && objects.access.uid !== "") this.#replaced.add(objects.access.uid);
-  }
-
-  isReplaced(uid: string): boolean {
-    return this.#replaced.has(uid);
+  /** True if there is nothing to release: a resource other than the deleted one uses the objects, or there are none. */
+  isUsed(objects: Objects | string | undefined, deleted?: ResourceId): boolean {
+    const users = objects === undefined ? "used" : this.#users.get(keyOf(objects));
+    return users === "used" || users?.some((id) => id === deleted) === false;
   }
 }
 
 /** A bucket's key includes its claim, because the bucket object may not have a UID yet. */
-function keyOf(objects: Objects): string {
+function keyOf(objects: Objects | string): string {
+  if (typeof objects === "string") return objects;
   const { model, kubernetes, claim } = objects;
   const scope = [model, kubernetes.clusterUid ?? null];
   if ("access" in objects) return digest([...scope, objects.access]);

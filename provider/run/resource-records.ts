@@ -1,9 +1,11 @@
-import { traitsOf } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { observedPolicy, type ObservedPolicy } from "../deletion/decision";
-import { belowStack, childUrn, describeResource, dynamicPrefix, isOwnComponentUrn } from "../util/type-token";
+import { belowStack, childUrn, dynamicPrefix, isOwnComponentUrn } from "../util/type-token";
 import { digest, isUnknown } from "../util/values";
+import { identifyBucket } from "./resource-id";
+import type { StackState } from "./stack-state";
+import { isNew, type History, type Steps } from "./steps";
 
 /** A bucket or deployment, as the program declares it or the state stores it. */
 export interface BucketIdentity {
@@ -32,12 +34,8 @@ interface Entry {
   policy?: ObservedPolicy;
   /** `protectData` in the program. */
   protectData?: boolean | null | undefined;
-  /** The inputs in the state, if `check` received them. It does not for a create or for `--replace`. */
-  stored?: Omit<BucketIdentity, "objects">;
   /** The name that a replacement would request. `check` keeps the stored name in the inputs. */
-  nextName?: string;
-  /** `diff` allowed the replacement. */
-  isApproved?: boolean;
+  nextName?: string | undefined;
   /** `diff` planned no replacement. The engine may still resume one whose create failed, which deletes nothing. */
   mayResume?: boolean;
   /** The engine will delete it along with a dependency, before it checks the new inputs. */
@@ -50,47 +48,33 @@ interface Entry {
   isReplaced?: boolean;
   /** It is replaced but retained, so its keys keep working while the new bucket is created. */
   isReleased?: boolean;
-  /** It was checked without a state, and its create has not begun. */
-  awaitingCreate?: "bucket" | "claim" | undefined;
+  /** The program has declared the bucket of this claim. */
+  hasBucket?: boolean;
 }
 
-/**
- * One record for each bucket and claim. Pulumi passes only the state to `delete`, and no program name to `diff`, so a
- * record is indexed by each name that a later call may have. The names differ after a rename with an alias.
- */
+/** One record for each bucket and claim. A bucket's record belongs to its {@link History}, which follows aliases. */
 export class ResourceRecords {
-  readonly #records = new Map<string, Entry>();
-  readonly #aliases = new Map<string, readonly string[]>();
+  readonly #records = new Map<History | string, Entry>();
 
-  /** Records the aliases of a resource that is about to be checked without its state. URNs are below the stack. */
-  declareAliases(urn: string, aliases: readonly string[]): void {
-    this.#aliases.set(urn, aliases);
-  }
+  constructor(
+    private readonly steps: Steps,
+    private readonly state: StackState,
+  ) {}
 
-  /** Records a bucket of the program. @param stored Its inputs in the state. */
+  /** Records a bucket of the program. */
   declareBucket(
-    bucket: BucketIdentity,
-    stored: BucketIdentity | undefined,
+    history: History,
+    { objects, parent }: BucketIdentity,
     policy: string,
     nextName?: string,
   ): void {
-    const { objects, parent = "", existingBucketId } = bucket;
-    if (stored !== undefined) {
-      const known = { stored, isApproved: this.#records.get(stateKey(stored))?.isApproved === true };
-      this.#records.set(stateKey(stored), known).set(programKey(bucket), known);
-    }
-    const record = this.#at(programKey(bucket));
-    record.policy = observedPolicy(policy);
-    if (nextName !== undefined) record.nextName = nextName;
-    const component = this.#records.get(belowStack(parent));
-    if (component !== undefined) component.awaitingCreate = undefined;
-    if (stored !== undefined) return;
-    // `--replace` hides the state, which has the former name.
-    if (record.policy === "Retain")
-      for (const alias of this.#aliases.get(declaredUrn(bucket)) ?? []) this.#index(`alias ${alias}`, record);
-    if (objects === undefined && existingBucketId === undefined) record.awaitingCreate = "bucket";
+    // The engine has not deleted an entry that it still checks.
+    if (!isNew(history)) this.#records.delete(history);
+    const record = Object.assign(this.#at(history), { policy: observedPolicy(policy), nextName });
+    Object.assign(this.ofComponent(parent) ?? {}, { hasBucket: true });
     // `--target-replace` skips the other resources of the claim.
-    if (objects?.claim) this.#index(claimKey({ ...objects.claim, kubernetes: objects.kubernetes }), record);
+    if (isNew(history) && objects?.claim)
+      this.#index(claimKey({ ...objects.claim, kubernetes: objects.kubernetes }), record);
   }
 
   /**
@@ -104,10 +88,7 @@ export class ResourceRecords {
     record.policy = observedPolicy(policy);
     // An alias changes the component's URN, but not the name of the object.
     if (stored.name !== undefined) this.#records.set(claimKey(stored), record);
-    else {
-      this.#index(claimKey(claim), record);
-      record.awaitingCreate = "claim";
-    }
+    else this.#index(claimKey(claim), record);
   }
 
   /** Records the program's `protectData` for a claim's binding. */
@@ -124,8 +105,8 @@ export class ResourceRecords {
   }
 
   /** Records what `diff` has planned for a bucket in the state. */
-  plan(bucket: BucketIdentity, plan: Pick<Entry, "isApproved" | "mayResume" | "deletedFirst">): void {
-    Object.assign(this.ofState(bucket), plan);
+  plan(bucket: BucketIdentity, plan: Pick<Entry, "mayResume" | "deletedFirst">): void {
+    Object.assign(this.ofBucket(bucket), plan);
   }
 
   /** Records, for its accesses, that a bucket is replaced by one that is created first. */
@@ -134,28 +115,24 @@ export class ResourceRecords {
   }
 
   /** Records that the engine has checked the new inputs of a bucket that it deletes first. */
-  checkedReplacement(bucket: BucketIdentity): void {
-    this.#at(programKey(bucket)).deletedFirst = undefined;
+  checkedReplacement(history: History): void {
+    this.#at(history).deletedFirst = undefined;
   }
 
   /** Records that the create of a bucket has begun. */
   beginCreate(bucket: BucketIdentity): void {
     const { driver, name = "", existingBucketId } = bucket;
-    this.#at(programKey(bucket)).awaitingCreate = undefined;
     if (existingBucketId === undefined)
       Object.assign(this.ofDriver(driver, name), { isCreated: true, createdBy: bucket });
   }
 
-  /** The record of a bucket in the program. */
-  ofProgram(bucket: BucketIdentity): ResourceRecord {
-    return this.#at(programKey(bucket));
+  of(history: History): ResourceRecord {
+    return this.#at(history);
   }
 
-  /** The record of a bucket in the state. It may have been checked without that state, or not yet. */
-  ofState(bucket: BucketIdentity): ResourceRecord {
-    const named = this.ofProgram(bucket);
-    this.#index(stateKey(bucket), named.stored === undefined ? named : {});
-    return this.#at(stateKey(bucket));
+  /** The record of a bucket in the state, or of its successor. */
+  ofBucket(bucket: BucketIdentity): ResourceRecord {
+    return this.#at(this.steps.of(identifyBucket(bucket)));
   }
 
   /** The record of a claim's binding. Aliases, stack renames and state moves change its URN, but not the UID. */
@@ -179,25 +156,38 @@ export class ResourceRecords {
     return this.#records.get(claimKey(claim)) ?? this.ofComponent(claim.resource);
   }
 
-  /** Matches a stored bucket to its current name. Only the plugin learns that name, from the URN. */
-  followAlias(bucket: BucketIdentity, current: Pick<BucketIdentity, "logicalName" | "parent">): void {
-    const record = this.ofProgram({ driver: bucket.driver, ...current });
-    if (record.policy !== undefined && record.stored === undefined)
-      this.#records.set(stateKey(bucket), record);
-  }
-
   /** The program's policy for a bucket in the state, or `undefined` if the program has not declared it. */
   programPolicy(bucket: BucketIdentity): ObservedPolicy | undefined {
     const { objects, parent: resource = "" } = bucket;
-    const own = this.ofState(bucket).policy ?? this.#ofSuccessor(bucket)?.policy;
+    const own = this.ofBucket(bucket).policy;
     const claim = objects && this.ofClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource });
     const policy = own === "Retain" ? own : (claim?.policy ?? own ?? this.#ofBackendName(bucket.name).policy);
-    if (policy !== undefined) return policy;
-    if (this.#records.has(`alias ${declaredUrn(bucket)}`)) return "Retain";
-    // After an alias, `--replace` checks the new name without the state and then deletes the old name. Removed
-    // resources are deleted after all creates, so an unrecognized delete before a create may be such a replacement.
-    const kind = objects === undefined ? "bucket" : "claim";
-    const mayBeRenamed = this.all().some((one) => one.awaitingCreate === kind && one.policy === "Retain");
+    return policy ?? this.#policyOfUnknownSuccessor(bucket);
+  }
+
+  /**
+   * After an alias, `--replace` checks the new name without the state and deletes the old name. Any new bucket or claim
+   * can then be the successor, so one that retains its data is enough to keep it.
+   */
+  #policyOfUnknownSuccessor(bucket: BucketIdentity): ObservedPolicy | undefined {
+    const successors = this.steps.all<BucketIdentity & ClaimIdentity>().filter(isNew);
+    const retaining = successors.filter((history) => this.of(history).policy === "Retain");
+    const urn = declaredUrn(bucket);
+    if (
+      retaining.some(
+        ({ inputs }) => inputs && this.state.declared.get(declaredUrn(inputs))?.aliases.includes(urn),
+      )
+    )
+      return "Retain";
+    const isPendingBucket = ({ phase, inputs }: (typeof successors)[number]) =>
+      phase === "new" && (inputs?.objects ?? inputs?.existingBucketId) === undefined;
+    // A claim's bucket is deleted before the engine checks the new one.
+    const isPendingClaim = (claim: ResourceRecord | undefined) =>
+      claim?.policy === "Retain" && !claim.hasBucket;
+    const mayBeRenamed =
+      bucket.objects === undefined
+        ? retaining.some(isPendingBucket)
+        : successors.some(({ inputs }) => isPendingClaim(this.ofComponent(inputs?.resource)));
     return mayBeRenamed ? "unknown" : undefined;
   }
 
@@ -205,10 +195,16 @@ export class ResourceRecords {
    * The name of the bucket that replaced this one in a failed update, if the program has since returned to this one's
    * inputs. The replacement then stays, because removing a name keeps it.
    */
-  revertedSuccessor(bucket: BucketIdentity): string | undefined {
-    const { driver, name = "" } = bucket;
-    const { stored, nextName } = this.#ofSuccessor(bucket) ?? {};
-    if (nextName !== name || stored?.name === name || stored?.existingBucketId !== undefined)
+  revertedSuccessor(
+    { driver, name = "" }: BucketIdentity,
+    successor: History<BucketIdentity>,
+  ): string | undefined {
+    const { stored } = successor;
+    if (
+      this.of(successor).nextName !== name ||
+      stored?.name === name ||
+      stored?.existingBucketId !== undefined
+    )
       return undefined;
     return this.ofDriver(driver, name).isCreated === true ? undefined : stored?.name;
   }
@@ -217,17 +213,11 @@ export class ResourceRecords {
     return [...this.#records.values()];
   }
 
-  /** After a failed update, the state has both a replaced bucket and its replacement, and only that one is checked. */
-  #ofSuccessor(bucket: BucketIdentity): ResourceRecord | undefined {
-    const named = this.ofProgram(bucket);
-    return named.stored !== undefined && programKey(named.stored) === programKey(bucket) ? named : undefined;
-  }
-
   #ofBackendName(name = ""): Entry {
     return this.#at(`backend ${name}`);
   }
 
-  #at(key: string): Entry {
+  #at(key: History | string): Entry {
     const record = this.#records.get(key) ?? {};
     this.#records.set(key, record);
     return record;
@@ -239,20 +229,12 @@ export class ResourceRecords {
   }
 }
 
-/** A bucket and a deployment can have the same logical name. */
-function programKey({ driver, logicalName, parent }: BucketIdentity): string {
-  return `${traitsOf(driver.contract)?.terms.object ?? "bucket"} ${describeResource(logicalName, parent)}`;
-}
-
 /** The URN, below the stack, of the bucket's component, or else of the bucket. */
-export function declaredUrn({ driver, logicalName, parent = "" }: BucketIdentity): string {
+export function declaredUrn(bucket: BucketIdentity): string {
+  const { logicalName, parent = "" } = bucket;
   if (isOwnComponentUrn(parent)) return belowStack(parent);
-  const kind = traitsOf(driver.contract)?.terms.object === "deployment" ? "Deployment" : "Bucket";
+  const kind = identifyBucket(bucket).type === "deployment" ? "Deployment" : "Bucket";
   return childUrn(parent, `${dynamicPrefix}cosi:${kind}`, logicalName);
-}
-
-function stateKey(bucket: BucketIdentity): string {
-  return digest([programKey(bucket), bucket.name]);
 }
 
 function claimKey({ kubernetes, namespace, name }: ClaimIdentity): string {

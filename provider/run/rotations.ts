@@ -18,21 +18,12 @@ export interface PlannedRotation {
   since: string;
 }
 
-/** An access in the state, with the name of its account. */
-export interface StoredAccess {
-  readonly name: string;
-  /** Name of the account before its rotations. */
-  readonly firstName: string;
-  /** See `AccessInputs.lineage`. */
-  readonly lineage?: string | undefined;
-}
-
 /** An account that stays valid until its replacement is in use. */
 export interface ReplacedAccount {
   readonly account: Account;
   readonly name: string;
   /** Only in a rotation, which derives the new name from it. */
-  readonly firstName?: string;
+  readonly firstName?: string | undefined;
   readonly accountId: string | null;
   /** Adopted accounts are never revoked. */
   readonly adopted: boolean;

@@ -1,60 +1,31 @@
 import { containsUnknown, digest } from "../util/values";
 import type { KubernetesTarget } from "../kubernetes/target";
-import { describeResource } from "../util/type-token";
+import { describeResource, type ResourceId } from "./resource-id";
 
 interface SecretOfResource {
   readonly kubernetes: KubernetesTarget | null | undefined;
   readonly namespace: string;
   readonly secretName: string;
-  /** The resource's name in the program. */
-  readonly resource: string;
+  readonly writer: ResourceId;
 }
 
 /** Tracks which resource writes each Secret. */
 export class SecretWriters {
-  readonly #writers = new Map<string, string>();
+  readonly #writers = new Map<string, ResourceId>();
   readonly #written = new Set<string>();
 
   /**
-   * Reports a Secret that two accesses share, before the second account is granted. Unknown values are checked
-   * during the update.
+   * Registers the writer of a Secret. Unknown values are checked during the update.
+   *
+   * @returns The description of another resource that writes it.
    */
-  problem(
-    {
-      kubernetes,
-      access,
-      secretName,
-    }: Pick<SecretOfResource, "kubernetes" | "secretName"> & {
-      readonly access: { readonly namespace: string };
-    },
-    { logicalName, parent }: { readonly logicalName: string; readonly parent?: string },
-  ): string | undefined {
-    if (containsUnknown(parent)) return undefined;
-    const { namespace } = access;
-    const resource = describeResource(logicalName, parent);
-    const other = this.#otherWriter({ kubernetes, namespace, secretName, resource });
-    return other === undefined
-      ? undefined
-      : `Secret ${namespace}/${secretName} is also written by the access ${other}. Use a separate Secret for ` +
-          `each access.`;
-  }
-
-  /** Like {@link problem}, for other resources that write a Secret. */
-  problemOf(secret: SecretOfResource): string | undefined {
-    const other = this.#otherWriter(secret);
-    return other === undefined
-      ? undefined
-      : `Secret ${secret.namespace}/${secret.secretName} is also written by ${other}. Use a separate Secret for ` +
-          `each resource.`;
-  }
-
-  #otherWriter({ kubernetes, namespace, secretName, resource }: SecretOfResource): string | undefined {
+  otherWriter({ kubernetes, namespace, secretName, writer }: SecretOfResource): string | undefined {
     const secret = [kubernetes, namespace, secretName];
-    if (secretName === "" || containsUnknown([secret, resource])) return undefined;
+    if (secretName === "" || containsUnknown(secret)) return undefined;
     const key = digest(secret);
-    const other = this.#writers.get(key) ?? resource;
+    const other = this.#writers.get(key) ?? writer;
     this.#writers.set(key, other);
-    return other === resource ? undefined : other;
+    return other === writer ? undefined : describeResource(other);
   }
 
   /** Records a created or unchanged Secret or ConfigMap, so that deleting another entry for it leaves it in place. */

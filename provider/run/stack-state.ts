@@ -14,8 +14,11 @@ const exportTimeoutMs = 120_000;
 export class StackState {
   /** The URNs, below the stack, that new or replaced resources of the program have as aliases. */
   readonly aliases = new Set<string>();
-  /** The aliases of the program's resources that would get a new bucket without their state, by URN below the stack. */
-  readonly dataResources = new Map<string, readonly string[]>();
+  /** The program's resources, by URN below the stack. `namesNewData`: without its state, it would get a new bucket. */
+  readonly declared = new Map<
+    string,
+    { readonly aliases: readonly string[]; readonly namesNewData: boolean }
+  >();
   /** `<organization>/<project>/<stack>`, once a resource of the program has passed it. */
   name: string | undefined;
   /** The URN of any resource. For its own resources, the plugin learns nothing else about the stack. */

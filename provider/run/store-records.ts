@@ -16,6 +16,12 @@ export interface Ownership {
   readonly isComplete: boolean;
 }
 
+/** The record of a bucket, as the program passes it to an access. */
+export interface BucketRecordInput {
+  readonly store?: string | null;
+  readonly ownership?: Ownership | null;
+}
+
 /** The records of the program's buckets, for the grants of their accesses. */
 export class BucketRecords {
   readonly #records = new Map<string, StoreRecord>();

@@ -6,16 +6,13 @@ export function isOwnDynamicType(type: string): boolean {
   return ["cosi:", "cosi/"].some((module) => type.startsWith(`${dynamicPrefix}${module}`));
 }
 
-/**
- * A name that is unique within a program. It omits stack and project from the parent's URN, because `pulumi
- * stack rename` and `pulumi state move` change them.
- */
-export function describeResource(logicalName: string, parent: string | undefined): string {
-  return describeRecorded(logicalName, parent?.replace(/^urn:pulumi:[^:]*::[^:]*::/, ""));
+/** Omits the stack and the project from a parent's URN, because `pulumi stack rename` and `pulumi state move` change them. */
+export function withoutStack(parent: string): string {
+  return parent.replace(/^urn:pulumi:[^:]*::[^:]*::/, "");
 }
 
-/** Like {@link describeResource}, but with the full recorded parent URN, which never changes. */
-export function describeRecorded(logicalName: string, parent: string | undefined): string {
+/** A resource's name with its parent. Generated names contain a hash of it, so the format is frozen. */
+export function qualifiedName(logicalName: string, parent: string | undefined): string {
   return parent === undefined ? logicalName : `${logicalName} (in ${parent})`;
 }
 

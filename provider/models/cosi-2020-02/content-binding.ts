@@ -45,6 +45,7 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { gatherFacts } from "../../deletion/facts";
 import { decideDeletion } from "../../deletion/decision";
+import { resourceId } from "../../run/resource-id";
 
 /**
  * Adds the Bucket's finalizer, stores a copy of its class, and creates the BucketContent. It is created before the
@@ -86,11 +87,17 @@ export function createProvider(ctx: RunContext) {
         failures.add("bucketClass:", problem, "IncompatibleClass");
       }
       const useStored = isSame && isRecord(bucketClass) && isRecord(olds.bucketClass);
-      if (isRecord(news.bucket)) {
-        const { kubernetes, bucket, secretName, resource } = news;
-        const secret = { kubernetes, namespace: bucket.namespace, secretName, resource };
-        const problem = ctx.secretWriters.problemOf(secret);
-        if (problem !== undefined) failures.add("secretName:", problem, "DuplicateName");
+      if (isRecord(news.bucket) && !isUnknown(news.resource)) {
+        const {
+          kubernetes,
+          bucket: { namespace },
+          secretName,
+          resource,
+        } = news;
+        const writer = resourceId("ContentBinding", resource);
+        const other = ctx.secretWriters.otherWriter({ kubernetes, namespace, secretName, writer });
+        const problem = `Secret ${namespace}/${secretName} is also written by ${other ?? ""}. Use a separate Secret for each resource.`;
+        if (other !== undefined) failures.add("secretName:", problem, "DuplicateName");
       }
       return {
         ...keepResource(olds, news),

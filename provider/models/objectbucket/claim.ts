@@ -58,6 +58,7 @@ import { claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind 
 import { objectBucketNameOf } from "./names";
 import { readClaim } from "./records";
 import { writePhase } from "./status";
+import { identifyChild } from "../../run/resource-id";
 
 /**
  * The ObjectBucketClaim object. It is a dynamic resource because much of it is computed: the finalizer, bucket
@@ -100,6 +101,7 @@ export class Claim extends DynamicResource {
 export function createProvider(ctx: RunContext) {
   return objectProvider<ClaimInputs, ClaimOutputs>(ctx, {
     type: "ObjectBucketClaim",
+    identify: (claim) => identifyChild("claim", claim),
     inputKeys: claimInputKeys,
 
     check(recorded, { reclaimPolicy, ...given }, failures) {

@@ -8,7 +8,7 @@ import {
 import type { RunContext } from "../../run/context";
 import type { ClassTerms } from "../../run/current-classes";
 import { withCode } from "../../util/errors";
-import { describeResource } from "../../util/type-token";
+import { describeResource, identifyAccess } from "../../run/resource-id";
 import { adopted } from "./existing-account";
 
 /** For contracts that revoke credentials individually. */
@@ -79,13 +79,13 @@ export type KnownAccount = GrantedAccount & { accountId: string };
  */
 export function warnOfSharedAccount(ctx: RunContext, access: CheckedInputs, accountId: string): void {
   const { driver, name, rotation } = access;
-  const resource = describeResource(access.logicalName, access.parent);
+  const resource = identifyAccess(access).id;
   const deletes = adopted(access) === undefined;
   const createdAs = deletes ? (rotation?.firstName ?? name) : undefined;
   const [other] = ctx.accounts.otherHolders(driver, accountId, { resource, createdAs, deletes });
   if (other === undefined) return;
   const message =
-    `${other.resource} and ${resource} have the same account ${accountId} at driver ${driver.driverName}. ` +
+    `${describeResource(other.resource)} and ${describeResource(resource)} have the same account ${accountId} at driver ${driver.driverName}. ` +
     "Revoking one may invalidate both. Use a single access, or names that the driver maps to different accounts.";
   ctx.log.warn("access", name, withCode("SharedAccount", message));
 }

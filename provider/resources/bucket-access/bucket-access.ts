@@ -14,7 +14,7 @@ import { DynamicResource, parentUrn, type DeepInput } from "../../pulumi/resourc
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
-import type { RevokeNotFound } from "../../run/revoke-policies";
+import type { RevokeNotFound } from "../../keys/not-found";
 import type { WorkloadSecret } from "../../run/access-records";
 import { bucketRecordInput } from "../driver/record-input";
 import { type BucketSecretOptions, hasSecretOptions } from "./secret-data";

@@ -16,7 +16,7 @@ import { isUsedByAnotherResource } from "../../deletion/in-use";
 import { requireRevoked } from "../../keys/not-found";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../util/errors";
-import { describeResource } from "../../util/type-token";
+import { identifyAccess } from "../../run/resource-id";
 import { withBucketMirror } from "../bucket-mirror";
 import type { Secrets } from "../bucket/calls";
 import { appAdvice } from "../bucket/target";
@@ -31,7 +31,6 @@ import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./key-verifier";
 import { followPostgresAddress } from "./postgres-address";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./revoke-credentials";
-import { lineageOf } from "./rotation";
 import { requiresRoles, serviceAccountParameters } from "./service-account";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
 import { select } from "../../util/select";
@@ -238,9 +237,9 @@ async function rollBackUnusable(
 
 /** True if another resource of this run has the same account. */
 export function isShared(ctx: RunContext, inputs: CheckedInputs, accountId: string): boolean {
-  const { driver, bucketId, name, logicalName, parent } = inputs;
+  const { driver, bucketId, name } = inputs;
   const account = { driver, ids: [[bucketId, accountId]] };
-  const resource = describeResource(logicalName, parent);
+  const resource = identifyAccess(inputs).id;
   if (ctx.accesses.of(inputs).replaced?.accountId === accountId) return true;
   return accountId !== name && ctx.accounts.isInUse(account, resource);
 }
@@ -317,7 +316,7 @@ export async function sendRevoke(
           connect(ctx, driver).client.revokeAccess({ ...request, issued }, credentialTarget),
         );
       } catch (error) {
-        const revoked = { kind: "access", ...inputs, entry: lineageOf(inputs) };
+        const revoked = { kind: "access", ...inputs, entry: identifyAccess(inputs) };
         requireRevoked(ctx, revoked, earlierAttempt || outcomeIsUnknown(error), error);
       }
     },

@@ -17,13 +17,14 @@ import { requireModesWithinClass } from "./additional-buckets";
 import { classInputs } from "./class-drift";
 import type { AccessInputs, CheckedInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
+import type { AccessRecord } from "../../run/access-records";
 
 const termKeys = [...classInputs, "secretParameters"] as const;
 
 /** Records where a grant in this run finds the class, because the checked inputs may hold an older copy. */
-export function recordClass(ctx: RunContext, checked: AccessInputs, current: CurrentClass): void {
+export function recordClass(record: AccessRecord, checked: AccessInputs, current: CurrentClass): void {
   const isKnown = checked.bucketAccessClassName !== undefined && !containsUnknown([checked.objects, current]);
-  ctx.accesses.of(checked).currentClass = isKnown ? current : undefined;
+  record.declare({ currentClass: isKnown ? current : undefined });
 }
 
 /**

@@ -3,8 +3,9 @@ import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { warnOfGap } from "../../keys/revoke";
 import type { RunContext } from "../../run/context";
 import type { ReplacedAccount } from "../../run/rotations";
-import { select } from "../../util/select";
-import { describeResource } from "../../util/type-token";
+import { identifyAccess } from "../../run/resource-id";
+import type { DiffStep } from "../../run/steps";
+import type { AccessRecord } from "../../run/access-records";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { isBucketRenamed } from "../bucket/renamed-bucket";
 import { isOtherDriver } from "../driver/driver-reference";
@@ -14,10 +15,10 @@ import { warnOfSharedAccount } from "./account";
 import { adopted, retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs } from "./inputs";
-import { recordedRotation, storedAccess } from "./naming";
+import { firstNameOf } from "./naming";
 import { isCaFileRenewed } from "./postgres-address";
 import { plansRenewal } from "./renewal";
-import { accountOf, guardReplacement } from "./replacement";
+import { accountOf, requireReplaceable } from "./replacement";
 import { isOtherServiceAccount } from "./service-account";
 import { ownedAccount, type AccessOutputs } from "./state";
 
@@ -26,8 +27,11 @@ export async function diff(
   ctx: RunContext,
   olds: AccessOutputs,
   news: AccessInputs,
+  { history, reason }: DiffStep,
 ): Promise<pulumi.dynamic.DiffResult> {
   maskGranted(ctx, olds);
+  const record = ctx.accesses.at(history);
+  const isDeclared = reason === "program";
   const replaces = replacingInputs(olds, news);
   if (
     replaces.length === 0 &&
@@ -36,37 +40,36 @@ export async function diff(
   )
     replaces.push("bucketName");
   if (losesReplacedBucket(ctx, olds, news)) replaces.push("additionalBuckets");
-  if (replaces.length > 0) return planReplacement(ctx, olds, news, replaces);
+  if (replaces.length > 0) {
+    // The keys of a released bucket keep working, so the access is replaced later, after its own check.
+    const isReleased = ctx.records.ofDriver(olds.driver, olds.bucketName).isReleased === true;
+    if (!isDeclared && olds.objects === undefined && isReleased) return { changes: true, replaces: [] };
+    return planReplacement(ctx, record, olds, news, replaces);
+  }
   // The Secret still belongs to the lost object when a new account is granted in this run.
-  if (isRecreated(olds.objects?.access, news.objects?.access)) ctx.objectUsage.replace(olds.objects);
-  const record = ctx.accesses.of(olds);
+  if (isRecreated(olds.objects?.access, news.objects?.access))
+    ctx.accesses.replaceObject(olds.objects?.access.uid, record);
   if (rotates(olds, news)) {
     // The old account is revoked last, after all dependents have been updated.
-    record.replaced = {
-      ...replacedAccount(ctx, olds),
-      firstName: olds.rotation?.firstName ?? olds.name,
-      granted: olds.granted,
-      store: storeOf(olds),
-    };
+    const rotated = { firstName: firstNameOf(olds), granted: olds.granted, store: storeOf(olds) };
+    record.expect({ replaced: { ...replacedAccount(ctx, olds), ...rotated } });
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
-  // A refresh also calls diff, with the stored inputs.
-  const isDeclared = ctx.accounts.isRegistered(select(news, inputKeys));
   if (isDeclared) {
-    ctx.accounts.keep(ownedAccount(olds, olds.accountId), describeResource(olds.logicalName, olds.parent));
+    ctx.accounts.keep(ownedAccount(olds, olds.accountId), identifyAccess(olds).id);
     ctx.objectUsage.use(olds.objects);
     if (olds.accountId !== null) warnOfSharedAccount(ctx, olds, olds.accountId);
-    record.current = accountOf(ctx, olds);
+    record.use(accountOf(ctx, olds));
   }
   // The engine diffs with unknown values before it replaces a bucket. The new bucket may get the same ID, but on
   // some stores the permissions are deleted with the old one.
   const isAnyCreated =
     olds.additionalBuckets?.some(({ bucketName }) => isCreated(ctx, olds, bucketName)) === true;
-  if (isAnyCreated || containsUnknown(news.additionalBuckets)) record.hasStaleBucketList = true;
+  if (isAnyCreated || containsUnknown(news.additionalBuckets)) record.expect({ hasStaleBucketList: true });
   return {
     changes:
       (isDeclared && plansRenewal(ctx, olds, news)) ||
-      record.hasStaleBucketList === true ||
+      record.hasStaleBucketList ||
       olds.granted === null ||
       (isDeclared && isCaFileRenewed(olds)) ||
       (olds.drift ?? null) !== null ||
@@ -78,38 +81,31 @@ export async function diff(
 /** Grants the new account first wherever it can exist beside the old one. */
 function planReplacement(
   ctx: RunContext,
+  record: AccessRecord,
   olds: AccessOutputs,
   news: AccessInputs,
   replaces: string[],
 ): pulumi.dynamic.DiffResult {
-  const record = ctx.accesses.ofReplaced(olds);
-  if (!ctx.accounts.isRegistered(select(news, inputKeys))) {
-    // The engine asks whether to delete the access along with a dependency. It is diffed again after its check.
-    if (olds.objects === undefined && ctx.records.ofDriver(olds.driver, olds.bucketName).isReleased === true)
-      return { changes: true, replaces: [] };
-    record.stored ??= storedAccess(olds);
-  }
-  record.storedRotation = recordedRotation(olds);
-  if (record.hasGeneratedName === true) {
-    record.replaced = { ...replacedAccount(ctx, olds), losesBucket: replaces.includes("additionalBuckets") };
+  if (record.hasGeneratedName) {
+    const losesBucket = replaces.includes("additionalBuckets");
+    record.expect({ replaced: { ...replacedAccount(ctx, olds), losesBucket } });
     return { changes: true, replaces, deleteBeforeReplace: false };
   }
-  record.revokedFirst = olds.name;
-  ctx.objectUsage.replace(olds.objects);
-  guardReplacement(ctx, olds, news);
+  ctx.accesses.replaceObject(olds.objects?.access.uid, record);
+  record.expect({ precondition: () => requireReplaceable(ctx, olds, news) });
   if (olds.granted !== null && retainedAccount(olds) === undefined) warnOfGap(ctx, olds.logicalName);
   return { changes: true, replaces, deleteBeforeReplace: true };
 }
 
 /** `--replace` creates a lost bucket again under its name. On some stores, the key has lost its rights with the bucket. */
 function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): boolean {
-  const isGenerated = ctx.accesses.of(olds).hasGeneratedName === true;
+  const isGenerated = ctx.accesses.of(olds).hasGeneratedName;
   return isGenerated && retainedAccount(olds) === undefined && isCreated(ctx, olds, olds.bucketName);
 }
 
 /** True if this run has created the bucket after the account was granted. */
 function isCreated(ctx: RunContext, olds: AccessOutputs, bucketName: string): boolean {
-  const entry = describeResource(olds.logicalName, olds.parent);
+  const entry = identifyAccess(olds).id;
   const isGrantedSince = ctx.accounts.wasCreatedBy(ownedAccount(olds, olds.accountId), entry);
   return !isGrantedSince && ctx.records.ofDriver(olds.driver, bucketName).isCreated === true;
 }
@@ -120,7 +116,7 @@ function losesReplacedBucket(
   olds: AccessOutputs,
   { additionalBuckets = [] }: AccessInputs,
 ): boolean {
-  if (ctx.accesses.of(olds).hasGeneratedName !== true || isUnknown(additionalBuckets)) return false;
+  if (!ctx.accesses.of(olds).hasGeneratedName || isUnknown(additionalBuckets)) return false;
   return (olds.additionalBuckets ?? []).some(
     ({ bucketName, bucketId }) =>
       ctx.records.ofDriver(olds.driver, bucketName).isReplaced === true &&
@@ -176,9 +172,4 @@ function isRequestReplaced({ objects: before }: AccessOutputs, { objects: after 
 function adoptionChanged(olds: AccessInputs, news: AccessInputs): boolean {
   const [before, after] = [adopted(olds), adopted(news)];
   return !isUnknown(after) && !isUnknown(after?.accountId) && before?.accountId !== after?.accountId;
-}
-
-/** The name that identifies an access across rotations. */
-function firstNameOf({ name, rotation }: AccessInputs): string | undefined {
-  return rotation?.firstName ?? name;
 }

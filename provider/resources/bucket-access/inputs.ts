@@ -3,10 +3,8 @@ import type { CredentialProtocol } from "../../contracts/credentials/credentials
 import type { CredentialEntries } from "../../contracts/credentials/reader";
 import type { DriverReference } from "../../driver/reference";
 import type { AccessObjects } from "../../lifecycle/model";
-import type { LiveClass } from "../../run/current-classes";
-import type { RevokeNotFound } from "../../run/revoke-policies";
+import type { RevokeNotFound } from "../../keys/not-found";
 import type { Rotation } from "../../run/rotations";
-import type { WorkloadSecret } from "../../run/access-records";
 import { secretOptionNames, type SecretOptions } from "./secret-data";
 
 export interface ExistingAccount {
@@ -46,12 +44,8 @@ export interface AccessInputs extends SecretOptions {
   typedParameters?: string[];
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;
-  /** The program marked the name as secret. Not stored. */
-  nameIsSecret?: boolean;
   protocol?: CredentialProtocol;
   bucketAccessClassName?: string;
-  /** Not stored. */
-  __liveClass?: LiveClass;
   defaultEndpoint?: string;
   /** The program marked it as secret. */
   secretEndpoint?: boolean;
@@ -66,8 +60,6 @@ export interface AccessInputs extends SecretOptions {
   rotationSince?: string;
   /** Name of the first account, once a replacement has given the access an unrelated one. Set by `check`. */
   lineage?: string;
-  /** The Secret of an AppBucket. Not stored. */
-  workloadSecret?: WorkloadSecret | undefined;
   /** Where Pods mount the token of a role, unless that is the default. Set by `check`. */
   tokenFile?: string;
   /** The layouts carry the key's prefix. Set by `check`, unless the access is unchanged since release 0.3.0. */

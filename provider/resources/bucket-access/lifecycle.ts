@@ -10,7 +10,7 @@ import type { RunContext } from "../../run/context";
 import type { ReplacedAccount } from "../../run/rotations";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
-import { describeResource } from "../../util/type-token";
+import { identifyAccess } from "../../run/resource-id";
 import {
   grantAccess,
   grantNewAccount,
@@ -29,6 +29,7 @@ import {
   failedAccess,
   outputsOf,
   ownedAccount,
+  type AccessHistory,
   type AccessOutputs,
 } from "./state";
 import { activateAccount, guardReissue } from "./replacement";
@@ -51,10 +52,11 @@ import { withStoreAddress } from "./adopted-address";
 export async function create(
   ctx: RunContext,
   news: AccessInputs,
+  history: AccessHistory,
 ): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
   const inputs = checked(ctx, news);
-  const { stored, replaced } = ctx.accesses.of(inputs);
-  const inState = inputs.rotation === undefined ? undefined : stored?.name;
+  const { replaced } = ctx.accesses.at(history);
+  const inState = inputs.rotation === undefined ? undefined : history.entry?.name;
   const outs = await activateAccount(ctx, inputs, async () => {
     // A rotation creates no object for a sidecar to act on, and replacing a leaked key must remain possible.
     if (replaced === undefined) {
@@ -261,7 +263,7 @@ async function grant(
 ): Promise<KnownAccount> {
   const lifecycle = lifecycleOf(ctx, inputs);
   const { name } = inputs;
-  const resource = describeResource(inputs.logicalName, inputs.parent);
+  const resource = identifyAccess(inputs).id;
   const { replaced } = ctx.accesses.of(inputs);
   const existing = await withStoreAddress(ctx, inputs, adoptedAccount(inputs));
   const isAdopted = existing !== undefined;

@@ -1,30 +1,24 @@
 import { keepNameFromUid } from "../../kubernetes/identity";
 import type { AccessRecord } from "../../run/access-records";
-import type { RunContext } from "../../run/context";
-import type { RecordedRotation, StoredAccess } from "../../run/rotations";
-import { describeResource } from "../../util/type-token";
+import { isNew } from "../../run/steps";
 import { isUnknown } from "../../util/values";
-import { generatedName } from "../shared-plan";
+import { generatedName, keepOwner } from "../shared-plan";
 import type { AccessInputs } from "./inputs";
 import { planRotation, rotatedName } from "./rotation";
+import type { AccessHistory } from "./state";
 
-/**
- * Plans the rotation and returns the account name. For a replacement the engine calls `check` without the old inputs,
- * so the plan is carried over in the record.
- */
+/** Plans the rotation and returns the account name. The second `check` of a replacement repeats the first one's plan. */
 export function nameAccount(
-  ctx: RunContext,
+  history: AccessHistory,
   record: AccessRecord,
   olds: Partial<AccessInputs>,
   news: AccessInputs,
   inputs: AccessInputs,
 ): string {
-  const resource = describeResource(news.logicalName, news.parent);
-  const exists = olds.name !== undefined;
-  if (olds.name !== undefined) record.stored = storedAccess({ ...olds, name: olds.name });
-  const replaced = exists ? undefined : record.stored;
-  const before = exists ? undefined : record.replaced;
-  const kept = olds.rotation?.firstName ?? olds.name ?? before?.firstName;
+  const exists = !isNew(history);
+  const replaced = exists ? undefined : (history.plan?.olds ?? history.stored);
+  const firstCheck = exists ? undefined : history.checked;
+  const kept = exists ? firstNameOf(olds) : record.replaced?.firstName;
   const object = inputs.objects?.access;
   // The second check of a rotation has no state, and is for the same object.
   const recorded = { name: kept, object: exists ? olds.objects?.access : object };
@@ -32,34 +26,28 @@ export function nameAccount(
   const firstName = given ?? kept ?? computeName(inputs, replaced?.name);
   const isGenerated = given === undefined && object === undefined;
   const isRenamed = isGenerated && kept === undefined;
-  const lineage = olds.lineage ?? replaced?.lineage ?? (isRenamed ? replaced?.firstName : undefined);
+  const lineage = olds.lineage ?? replaced?.lineage ?? (isRenamed ? firstNameOf(replaced) : undefined);
   if (lineage !== undefined) inputs.lineage = lineage;
-  if (isGenerated && exists) record.hasGeneratedName = true;
+  if (isGenerated && exists) record.declare({ hasGeneratedName: true });
   // Rotated accounts keep the owner of the first account.
-  inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, firstName], exists);
+  if (firstNameOf(firstCheck) === firstName) inputs.driver = keepOwner(inputs.driver, firstCheck);
   if (isUnknown(news.rotation)) return olds.name ?? firstName;
-  if (exists) record.storedRotation = recordedRotation(olds);
-  const rotation = planRotation(record.storedRotation, news.rotation, new Date());
+  const stored = exists ? olds : replaced;
+  const recordedRotation = stored?.rotation && {
+    rotation: { ...stored.rotation, since: stored.rotationSince },
+  };
+  const rotation = planRotation(stored && (recordedRotation ?? {}), news.rotation, new Date());
   if (rotation === undefined) return firstName;
-  if (exists) record.plannedRotation = rotation;
   const { since, ...schedule } = rotation;
-  const planned = exists ? undefined : record.plannedRotation;
-  const { generation } = planned ?? rotation;
+  const generation = firstCheck?.rotation?.generation ?? rotation.generation;
   inputs.rotation = { ...schedule, generation, firstName };
-  inputs.rotationSince = planned?.since ?? since;
+  inputs.rotationSince = firstCheck?.rotationSince ?? since;
   return rotatedName(firstName, generation);
 }
 
-export function storedAccess({
-  name,
-  rotation,
-  lineage,
-}: Partial<AccessInputs> & { name: string }): StoredAccess {
-  return { name, firstName: rotation?.firstName ?? name, lineage };
-}
-
-export function recordedRotation({ rotation, rotationSince }: Partial<AccessInputs>): RecordedRotation {
-  return rotation === undefined ? {} : { rotation: { ...rotation, since: rotationSince } };
+/** The name of an account before its rotations. */
+export function firstNameOf({ name, rotation }: Partial<AccessInputs> = {}): string | undefined {
+  return rotation?.firstName ?? name;
 }
 
 /**

@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { adopted, existingAccountProblem, withStoredNames } from "./existing-account";
 import { nameAccount } from "./naming";
-import { lineageOf, rotationProblem } from "./rotation";
-import { inputKeys, type AccessInputs } from "./inputs";
-import { newTokenFile, requestedAccount } from "./state";
+import { rotationProblem } from "./rotation";
+import type { AccessInputs } from "./inputs";
+import { newTokenFile, requestedAccount, type AccessHistory } from "./state";
 import { protocols, type AuthenticationType } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
@@ -25,7 +25,8 @@ import { keepObjects } from "../../lifecycle/objects";
 import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
 import type { Rotation } from "../../run/rotations";
-import { describeResource } from "../../util/type-token";
+import { identifyAccess, type ResourceId } from "../../run/resource-id";
+import { isNew } from "../../run/steps";
 import type { RunContext } from "../../run/context";
 import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
 import { checkEnforcedRights, keyPrefixOf } from "./enforced-rights";
@@ -36,6 +37,7 @@ import { secretOptionNames, validateSecretOptions, type ExpectedCredentials } fr
 import { LayoutError } from "./secret-layouts";
 import { storeBucketNameProblem } from "./store-bucket-name";
 import { checkServiceAccount, keepServiceAccount } from "./service-account";
+import type { AccessObjects } from "../../lifecycle/model";
 
 const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
 
@@ -47,9 +49,11 @@ const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
 export function check(
   ctx: RunContext,
   olds: Partial<AccessInputs>,
-  { nameIsSecret, workloadSecret, __liveClass: liveClass, ...program }: AccessInputs,
+  program: AccessInputs,
+  history: AccessHistory,
   resourceKind: string,
 ): pulumi.dynamic.CheckResult<AccessInputs> {
+  const { nameIsSecret, workloadSecret, __liveClass: liveClass } = history.options;
   const failures = new CheckFailures();
   const news = withoutNestedNulls(program);
   const inputs: AccessInputs = {
@@ -58,7 +62,13 @@ export function check(
     logicalName: olds.logicalName ?? news.logicalName,
   };
   keepParent(olds, inputs);
-  recordResource(ctx, olds, news, inputs);
+  ctx.drivers.record(inputs.driver);
+  const record = ctx.accesses.at(history);
+  if (isNew(history)) {
+    // The engine can replace an access against the result of `diff`, which has kept its account.
+    record.use(undefined);
+    if (history.entry !== undefined) ctx.accounts.release(history.entry.id);
+  }
   keepBucket(olds, inputs);
   const objects = keepObjects(olds.objects, news.objects);
   if (objects !== undefined) inputs.objects = objects;
@@ -115,15 +125,11 @@ export function check(
   failures.validate("existingAccount", news.existingAccount, (value) =>
     existingAccountProblem(value, inputs),
   );
-  const { driver: storedDriver = inputs.driver, logicalName = news.logicalName } = olds;
-  const stored = olds.name === undefined ? undefined : { ...olds, driver: storedDriver, logicalName };
-  const record = ctx.accesses.declare(news, stored);
-  const name = nameAccount(ctx, record, olds, news, inputs);
+  const name = nameAccount(history, record, olds, news, inputs);
   inputs.name = name;
-  ctx.accesses.index(inputs, record);
   ctx.accesses.declareSecret(record, news.parent ?? "", workloadSecret);
   // An existing access keeps the folder of its token, or its Pods would restart.
-  const tokenFile = stored === undefined ? newTokenFile({ ...inputs, workloadSecret }) : olds.tokenFile;
+  const tokenFile = isNew(history) ? newTokenFile(inputs, history.options) : olds.tokenFile;
   if (tokenFile !== undefined) inputs.tokenFile = tokenFile;
   const declared = {
     ...select(news, classInputs),
@@ -131,31 +137,31 @@ export function check(
   };
   warnOfClassDrift(ctx, olds, inputs, declared);
   if (!keepsDriver)
-    recordClass(ctx, inputs, liveClass ?? { ...declared, ...select(news, ["secretParameters"]) });
+    recordClass(record, inputs, liveClass ?? { ...declared, ...select(news, ["secretParameters"]) });
   checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
   checkEnforcedRights(ctx, failures, inputs);
   checkSecretOptions(failures, olds, inputs);
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
-  recordRevokePolicy(ctx, olds, inputs);
   const { driver, authenticationType } = inputs;
   // Grants are idempotent, so two resources with one name would share an account.
-  const problem = duplicateNameProblem(ctx.accounts, "access", { driver, name, resource: news });
+  const problem = duplicateNameProblem(ctx.accounts, "access", { driver, name, history });
   if (problem !== undefined) failures.add("name", problem, "DuplicateName");
   // An aliased resource keeps its stored name until it is replaced.
-  const names = [
-    describeResource(news.logicalName, news.parent),
-    describeResource(inputs.logicalName, inputs.parent),
-  ] as const;
+  const names = [history.id, identifyAccess(inputs).id] as const;
   if (adopted(inputs) === undefined) ctx.accounts.declare(requestedAccount({ ...inputs, name }), ...names);
   recordAdoption(ctx, inputs, names);
-  failures.validate(
-    "objects",
-    inputs.objects,
-    (known) => ctx.secretWriters.problem(known, news),
-    "DuplicateName",
-  );
-  const isNew = olds.authenticationType !== authenticationType;
-  if (isNew && typeof given === "string" && given !== authenticationType) {
+  if (!isUnknown(news.parent))
+    failures.validate(
+      "objects",
+      inputs.objects,
+      (known) => sharedSecretProblem(ctx, known, history.id),
+      "DuplicateName",
+    );
+  if (
+    olds.authenticationType !== authenticationType &&
+    typeof given === "string" &&
+    given !== authenticationType
+  ) {
     ctx.log.warn(
       "access",
       news.logicalName,
@@ -163,9 +169,26 @@ export function check(
     );
   }
   ctx.objectUsage.declare(inputs.objects, names);
-  ctx.accounts.register(select(inputs, inputKeys));
   const kept = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(kept));
+}
+
+/** Reports a Secret that two accesses share, before the second account is granted. */
+function sharedSecretProblem(
+  ctx: RunContext,
+  objects: AccessObjects,
+  writer: ResourceId,
+): string | undefined {
+  const {
+    kubernetes,
+    access: { namespace },
+    secretName,
+  } = objects;
+  const other = ctx.secretWriters.otherWriter({ kubernetes, namespace, secretName, writer });
+  return (
+    other &&
+    `Secret ${namespace}/${secretName} is also written by the access ${other}. Use a separate Secret for each access.`
+  );
 }
 
 function checkSecretOptions(
@@ -205,7 +228,7 @@ function isBundled({ s3, contract }: AccessInputs["driver"]): boolean {
 function recordAdoption(
   ctx: RunContext,
   { driver, bucketId, existingAccount }: AccessInputs,
-  resourceNames: readonly string[],
+  resourceNames: readonly ResourceId[],
 ): void {
   if (existingAccount === undefined || isUnknown(existingAccount)) return;
   ctx.accounts.adopt({ driver, ids: [[bucketId, existingAccount.accountId]] }, resourceNames);
@@ -232,26 +255,6 @@ function withoutNullTrigger(rotation: Rotation): Rotation {
   const given = { ...rotation };
   delete given.trigger;
   return given;
-}
-
-/** Applies the program's `revokeNotFound` to the old account as well. */
-function recordRevokePolicy(ctx: RunContext, olds: Partial<AccessInputs>, inputs: AccessInputs): void {
-  if (isUnknown(inputs.revokeNotFound)) return;
-  const lineages = [lineageOf(inputs)];
-  if (olds.driver !== undefined) lineages.push(lineageOf({ ...olds, driver: olds.driver }));
-  ctx.revokePolicies.set(lineages, inputs.revokeNotFound);
-}
-
-function recordResource(
-  ctx: RunContext,
-  olds: Partial<AccessInputs>,
-  news: AccessInputs,
-  inputs: AccessInputs,
-): void {
-  ctx.drivers.record(inputs.driver);
-  const resource = describeResource(news.logicalName, news.parent);
-  const entry = olds.name === undefined ? undefined : describeResource(inputs.logicalName, inputs.parent);
-  ctx.accounts.recordStateName(inputs.driver, resource, entry);
 }
 
 /** GRPC-013: a grant requires the ID that the create returned. */

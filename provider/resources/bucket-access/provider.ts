@@ -1,48 +1,73 @@
-import { create, read, update } from "./lifecycle";
-import { remove } from "./remove";
-import { withCheckedTerms, withGrantedTerms } from "./current-class";
-import { diff } from "./diff";
-import { withWaitingKeys } from "./waiting-keys";
-import { check } from "./plan";
-import type { AccessInputs } from "./inputs";
-import type { AccessOutputs } from "./state";
-import { withAccessRecord } from "./store-record";
-import { withAppKey } from "../app-key";
-import { withS3Validation } from "../driver/s3-requests";
-import { withSecretTarget } from "../secret-target";
+import { announceWaitingKeys } from "../../keys/waiting-list";
 import { hosted } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
+import { withSteps } from "../../pulumi/operations";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { identifyAccess } from "../../run/resource-id";
+import { announceToSecret, requireRightsToRestart } from "../app-key";
+import { checkS3Request } from "../driver/s3-requests";
+import { requireSecretNamespace } from "../secret-target";
+import { withCheckedTerms, withGrantedTerms } from "./current-class";
+import { diff } from "./diff";
+import type { AccessInputs } from "./inputs";
+import { create, read, update } from "./lifecycle";
+import { check } from "./plan";
+import { remove } from "./remove";
+import { accountOf } from "./replacement";
+import type { AccessOutputs } from "./state";
+import { accessGuard, publishHiddenBucket } from "./store-record";
+import { inheritingKeys, revokingDueKeys, withSecretTerms } from "./waiting-keys";
 
-/** The operations that `BucketAccess` and `DeploymentAccess` share. */
-export function accessOperations(ctx: RunContext, resourceKind: string) {
-  const operations = withAccessRecord(
-    ctx,
-    withWaitingKeys(ctx, {
-      check: (olds, news) => Promise.resolve(check(ctx, olds, news, resourceKind)),
-      diff: (_id, olds, news) => diff(ctx, withCheckedTerms(olds, news), news),
-      create: (inputs) => create(ctx, inputs),
-      read: (id, props) => read(ctx, id, props),
-      update: async (_id, olds, news) => update(ctx, olds, withGrantedTerms(olds, news)),
-      delete: (_id, outputs) => remove(ctx, outputs),
-    }),
-  );
-  return withAppKey(ctx, (access) => ctx.accesses.of(access), operations);
+/** The operations that `BucketAccess` and `DeploymentAccess` share. @param target The type of the accessed resource. */
+export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.Deployment") {
+  const store = accessGuard(ctx);
+  return withSteps<AccessInputs, AccessOutputs>(ctx, identifyAccess, {
+    check(olds, news, history) {
+      const result = check(ctx, olds, news, history, target);
+      publishHiddenBucket(ctx, news, history.options.bucketRecord);
+      return target === "cosi.Bucket" ? checkS3Request(ctx, "access", olds, result, history.options) : result;
+    },
+
+    async diff(_id, olds, news, step) {
+      const result = await diff(ctx, withCheckedTerms(olds, news), news, step);
+      if (step.reason !== "program") return result;
+      announceToSecret(ctx.accesses.at(step.history), olds, news, result);
+      if (olds.retiredAccounts === undefined || result.replaces?.length) return result;
+      const isKeyDue = announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
+      return isKeyDue ? { ...result, changes: true } : result;
+    },
+
+    async create(inputs, history) {
+      await requireSecretNamespace(ctx, history);
+      await requireRightsToRestart(ctx, ctx.accesses.at(history));
+      return store.write(undefined, inputs, history.options, () =>
+        inheritingKeys(ctx, inputs, () => create(ctx, inputs, history)),
+      );
+    },
+
+    async update(_id, olds, news, history) {
+      await requireRightsToRestart(ctx, ctx.accesses.at(history));
+      return store.write(olds, news, history.options, () =>
+        revokingDueKeys(ctx, olds, news, async () => update(ctx, olds, withGrantedTerms(olds, news))),
+      );
+    },
+
+    async read(id, olds) {
+      const result = await store.read(olds, () => read(ctx, id, olds));
+      return result.props === undefined ? result : { ...result, props: withSecretTerms(result.props) };
+    },
+
+    async delete(_id, olds, step) {
+      await requireRightsToRestart(ctx, ctx.accesses.at(step.history));
+      await store.delete(olds, () => remove(ctx, olds, step));
+    },
+  });
 }
 
 export function createProvider(ctx: RunContext) {
-  return hosted(
-    ctx,
-    withTypeValidation<AccessInputs, AccessOutputs>(
-      "BucketAccess",
-      withS3Validation(ctx, "access", withSecretTarget(ctx, accessOperations(ctx, "cosi.Bucket"))),
-      {
-        endpoint: "defaultEndpoint",
-        region: "defaultRegion",
-      },
-    ),
-  );
+  const names = { endpoint: "defaultEndpoint", region: "defaultRegion" };
+  return hosted(ctx, withTypeValidation("BucketAccess", accessOperations(ctx, "cosi.Bucket"), names));
 }
 
 export const provider = createProvider(processContext);

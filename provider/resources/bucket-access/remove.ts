@@ -12,7 +12,7 @@ import type { RunContext } from "../../run/context";
 import type { Observations } from "../../keys/facts";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../util/errors";
-import { describeResource } from "../../util/type-token";
+import { identifyAccess } from "../../run/resource-id";
 import { deleteAtDriver } from "../bucket/calls";
 import { accessLifecycle } from "../model-registry";
 import { issuedFields, type KnownAccount } from "./account";
@@ -22,27 +22,21 @@ import { maskGranted } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./key-verifier";
 import { revokeWaitingTokens } from "./renewal";
-import {
-  accountOf,
-  isFinalDeletion,
-  oldCredentialDetector,
-  sharesLogin,
-  warnOfSharedLogin,
-} from "./replacement";
+import { accountOf, oldCredentialDetector, sharesLogin, warnOfSharedLogin } from "./replacement";
 import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
-import { failedAccess, requestedAccount, type AccessOutputs } from "./state";
+import { failedAccess, requestedAccount, type AccessDelete, type AccessOutputs } from "./state";
 import { narrowWaitingKeys, revokerOf } from "./waiting-keys";
 
 /** Revokes the keys of a state entry that its successor does not keep, then releases its Kubernetes objects. */
-export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: AccessDelete): Promise<void> {
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
-  const call = deleteCall(ctx, accountOf(ctx, outputs));
+  const call = deleteCall(ctx, accountOf(ctx, outputs), deletion);
   const { record, credentials } = call.account;
   await record.precondition?.();
   const buckets = call.successor?.buckets ?? [];
   await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, call, revokerOf(ctx, outputs)), buckets);
-  if (record.revoked.get(outputs.name) === "waiting") return revokeWaitingTokens(ctx, outputs, outputs);
+  if (record.key(outputs.name).revokedAs === "waiting") return revokeWaitingTokens(ctx, outputs, outputs);
 
   const observed: Observations = {
     shared: isUsedElsewhere(ctx, outputs, outputs.accountId),
@@ -51,8 +45,8 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<v
   };
   const send = async (permit: RevokePermit) => {
     await revokeWaitingTokens(ctx, outputs, outputs);
-    await revokeEntry(permit, ctx, outputs);
-    record.revoked.set(outputs.name, "entry");
+    await revokeEntry(permit, ctx, outputs, deletion.planned !== "deleteFirst");
+    record.recordKey(outputs.name, { revokedAs: "entry" });
   };
   const decision = await (credentials === undefined
     ? revokeByEvidence({ ...observed, hasCredentials: false }, send)
@@ -77,16 +71,22 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs): Promise<v
   await releaseObjects(ctx, outputs, outputs);
 }
 
-async function revokeEntry(permit: RevokePermit, ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+/** @param isFinal False if the replacement is granted next. It may reuse the objects, and the Secret still has this key. */
+async function revokeEntry(
+  permit: RevokePermit,
+  ctx: RunContext,
+  outputs: AccessOutputs,
+  isFinal: boolean,
+): Promise<void> {
   const lifecycle = lifecycleOf(ctx, outputs);
   if (outputs.accountId === null) await lifecycle?.requireOwn();
   if (outputs.nothingMade === true) return lifecycle?.markRevoked(outputs);
-  if (outputs.accountId === null) return revokeUnconfirmed(ctx, outputs);
+  if (outputs.accountId === null) return revokeUnconfirmed(ctx, outputs, isFinal);
   const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
   await revoke(permit, ctx, outputs, account, {
     journal: lifecycle,
-    containsCredentials: oldCredentialDetector(ctx, outputs),
-    deletesObjects: isFinalDeletion(ctx, outputs),
+    ...(isFinal && { containsCredentials: oldCredentialDetector(ctx, outputs) }),
+    deletesObjects: isFinal,
   }).catch((error: unknown) => {
     // Pulumi keeps the state of a failed delete as it was, so a revert would find nothing to repair.
     // An account with a successor is never used again, and the advice would end the successor's key.
@@ -104,7 +104,7 @@ async function revokeEntry(permit: RevokePermit, ctx: RunContext, outputs: Acces
 
 /** The account's new owner may use other objects. Release these, or their finalizers would block deletion. */
 async function releaseUnusedObjects(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
-  if (ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) return;
+  if (ctx.objectUsage.isUsed(outputs.objects, identifyAccess(outputs).id)) return;
   await lifecycleOf(ctx, outputs)?.requireOwn();
   await releaseObjects(ctx, outputs, outputs);
 }
@@ -123,12 +123,15 @@ export async function releaseObjects(ctx: RunContext, inputs: CheckedInputs, key
 }
 
 /** Finds and revokes the account of a grant whose outcome is unknown. */
-async function revokeUnconfirmed(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+async function revokeUnconfirmed(
+  ctx: RunContext,
+  outputs: AccessOutputs,
+  deletesObjects: boolean,
+): Promise<void> {
   const account = await recoverAccount(ctx, outputs);
   if (account === null) return;
   // Some drivers give one account to several accesses.
   const shared = isUsedElsewhere(ctx, outputs, account.accountId);
-  const deletesObjects = isFinalDeletion(ctx, outputs);
   try {
     await revokeByEvidence({ shared, handedOut: false }, (permit) =>
       revoke(permit, ctx, outputs, account, { deletesObjects }),
@@ -158,7 +161,7 @@ export async function revokeOrphans(
     const orphan = { ...inputs, name };
     const account = recordedId === undefined ? await recoverAccount(ctx, orphan) : { accountId: recordedId };
     const ids = account === null ? [] : [[inputs.bucketId, account.accountId]];
-    const entry = describeResource(inputs.logicalName, inputs.parent);
+    const entry = identifyAccess(inputs).id;
     const shared = ctx.accounts.usageOf({ ...requestedAccount(orphan), ids }, entry) !== undefined;
     await revokeByEvidence({ shared, handedOut, losesRecord: deletesObjects }, async (permit) => {
       await lifecycle?.markRevokeSent({ name });

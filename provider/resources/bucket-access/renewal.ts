@@ -3,11 +3,10 @@
 import { expiringToken, isShortLived } from "../../contracts/credentials/expiry";
 import { computedName } from "../../contracts/fields/naming";
 import { FailedResourceError } from "../../pulumi/failed";
-import { firstAccountOf } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource } from "../../deletion/in-use";
 import { errorDetail, withCode } from "../../util/errors";
-import { describeResource } from "../../util/type-token";
+import { firstAccountOf, identifyAccess } from "../../run/resource-id";
 import { nonEmpty, readString } from "../../util/values";
 import type { GrantedAccount, KnownAccount, WaitingToken } from "./account";
 import { grantNewAccount, recoverAccount, revokeAccount } from "./calls";
@@ -46,7 +45,7 @@ export async function renew(
   const name = computedName(inputs.driver.seed, inputs.name, [old.grantedAt, oldExpiry]);
   const earlier = old.renewal?.superseded ?? [];
   const others = earlier.filter((account) => account.name !== name);
-  const resource = describeResource(inputs.logicalName, inputs.parent);
+  const resource = identifyAccess(inputs).id;
   // If the driver returns the old account with unusable credentials, it must not be rolled back.
   ctx.accounts.keep(ownedAccount(inputs, old.accountId), resource);
   const lineage = firstAccountOf(inputs) ?? inputs.name;
@@ -59,7 +58,7 @@ export async function renew(
     const renewal = { stalled: false, superseded: [...others, { name, accountId, expiry: null }] };
     throw failedAccess(inputs, { ...old, renewal }, error.message, error.cause);
   }
-  ctx.accounts.recordStateName(inputs.driver, resource, undefined);
+  ctx.accounts.release(resource);
   const expiry = expiryOf(inputs, granted);
   const isLonger = expiry === null || Date.parse(expiry) > Date.parse(oldExpiry ?? "");
   const fresh = { ...granted, grantedAt: new Date().toISOString() };
@@ -94,7 +93,7 @@ export async function revokeExpired(
   account: KnownAccount,
 ): Promise<KnownAccount> {
   if (account.renewal === undefined) return account;
-  const resource = describeResource(inputs.logicalName, inputs.parent);
+  const resource = identifyAccess(inputs).id;
   const revoke = async ({ accountId, expiry }: WaitingToken) => {
     if (accountId === null) return false;
     const shared = ctx.accounts.usageOf(ownedAccount(inputs, accountId), resource) !== undefined;

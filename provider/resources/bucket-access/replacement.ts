@@ -17,6 +17,7 @@ import { select } from "../../util/select";
 import { containsUnknown, plain } from "../../util/values";
 import { isOtherDriver } from "../driver/driver-reference";
 import { accessLifecycle } from "../model-registry";
+import { identifyAccess } from "../../run/resource-id";
 
 /** Checked inputs or a state entry, for the decision about its keys. */
 export function accountOf(
@@ -76,9 +77,9 @@ export async function activateAccount(
   obtain: () => Promise<KnownAccount>,
 ): Promise<AccessOutputs> {
   const record = ctx.accesses.of(inputs);
-  record.current = accountOf(ctx, inputs);
+  record.use(accountOf(ctx, inputs));
   const outputs = outputsOf(inputs, await obtain());
-  record.current = accountOf(ctx, plain(outputs) as AccessOutputs);
+  record.use(accountOf(ctx, plain(outputs) as AccessOutputs));
   return outputs;
 }
 
@@ -93,10 +94,11 @@ export async function guardReissue(
   olds?: AccessOutputs,
 ): Promise<void> {
   const account = accountOf(ctx, inputs);
-  const { replaced, revoked, stored } = account.record;
-  const previous = olds ? accountOf(ctx, olds) : replaced?.account;
+  const { record } = account;
+  const { entry, plan } = ctx.steps.of(identifyAccess(inputs));
+  const previous = olds ? accountOf(ctx, olds) : record.replaced?.account;
   // Granting a role again keeps its sessions.
-  if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || revoked.size > 0) return;
+  if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || record.hasRevokedKey()) return;
   // A claim whose bucket is new has no earlier key.
   const isNewBucket = ctx.records.ofDriver(inputs.driver, inputs.bucketName).isCreated === true;
   if (inputs.objects !== undefined && previous === undefined && isNewBucket) return;
@@ -105,7 +107,11 @@ export async function guardReissue(
       // A state from before the access was added does not have the account, but its Secret is there.
       const isOwn =
         isWrittenFor(account, secret) && stackIdOf(secret.object) === stackIdOfSeed(inputs.driver.seed);
-      return (isOwn && stored === undefined) || (await mayBeInState(ctx, inputs)) ? 0 : undefined;
+      // An access that `diff` deletes first is only created again after its account was revoked.
+      const mayExist =
+        (isOwn && entry === undefined) ||
+        (plan?.order !== "deleteFirst" && (await mayBeInState(ctx, inputs)));
+      return mayExist ? 0 : undefined;
     }
     const { values, writtenAt } = secret;
     const { credentials } = previous;
@@ -116,8 +122,6 @@ export async function guardReissue(
 }
 
 async function mayBeInState(ctx: RunContext, inputs: CheckedInputs): Promise<boolean> {
-  // An access that was diffed is only created again after its account was revoked.
-  if (ctx.accesses.of(inputs).revokedFirst !== undefined) return false;
   const entries = await ctx.state.resources();
   const hasAccount = (entry: unknown) =>
     fieldAt(entry, "pendingReplacement") !== true &&
@@ -148,9 +152,8 @@ export function warnOfSharedLogin(
   );
 }
 
-/** An account that is revoked before its replacement is granted may still be in the Secret. */
+/** Detects the credentials that the account does not share with its successor. */
 export function oldCredentialDetector(ctx: RunContext, outputs: AccessOutputs): CredentialDetector {
-  if (!isFinalDeletion(ctx, outputs)) return () => false;
   return credentialDetector(outputs, replacementLogin(ctx, outputs));
 }
 
@@ -159,31 +162,21 @@ function replacementLogin(ctx: RunContext, outputs: AccessOutputs): readonly str
   return current?.name === outputs.name ? [] : (current?.credentials?.login ?? []);
 }
 
-/** False for a delete-before-replace, which may reuse the Kubernetes objects. */
-export function isFinalDeletion(ctx: RunContext, outputs: AccessOutputs): boolean {
-  return ctx.accesses.of(outputs).revokedFirst !== outputs.name;
-}
-
 /** Looks for obstacles to the new grant before the old Secret and key are deleted. */
-export function guardReplacement(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): void {
-  const { objects, driver } = olds;
-  ctx.accesses.of(olds).precondition = async () => {
-    // The engine also diffs with unknown values, before it replaces a dependency. Then only the grant can check.
-    if (!containsUnknown(news.driver) && !isOtherDriver(driver, news.driver)) {
-      const { name, bucketId, bucketName, authenticationType } = olds;
-      await requireExtensionSupport(ctx, {
-        authenticationType,
-        ...news,
-        name,
-        bucketId,
-        bucketName,
-        ...select(olds, ["objects"]),
-      });
-    }
-    if (objects === undefined) return;
-    // OS1-006: a running sidecar would stop the grant. The stored setting is that of the access's creation.
-    const current = ctx.controllerChecks.get(`${objects.model}/${objects.access.namespace}`);
-    const checked = current === undefined ? objects : { ...objects, conflictingDeployment: current };
-    await accessLifecycle(ctx, checked).requireNoController(driver.driverName);
-  };
+export async function requireReplaceable(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  news: AccessInputs,
+): Promise<void> {
+  const { objects, driver, name, bucketId, bucketName, authenticationType } = olds;
+  // The engine also diffs with unknown values, before it replaces a dependency. Then only the grant can check.
+  if (!containsUnknown(news.driver) && !isOtherDriver(driver, news.driver)) {
+    const stored = { name, bucketId, bucketName, ...select(olds, ["objects"]) };
+    await requireExtensionSupport(ctx, { authenticationType, ...news, ...stored });
+  }
+  if (objects === undefined) return;
+  // OS1-006: a running sidecar would stop the grant. The stored setting is that of the access's creation.
+  const current = ctx.controllerChecks.get(`${objects.model}/${objects.access.namespace}`);
+  const checked = current === undefined ? objects : { ...objects, conflictingDeployment: current };
+  await accessLifecycle(ctx, checked).requireNoController(driver.driverName);
 }

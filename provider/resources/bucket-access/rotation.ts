@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
 import { maximumNameLength } from "../../contracts/fields/naming";
 import type { PlannedRotation, RecordedRotation } from "../../run/rotations";
-import { firstAccountOf, type AccessIdentity } from "../../run/access-records";
 import { isTriggered, type RotationSchedule } from "../../keys/waiting-key";
-import { isUnknown, digest } from "../../util/values";
+import { isUnknown } from "../../util/values";
 
 export const dayInMilliseconds = 86_400_000;
 /** One year. */
@@ -54,11 +53,6 @@ export function rotatedName(firstName: string, generation: number): string {
   const hash = createHash("sha256").update(firstName).digest("hex").slice(0, 6);
   const suffix = `-r${generation}-${hash}`;
   return firstName.slice(0, maximumNameLength - suffix.length).replace(/[.-]+$/, "") + suffix;
-}
-
-/** Identifies an access across its rotations and replacements. */
-export function lineageOf(access: Partial<AccessIdentity> & Pick<AccessIdentity, "driver">): string {
-  return digest(["access", access.driver.seed, firstAccountOf(access)]);
 }
 
 export function rotationProblem(rotation: RotationSchedule): string | undefined {

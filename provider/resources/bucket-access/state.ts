@@ -1,7 +1,8 @@
 import { storeScope } from "../../driver/call/store-scope";
 import { createHash } from "node:crypto";
 import { computedName } from "../../contracts/fields/naming";
-import { describeResource } from "../../util/type-token";
+import { qualifiedName, withoutStack } from "../../util/type-token";
+import type { DeleteStep, History, Options } from "../../run/steps";
 import { contractOf } from "../../contracts/registry";
 import {
   readCredentials,
@@ -73,6 +74,9 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<Pr
   schemaVersion: typeof stateFormat;
 }
 
+export type AccessHistory = History<AccessInputs, AccessOutputs>;
+export type AccessDelete = DeleteStep<AccessInputs, AccessOutputs>;
+
 /** The account's entry in the ownership index. The name alone is not enough: some drivers create an account per grant. */
 export function ownedAccount(
   inputs: CheckedInputs & { __store?: string },
@@ -143,10 +147,10 @@ export function credentialsOf(
 }
 
 /** Each access of a component has its own folder for a token, so that a container can mount several. */
-export function newTokenFile(inputs: AccessInputs): string | undefined {
-  const { authenticationType, workloadSecret, objects, logicalName, parent } = inputs;
+export function newTokenFile(inputs: AccessInputs, { workloadSecret }: Options): string | undefined {
+  const { authenticationType, objects, logicalName, parent } = inputs;
   if (authenticationType !== "IAM" || (workloadSecret ?? objects) === undefined) return undefined;
-  const folder = computedName("", logicalName, describeResource(logicalName, parent));
+  const folder = computedName("", logicalName, qualifiedName(logicalName, parent && withoutStack(parent)));
   return `/var/run/secrets/pulumi-cosi/${folder}/token`;
 }
 

@@ -1,22 +1,18 @@
 import type { ExpectedStore, Succession } from "../../contracts/metadata";
-import type { CompleteProvider } from "../../pulumi/hosted";
-import { firstAccountOf } from "../../run/access-records";
+import { firstAccountOf } from "../../run/resource-id";
 import type { RunContext } from "../../run/context";
-import type { Ownership } from "../../run/store-records";
+import type { BucketRecordInput, Ownership } from "../../run/store-records";
 import { containsUnknown } from "../../util/values";
-import { ownershipOf, storeOf, withStoreRecord } from "../driver/store-record";
-import type { BucketRecordInput } from "../driver/record-input";
+import { ownershipOf, storeOf, StoreGuard } from "../driver/store-record";
 import { retainedAccount } from "./existing-account";
 import { storeSetting } from "./store-address";
 import type { AccessInputs } from "./inputs";
 import { rotatedName } from "./rotation";
 import type { AccessOutputs } from "./state";
 
-type Provider = CompleteProvider<AccessInputs, AccessOutputs>;
-
 /** Guards the calls of an access with its own record and with those of its buckets. */
-export function withAccessRecord(ctx: RunContext, operations: Provider): Provider {
-  const provider = withStoreRecord(ctx, operations, (olds, news) => ({
+export function accessGuard(ctx: RunContext) {
+  return new StoreGuard<AccessInputs, AccessOutputs>(ctx, (olds, news) => ({
     store: olds === undefined ? news && storeOfGrant(ctx, news) : storeOfAccess(ctx, olds, news),
     // A delete expects nothing of the buckets: the account must be revoked whoever has them now.
     buckets:
@@ -29,15 +25,6 @@ export function withAccessRecord(ctx: RunContext, operations: Provider): Provide
     account: ownershipOfAccounts(olds, news),
     created: olds?.granted && retainedAccount(olds) === undefined ? "account" : undefined,
   }));
-  return {
-    ...provider,
-    async check(olds, { bucketRecord, ...news }: AccessInputs & { bucketRecord?: BucketRecordInput }) {
-      const result = await provider.check(olds, news);
-      if (bucketRecord !== undefined && !containsUnknown(bucketRecord))
-        publishHidden(ctx, news, bucketRecord);
-      return result;
-    },
-  };
 }
 
 function successionOf(ctx: RunContext, access: AccessInputs): Succession | undefined {
@@ -52,9 +39,13 @@ function successionOf(ctx: RunContext, access: AccessInputs): Succession | undef
 }
 
 /** Publishes the record of a bucket that the provider has not seen in this run. */
-function publishHidden(ctx: RunContext, access: AccessInputs, { store, ownership }: BucketRecordInput): void {
+export function publishHiddenBucket(
+  ctx: RunContext,
+  access: AccessInputs,
+  { store, ownership }: BucketRecordInput = {},
+): void {
   const { driver, bucketId, bucketName: name } = access;
-  if (typeof store !== "string" || containsUnknown([driver.seed, bucketId])) return;
+  if (typeof store !== "string" || containsUnknown([driver.seed, bucketId, store, ownership])) return;
   if (ctx.bucketRecords.get(driver, bucketId) !== undefined) return;
   const record = { store: storeOf({ ...access, name, __store: store }), ownership: ownership ?? undefined };
   ctx.bucketRecords.set(driver, bucketId, record);

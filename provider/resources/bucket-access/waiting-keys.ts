@@ -1,91 +1,68 @@
 // The waiting keys of an access in direct mode.
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../../driver/call/outcome";
-import {
-  announceWaitingKeys,
-  inheritWaitingKeys,
-  updateWaitingKeys,
-  type Revoker,
-} from "../../keys/waiting-list";
+import { inheritWaitingKeys, updateWaitingKeys, type Revoker } from "../../keys/waiting-list";
 import { withProperties } from "../../pulumi/failed";
-import type { CompleteProvider } from "../../pulumi/hosted";
 import { maskParameters } from "../../pulumi/secret-input";
-import { firstAccountOf } from "../../run/access-records";
+import { firstAccountOf } from "../../run/resource-id";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
-import { select } from "../../util/select";
 import { plain, secretOutput } from "../../util/values";
 import { accessLifecycle } from "../model-registry";
 import { isUsedElsewhere, sendRevoke, setAdditionalBuckets } from "./calls";
 import { maskGranted } from "./granted-secrets";
-import { inputKeys, type AccessInputs } from "./inputs";
+import type { AccessInputs } from "./inputs";
 import { isSameLogin, loginOf } from "./login";
 import { accountOf, bucketsOf } from "./replacement";
 import type { AccessOutputs, WaitingAccount } from "./state";
+import type { AccessRecord } from "../../run/access-records";
 
-type Provider = CompleteProvider<AccessInputs, AccessOutputs>;
+/** Runs the grant of a new account, which lists the keys that stay valid beside it in `retiredAccounts`. */
+export async function inheritingKeys<Result extends { outs?: AccessOutputs }>(
+  ctx: RunContext,
+  inputs: AccessInputs,
+  create: () => Promise<Result>,
+): Promise<Result> {
+  const account = accountOf(ctx, inputs);
+  account.record.use(account);
+  const { keys, announce } = await inheritWaitingKeys(ctx, account);
+  const replaced = account.record.replaced?.account;
+  requireKnownBuckets(inputs, keys, replaced?.buckets ?? []);
+  const created = await create().catch(listing(keys));
+  if (created.outs === undefined || keys.length === 0) return created;
+  // Some drivers return the same account or key again.
+  const { accountId, granted } = plain(created.outs) as AccessOutputs;
+  const isSameKey = isSameLogin(replaced?.credentials?.login ?? [], loginOf(granted));
+  const others = keys.filter(
+    (old) => old.accountId !== accountId && !(isSameKey && old.name === replaced?.name),
+  );
+  announce(others);
+  // The delete of the old entry takes the buckets away, after the rollout.
+  const narrowed = others.map((key) => limitedTo(key, account.buckets));
+  return { ...created, outs: list(account.record, created.outs, narrowed) };
+}
 
-/** Maintains the output `retiredAccounts`. */
-export function withWaitingKeys(ctx: RunContext, provider: Provider): Provider {
-  /** Also tells the deletes of this run which keys are listed. */
-  function list<Outputs extends object>(
-    inputs: AccessInputs,
-    outputs: Outputs,
-    waitingKeys: WaitingAccount[],
-  ) {
-    const record = ctx.accesses.of(inputs);
-    record.current &&= { ...record.current, waitingKeys };
-    return withList(outputs, waitingKeys);
-  }
+/** Revokes the waiting keys that need not stay, then runs an update, whose outputs list the others. */
+export async function revokingDueKeys(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  news: AccessInputs,
+  update: () => Promise<{ outs?: AccessOutputs }>,
+): Promise<{ outs?: AccessOutputs }> {
+  // The driver may have moved, so use its new settings.
+  const stored = { ...olds, driver: news.driver };
+  const account = { ...accountOf(ctx, olds), rotation: news.rotation };
+  const kept = await updateWaitingKeys(ctx, account, revokerOf(ctx, stored));
+  requireKnownBuckets(news, kept, account.buckets);
+  const remaining = await narrowWaitingKeys(ctx, stored, kept, bucketsOf(news));
+  const { outs } = await update().catch(listing(remaining));
+  return outs === undefined ? {} : { outs: list(account.record, outs, remaining) };
+}
 
-  return {
-    ...provider,
-
-    async diff(id, olds, news) {
-      const result = await provider.diff(id, olds, news);
-      if (olds.retiredAccounts === undefined || result.replaces?.length) return result;
-      if (!ctx.accounts.isRegistered(select(news, inputKeys))) return result;
-      const isDue = announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
-      return isDue ? { ...result, changes: true } : result;
-    },
-
-    async create(inputs) {
-      const account = accountOf(ctx, inputs);
-      account.record.current = account;
-      const { keys, announce } = await inheritWaitingKeys(ctx, account);
-      const replaced = account.record.replaced?.account;
-      requireKnownBuckets(inputs, keys, replaced?.buckets ?? []);
-      const created = await provider.create(inputs).catch(listing(keys));
-      if (created.outs === undefined || keys.length === 0) return created;
-      // Some drivers return the same account or key again.
-      const { accountId, granted } = plain(created.outs) as AccessOutputs;
-      const isSameKey = isSameLogin(replaced?.credentials?.login ?? [], loginOf(granted));
-      const others = keys.filter(
-        (old) => old.accountId !== accountId && !(isSameKey && old.name === replaced?.name),
-      );
-      announce(others);
-      // The delete of the old entry takes the buckets away, after the rollout.
-      const narrowed = others.map((key) => limitedTo(key, account.buckets));
-      return { ...created, outs: list(inputs, created.outs, narrowed) };
-    },
-
-    async update(id, olds, news) {
-      // The driver may have moved, so use its new settings.
-      const stored = { ...olds, driver: news.driver };
-      const account = { ...accountOf(ctx, olds), rotation: news.rotation };
-      const kept = await updateWaitingKeys(ctx, account, revokerOf(ctx, stored));
-      requireKnownBuckets(news, kept, account.buckets);
-      const remaining = await narrowWaitingKeys(ctx, stored, kept, bucketsOf(news));
-      const { outs } = await provider.update(id, olds, news).catch(listing(remaining));
-      return outs === undefined ? {} : { outs: list(news, outs, remaining) };
-    },
-
-    async read(id, olds) {
-      const result = await provider.read(id, olds);
-      const { props } = result;
-      return props === undefined ? result : { ...result, props: withSecretTerms(props) };
-    },
-  };
+/** Also tells the deletes of this run which keys are listed. */
+function list(record: AccessRecord, outputs: AccessOutputs, waitingKeys: WaitingAccount[]): AccessOutputs {
+  record.use(record.current && { ...record.current, waitingKeys });
+  return withList(outputs, waitingKeys);
 }
 
 /** @param stored The state entry that lists the keys. */
@@ -178,7 +155,7 @@ function withList<Outputs extends object>(outputs: Outputs, keys: readonly Waiti
 }
 
 /** A refresh keeps the stored form, so that it reports no change. */
-function withSecretTerms(outputs: AccessOutputs): AccessOutputs {
+export function withSecretTerms(outputs: AccessOutputs): AccessOutputs {
   const { retiredAccounts, __waitingTerms } = outputs;
   if (retiredAccounts === undefined) return outputs;
   return {

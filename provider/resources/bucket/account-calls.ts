@@ -5,7 +5,7 @@ import { ownerOf, requestOf } from "../../contracts/metadata";
 import { connect } from "../driver/driver-reference";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
-import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
+import { ownedAccountOf } from "../../lifecycle/bucket-account";
 import {
   failedBucket,
   invalidResponse,
@@ -14,9 +14,10 @@ import {
   type KnownBucket,
 } from "./state";
 import { targetOf, type Retrying } from "./target";
-import { describeResource, describeRecorded } from "../../util/type-token";
+import { qualifiedName } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { CosiError, errorDetail } from "../../util/errors";
+import { identifyBucket } from "../../run/resource-id";
 
 type GrantedBucket = KnownBucket & { issued: IssuedCredential | null };
 
@@ -62,7 +63,7 @@ async function sendGrant(
   const target = {
     ...targetOf(ctx, inputs, bucketId, retrying),
     owner: ownerOf(driver, objects?.kubernetes.stackId),
-    request: requestOf(objects?.bucket.name ?? driver.seed, describeRecorded(logicalName, parent)),
+    request: requestOf(objects?.bucket.name ?? driver.seed, qualifiedName(logicalName, parent)),
   };
   const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.grantAccess(
     {
@@ -123,10 +124,7 @@ export async function revokeBucketAccount(
 ): Promise<void> {
   const { driver, parameters: context = {} } = outputs;
   const account = ownedAccountOf(outputs, bucketId, { issued });
-  if (
-    account !== undefined &&
-    ctx.accounts.isInUse(account, describeResource(outputs.logicalName, outputs.parent))
-  ) {
+  if (account !== undefined && ctx.accounts.isInUse(account, identifyBucket(outputs).id)) {
     ctx.log.warn("bucket", outputs.name, "another resource now uses its account, so it is not revoked");
     return;
   }
@@ -137,7 +135,7 @@ export async function revokeBucketAccount(
     );
   } catch (error) {
     const unknown = earlierAttempt || outcomeIsUnknown(error);
-    requireRevoked(ctx, { kind: "bucket", ...outputs, entry: revokedEntry(outputs) }, unknown, error);
+    requireRevoked(ctx, { kind: "bucket", ...outputs, entry: identifyBucket(outputs) }, unknown, error);
   }
   if (account !== undefined) ctx.accounts.forget(account);
 }

@@ -15,7 +15,7 @@ import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
 import { announceRetain } from "./retain-notice-resource";
 import { sharedSettingsInput } from "./shared-settings";
-import type { RevokeNotFound } from "../../run/revoke-policies";
+import type { RevokeNotFound } from "../../keys/not-found";
 import type { BucketSettings } from "../../contracts/extension/settings";
 import { hasPlainEndpoint } from "../driver/plain-addresses";
 import { recordOutputs } from "../driver/record-input";

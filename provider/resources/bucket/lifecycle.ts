@@ -10,7 +10,7 @@ import { driftOf } from "../../lifecycle/objects";
 import { FailedResourceError, withNothingCreated, withProperties } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
-import { describeResource } from "../../util/type-token";
+import { identifyBucket } from "../../run/resource-id";
 import { bucketLifecycle } from "../model-registry";
 import { grantForBucket } from "./account-calls";
 import { requireExisting, takeOwnership } from "./adoption";
@@ -171,7 +171,7 @@ async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolea
     throw hasAccount(inputs) && !before.earlierAttempt ? withNothingCreated(blocked) : blocked;
   }
   // Recorded before the call, because a failed call may still create the bucket.
-  const resource = describeResource(inputs.logicalName, inputs.parent);
+  const resource = identifyBucket(inputs).id;
   if (inputs.existingBucketId === undefined) ctx.buckets.recordRequest(ownedBucket(inputs, null), resource);
   else ctx.buckets.keep(ownedBucket(inputs, null));
   ctx.objectUsage.use(inputs.objects);
@@ -208,7 +208,7 @@ async function adoptOrCreate(
   } catch (error) {
     const mayExist = error instanceof FailedResourceError;
     if (!mayExist && existingBucketId === undefined) {
-      const resource = describeResource(inputs.logicalName, inputs.parent);
+      const resource = identifyBucket(inputs).id;
       ctx.buckets.recordRejection(ownedBucket(inputs, null), resource, isAlreadyExists(error));
     }
     const reason = ctx.log.secrets.apply(errorText(error));

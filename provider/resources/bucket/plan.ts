@@ -7,11 +7,12 @@ import {
   inputKeys,
   isOwned,
   ownedBucket,
+  type BucketHistory,
   type BucketInputs,
   type BucketOutputs,
 } from "./state";
 import { adoptedMessage, parametersMessage } from "./plan-errors";
-import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
+import { ownedAccountOf } from "../../lifecycle/bucket-account";
 import { accessModes, protocols, type AnonymousAccess, type Protocol } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
@@ -19,6 +20,7 @@ import {
   keepClassDriver,
   validateContractChange,
   keepClassCopy,
+  keepOwner,
   keepParent,
   duplicateNameProblem,
   warnOfPlainId,
@@ -29,7 +31,6 @@ import { fixedParametersChanged, formerName, formerNamesAfter } from "../deploym
 import { isOtherDriver, keepIdentity, referenceOutput } from "../driver/driver-reference";
 import { CheckFailures, choiceProblem } from "../../pulumi/check-failures";
 import { withSecretParameters } from "../../pulumi/secret-input";
-import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { warnOfLongId } from "../../driver/issued-fields";
 import { keepObjects } from "../../lifecycle/objects";
@@ -38,7 +39,9 @@ import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
 import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
 import { warnOfClassPolicy, warnOfSharedId } from "./retention";
-import { describeResource, nameInputOf } from "../../util/type-token";
+import { identifyBucket } from "../../run/resource-id";
+import { isNew, type DiffStep } from "../../run/steps";
+import { nameInputOf } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { decideDeletion, deletesData, storedFacts } from "../../deletion/decision";
@@ -47,8 +50,9 @@ import { decideDeletion, deletesData, storedFacts } from "../../deletion/decisio
 export function check(
   ctx: RunContext,
   olds: Partial<BucketInputs>,
-  { nameIsSecret, ...news }: BucketInputs,
-  resourceKind = "cosi.Bucket",
+  news: BucketInputs,
+  history: BucketHistory,
+  resourceKind: string,
 ): pulumi.dynamic.CheckResult<BucketInputs> {
   const failures = new CheckFailures();
   const inputs: BucketInputs = {
@@ -111,7 +115,7 @@ export function check(
   }
   const nameInput = nameInputOf(news.parent);
   failures.validate(nameInput, news.name, (value) => nameProblem(value, inputs.driver));
-  const former = keepFormerNames(ctx, olds, news, inputs);
+  const former = keepFormerNames(olds, history, inputs);
   inputs.name =
     inputs.existingBucketId ??
     requestedName(olds, inputs) ??
@@ -119,22 +123,21 @@ export function check(
     former ??
     computeBucketName(inputs);
   keepOriginOfName(olds, inputs, news.name);
-  if (nameIsSecret === true && olds.name !== inputs.name) {
+  if (history.options.nameIsSecret === true && olds.name !== inputs.name) {
     const property = news.name === undefined ? existingId : nameInput;
     warnOfPlainId(ctx, object, news.logicalName, property);
   }
-  if (withAccount) recordRevokePolicy(ctx, olds, inputs);
-  const resource = describeResource(news.logicalName, news.parent);
-  inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, inputs.name], olds.name !== undefined);
-  const stored =
-    olds.name === undefined ? undefined : { driver: inputs.driver, logicalName: inputs.logicalName, ...olds };
+  if (isNew(history) && history.checked?.name === inputs.name)
+    inputs.driver = keepOwner(inputs.driver, history.checked);
   const nextName = objects === undefined ? (news.name ?? former ?? computeBucketName(news)) : undefined;
-  ctx.records.declareBucket(news, stored, news.deletionPolicy ?? "Retain", nextName);
-  if (olds.name === undefined) validateReplacement(ctx, failures, news, inputs);
-  else warnOfClassPolicy(ctx, olds.name, news, inputs);
+  ctx.records.declareBucket(history, news, news.deletionPolicy ?? "Retain", nextName);
+  if (olds.name === undefined) validateReplacement(ctx, failures, history, news, inputs);
+  else warnOfClassPolicy(ctx, olds.name, news, inputs, ctx.records.of(history));
   inputs.onDelete = onDelete(inputs);
-  const kept = describeResource(inputs.logicalName, inputs.parent);
-  recordStateName(ctx, inputs.driver, resource, olds.name === undefined ? undefined : kept);
+  // The engine can replace a bucket against the result of `diff`, which has kept it and its account.
+  if (isNew(history) && history.entry !== undefined)
+    for (const index of [ctx.buckets, ctx.accounts]) index.release(history.entry.id);
+  const [resource, kept] = [history.id, identifyBucket(inputs).id];
   const { driver, name } = inputs;
   // Removing `existingBucketId` replaces the resource, and the next check generates its name.
   const getsNewName =
@@ -142,7 +145,7 @@ export function check(
   // Two resources with one name would own the same bucket.
   const problem =
     isOwned(inputs) && !getsNewName
-      ? duplicateNameProblem(ctx.buckets, object, { driver, name, resource: news })
+      ? duplicateNameProblem(ctx.buckets, object, { driver, name, history })
       : undefined;
   if (problem !== undefined)
     failures.add(inputs.existingBucketId === undefined ? nameInput : existingId, problem, "DuplicateName");
@@ -153,19 +156,17 @@ export function check(
     adoptId(ctx, inputs.existingBucketId, inputs.driver, inputs.existingBucketId !== olds.existingBucketId);
   }
   ctx.objectUsage.declare(inputs.objects, [resource, kept]);
-  ctx.buckets.register(select(inputs, inputKeys));
   const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(checked));
 }
 
 /** Carries `__formerNames` through updates and replacements. @returns The name that a replacement returns to. */
 function keepFormerNames(
-  ctx: RunContext,
   olds: Partial<BucketInputs>,
-  news: BucketInputs,
+  history: BucketHistory,
   inputs: BucketInputs,
 ): string | undefined {
-  const replaced = olds.name === undefined ? ctx.records.ofProgram(news).stored : undefined;
+  const replaced = isNew(history) ? history.stored : undefined;
   const names = replaced === undefined ? olds.__formerNames : formerNamesAfter(replaced, inputs);
   if (names !== undefined) inputs.__formerNames = names;
   return formerName(replaced ?? olds, inputs);
@@ -176,33 +177,6 @@ function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInp
   if (!isRecord(objects) || olds.objects === undefined) return name;
   if (objects.bucket.name !== olds.objects.bucket.name) return name;
   return keepNameFromUid({ name: olds.name, object: olds.objects.claim }, { name, object: objects.claim });
-}
-
-function recordStateName(
-  ctx: RunContext,
-  driver: BucketInputs["driver"],
-  resource: string,
-  entry: string | undefined,
-): void {
-  ctx.buckets.recordStateName(driver, resource, entry);
-  ctx.accounts.recordStateName(
-    driver,
-    accountEntry(resource),
-    entry === undefined ? undefined : accountEntry(entry),
-  );
-}
-
-/** Distinguishes a bucket's account from an access of the same name. */
-function accountEntry(bucket: string): string {
-  return `account of ${bucket}`;
-}
-
-/** Makes the program's `revokeNotFound` available to the delete of the stored account. */
-function recordRevokePolicy(ctx: RunContext, olds: Partial<BucketInputs>, inputs: BucketInputs): void {
-  if (isUnknown(inputs.revokeNotFound)) return;
-  const entries = [revokedEntry(inputs)];
-  if (olds.driver !== undefined) entries.push(revokedEntry({ ...olds, driver: olds.driver }));
-  ctx.revokePolicies.set(entries, inputs.revokeNotFound);
 }
 
 /** Keeps the stored `existingBucketId` while a component's value is unknown and the name is known. */
@@ -339,9 +313,14 @@ function classChanged(olds: BucketOutputs, news: BucketInputs): boolean {
 }
 
 /** Plans an update or replacement, and rejects a replacement that would delete protected data. */
-export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): pulumi.dynamic.DiffResult {
+export function diff(
+  ctx: RunContext,
+  olds: BucketOutputs,
+  news: BucketInputs,
+  { reason }: DiffStep,
+): pulumi.dynamic.DiffResult {
   const replaces = replacingInputs(olds, news);
-  const isChecked = ctx.buckets.isRegistered(select(news, inputKeys));
+  const isChecked = reason === "program";
   if (replaces.length > 0) {
     planReplacement(ctx, olds, news, replaces, isChecked);
     const deleteBeforeReplace = !isChecked || deletesFirst(ctx, olds, news, replaces);
@@ -354,12 +333,12 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
     throw new CosiError("ImmutableParameters", parametersMessage(olds));
   }
   if (isChecked) {
-    const entry = describeResource(olds.logicalName, olds.parent);
+    const entry = identifyBucket(olds).id;
     ctx.buckets.keep(ownedBucket(olds, olds.bucketId), entry);
     warnOfSharedId(ctx, { ...olds, deletionPolicy: news.deletionPolicy ?? "Retain" });
     ctx.objectUsage.use(olds.objects);
     const account = ownedAccountOf(olds, olds.bucketId, olds);
-    if (account !== undefined) ctx.accounts.keep(account, accountEntry(entry));
+    if (account !== undefined) ctx.accounts.keep(account, entry);
   } else if (isUnknown(news.onDelete)) {
     // See `replaceWithInput`.
     planReplacement(ctx, olds, news, ["replaceWith"], false);

@@ -1,47 +1,85 @@
+import { bucketTerms } from "../../contracts/traits";
+import { hosted } from "../../pulumi/hosted";
+import { withTypeValidation } from "../../pulumi/inputs/type-validation";
+import { withSteps } from "../../pulumi/operations";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
+import { identifyBucket } from "../../run/resource-id";
+import type { Options } from "../../run/steps";
+import { checkS3Request } from "../driver/s3-requests";
+import { requireSecretNamespace } from "../secret-target";
 import { create, read, update } from "./lifecycle";
 import { check, diff } from "./plan";
 import { remove } from "./remove";
-import { withRestoredSettings } from "./restored-settings";
-import type { BucketInputs, BucketOutputs } from "./state";
-import { withBucketRecord } from "./store-record";
-import { withS3Validation } from "../driver/s3-requests";
-import { withSecretTarget } from "../secret-target";
-import { hosted, type CompleteProvider } from "../../pulumi/hosted";
-import { withTypeValidation } from "../../pulumi/inputs/type-validation";
-import type { RunContext } from "../../run/context";
-import { processContext } from "../../run/process-context";
-import { withSettings } from "./settings";
-import type { ContractTerms } from "../../contracts/contract";
-import { bucketTerms } from "../../contracts/traits";
-
-/** The operations that `Bucket` and `Deployment` share. */
-export function bucketOperations(
-  ctx: RunContext,
-  terms: ContractTerms,
-): CompleteProvider<BucketInputs, BucketOutputs> {
-  return {
-    check: (olds, news) => Promise.resolve(check(ctx, olds, news, terms.resource)),
-    diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-    create: (inputs) => create(ctx, inputs),
-    read: (id, props) => read(ctx, id, props, terms),
-    update: (_id, olds, news) => update(ctx, olds, news),
-    delete: (_id, recorded) => remove(ctx, recorded),
-  };
-}
+import { keepSettings, restoreKeptSettings } from "./restored-settings";
+import { maskSettings } from "./secret-settings";
+import {
+  applySettingsAfter,
+  checkSettings,
+  diffSettings,
+  refreshSettings,
+  updateSettingsAfter,
+} from "./settings";
+import { checked, type BucketInputs, type BucketOutputs } from "./state";
+import { bucketGuard, prepareUpdate, publish, published, warnIfMissing } from "./store-record";
 
 export function createProvider(ctx: RunContext) {
-  const operations = withSettings(ctx, bucketOperations(ctx, bucketTerms));
-  return hosted(
-    ctx,
-    withTypeValidation(
-      "Bucket",
-      withS3Validation(
+  const store = bucketGuard(ctx);
+
+  async function updateBucket(olds: BucketOutputs, news: BucketInputs, options: Options) {
+    const result = await store.write(olds, news, options, async () => {
+      const current = await prepareUpdate(ctx, olds, news);
+      return updateSettingsAfter(ctx, current, news, () => update(ctx, current, news));
+    });
+    return published(ctx, result, news);
+  }
+
+  const operations = withSteps<BucketInputs, BucketOutputs>(ctx, identifyBucket, {
+    check(olds, news, history) {
+      maskSettings(ctx, news);
+      const result = checkSettings(
         ctx,
-        "bucket",
-        withSecretTarget(ctx, withRestoredSettings(ctx, withBucketRecord(ctx, operations))),
-      ),
-    ),
-  );
+        olds,
+        news,
+        history,
+        check(ctx, olds, news, history, bucketTerms.resource),
+      );
+      return checkS3Request(ctx, "bucket", olds, result, history.options);
+    },
+
+    diff(_id, olds, news, step) {
+      const result = diff(ctx, olds, news, step);
+      if (result.replaces?.length) return result;
+      const isDeclared = step.reason === "program";
+      const changes = diffSettings(ctx, olds, news, isDeclared) || result.changes === true;
+      if (isDeclared) publish(ctx, olds, news);
+      if (isDeclared && !changes)
+        keepSettings(ctx, olds, (state) => updateBucket(state, news, step.history.options));
+      return { ...result, changes };
+    },
+
+    async create(inputs, history) {
+      await requireSecretNamespace(ctx, history);
+      const result = await store.write(undefined, inputs, history.options, () =>
+        applySettingsAfter(ctx, undefined, checked(ctx, inputs), () => create(ctx, inputs)),
+      );
+      return published(ctx, result, inputs);
+    },
+
+    update: (_id, olds, news, history) => updateBucket(olds, news, history.options),
+
+    read: (id, olds) =>
+      store.read(olds, async () => {
+        await warnIfMissing(ctx, olds);
+        return read(ctx, id, await refreshSettings(ctx, olds), bucketTerms);
+      }),
+
+    async delete(_id, olds, step) {
+      await restoreKeptSettings(ctx, olds);
+      await store.delete(olds, () => remove(ctx, olds, step));
+    },
+  });
+  return hosted(ctx, withTypeValidation("Bucket", operations));
 }
 
 export const provider = createProvider(processContext);

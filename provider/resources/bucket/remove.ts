@@ -11,7 +11,9 @@ import { declaredUrn } from "../../run/resource-records";
 import { decideDeletion, deletesData, storedFacts } from "../../deletion/decision";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
-import { describeResource, nameInputOf } from "../../util/type-token";
+import { identifyBucket } from "../../run/resource-id";
+import type { DeleteStep } from "../../run/steps";
+import { nameInputOf } from "../../util/type-token";
 import { servesStoreOf } from "../driver/store-record";
 import { modelNamed } from "../model-registry";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
@@ -21,27 +23,31 @@ import { byOption, dataProtectedMessage } from "./plan-errors";
 import { recordPolicy } from "./recorded-policy";
 import { policyInput, warnOfRetainInProgram } from "./retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "./settings";
-import { ownedBucket, type BucketOutputs } from "./state";
+import { ownedBucket, type BucketHistory, type BucketInputs, type BucketOutputs } from "./state";
 import { dataNoun, describeStore } from "./store-name";
 
 /** Deletes or retains the bucket, then releases the Kubernetes objects. */
-export async function remove(ctx: RunContext, outputs: BucketOutputs): Promise<void> {
+export async function remove(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  step: DeleteStep<BucketInputs, BucketOutputs>,
+): Promise<void> {
   const { name, bucketId, driver, objects } = outputs;
   const { driverName } = driver;
   ctx.records.plan(outputs, { deletedFirst: undefined });
   maskParameters(ctx, outputs);
   rememberAccount(ctx, outputs);
   const subject = { stored: outputs, bucket: outputs };
-  const inUse = isDeclaredAgain(ctx, outputs) || (await isInUse(ctx, outputs, bucketId));
+  const inUse = isDeclaredAgain(ctx, outputs, step.history) || (await isInUse(ctx, outputs, bucketId));
   const facts = gatherFacts(ctx, subject, { inUse });
   // `replaceOnChanges` also replaces an unchanged resource whose last update failed.
-  const isReplaced = ctx.records.ofState(outputs).mayResume === true;
+  const isReplaced = step.isForced && ctx.records.of(step.history).mayResume === true;
   const { action, reason } = decideDeletion(gatherFacts(ctx, subject, { inUse, isReplaced }));
   if (action === "reject")
     throw new CosiError("DataProtected", dataProtectedMessage(outputs, [byOption], false));
   if (reason === "program" || reason === "unknown") warnOfRetainInProgram(ctx, outputs, reason === "program");
   // Even if another resource uses the bucket now, this one must revoke its account and remove its finalizers.
-  const entry = describeResource(outputs.logicalName, outputs.parent);
+  const entry = identifyBucket(outputs).id;
   if (reason === "inUse" && !hasAccount(outputs) && ctx.objectUsage.isUsed(objects, entry)) {
     await release(ctx, outputs);
     warnOfReleasedSettings(ctx, outputs);
@@ -99,9 +105,10 @@ function retentionReason(
 }
 
 /** True, with a warning, if a revert has returned to this bucket's inputs but not to its generated name. */
-function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs): boolean {
+function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: BucketHistory): boolean {
   const { name, driver, parent } = outputs;
-  const successor = outputs.nameComputed === true ? ctx.records.revertedSuccessor(outputs) : undefined;
+  const successor =
+    outputs.nameComputed === true ? ctx.records.revertedSuccessor(outputs, history) : undefined;
   if (successor === undefined || outputs.nothingMade === true) return false;
   const input = nameInputOf(parent);
   const text =
@@ -115,7 +122,7 @@ function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs): boolean {
 async function isInUse(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): Promise<boolean> {
   if (!deletesData(storedFacts(outputs))) return false;
   const bucket = ownedBucket(outputs, bucketId);
-  const entry = describeResource(outputs.logicalName, outputs.parent);
+  const entry = identifyBucket(outputs).id;
   const distinctFrom = [];
   // One store can have several addresses, which only its drivers can tell.
   for (const driver of ctx.buckets.isInUse(bucket, entry) ? [] : ctx.buckets.otherDrivers(bucket)) {

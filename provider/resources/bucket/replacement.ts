@@ -9,7 +9,13 @@ import { isBundledS3Driver } from "../driver/capabilities";
 import { modelNamed } from "../model-registry";
 import { byOption, dataProtectedMessage, lateRetainMessage, nameInUseMessage } from "./plan-errors";
 import { policyInput, warnOfEmptyReplacement, warnOfRetainInProgram } from "./retention";
-import { isOwned, type BucketInputs, type BucketOutputs, type StoredBucket } from "./state";
+import {
+  isOwned,
+  type BucketHistory,
+  type BucketInputs,
+  type BucketOutputs,
+  type StoredBucket,
+} from "./state";
 
 /**
  * Rejects a replacement that would delete protected data or request the name of a retained bucket.
@@ -24,7 +30,7 @@ export function planReplacement(
   replaces: readonly string[],
   isChecked: boolean,
 ): void {
-  const record = ctx.records.ofState(olds);
+  const record = ctx.records.ofBucket(olds);
   const { name, bucketId, lostClaim = null } = olds;
   // An unconfirmed create may have produced a bucket that holds data by now.
   const mayExist = olds.nothingMade !== true;
@@ -49,8 +55,7 @@ export function planReplacement(
     const mayReturn = replaces[0] === "replaceWith" || (replaces[0] === byOption && news.name === name);
     if (bucketId !== null && !mayReturn) warnOfEmptyReplacement(ctx, { ...olds, bucketId }, news);
   }
-  const deletedFirst = !isChecked && { deletedFirst: { name, losesData } };
-  ctx.records.plan(olds, { isApproved: replaces[0] !== "replaceWith", ...deletedFirst });
+  if (!isChecked) ctx.records.plan(olds, { deletedFirst: { name, losesData } });
 }
 
 /** False if the new bucket can be created while workloads still use the old one. Call it after the bucket's check. */
@@ -63,7 +68,7 @@ export function deletesFirst(
   // A claim's objects have fixed names.
   if (olds.objects !== undefined || news.objects !== undefined) return true;
   const { existingBucketId } = news;
-  const isSameName = (existingBucketId ?? ctx.records.ofState(olds).nextName) === olds.name;
+  const isSameName = (existingBucketId ?? ctx.records.ofBucket(olds).nextName) === olds.name;
   const isDeleted = deletesData(gatherFacts(ctx, { stored: olds, bucket: olds }));
   if (isSameName && existingBucketId === undefined) {
     // Another Driver for the same store may return the old bucket, which must not be deleted afterwards.
@@ -93,19 +98,20 @@ function canCompareStores(olds: BucketOutputs, { driver }: BucketInputs): boolea
 export function validateReplacement(
   ctx: RunContext,
   failures: CheckFailures,
+  history: BucketHistory,
   news: BucketInputs,
   inputs: BucketInputs,
 ): void {
-  const record = ctx.records.ofProgram(news);
+  const record = ctx.records.of(history);
   // After an alias, the record has the former name. It may be that of a bucket that is already retained.
   const candidates = record.deletedFirst === undefined && news.onDelete === "" ? ctx.records.all() : [record];
   const deleted = candidates.flatMap(({ deletedFirst }) => deletedFirst ?? []);
-  ctx.records.checkedReplacement(news);
+  ctx.records.checkedReplacement(history);
   if (deleted[0] !== undefined && deleted.every(({ losesData }) => losesData) && record.policy === "Retain")
     failures.add(policyInput(news), lateRetainMessage(deleted[0].name, news), "DataProtected");
 
-  const before: BucketInputs | undefined = record.stored;
-  if (record.isApproved === true || record.mayResume === true) return;
+  const { stored: before, plan } = history;
+  if (plan !== undefined || record.mayResume === true) return;
   // A change of Driver goes through `diff`.
   if (before?.name === undefined || before.driver.seed !== inputs.driver.seed) return;
   try {

@@ -5,8 +5,9 @@ import { isOtherDriver } from "../driver/driver-reference";
 import { formerName } from "../deployment/identity";
 import { modelNamed } from "../model-registry";
 import type { RunContext } from "../../run/context";
-import { describeResource } from "../../util/type-token";
+import { describeResource, identifyBucket } from "../../run/resource-id";
 import { deletesData, storedFacts } from "../../deletion/decision";
+import type { ResourceRecord } from "../../run/resource-records";
 
 /** The name of the policy input on the resource that the user declared. */
 export function policyInput({ objects }: Pick<BucketInputs, "objects">): string {
@@ -24,12 +25,12 @@ export function warnOfClassPolicy(
   name: string,
   news: BucketInputs,
   inputs: BucketInputs,
+  record: ResourceRecord,
 ): void {
   const { object } = contractTerms(news.driver);
   const { objects, deletionPolicy: kept = "Retain", existingBucketId, ownDeletionPolicy } = inputs;
   if (existingBucketId !== undefined || ownDeletionPolicy === true) return;
-  const wanted = (objects === undefined ? ctx.records.ofProgram(news) : ctx.records.ofComponent(news.parent))
-    ?.policy;
+  const wanted = (objects === undefined ? record : ctx.records.ofComponent(news.parent))?.policy;
   if (wanted === undefined || wanted === kept || wanted === "unknown" || isUnknown(kept)) return;
   const input = policyInput(news);
   const next =
@@ -65,7 +66,7 @@ export function warnOfEmptyReplacement(
   const { name, bucketId } = olds;
   const { object } = contractTerms(olds.driver);
   const former = formerName(olds, news);
-  if (former !== undefined && former === ctx.records.ofState(olds).nextName) {
+  if (former !== undefined && former === ctx.records.ofBucket(olds).nextName) {
     const text = `the replacement returns workloads to the earlier ${object} ${former}, unless that was deleted. Data written since stays in ${bucketId}, which is retained.`;
     ctx.log.warn(object, name, text);
     return;
@@ -95,17 +96,17 @@ export function warnOfSharedId(ctx: RunContext, bucket: CheckedInputs & CreateOu
   if (bucketId === null) return;
   const { object } = contractTerms(driver);
   const own = {
-    resource: describeResource(bucket.logicalName, bucket.parent),
+    resource: identifyBucket(bucket).id,
     createdAs: bucket.existingBucketId === undefined ? name : undefined,
     deletes: deletesData(storedFacts(bucket)),
   };
   for (const other of ctx.buckets.otherHolders(driver, bucketId, own)) {
     const both = [other, own];
     const isAccidental = both.every(({ createdAs }) => createdAs !== undefined);
-    const deleting = both.filter(({ deletes }) => deletes).map(({ resource }) => resource);
+    const deleting = both.filter(({ deletes }) => deletes).map(({ resource }) => describeResource(resource));
     if (!isAccidental && deleting.length === 0) continue;
     const sentences = [
-      `the resources ${other.resource} and ${own.resource} have the same id at driver ${driver.driverName}, so they share their data.`,
+      `the resources ${describeResource(other.resource)} and ${describeResource(own.resource)} have the same id at driver ${driver.driverName}, so they share their data.`,
     ];
     if (deleting.length > 0) {
       sentences.push(

@@ -1,3 +1,5 @@
+// The `settings` of a bucket and their drift. No call is made for a bucket without settings.
+import type * as pulumi from "@pulumi/pulumi";
 import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
 import { AppliedSettings } from "../../contracts/extension/applied";
@@ -14,13 +16,11 @@ import { settingTable } from "../../contracts/extension/setting-table";
 import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
-import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import type { BucketSetting } from "../../run/setting-writers";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
-import { select } from "../../util/select";
-import { describeResource } from "../../util/type-token";
+import { describeResource, identifyBucket, type ResourceId } from "../../run/resource-id";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { recordedUnsupported, requireCapabilities } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
@@ -32,90 +32,82 @@ import { reportOverwritten, withOverwritten, type Overwritten } from "./overwrit
 import { adoptionSteps } from "./plan-errors";
 import {
   checked,
-  inputKeys,
   isOwned,
+  type BucketHistory,
   type BucketInputs,
   type BucketOutputs,
   type CheckedInputs,
 } from "./state";
-import { maskSettings, withoutSetting } from "./secret-settings";
+import { withoutSetting } from "./secret-settings";
 import { withStackOwners } from "./stack-owners";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
 import { withdrawnAccess } from "./withdrawn-access";
+import { select } from "../../util/select";
 
-type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
+/** Adds the problems of the settings to the result of `check`. */
+export function checkSettings(
+  ctx: RunContext,
+  olds: Partial<BucketInputs>,
+  news: BucketInputs,
+  history: BucketHistory,
+  { inputs = news, failures: earlier = [] }: pulumi.dynamic.CheckResult<BucketInputs>,
+): pulumi.dynamic.CheckResult<BucketInputs> {
+  if (hasIdlePurge(news) && !hasIdlePurge(olds)) warnOfIdlePurge(ctx, inputs.name ?? news.logicalName);
+  const failures = [...earlier, ...checkValues(ctx, olds, news)];
+  return { inputs, failures: failures.length > 0 ? failures : checkSoleWriter(ctx, inputs, history) };
+}
 
-/** Adds `settings` and drift detection to the bucket provider. Makes no call for a bucket that uses neither. */
-export function withSettings(ctx: RunContext, provider: Provider): Provider {
-  return {
-    ...provider,
+/** True if a bucket that is not replaced needs an update to repair its settings. */
+export function diffSettings(
+  ctx: RunContext,
+  olds: BucketOutputs,
+  news: BucketInputs,
+  isDeclared: boolean,
+): boolean {
+  // The engine also calls `diff` during a refresh, which must not fail.
+  if (olds.bucketMissing === true) warnOfMissingBucket(ctx, olds);
+  // After a failed update, only the store knows whether the lock was enabled, so `update` checks it.
+  if (isDeclared && !isIncomplete(olds) && removesObjectLock(ctx, olds, news)) throw irreversibleLock(olds);
+  return isIncomplete(olds) || lostSetting(ctx, olds);
+}
 
-    async check(olds, { sharedSettings, ...news }: BucketInputs & { sharedSettings?: string[] }) {
-      maskSettings(ctx, news);
-      const result = await provider.check(olds, news);
-      ctx.settingWriters.share(resourceOf(result.inputs ?? news), sharedSettings);
-      if (hasIdlePurge(news) && !hasIdlePurge(olds))
-        warnOfIdlePurge(ctx, result.inputs?.name ?? news.logicalName);
-      const failures = [...(result.failures ?? []), ...checkSettings(ctx, olds, news)];
-      return {
-        ...result,
-        failures: failures.length > 0 ? failures : checkSoleWriter(ctx, result.inputs ?? news),
-      };
-    },
-
-    async diff(id, olds, news) {
-      const result = await provider.diff(id, olds, news);
-      if (result.replaces?.length) return result;
-      // The engine also calls `diff` during a refresh, which must not fail.
-      if (olds.bucketMissing === true) warnOfMissingBucket(ctx, olds);
-      // After a failed update, only the store knows whether the lock was enabled, so `update` checks it.
-      if (
-        !isIncomplete(olds) &&
-        removesObjectLock(ctx, olds, news) &&
-        ctx.buckets.isRegistered(select(news, inputKeys))
-      ) {
-        throw irreversibleLock(olds);
-      }
-      return { ...result, changes: result.changes === true || isIncomplete(olds) || lostSetting(ctx, olds) };
-    },
-
-    create: (inputs) => applyAfter(ctx, undefined, checked(ctx, inputs), () => provider.create(inputs)),
-
-    async update(id, olds, news) {
-      const inputs = checked(ctx, news);
-      const update = async () => {
-        const { outs } = await provider.update(id, olds, news).catch((error: unknown) => {
-          throw withProperties(error, (outputs) => withOverwritten(outputs, olds));
-        });
-        return outs === undefined ? {} : { outs: withOverwritten(outs, olds) };
-      };
-      // Resent parameters would recreate a deleted bucket, and can overwrite settings.
-      const resends = parametersChanged(olds, news) || olds.parametersUnsettled === true;
-      const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
-      if (olds.bucketMissing === true || (resends && hasSettings)) await readStored(ctx, inputs, olds, []);
-      if (
-        removesObjectLock(ctx, olds, news) &&
-        (await readStored(ctx, inputs, olds, ["objectLock"]))?.objectLock
-      ) {
-        throw irreversibleLock(olds);
-      }
-      // A transfer turns emptyOnDelete off.
-      const isCurrent =
-        olds.takeOwnershipFrom === news.takeOwnershipFrom &&
-        !resends &&
-        !isIncomplete(olds) &&
-        !lostSetting(ctx, olds) &&
-        sameValue(olds.settings, news.settings);
-      return isCurrent ? update() : applyAfter(ctx, olds, inputs, update);
-    },
-
-    read: async (id, olds) =>
-      provider.read(
-        id,
-        olds?.schemaVersion === undefined ? olds : withOverwritten(await refresh(ctx, olds), olds),
-      ),
+/** Runs the update of a bucket, then writes its settings unless they are current. */
+export async function updateSettingsAfter(
+  ctx: RunContext,
+  olds: BucketOutputs,
+  news: BucketInputs,
+  updateBucket: () => Promise<{ outs?: BucketOutputs }>,
+): Promise<{ outs?: BucketOutputs }> {
+  const inputs = checked(ctx, news);
+  const update = async () => {
+    const { outs } = await updateBucket().catch((error: unknown) => {
+      throw withProperties(error, (outputs) => withOverwritten(outputs, olds));
+    });
+    return outs === undefined ? {} : { outs: withOverwritten(outs, olds) };
   };
+  // Resent parameters would recreate a deleted bucket, and can overwrite settings.
+  const resends = parametersChanged(olds, news) || olds.parametersUnsettled === true;
+  const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
+  if (olds.bucketMissing === true || (resends && hasSettings)) await readStored(ctx, inputs, olds, []);
+  if (removesObjectLock(ctx, olds, news) && (await readStored(ctx, inputs, olds, ["objectLock"]))?.objectLock)
+    throw irreversibleLock(olds);
+  // A transfer turns emptyOnDelete off.
+  const isCurrent =
+    olds.takeOwnershipFrom === news.takeOwnershipFrom &&
+    !resends &&
+    !isIncomplete(olds) &&
+    !lostSetting(ctx, olds) &&
+    sameValue(olds.settings, news.settings);
+  return isCurrent ? update() : applySettingsAfter(ctx, olds, inputs, update);
+}
+
+/** The state with the settings that the store has. */
+export async function refreshSettings(
+  ctx: RunContext,
+  olds: BucketOutputs | undefined,
+): Promise<BucketOutputs | undefined> {
+  return olds?.schemaVersion === undefined ? olds : withOverwritten(await refresh(ctx, olds), olds);
 }
 
 function hasIdlePurge(inputs: Partial<BucketInputs>): boolean {
@@ -130,7 +122,7 @@ function warnOfIdlePurge({ log }: RunContext, name: string): void {
   );
 }
 
-function checkSettings(ctx: RunContext, olds: Partial<BucketInputs>, news: BucketInputs) {
+function checkValues(ctx: RunContext, olds: Partial<BucketInputs>, news: BucketInputs) {
   const { settings, driver } = news;
   if (settings === undefined || isUnknown(settings)) return [];
   const failures = new CheckFailures();
@@ -142,13 +134,12 @@ function checkSettings(ctx: RunContext, olds: Partial<BucketInputs>, news: Bucke
 }
 
 /** Rejects a setting that another resource declares for the same bucket. Unknown values are checked in the update. */
-function checkSoleWriter(ctx: RunContext, inputs: BucketInputs) {
+function checkSoleWriter(ctx: RunContext, inputs: BucketInputs, { stored }: BucketHistory) {
   const { driver, name, existingBucketId, settings, parent } = inputs;
   const id = existingBucketId ?? name;
   if (id === undefined || containsUnknown([id, settings, parent])) return [];
   const failures = new CheckFailures();
   // A replacement is checked twice, and after an alias the first check has the name from the state.
-  const { stored } = ctx.records.ofProgram(inputs);
   const former = stored && resourceOf(stored);
   // After a rename, the bucket's parameters are still declared.
   const byParameters = settingsInForce({}, existingBucketId === undefined ? inputs.parameters : {}).map(
@@ -169,14 +160,14 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs) {
     if (other === undefined || other === former) continue;
     failures.add(
       "settings:",
-      `${field} of this bucket is also set by the resource ${other}, and each would overwrite the other. Set it in only one of them.`,
+      `${field} of this bucket is also set by the resource ${describeResource(other)}, and each would overwrite the other. Set it in only one of them.`,
     );
   }
   return failures.result(inputs).failures ?? [];
 }
 
 /** Runs a create or update, then writes the declared settings and removes those that are no longer declared. */
-async function applyAfter<Result extends { outs?: BucketOutputs }>(
+export async function applySettingsAfter<Result extends { outs?: BucketOutputs }>(
   ctx: RunContext,
   olds: BucketOutputs | undefined,
   inputs: CheckedInputs,
@@ -238,7 +229,7 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
       const setting = settingOf({ ...outs, driver }, field);
       // The setting has moved to another resource.
       if (ctx.settingWriters.declaredBy(setting, resourceOf(inputs)) !== undefined) return;
-      if (ctx.settingWriters.mayBeSkipped(field, resourceOf(inputs))) {
+      if (ctx.settingWriters.mayBeSkipped(field, ctx.steps.of(identifyBucket(inputs)).options)) {
         if (!kept.includes(field)) kept.push(field);
         return;
       }
@@ -448,13 +439,13 @@ function removesObjectLock(ctx: RunContext, olds: BucketOutputs, { settings }: B
     managedFields(olds).includes("objectLock") &&
     !isUnknown(settings) &&
     !settings?.objectLock &&
-    !ctx.settingWriters.mayBeSkipped("objectLock", resourceOf(olds)) &&
+    !ctx.settingWriters.mayBeSkipped("objectLock", ctx.steps.of(identifyBucket(olds)).options) &&
     ctx.settingWriters.declaredBy(settingOf(olds, "objectLock"), resourceOf(olds)) === undefined
   );
 }
 
-function resourceOf({ logicalName, parent }: Pick<BucketInputs, "logicalName" | "parent">): string {
-  return describeResource(logicalName, parent);
+function resourceOf(bucket: BucketInputs): ResourceId {
+  return identifyBucket(bucket).id;
 }
 
 function settingOf({ driver, name, bucketId }: BucketOutputs, field: string): BucketSetting {

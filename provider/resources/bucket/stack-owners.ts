@@ -30,7 +30,7 @@ function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucket
   const owners = [
     ownerOf(driver),
     ownerOf(driver, objects?.kubernetes.stackId),
-    ...[...ctx.extensionDrivers].map((seed) => ownerOf({ seed })),
+    ...ctx.drivers.seedsWith("servesExtension").map((seed) => ownerOf({ seed })),
     ...(storeScope.getStore()?.owners.owners ?? []),
     ...(ctx.bucketRecords.get(driver, bucketId)?.ownership?.owners ?? []),
   ];

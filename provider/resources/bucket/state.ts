@@ -11,7 +11,7 @@ import { containsUnknown, digest } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import type { BucketObjects } from "../../lifecycle/model";
 import { objectsOutput } from "../../lifecycle/objects";
-import type { RevokeNotFound } from "../../run/revoke-policies";
+import type { RevokeNotFound } from "../../keys/not-found";
 import type { OwnedObject } from "../../run/ownership";
 import {
   accountOutputs,
@@ -25,6 +25,7 @@ import type { SettingField } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
 import { withCode } from "../../util/errors";
 import { storedFacts, type DeletionPolicy, type StoredProperties } from "../../deletion/decision";
+import type { History } from "../../run/steps";
 
 export type { DeletionPolicy };
 
@@ -48,8 +49,6 @@ export interface BucketInputs extends pulumi.UnwrappedObject<DatabaseSettings> {
   secretParameters?: boolean;
   /** The program marked a setting as secret. A change alone is no update. */
   secretSettings?: boolean;
-  /** The program marked the name or id as secret. Not stored. */
-  nameIsSecret?: boolean;
   /** The Driver's `s3.endpoint` is not secret, so messages may show it. Never compared. */
   plainEndpoint?: boolean;
   /** @default a change replaces the bucket */
@@ -83,6 +82,8 @@ export interface CheckedInputs extends BucketInputs {
   protectData: boolean;
   onDelete: string;
 }
+
+export type BucketHistory = History<BucketInputs, BucketOutputs>;
 
 export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   /** `null` after an unconfirmed create. */

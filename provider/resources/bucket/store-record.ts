@@ -4,64 +4,58 @@ import { emptiesOnDelete } from "../../contracts/extension/declared";
 import { isSameLocation } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
 import { hasAccount } from "../../lifecycle/bucket-account";
-import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import type { StoreRecord } from "../../run/store-records";
 import { CosiError } from "../../util/errors";
-import { select } from "../../util/select";
 import { plain } from "../../util/values";
-import {
-  isReconfigured,
-  ownershipOf,
-  storeOf,
-  withStoreRecord,
-  type Expectation,
-} from "../driver/store-record";
+import { isReconfigured, ownershipOf, storeOf, StoreGuard, type Expectation } from "../driver/store-record";
 import { findUrn, missingBucket, warnOfMissingBucket } from "./missing-bucket";
 import { hasUniqueName } from "./naming";
 import { recordPolicy } from "./recorded-policy";
-import { inputKeys, isOwned, type BucketInputs, type BucketOutputs } from "./state";
+import { isOwned, type BucketInputs, type BucketOutputs } from "./state";
 
-type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
+/** Guards the calls of a bucket or deployment with its record. */
+export function bucketGuard(ctx: RunContext) {
+  return new StoreGuard(ctx, expectation);
+}
 
-/** Guards the calls of a bucket or deployment, and publishes its record for the grants of its accesses. */
-export function withBucketRecord(ctx: RunContext, operations: Provider): Provider {
-  const update: Provider["update"] = async (id, olds, news) => {
-    if (isMissing()) throw missingBucket(olds, await findUrn(ctx, olds));
-    const current = afterMove(olds, news);
-    const { driver, deletionPolicy = "Retain" } = news;
-    // It comes first, because a later step can fail and still store the new policy in the state.
-    if (deletionPolicy !== olds.deletionPolicy) await recordPolicy(ctx, { ...olds, driver }, deletionPolicy);
-    return operations.update(id, current, news);
-  };
-  const read: Provider["read"] = async (id, olds) => {
-    if (olds !== undefined && isMissing()) warnOfMissingBucket(ctx, olds, await findUrn(ctx, olds));
-    return operations.read(id, olds);
-  };
-  const provider = withStoreRecord(ctx, { ...operations, read, update }, expectation);
-  function publish(bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
-    const { store, buckets } = expectation(bucket, undefined);
-    const record = { store, ownership: buckets[0]?.[1] };
-    if (bucket.bucketId !== null) ctx.bucketRecords.set(driver, bucket.bucketId, record);
-    return record;
-  }
-  function published<Result extends { outs?: BucketOutputs }>(result: Result, news: BucketInputs): Result {
-    if (result.outs === undefined) return result;
-    const { store, ownership } = publish(plain(result.outs) as BucketOutputs, news);
-    // See `bucketRecordInput`. A driver that reports no store records no owner either.
-    return store && ownership ? { ...result, outs: { ...result.outs, __ownership: ownership } } : result;
-  }
-  return {
-    ...provider,
-    async diff(id, olds, news) {
-      const result = await provider.diff(id, olds, news);
-      const isKept = !result.replaces?.length && ctx.buckets.isRegistered(select(news, inputKeys));
-      if (isKept) publish(olds, news);
-      return result;
-    },
-    create: async (inputs) => published(await provider.create(inputs), inputs),
-    update: async (id, olds, news) => published(await provider.update(id, olds, news), news),
-  };
+/** The first steps of an update, in the guard's scope. @returns The state from which the update continues. */
+export async function prepareUpdate(
+  ctx: RunContext,
+  olds: BucketOutputs,
+  news: BucketInputs,
+): Promise<BucketOutputs> {
+  if (isMissing()) throw missingBucket(olds, await findUrn(ctx, olds));
+  const current = afterMove(olds, news);
+  const { driver, deletionPolicy = "Retain" } = news;
+  // It comes first, because a later step can fail and still store the new policy in the state.
+  if (deletionPolicy !== olds.deletionPolicy) await recordPolicy(ctx, { ...olds, driver }, deletionPolicy);
+  return current;
+}
+
+/** Call in the guard's scope. */
+export async function warnIfMissing(ctx: RunContext, olds: BucketOutputs | undefined): Promise<void> {
+  if (olds !== undefined && isMissing()) warnOfMissingBucket(ctx, olds, await findUrn(ctx, olds));
+}
+
+/** Publishes the record of a bucket for the grants of its accesses. */
+export function publish(ctx: RunContext, bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
+  const { store, buckets } = expectation(bucket, undefined);
+  const record = { store, ownership: buckets[0]?.[1] };
+  if (bucket.bucketId !== null) ctx.bucketRecords.set(driver, bucket.bucketId, record);
+  return record;
+}
+
+/** Publishes the result of a create or update, and adds its owners to the outputs. See `bucketRecordInput`. */
+export function published<Result extends { outs?: BucketOutputs }>(
+  ctx: RunContext,
+  result: Result,
+  news: BucketInputs,
+): Result {
+  if (result.outs === undefined) return result;
+  const { store, ownership } = publish(ctx, plain(result.outs) as BucketOutputs, news);
+  // A driver that reports no store records no owner either.
+  return store && ownership ? { ...result, outs: { ...result.outs, __ownership: ownership } } : result;
 }
 
 function isMissing(): boolean {

@@ -3,6 +3,7 @@ import type { Account } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { waitingKeysOf } from "../../keys/waiting-key";
 import type { ControlledInputs, ControlledOutputs, WaitingObject } from "./state";
+import { identifyControlled } from "../../run/resource-id";
 
 /** One generation of an access, for the decision about its keys. */
 export function accountOf(
@@ -24,7 +25,7 @@ export function accountOf(
   const areIn = (values: readonly string[], except: readonly string[] = []) =>
     login.some((secret) => !except.includes(secret) && values.some((value) => value.includes(secret)));
   return {
-    record: ctx.accesses.ofControlled(access),
+    record: ctx.accesses.at(ctx.steps.of(identifyControlled(access))),
     label: pathOf(access),
     name,
     rotation: access.rotation,

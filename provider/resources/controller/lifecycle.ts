@@ -31,15 +31,19 @@ import { CosiError } from "../../util/errors";
 import { split } from "../../util/select";
 import { canonical, secretOutput, digest } from "../../util/values";
 import { rotatedName } from "../bucket-access/rotation";
-import { withAppKey } from "../app-key";
+import { withSteps } from "../../pulumi/operations";
+import { identifyControlled } from "../../run/resource-id";
+import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
 import { requireServedVersion, requireSource, type ControlledKind, type Observation } from "./kind";
 import { accountOf } from "./account";
 import { Observer } from "./observe";
-import { check, deletionRejected, diff, survivesForcedReplacement } from "./plan";
+import { check, deletionRejected, diff, recordOf, rotatedEntry, survivesForcedReplacement } from "./plan";
 import {
   inputKeys,
+  type ControlledDelete,
+  type ControlledHistory,
   type ControlledInputs,
   type ControlledOutputs,
   type Provisioned,
@@ -55,17 +59,29 @@ export function controlledProvider(
   model: ControlledKind,
 ): CompleteProvider<ControlledInputs, ControlledOutputs> {
   const lifecycle = new Lifecycle(ctx, model);
-  const recordOf = (inputs: ControlledInputs) =>
-    model.bucket === undefined
-      ? ctx.accesses.ofControlled(inputs)
-      : ctx.accesses.ofComponent(inputs.resource);
-  const operations = withAppKey<ControlledInputs, ControlledOutputs>(ctx, recordOf, {
-    check: (olds, news) => Promise.resolve(check(ctx, model, olds, news)),
-    diff: (_id, olds, news) => Promise.resolve(diff(ctx, model, olds, news)),
-    create: (inputs) => lifecycle.create(inputs),
-    update: async (id, olds, news) => ({ outs: await lifecycle.update(id, olds, news) }),
+  const requireRights = (inputs: ControlledInputs, history: ControlledHistory) =>
+    requireRightsToRestart(ctx, recordOf(ctx, model, inputs, history));
+  const operations = withSteps<ControlledInputs, ControlledOutputs>(ctx, identifyControlled, {
+    check: (olds, news, history) => check(ctx, model, olds, news, history),
+    diff(_id, olds, news, step) {
+      const result = diff(ctx, model, olds, news, step);
+      if (step.reason === "program" && model.bucket === undefined)
+        announceToSecret(ctx.accesses.at(step.history), olds, news, result);
+      return result;
+    },
+    async create(inputs, history) {
+      await requireRights(inputs, history);
+      return lifecycle.create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1);
+    },
+    async update(id, olds, news, history) {
+      await requireRights(news, history);
+      return { outs: await lifecycle.update(id, olds, news) };
+    },
     read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
-    delete: (_id, state) => lifecycle.delete(state),
+    async delete(_id, state, step) {
+      await requireRights(state, step.history);
+      await lifecycle.delete(state, step);
+    },
   });
   return hosted(ctx, operations);
 }
@@ -76,9 +92,10 @@ class Lifecycle {
     private readonly model: ControlledKind,
   ) {}
 
-  async create(inputs: ControlledInputs): Promise<pulumi.dynamic.CreateResult<ControlledOutputs>> {
-    this.ctx.controllerObjects.awaitingCreate.delete(inputs.resource);
-    const generation = this.ctx.accesses.ofControlled(inputs).nextGeneration?.generation ?? 0;
+  async create(
+    inputs: ControlledInputs,
+    generation: number,
+  ): Promise<pulumi.dynamic.CreateResult<ControlledOutputs>> {
     const desired = desiredObject(inputs, generation);
     const account = this.#use({ ...inputs, objectName: desired.metadata.name });
     const { keys, announce } = await inheritWaitingKeys(this.ctx, account);
@@ -182,24 +199,30 @@ class Lifecycle {
     return refreshed(uid, withSecrets(outputs), inputKeys);
   }
 
-  async delete(state: ControlledOutputs): Promise<void> {
+  async delete(state: ControlledOutputs, deletion: ControlledDelete): Promise<void> {
     const { model } = this;
-    const { inUse, preconditions } = this.ctx.controllerObjects;
+    const { objectUsage, accesses } = this.ctx;
     const observer = await this.#observer(state);
     const { client } = observer;
-    const call = deleteCall(this.ctx, accountOf(this.ctx, state));
+    const call = deleteCall(this.ctx, accountOf(this.ctx, state), deletion);
     // A waiting key must not end either if the replacement cannot be created.
     const requireReplaceable = async () => {
-      for (const uid of [state.uid, state.claimUid ?? ""]) await preconditions.get(uid)?.();
+      for (const uid of [state.uid, state.claimUid]) await accesses.ofReplacedObject(uid)?.precondition?.();
     };
     if (state.retiredAccounts !== undefined) await requireReplaceable();
     await revokeWaitingKeys(this.ctx, call, this.#revoker(observer, state));
     const object = await this.#findOwned(client, state);
     if (object === undefined) return;
     const { uid, adopted } = identity(object);
-    if (model.bucket && survivesForcedReplacement(this.ctx, model.kind, state, state.protectData !== false))
-      inUse.add(uid);
-    if (inUse.has(uid)) {
+    const mayBeForced =
+      deletion.removal === "unknown" || (deletion.removal === "deleteFirst" && deletion.isForced);
+    if (
+      model.bucket &&
+      mayBeForced &&
+      survivesForcedReplacement(this.ctx, model.kind, state, state.protectData !== false)
+    )
+      objectUsage.use(uid);
+    if (objectUsage.isUsed(uid)) {
       this.#warn(state, "the replacement uses the same object, so it was not recreated.");
       return;
     }
@@ -226,7 +249,7 @@ class Lifecycle {
         : revokeByEvidence({ hasCredentials: false }, send));
       return;
     }
-    const { resourceVersion, outcome } = await this.#requireDeletableClaim(observer, state, object);
+    const { resourceVersion, outcome } = await this.#requireDeletableClaim(observer, state, object, deletion);
     const isDeleted = await client.delete(model.kind, object.metadata, { uid, resourceVersion });
     if (outcome !== undefined) this.ctx.log.info(outcome);
     if (!isDeleted) await observer.untilDeleted(object);
@@ -235,13 +258,13 @@ class Lifecycle {
   /** Records the generation of an access that the program uses. */
   #use(state: Parameters<typeof accountOf>[1]): Account<WaitingObject> {
     const account = accountOf(this.ctx, state);
-    if (state.claimUid !== undefined) account.record.current = account;
+    if (state.claimUid !== undefined) account.record.use(account);
     return account;
   }
 
   #revoker(observer: Observer, state: ControlledOutputs): Revoker<WaitingObject> {
     return {
-      observe: ({ uid }) => ({ shared: this.ctx.controllerObjects.inUse.has(uid) }),
+      observe: ({ uid }) => ({ shared: this.ctx.objectUsage.isUsed(uid) }),
       send: (permit, key) => this.#deleteGeneration(permit, observer, state, key),
     };
   }
@@ -251,6 +274,7 @@ class Lifecycle {
     observer: Observer,
     state: ControlledOutputs,
     object: KubernetesObject,
+    { planned, history }: ControlledDelete,
   ): Promise<{ resourceVersion?: string | undefined; outcome?: string }> {
     const { model } = this;
     if (model.bucket === undefined) return {};
@@ -258,7 +282,8 @@ class Lifecycle {
     const live = model.bucket.policies(observation);
     const hasBucket = state.ready || model.isReady(object, { ...state, ready: true });
     const subject = { stored: { deletionPolicy: state.deletionPolicy }, byController: true };
-    const isReplaced = hasBucket && this.ctx.controllerObjects.protectedClaims.has(state.uid);
+    const isProtected = [state, history.inputs ?? state].some(({ protectData }) => protectData !== false);
+    const isReplaced = hasBucket && planned !== undefined && isProtected;
     const decision = decideDeletion(gatherFacts(this.ctx, subject, { live, isReplaced }));
     if (decision.action === "reject")
       throw deletionRejected(model, state, decision.reason, controllerPolicy(live), "the change");
@@ -293,7 +318,7 @@ class Lifecycle {
     state: ControlledOutputs,
   ): Promise<void> {
     // A later generation is in the state, as the current one, a waiting key or a pending delete.
-    if (this.ctx.accesses.ofControlled(state).current !== undefined) return;
+    if (accountOf(this.ctx, state).record.current !== undefined) return;
     const objectName = rotatedName(state.name, state.generation + 1);
     await this.#deleteGeneration(permit, observer, state, { name: objectName, uid: state.uid });
   }
@@ -305,7 +330,6 @@ class Lifecycle {
     state: ControlledOutputs,
     other: Pick<WaitingObject, "name" | "uid">,
   ): Promise<void> {
-    const { inUse } = this.ctx.controllerObjects;
     const found = await this.#findOwned(observer.client, {
       ...state,
       objectName: other.name,
@@ -313,7 +337,7 @@ class Lifecycle {
     });
     if (found === undefined) return;
     const { uid, adopted } = identity(found);
-    if (adopted || inUse.has(uid)) return;
+    if (adopted || this.ctx.objectUsage.isUsed(uid)) return;
     if (await observer.client.delete(this.model.kind, found.metadata, { uid })) return;
     await observer.untilDeleted(found);
   }
@@ -330,7 +354,7 @@ class Lifecycle {
     const name = describe(kind, found.metadata);
     if (stackIdOf(found) !== undefined || belongsToOtherStack(found, inputs)) {
       // An object that survives a forced replacement can be annotated with the component's former name.
-      const isKept = this.ctx.controllerObjects.inUse.has(identity(found).uid);
+      const isKept = this.ctx.objectUsage.isUsed(identity(found).uid);
       const resource =
         (isKept ? found.metadata.annotations?.[resourceAnnotation] : undefined) ?? inputs.resource;
       await requireNameAvailable(this.ctx.identity, client, kind, found.metadata, [{ ...inputs, resource }]);
@@ -448,7 +472,7 @@ class Lifecycle {
     { olds, isResumed = false }: { olds?: ControlledOutputs; isResumed?: boolean },
   ): Promise<ControlledOutputs> {
     const { model } = this;
-    this.ctx.controllerObjects.inUse.add(state.uid);
+    this.ctx.objectUsage.use(state.uid);
     try {
       let observation = await observer.untilReady(object, state, isResumed);
       if (olds !== undefined && (await model.afterUpdate?.(observer, observation, olds)) === true)

@@ -114,7 +114,7 @@ export async function requireFreeBucketName(
     });
   }
   // Claims of this update may have no ObjectBucket yet.
-  const { requestedBuckets } = ctx.controllerObjects;
+  const { requestedBuckets } = ctx;
   const key = canonical([client.server, bucketName]);
   const requested = requestedBuckets.get(key) ?? [];
   const request = { holder, storageClassName };

@@ -27,33 +27,32 @@ import { accountOf } from "./account";
 import { announceWaitingKeys } from "../../keys/waiting-list";
 import { warnOfGap } from "../../keys/revoke";
 import { retainIncomplete } from "./object-bucket-conflicts";
-import { inputKeys, type ControlledInputs, type ControlledOutputs } from "./state";
+import { inputKeys, type ControlledHistory, type ControlledInputs, type ControlledOutputs } from "./state";
 import { Warnings } from "./warnings";
+import { controlledClaim } from "../../run/resource-id";
+import { isNew, type DiffStep } from "../../run/steps";
+import type { AccessRecord } from "../../run/access-records";
 
 export function check(
   ctx: RunContext,
   model: ControlledKind,
   olds: Partial<ControlledInputs>,
-  { workloadSecret, ...given }: ControlledInputs,
+  given: ControlledInputs,
+  history: ControlledHistory,
 ): pulumi.dynamic.CheckResult<ControlledInputs> {
   rejectModeChange(olds, "controller");
-  const { awaitingCreate } = ctx.controllerObjects;
-  if (olds.name === undefined && model.bucket !== undefined)
-    awaitingCreate.set(given.resource, given.protectData !== false);
-  // A rotation is checked again without the state.
-  const named = olds.name === undefined ? ctx.accesses.ofControlled(given).nextGeneration : olds;
+  const named = isNew(history) ? rotatedEntry(history) : olds;
   const inputs = {
     ...keepNamed(named ?? {}, given),
     kubernetes: keepTarget(olds.kubernetes, given.kubernetes),
     spec: keepDerivedPrefix(olds, given),
   };
   const { kubernetes, namespace, name, spec } = inputs;
-  if (model.bucket === undefined) {
-    const record = ctx.accesses.ofControlled(inputs);
-    record.declaredAs = given.resource;
-    ctx.accesses.declareSecret(record, given.resource, workloadSecret);
-  } else
-    ctx.accesses.declareSecret(ctx.accesses.ofComponent(inputs.resource), given.resource, workloadSecret);
+  ctx.accesses.declareSecret(
+    recordOf(ctx, model, inputs, history),
+    given.resource,
+    history.options.workloadSecret,
+  );
   const failures = new CheckFailures();
   failures.validate("namespace", namespace, namespaceProblem);
   failures.validate("name", name, objectNameProblem);
@@ -95,6 +94,21 @@ export function check(
   return failures.result(inputs);
 }
 
+/** The state of an access that this run rotates. Its second `check` and its `create` do not receive it. */
+export function rotatedEntry({ plan }: ControlledHistory): ControlledOutputs | undefined {
+  return plan?.order === "createFirst" ? plan.olds : undefined;
+}
+
+/** An ObjectBucketClaim has its own key, which its AppBucket's Secret gets. */
+export function recordOf(
+  ctx: RunContext,
+  model: ControlledKind,
+  { resource }: ControlledInputs,
+  history: ControlledHistory,
+): AccessRecord {
+  return ctx.accesses.at(model.bucket === undefined ? history : resource);
+}
+
 /** An AppBucket derives `generateBucketName` from its own name. A rename with an alias must not replace the claim. */
 function keepDerivedPrefix(olds: Partial<ControlledInputs>, { resource, spec }: ControlledInputs) {
   const generateBucketName = stringAt(olds.spec, "generateBucketName");
@@ -115,12 +129,21 @@ export function diff(
   model: ControlledKind,
   olds: ControlledOutputs,
   news: ControlledInputs,
+  { reason }: DiffStep,
 ): pulumi.dynamic.DiffResult {
   // Before the engine deletes a claim, it diffs the accesses with these inputs unknown.
   if (isUnknown(news.claimUid) && isUnknown(news.spec)) {
     const claim = { ...olds, name: stringAt(olds.spec, "bucketClaimName") ?? "" };
-    const isProtected = [...ctx.controllerObjects.awaitingCreate.values()].includes(true);
-    if (survivesForcedReplacement(ctx, bucketClaimKind, claim, isProtected)) return { changes: false };
+    const claims = ctx.steps.all<ControlledInputs>(controlledClaim);
+    const pending = claims.filter(({ phase }) => phase === "new");
+    const isPlanned = claims.some(({ plan }) => plan !== undefined && pathOf(plan.olds) === pathOf(claim));
+    const isProtected = pending.some(({ inputs }) => inputs?.protectData !== false);
+    if (
+      pending.length > 0 &&
+      !isPlanned &&
+      survivesForcedReplacement(ctx, bucketClaimKind, claim, isProtected)
+    )
+      return { changes: false };
   }
   const changed = [
     ...identityChanges<ControlledInputs>(olds, news, ["namespace", "name"]),
@@ -134,11 +157,10 @@ export function diff(
   const account = accountOf(ctx, olds);
 
   if (changed.length === 0) {
-    // A refresh also calls diff, but only the program registers a writer.
-    const isDeclared = ctx.objectWriters.writerOf({ ...news, kind: model.kind }) !== undefined;
+    const isDeclared = reason === "program";
     if (isDeclared) {
-      ctx.controllerObjects.inUse.add(olds.uid);
-      if (olds.claimUid !== undefined) account.record.current = account;
+      ctx.objectUsage.use(olds.uid);
+      if (olds.claimUid !== undefined) account.record.use(account);
       warnOfExpiry(ctx, olds);
       warnOfEditedClass(
         new Warnings(ctx.log, model.kind, olds),
@@ -167,9 +189,8 @@ export function diff(
     );
   }
   if (rotates) {
-    const record = ctx.accesses.ofControlled(news);
-    record.replaced = { account, name: account.name, accountId: olds.accountId ?? null, adopted: false };
-    record.nextGeneration = { generation: olds.generation + 1, name: olds.name, resource: olds.resource };
+    const replaced = { account, name: account.name, accountId: olds.accountId ?? null, adopted: false };
+    account.record.expect({ replaced });
     if (olds.generation === 0) {
       ctx.log.warn(
         model.kind.kind,
@@ -177,26 +198,20 @@ export function diff(
         `the rotation deletes the controller's Secret ${String(olds.spec["credentialsSecretName"])}. Workloads must use the secretName output.`,
       );
     }
-  } else if (olds.lost && news.protectData === false) {
-    // The claim may have been restored since the last refresh.
-    if (olds.protectData !== false) ctx.controllerObjects.protectedClaims.add(olds.uid);
-  } else if (model.bucket !== undefined) {
+  } else if (model.bucket !== undefined && !(olds.lost && news.protectData === false)) {
     planClaimReplacement(ctx, model, olds, news, changed);
   }
-  if (model.bucket !== undefined) ctx.controllerObjects.replacedClaims.add(describe(model.kind, olds));
-  else if (!rotates) account.record.revokedFirst = account.name;
-  planSourceCheck(ctx, model, olds, news);
+  planSourceCheck(ctx, model, olds, news, account.record);
   if (!rotates && olds.credentials !== undefined && !olds.lost) warnOfGap(ctx, pathOf(olds));
   const replaces = [...new Set(changed.map((path) => path.replace(/\..*/, "")))];
   return { changes: true, replaces, deleteBeforeReplace: !rotates };
 }
 
 /**
- * `--replace` skips `diff` and checks a claim without its state, so a claim that was renamed with an alias loses its
- * default name. Claims are deleted before their replacement is created, whereas removed claims are deleted after all
- * creates. An unplanned delete before a create is therefore a forced replacement.
+ * Call if a claim may be replaced by force. `--replace` checks it without its state, so a claim that was renamed with an
+ * alias loses its default name.
  *
- * @returns True if the claim is replaced by force and the program still declares its object.
+ * @returns True if the program still declares its object.
  * @throws CosiError if the replacement would delete a protected claim.
  */
 export function survivesForcedReplacement(
@@ -205,8 +220,6 @@ export function survivesForcedReplacement(
   claim: ControlledInputs,
   isProtected: boolean,
 ): boolean {
-  const { awaitingCreate, replacedClaims } = ctx.controllerObjects;
-  if (awaitingCreate.size === 0 || replacedClaims.has(describe(kind, claim))) return false;
   if (ctx.objectWriters.writerOf({ ...claim, kind }) !== undefined) return true;
   if (!isProtected) return false;
   throw new CosiError(
@@ -223,13 +236,15 @@ function planSourceCheck(
   model: ControlledKind,
   olds: ControlledOutputs,
   news: ControlledInputs,
+  record: AccessRecord,
 ): void {
   if (containsUnknown([news.spec, news.kubernetes])) return;
   const desired = { metadata: { namespace: news.namespace, name: news.name }, spec: news.spec };
   if (sameValue(model.source(desired), model.source({ ...desired, spec: olds.spec }))) return;
-  ctx.controllerObjects.preconditions.set(olds.uid, async () =>
-    requireSource(await ctx.clusters.connect(news.kubernetes ?? {}), model, desired),
-  );
+  const precondition = async () =>
+    requireSource(await ctx.clusters.connect(news.kubernetes ?? {}), model, desired);
+  record.expect({ precondition });
+  ctx.accesses.replaceObject(olds.uid, record);
 }
 
 function planClaimReplacement(
@@ -245,8 +260,6 @@ function planClaimReplacement(
   const decision = decideDeletion(gatherFacts(ctx, subject, { isReplaced: isProtected && olds.ready }));
   if (decision.action === "reject")
     throw deletionRejected(model, olds, decision.reason, policy, `the change to ${changed.join(", ")}`);
-  // The state can be stale, so delete decides again with the live objects.
-  if (isProtected) ctx.controllerObjects.protectedClaims.add(olds.uid);
   if (decision.action === "retain") {
     ctx.log.warn(
       model.kind.kind,

@@ -1,7 +1,7 @@
 import type { Credentials } from "../../contracts/credentials/credentials";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RotationSchedule, WaitingKey } from "../../keys/waiting-key";
-import type { WorkloadSecret } from "../../run/access-records";
+import type { DeleteStep, History } from "../../run/steps";
 
 /** Inputs of a claim or access that the cluster's controller provisions. */
 export interface ControlledInputs {
@@ -22,8 +22,6 @@ export interface ControlledInputs {
   /** Names of the component's own Secret and ConfigMap, for conflict checks. */
   workloadSecretName?: string;
   workloadConfigMapName?: string;
-  /** The Secret of an AppBucket. Not stored. */
-  workloadSecret?: WorkloadSecret;
   /** Claims only. */
   protectData?: boolean;
   /** COSI only. An access has the value of its claim. */
@@ -105,3 +103,6 @@ export interface ControlledOutputs extends ControlledInputs, Provisioned {
   retiredAccounts?: readonly WaitingObject[];
   drift?: string[];
 }
+
+export type ControlledHistory = History<ControlledInputs, ControlledOutputs>;
+export type ControlledDelete = DeleteStep<ControlledInputs, ControlledOutputs>;

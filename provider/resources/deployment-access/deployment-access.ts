@@ -9,7 +9,7 @@ import { DynamicResource, parentUrn, type DeepInput } from "../../pulumi/resourc
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
-import type { RevokeNotFound } from "../../run/revoke-policies";
+import type { RevokeNotFound } from "../../keys/not-found";
 import type { WorkloadSecret } from "../../run/access-records";
 
 /** An existing account for a deployment, with its credentials. */

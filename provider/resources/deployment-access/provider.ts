@@ -5,7 +5,6 @@ import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { accessOperations } from "../bucket-access/provider";
-import { withSecretTarget } from "../secret-target";
 
 /** The provider of `BucketAccess` with renamed properties. */
 export function createProvider(ctx: RunContext) {
@@ -13,7 +12,7 @@ export function createProvider(ctx: RunContext) {
     ctx,
     withTypeValidation(
       "DeploymentAccess",
-      renamed(withSecretTarget(ctx, accessOperations(ctx, "cosi.Deployment")), deploymentProperties),
+      renamed(accessOperations(ctx, "cosi.Deployment"), deploymentProperties),
     ),
   );
 }

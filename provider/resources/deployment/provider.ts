@@ -1,20 +1,75 @@
-import { deploymentV1alpha1 } from "../../contracts/v1alpha1-adapter";
 import { deploymentProperties } from "../../contracts/traits";
-import { withBucketRecord } from "../bucket/store-record";
+import { deploymentV1alpha1 } from "../../contracts/v1alpha1-adapter";
+import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
-import { renamed } from "../../pulumi/renamed";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
+import { withSteps } from "../../pulumi/operations";
+import { renamed } from "../../pulumi/renamed";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { bucketOperations } from "../bucket/provider";
-import { withSecretTarget } from "../secret-target";
-import { withDatabaseName } from "./database-name";
-import { withDatabaseSettings } from "./settings";
+import { identifyBucket } from "../../run/resource-id";
+import { create, read, update } from "../bucket/lifecycle";
+import { check, diff } from "../bucket/plan";
+import { remove } from "../bucket/remove";
+import { checked, type BucketInputs, type BucketOutputs } from "../bucket/state";
+import { bucketGuard, prepareUpdate, publish, published, warnIfMissing } from "../bucket/store-record";
+import { requireSecretNamespace } from "../secret-target";
+import { checkDatabaseName, rejectRenamedDatabase } from "./database-name";
+import { applySettingsAfter, checkSettings, refreshSettings } from "./settings";
 
-/** The bucket provider with a deployment's property names. */
+/** A deployment has the lifecycle of a bucket, with its own settings and property names. */
 export function createProvider(ctx: RunContext) {
-  const configurable = withDatabaseSettings(ctx, bucketOperations(ctx, deploymentV1alpha1.terms));
-  const operations = withSecretTarget(ctx, withBucketRecord(ctx, withDatabaseName(configurable)));
+  const { terms } = deploymentV1alpha1;
+  const store = bucketGuard(ctx);
+  const operations = withSteps<BucketInputs, BucketOutputs>(ctx, identifyBucket, {
+    check(olds, news, history) {
+      const own = new CheckFailures();
+      checkSettings(own, news);
+      const result = check(ctx, olds, checkDatabaseName(own, news), history, terms.resource);
+      return { ...result, failures: [...(result.failures ?? []), ...(own.result(news).failures ?? [])] };
+    },
+
+    diff(_id, olds, news, step) {
+      rejectRenamedDatabase(olds, news);
+      const result = diff(ctx, olds, news, step);
+      if (step.reason === "program" && !result.replaces?.length) publish(ctx, olds, news);
+      return olds.__pendingParameters === undefined ? result : { ...result, changes: true };
+    },
+
+    async create(inputs, history) {
+      await requireSecretNamespace(ctx, history);
+      const result = await store.write(undefined, inputs, history.options, () =>
+        applySettingsAfter(ctx, undefined, checked(ctx, inputs), () => create(ctx, inputs)),
+      );
+      return published(ctx, result, inputs);
+    },
+
+    async update(_id, olds, news, history) {
+      const result = await store.write(olds, news, history.options, async () => {
+        const current = await prepareUpdate(ctx, olds, news);
+        // Changed parameters must not repeat the create call, which would recreate a dropped database.
+        const updateDatabase = () => update(ctx, { ...current, parameters: news.parameters ?? {} }, news);
+        return applySettingsAfter(
+          ctx,
+          olds.bucketId === null ? undefined : current,
+          checked(ctx, news),
+          updateDatabase,
+        );
+      });
+      return published(ctx, result, news);
+    },
+
+    read: (id, olds) =>
+      store.read(olds, async () => {
+        await warnIfMissing(ctx, olds);
+        const result = await read(ctx, id, olds, terms);
+        return olds && result.props
+          ? { ...result, props: await refreshSettings(ctx, olds, result.props) }
+          : result;
+      }),
+
+    delete: (_id, olds, step) => store.delete(olds, () => remove(ctx, olds, step)),
+  });
   return hosted(ctx, withTypeValidation("Deployment", renamed(operations, deploymentProperties)));
 }
 

@@ -1,3 +1,4 @@
+// Changes a database's settings in place, and detects their drift. The create call carries those of a new database.
 import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
 import {
@@ -10,58 +11,31 @@ import {
 } from "../../contracts/extension/database-settings";
 import { hasCode } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
-import { CheckFailures } from "../../pulumi/check-failures";
+import type { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
-import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
 import { select } from "../../util/select";
 import { isUnknown } from "../../util/values";
 import { missingBucket } from "../bucket/missing-bucket";
-import { checked, isOwned, type BucketInputs, type BucketOutputs, type CheckedInputs } from "../bucket/state";
+import { isOwned, type BucketInputs, type BucketOutputs, type CheckedInputs } from "../bucket/state";
 import { targetOf } from "../bucket/target";
 import { connect } from "../driver/driver-reference";
 import { refreshLimitSeconds } from "../driver/store-presence";
 import { isBundledPostgresDriver } from "./identity";
 
-type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
-
-/** Changes a database's settings in place, and detects their drift. The create call carries those of a new database. */
-export function withDatabaseSettings(ctx: RunContext, provider: Provider): Provider {
-  return {
-    ...provider,
-
-    async check(olds, news) {
-      const result = await provider.check(olds, news);
-      return { ...result, failures: [...(result.failures ?? []), ...validate(news)] };
-    },
-
-    async diff(id, olds, news) {
-      const result = await provider.diff(id, olds, news);
-      return olds.__pendingParameters === undefined ? result : { ...result, changes: true };
-    },
-
-    create: (news) => applyAfter(ctx, undefined, checked(ctx, news), () => provider.create(news)),
-
-    update(id, olds, news) {
-      // Changed parameters must not repeat the create call, which would recreate a dropped database.
-      const current = { ...olds, parameters: news.parameters ?? {} };
-      const update = () => provider.update(id, current, news);
-      return applyAfter(ctx, olds.bucketId === null ? undefined : olds, checked(ctx, news), update);
-    },
-
-    async read(id, olds) {
-      const result = await provider.read(id, olds);
-      if (olds === undefined || result.props === undefined) return result;
-      const pending = [...new Set([...(olds.__pendingParameters ?? []), ...(await driftedKeys(ctx, olds))])];
-      return { ...result, props: withPending(result.props, pending) };
-    },
-  };
+/** Adds the settings that differ at the server to the outputs of a refresh. */
+export async function refreshSettings(
+  ctx: RunContext,
+  olds: BucketOutputs,
+  refreshed: BucketOutputs,
+): Promise<BucketOutputs> {
+  const pending = [...new Set([...(olds.__pendingParameters ?? []), ...(await driftedKeys(ctx, olds))])];
+  return withPending(refreshed, pending);
 }
 
-function validate(news: BucketInputs) {
-  const failures = new CheckFailures();
+export function checkSettings(failures: CheckFailures, news: BucketInputs): void {
   failures.validate("connectionLimit", news.connectionLimit, (limit) =>
     Number.isInteger(limit) && limit >= 1 && limit <= maxConnectionLimit
       ? undefined
@@ -74,11 +48,10 @@ function validate(news: BucketInputs) {
         : "must be one name of 1 to 63 letters, digits, dashes and underscores.",
     );
   }
-  return failures.result(news).failures ?? [];
 }
 
 /** Runs a create or update, then writes the changed settings. @param olds Absent until the database exists. */
-async function applyAfter<Result extends { outs?: BucketOutputs }>(
+export async function applySettingsAfter<Result extends { outs?: BucketOutputs }>(
   ctx: RunContext,
   olds: BucketOutputs | undefined,
   inputs: CheckedInputs,

@@ -39,7 +39,8 @@ export function withCapabilities(
   ): Promise<Result> {
     const settings = connectionSettingsOf({ ...inputs, clusterUid: result.outs?.clusterUid ?? null });
     const identity = await connectionTo(ctx.connections, settings).identity();
-    if (identity?.capabilities && result.outs !== undefined) ctx.extensionDrivers.add(result.outs.seed);
+    if (identity?.capabilities && result.outs !== undefined)
+      ctx.drivers.learn(result.outs.seed, { servesExtension: true });
     if (identity === null || identity.capabilities === "unknown") return result;
     const listed = identity.capabilities ?? "";
     const unsupported = capabilities.filter((name) => !listed.split(",").includes(name)).join();
@@ -54,9 +55,11 @@ export function withCapabilities(
     async diff(id, olds, news) {
       const result = await provider.diff(id, olds, news);
       const changes = result.changes === true || process.env[recheckVariable] === "1";
-      if (olds.__capabilities) ctx.extensionDrivers.add(olds.seed);
-      ctx.recordedProducts.set(olds.seed, olds.__product);
-      ctx.recordedCapabilities.set(olds.seed, changes ? undefined : possibleCapabilities(olds));
+      ctx.drivers.learn(olds.seed, {
+        capabilities: changes ? undefined : possibleCapabilities(olds),
+        product: olds.__product,
+        ...(olds.__capabilities && { servesExtension: true }),
+      });
       return { ...result, changes };
     },
   };
@@ -77,7 +80,7 @@ export function isBundledS3Driver({ s3, driverName }: DriverReference): boolean 
 
 /** True if the driver is known to serve the extension. Makes no call. */
 export function servesExtension(ctx: RunContext, driver: DriverReference): boolean {
-  return isBundledS3Driver(driver) || ctx.extensionDrivers.has(driver.seed);
+  return isBundledS3Driver(driver) || ctx.drivers.of(driver.seed).servesExtension === true;
 }
 
 /** Explains which capabilities the Driver's record lacks. Makes no call, and returns `undefined` without a record. */
@@ -86,7 +89,7 @@ export function recordedUnsupported(
   driver: DriverReference,
   needed: readonly Feature[],
 ): string | undefined {
-  const recorded = ctx.recordedCapabilities.get(driver.seed);
+  const recorded = ctx.drivers.of(driver.seed).capabilities;
   const problem = recorded && describeUnsupported(driver, recorded, needed);
   return (
     problem &&

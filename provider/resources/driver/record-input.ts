@@ -1,15 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Ownership } from "../../run/store-records";
 import type { Driver } from "./driver";
 
 /** The outputs that a bucket or deployment declares for {@link bucketRecordInput}. */
 export const recordOutputs = { __store: undefined, __ownership: undefined };
-
-/** The record of the accessed bucket. Only `check` receives it, so it is never stored or compared. */
-export interface BucketRecordInput {
-  readonly store?: string | null;
-  readonly ownership?: Ownership | null;
-}
 
 /**
  * Passes a bucket's record to its access, because `--target` can hide the bucket from the provider. Another Driver may

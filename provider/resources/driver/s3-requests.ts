@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import { deletePrefixesConflict, parseRights, rightsParameters } from "../../contracts/extension/key-rights";
 import { ruleProblem } from "../../contracts/fields/parameter-rules";
 import { s3NameProblem } from "../../contracts/fields/s3-name";
@@ -7,7 +8,6 @@ import type { DriverReference } from "../../driver/reference";
 import { isAmazonEndpoint, type S3Settings } from "../../driver/s3-settings";
 import { modelName as objectBucketModel } from "../../models/objectbucket/kinds";
 import { CheckFailures } from "../../pulumi/check-failures";
-import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { withCode } from "../../util/errors";
 import { isLoopback } from "../../util/proxy-environment";
@@ -15,6 +15,7 @@ import { quote } from "../../util/quote";
 import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
 import { storeSetting } from "../bucket-access/store-address";
 import { warnOfStoreLimits } from "./store-limits";
+import type { Options } from "../../run/steps";
 
 /** The inputs of a bucket or an access that its create or grant request is built from. */
 interface RequestInputs {
@@ -27,34 +28,29 @@ interface RequestInputs {
   readonly rotation?: unknown;
   readonly logicalName: string;
   readonly endpointOverride?: string | undefined;
-  readonly workloadSecret?: unknown;
   readonly objects?: { readonly model: string };
 }
 
 /**
- * Adds the bundled S3 driver's own validation to `check`, so that a request that it would reject fails the preview.
+ * Adds the bundled S3 driver's own validation to the result of `check`, so that a request that it would reject fails the preview.
  * Applies to a Driver with the `s3` input. Values that are already in the state are not validated.
  */
-export function withS3Validation<Inputs extends RequestInputs, Outputs>(
+export function checkS3Request<Inputs extends RequestInputs>(
   ctx: RunContext,
   kind: "bucket" | "access",
-  provider: CompleteProvider<Inputs, Outputs>,
-): CompleteProvider<Inputs, Outputs> {
-  return {
-    ...provider,
-    async check(olds, news) {
-      const result = await provider.check(olds, news);
-      if (result.inputs === undefined || (result.failures ?? []).length > 0) return result;
-      const failures = new CheckFailures();
-      const inputs = plain(result.inputs) as RequestInputs;
-      validate(ctx, failures, kind, olds, inputs);
-      if (storeSetting(inputs.driver, "backend") === "s3") rejectNewKey(failures, kind, inputs);
-      const hasSecret = kind === "access" && (news.workloadSecret ?? inputs.objects) !== undefined;
-      if (hasSecret && handsOutLoopback(inputs) && !handsOutLoopback(olds)) warnOfLoopback(ctx, inputs);
-      warnOfStoreLimits(ctx, kind, olds, inputs);
-      return failures.result(result.inputs);
-    },
-  };
+  olds: Partial<Inputs>,
+  result: pulumi.dynamic.CheckResult<Inputs>,
+  { workloadSecret }: Options,
+): pulumi.dynamic.CheckResult<Inputs> {
+  if (result.inputs === undefined || (result.failures ?? []).length > 0) return result;
+  const failures = new CheckFailures();
+  const inputs = plain(result.inputs) as RequestInputs;
+  validate(ctx, failures, kind, olds, inputs);
+  if (storeSetting(inputs.driver, "backend") === "s3") rejectNewKey(failures, kind, inputs);
+  const hasSecret = kind === "access" && (workloadSecret ?? inputs.objects) !== undefined;
+  if (hasSecret && handsOutLoopback(inputs) && !handsOutLoopback(olds)) warnOfLoopback(ctx, inputs);
+  warnOfStoreLimits(ctx, kind, olds, inputs);
+  return failures.result(result.inputs);
 }
 
 function validate(

@@ -31,7 +31,7 @@ export function warnOfStoreLimits(
   olds: Declared,
   news: Inputs,
 ): void {
-  const product = storeProducts.find((known) => known === ctx.recordedProducts.get(news.driver.seed));
+  const product = storeProducts.find((known) => known === ctx.drivers.of(news.driver.seed).product);
   if (product === undefined) return;
   const [warningsOf, bucket] = kind === "bucket" ? [ofBucket, news.name] : [ofAccess, news.bucketName];
   const earlier = warningsOf(product, olds);

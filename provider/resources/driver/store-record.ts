@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import type { IssuedCredential } from "../../contracts/contract";
 import {
   isSameLocation,
@@ -14,16 +15,15 @@ import {
   type StoreScope,
 } from "../../driver/call/store-scope";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
-import type { CompleteProvider } from "../../pulumi/hosted";
 import { CosiError, withCode } from "../../util/errors";
-import { sameValue, secretOutput } from "../../util/values";
+import { isRecord, sameValue, secretOutput } from "../../util/values";
 import { withGoneStore } from "./gone-store";
 import { askStore, kindOf, tryStore } from "./store-presence";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
 import type { Ownership } from "../../run/store-records";
-import type { Origin } from "../../contracts/origin";
-import type { OriginInputs } from "../../run/origins";
+import { formatOrigin } from "../../contracts/origin";
+import type { Options } from "../../run/steps";
 
 /** The drift that makes the next update look for the resource again. */
 const notInStore = "it was not found in the store";
@@ -31,7 +31,11 @@ const notInStore = "it was not found in the store";
 /** The inputs from which a resource's owner is derived. */
 interface OwnedResource {
   readonly driver: DriverReference;
-  readonly objects?: { readonly kubernetes: { readonly stackId?: string | null | undefined } };
+  readonly objects?: {
+    readonly kubernetes: { readonly stackId?: string | null | undefined };
+    readonly claim?: { readonly namespace: string } | null;
+    readonly access?: { readonly namespace: string };
+  };
 }
 
 /** The outputs that this module adds. Previews hide their names. */
@@ -71,84 +75,93 @@ export interface Expectation {
 }
 
 /**
- * Records the store and the owner of a resource, and sends them with every driver call of its operations (DATA-011).
- *
- * @param expect Receives no `olds` on create, and no `news` on read and delete.
+ * Records the store and the owner of a resource, and sends them with every driver call of an operation (DATA-011).
+ * Each method runs the operation in its `storeScope`.
  */
-export function withStoreRecord<Inputs extends OwnedResource & OriginInputs, Outputs extends StoredResource>(
-  ctx: RunContext,
-  provider: CompleteProvider<Inputs, Outputs>,
-  expect: (olds: Outputs | undefined, news: Inputs | undefined) => Expectation,
-): CompleteProvider<Inputs, Outputs> {
-  /** A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created. */
-  const findable = (olds: Outputs) =>
-    olds.driver.contract === "cosi-2020-07" && olds.objects !== undefined
-      ? undefined
-      : expect(olds, undefined).created;
+export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredResource> {
+  /** @param expect Receives no `olds` on create, and no `news` on read and delete. */
+  constructor(
+    private readonly ctx: RunContext,
+    private readonly expect: (olds: Outputs | undefined, news: Inputs | undefined) => Expectation,
+  ) {}
 
-  async function recording<Result extends { readonly outs?: object }>(
+  /** Runs a create or an update, and adds the record to its outputs. */
+  write<Result extends { readonly outs?: object }>(
+    olds: Outputs | undefined,
+    news: Inputs,
+    { origin }: Options,
+    operation: () => Promise<Result>,
+  ): Promise<Result> {
+    const namespace = origin?.namespace ?? (news.objects?.access ?? news.objects?.claim)?.namespace;
+    const formatted = isRecord(origin) ? formatOrigin({ ...origin, namespace }) : undefined;
+    return this.#record(olds, news, formatted, async (scope) => {
+      if (olds !== undefined && scope.expected !== undefined && needsVerification(olds, news.driver)) {
+        const isDoubted = wasNotFound(olds) || scope.expected.accepted !== undefined;
+        await askStore(
+          this.ctx,
+          { ...olds, driver: news.driver },
+          scope,
+          isDoubted ? this.#findable(olds) : undefined,
+        );
+      }
+      return operation();
+    });
+  }
+
+  async read(
+    olds: Outputs | undefined,
+    operation: () => Promise<pulumi.dynamic.ReadResult<Outputs>>,
+  ): Promise<pulumi.dynamic.ReadResult<Outputs>> {
+    // An import has no state, and the operation rejects it.
+    if (olds === undefined || !("driver" in olds)) return operation();
+    const scope = scopeOf(this.expect(olds, undefined));
+    const isLost = await refreshPresence(this.ctx, olds, scope, this.#findable(olds));
+    const result = await storeScope.run(scope, operation);
+    const { props } = result;
+    if (props === undefined) return result;
+    // Only an update moves a resource to another store.
+    const isInPlace = scope.formerStore === undefined && isSameLocation(scope.reported, olds.__store);
+    const record = recordOutputs(olds, undefined, isInPlace ? scope.reported : undefined);
+    const drift = isLost ? { drift: [...(props.drift ?? []), notInStore] } : {};
+    return { ...result, props: { ...props, ...record, ...drift } };
+  }
+
+  async delete(olds: Outputs, operation: () => Promise<void>): Promise<void> {
+    await this.#record(olds, undefined, undefined, (scope) =>
+      withGoneStore(this.ctx, olds, scope, operation).then(() => ({})),
+    );
+  }
+
+  /** A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created. */
+  #findable(olds: Outputs): OwnedKind | undefined {
+    return olds.driver.contract === "cosi-2020-07" && olds.objects !== undefined
+      ? undefined
+      : this.expect(olds, undefined).created;
+  }
+
+  async #record<Result extends { readonly outs?: object }>(
     olds: Outputs | undefined,
     news: Inputs | undefined,
+    origin: string | undefined,
     operation: (scope: StoreScope) => Promise<Result>,
   ): Promise<Result> {
     // The access's Secret has masked its access key ID, which many stores also use as the account's id.
-    if (typeof olds?.accountId === "string") ctx.log.secrets.forget(olds.accountId);
-    const scope: StoreScope = { ...scopeOf(expect(olds, news)), origin: news && ctx.origins.get(news) };
+    if (typeof olds?.accountId === "string") this.ctx.log.secrets.forget(olds.accountId);
+    const scope: StoreScope = { ...scopeOf(this.expect(olds, news)), origin };
     const record = <T extends object>(outputs: T): T => ({
       ...outputs,
       ...recordOutputs(olds, news, scope.reported),
     });
     try {
       const result = await storeScope.run(scope, () => operation(scope));
-      warnOfLeftBehind(ctx, olds, scope);
+      warnOfLeftBehind(this.ctx, olds, scope);
       return result.outs === undefined ? result : { ...result, outs: record(result.outs) };
     } catch (error) {
       // Only this error changes the state.
-      if (error instanceof FailedResourceError) warnOfLeftBehind(ctx, olds, scope);
+      if (error instanceof FailedResourceError) warnOfLeftBehind(this.ctx, olds, scope);
       throw withProperties(error, record);
     }
   }
-  return {
-    ...provider,
-    async check(olds, { origin, ...news }: Inputs & { origin?: Origin }) {
-      const result = await provider.check(olds, news as Inputs);
-      if (result.inputs !== undefined) ctx.origins.set(result.inputs, origin);
-      return result;
-    },
-    create: (inputs) => recording(undefined, inputs, () => provider.create(inputs)),
-    update: (id, olds, news) =>
-      recording(olds, news, async (scope) => {
-        if (scope.expected !== undefined && needsVerification(olds, news.driver)) {
-          const isDoubted = wasNotFound(olds) || scope.expected.accepted !== undefined;
-          await askStore(
-            ctx,
-            { ...olds, driver: news.driver },
-            scope,
-            isDoubted ? findable(olds) : undefined,
-          );
-        }
-        return provider.update(id, olds, news);
-      }),
-    read: async (id, olds) => {
-      // An import has no state, and the provider rejects it.
-      if (olds === undefined || !("driver" in olds)) return provider.read(id, olds);
-      const scope = scopeOf(expect(olds, undefined));
-      const isLost = await refreshPresence(ctx, olds, scope, findable(olds));
-      const result = await storeScope.run(scope, () => provider.read(id, olds));
-      const { props } = result;
-      if (props === undefined) return result;
-      // Only an update moves a resource to another store.
-      const isInPlace = scope.formerStore === undefined && isSameLocation(scope.reported, olds.__store);
-      const record = recordOutputs(olds, undefined, isInPlace ? scope.reported : undefined);
-      const drift = isLost ? { drift: [...(props.drift ?? []), notInStore] } : {};
-      return { ...result, props: { ...props, ...record, ...drift } };
-    },
-    delete: async (id, olds) => {
-      await recording(olds, undefined, (scope) =>
-        withGoneStore(ctx, olds, scope, () => provider.delete(id, olds)).then(() => ({})),
-      );
-    },
-  };
 }
 
 function scopeOf({

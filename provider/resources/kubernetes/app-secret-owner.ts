@@ -27,7 +27,7 @@ export async function isOwnSecret(
     return true;
   if (!known.some(({ stack }) => hasOwnerAnnotation(found, stack))) return false;
   const isWriter = (seed: string | null) => seed !== null && stackIdOfSeed(seed) === stackIdOf(found);
-  if (ctx.drivers.seeds().some(isWriter)) return true;
+  if (ctx.drivers.seedsWith("settings").some(isWriter)) return true;
   // The Driver is being removed, or no program runs. Its random seed also confirms that the state is the writer's.
   const entries = await ctx.state.unconfirmedResources();
   if (entries === undefined) {

@@ -118,7 +118,7 @@ export function createProvider(ctx: RunContext) {
     inputKeys,
 
     check(olds, news, failures) {
-      const { plan } = ctx.accesses.ofComponent(news.resource);
+      const { plan } = ctx.accesses.at(news.resource);
       // Removing `secretName` restores the default name.
       const inputs = keepNamed(
         olds.isDefaultName === true ? olds : select(olds, ["resource"]),
@@ -184,8 +184,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     async delete(_id, props) {
-      ctx.deletedSecretClusters.set(props.resource, props.kubernetes ?? {});
-      ctx.accesses.deleteSecret(props.resource, props);
+      ctx.accesses.recordSecret(props.resource, { deleted: props, cluster: props.kubernetes ?? {} });
       rememberCredentials(ctx.log, props.data);
       const { client, otherCluster } = await connect(props, props.clusterUid);
       if (otherCluster !== undefined) throw otherCluster;
@@ -196,9 +195,7 @@ export function createProvider(ctx: RunContext) {
         return;
       }
       // After `--replace`, or a rename without an alias, the program declares the same Secret under another resource.
-      const declared = ctx.accesses.declaredSecret(
-        ctx.objectWriters.writerOf({ ...props, kind: secretKind }),
-      );
+      const { declared } = ctx.accesses.secretOf(ctx.objectWriters.writerOf({ ...props, kind: secretKind }));
       if (declared !== undefined) await handBack(ctx, client, props, declared, found);
       else if ((found.metadata.annotations?.[resourceAnnotation] ?? props.resource) === props.resource)
         await (isAdopted(found)
@@ -255,7 +252,7 @@ async function release(
   const annotations = ownAnnotations(found.metadata.annotations);
   const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found));
   // A component that only moves to another Secret keeps its key.
-  const isRevert = since !== undefined && ctx.accesses.declaredSecret(removed.resource) === undefined;
+  const isRevert = since !== undefined && ctx.accesses.secretOf(removed.resource).declared === undefined;
   if (isRevert) annotations[overwrittenAnnotation] = since;
   const restartWorkloads = isRevert && removed.restartWorkloads === true;
   const empty = { namespace: removed.namespace, name: removed.name, data: {}, annotations, restartWorkloads };
@@ -288,7 +285,7 @@ async function rewrite(
 
 /** The removed key is revoked next. Only this check can tell its Pods from those with the restored key. */
 async function waitForReaders(ctx: RunContext, removed: Outputs, since: string): Promise<void> {
-  ctx.accesses.deleteSecret(removed.resource, undefined);
+  ctx.accesses.recordSecret(removed.resource, { deleted: undefined });
   await requireNoReadersSince(ctx, removed, Date.parse(since));
 }
 

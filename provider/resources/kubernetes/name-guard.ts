@@ -18,6 +18,7 @@ import { rejectRevertedRename } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { objectProvider } from "../../lifecycle/object-provider";
+import { identifyChild } from "../../run/resource-id";
 
 export interface NameGuardArgs {
   kubernetes: DeepInput<KubernetesTarget>;
@@ -131,6 +132,7 @@ const inputKeys = [
 export function createProvider(ctx: RunContext) {
   return objectProvider<NameGuardInputs, NameGuardOutputs>(ctx, {
     type: "NameGuard",
+    identify: (guard) => identifyChild(`guard of ${guard.kind.kind}`, guard),
     inputKeys,
 
     check(olds, { programPolicy, ...given }, failures) {

@@ -62,7 +62,7 @@ export function createProvider(ctx: RunContext) {
 
     async delete(id, props) {
       rememberCredentials(ctx.log, props.data);
-      await ctx.accesses.ofObject(props.owner.uid)?.precondition?.();
+      await ctx.accesses.ofReplacedObject(props.owner.uid)?.precondition?.();
       await written.delete(id, props);
     },
   });

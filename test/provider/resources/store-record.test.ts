@@ -1,14 +1,17 @@
 import assert from "node:assert/strict";
 import { createBucket, deleteBucket } from "../../../provider/resources/bucket/calls";
-import { bucketOperations } from "../../../provider/resources/bucket/provider";
-import { checked, outputsOf } from "../../../provider/resources/bucket/state";
-import { withBucketRecord } from "../../../provider/resources/bucket/store-record";
-import { bucketTerms } from "../../../provider/contracts/traits";
+import {
+  checked,
+  outputsOf,
+  type BucketInputs,
+  type BucketOutputs,
+} from "../../../provider/resources/bucket/state";
+import { bucketGuard } from "../../../provider/resources/bucket/store-record";
 import { withEnvironment } from "../../support/environment";
 import { assertCode, errorWith } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { bucketProvider } from "../../support/providers";
-import { beginRun, closeConnections, inCurrentRun } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { startSmallStoreDriver, type SmallStoreDriver } from "../../support/stores/small-store-driver";
 
 const bucket = new Lifecycle(bucketProvider);
@@ -47,20 +50,20 @@ describe("the store and owner that a resource records, on fake stores", function
 
   describe("for a claim, whose owner follows from the stack id", () => {
     /** The bucket's driver calls, without its Kubernetes objects. */
-    const claim = new Lifecycle(
-      inCurrentRun((ctx) =>
-        withBucketRecord(ctx, {
-          ...bucketOperations(ctx, bucketTerms),
-          check: (_olds, news) => Promise.resolve({ inputs: news }),
-          async create(news) {
-            const inputs = checked(ctx, news);
-            return { id: inputs.name, outs: outputsOf(inputs, await createBucket(ctx, inputs, false)) };
-          },
-          update: (_id, olds, news) => Promise.resolve({ outs: outputsOf(checked(ctx, news), olds) }),
-          delete: (_id, olds) => deleteBucket(ctx, olds, { bucketId: olds.name }),
+    const claim = new Lifecycle({
+      check: (_olds: unknown, news: BucketInputs) => ({ inputs: news }),
+      create: (news: BucketInputs) =>
+        bucketGuard(ctx).write(undefined, news, {}, async () => {
+          const inputs = checked(ctx, news);
+          return { id: inputs.name, outs: outputsOf(inputs, await createBucket(ctx, inputs, false)) };
         }),
-      ),
-    );
+      update: (_id: string, olds: BucketOutputs, news: BucketInputs) =>
+        bucketGuard(ctx).write(olds, news, {}, () =>
+          Promise.resolve({ outs: outputsOf(checked(ctx, news), olds) }),
+        ),
+      delete: (_id: string, olds: BucketOutputs) =>
+        bucketGuard(ctx).delete(olds, () => deleteBucket(ctx, olds, { bucketId: olds.name })),
+    });
     const inStack = (stackId: string, name = "photos"): Properties => ({
       ...photos(),
       name,

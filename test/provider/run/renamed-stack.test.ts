@@ -6,7 +6,8 @@ import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
-import { describeResource, describeRecorded } from "../../../provider/util/type-token";
+import { resourceId } from "../../../provider/run/resource-id";
+import { qualifiedName } from "../../../provider/util/type-token";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
@@ -49,9 +50,9 @@ for (const [where, after] of Object.entries(calledSince)) {
     const deletes = (): number => driver.fake.paths().filter((rpc) => rpc === "DriverDeleteBucket").length;
 
     it("identifies a resource as it did at creation", () => {
-      assert.equal(describeResource("photos", after), describeResource("photos", before));
-      assert.notEqual(describeResource("photos", after), describeResource("photos", `${after}-2`));
-      assert.notEqual(describeRecorded("photos", after), describeRecorded("photos", before));
+      assert.equal(resourceId("bucket", "photos", after), resourceId("bucket", "photos", before));
+      assert.notEqual(resourceId("bucket", "photos", after), resourceId("bucket", "photos", `${after}-2`));
+      assert.notEqual(qualifiedName("photos", after), qualifiedName("photos", before));
     });
 
     it("allows deleting a bucket that --replace recreates, which the engine checks without state", async () => {
@@ -70,8 +71,8 @@ for (const [where, after] of Object.entries(calledSince)) {
         claim,
         bucket: { name: "bucket-uid-1", uid: "uid-2" },
       };
-      ctx.objectUsage.declare(objects, [describeResource("photos", after)]);
-      assert.equal(ctx.objectUsage.isUsed(objects, describeResource("photos", before)), false);
+      ctx.objectUsage.declare(objects, [resourceId("bucket", "photos", after)]);
+      assert.equal(ctx.objectUsage.isUsed(objects, resourceId("bucket", "photos", before)), false);
     });
 
     it("rejects a replacement forced by an option, but not one that diff allowed", async () => {

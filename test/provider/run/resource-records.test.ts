@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { ResourceRecords } from "../../../provider/run/resource-records";
+import { RunContext } from "../../../provider/run/context";
+import { identifyBucket, identifyChild } from "../../../provider/run/resource-id";
 import { deletesData } from "../../../provider/deletion/decision";
 import { driverReference } from "../../support/settings";
 
@@ -15,32 +16,39 @@ describe("the policy of a claim that is renamed with an alias and replaced by fo
     parent: `urn:pulumi:dev::shop::Claim::${component}`,
     objects: { kubernetes: {}, claim: { namespace: "shop", name } },
   });
-  let records: ResourceRecords;
+  let ctx: RunContext;
+  function declareClaim(news: ReturnType<typeof claim>, olds: typeof news | undefined, policy: string): void {
+    ctx.steps.check([identifyChild("claim", news), news], olds && [identifyChild("claim", olds), olds]);
+    ctx.records.declareClaim(news, olds ?? {}, policy);
+  }
+  function declareBucket(news: ReturnType<typeof bucket>, policy: string): void {
+    ctx.records.declareBucket(ctx.steps.check([identifyBucket(news), news], undefined), news, policy);
+  }
   const retains = (stored: ReturnType<typeof bucket>) =>
-    !deletesData({ state: "Delete", program: records.programPolicy(stored) });
+    !deletesData({ state: "Delete", program: ctx.records.programPolicy(stored) });
   beforeEach(() => {
-    records = new ResourceRecords();
+    ctx = new RunContext();
   });
 
   for (const policy of ["Retain", "Delete"]) {
     for (const name of ["photos", "pictures"]) {
       it(`is ${policy} if the new object is named ${name}`, () => {
-        records.declareClaim(claim("pictures", name), {}, policy);
+        declareClaim(claim("pictures", name), undefined, policy);
         assert.equal(retains(bucket("photos")), policy === "Retain");
       });
     }
 
     it(`is ${policy} if only the bucket is targeted`, () => {
-      records.declareBucket(bucket("pictures", "photos"), undefined, policy);
+      declareBucket(bucket("pictures", "photos"), policy);
       assert.equal(retains(bucket("photos")), policy === "Retain");
     });
   }
 
   it("applies neither to another replaced claim nor to a removed one", () => {
-    records.declareClaim(claim("pictures"), {}, "Retain");
-    records.declareClaim(claim("logs"), claim("logs"), "Delete");
+    declareClaim(claim("pictures"), undefined, "Retain");
+    declareClaim(claim("logs"), claim("logs"), "Delete");
     assert.equal(retains(bucket("logs")), false);
-    records.declareBucket(bucket("pictures"), undefined, "Retain");
+    declareBucket(bucket("pictures"), "Retain");
     assert.equal(retains(bucket("removed")), false);
   });
 });

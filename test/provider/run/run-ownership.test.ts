@@ -13,6 +13,7 @@ import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { lostResponse, type Script, type StrictDriver } from "../../support/strict-driver";
+import { identifyBucket, resourceId } from "../../../provider/run/resource-id";
 
 const unknown = pulumi.runtime.unknownValue;
 const rejected: Script = [{ code: status.PERMISSION_DENIED, message: "not now" }];
@@ -297,7 +298,10 @@ forEachContract("what a run owns", (contract) => {
     const { outputs } = await bucket.create(ofBucket());
     beginRun();
     const moved = { ...reference, endpoint: "dns:///store.example.com:443", seed: otherSeed };
-    ctx.buckets.recordCreated(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
+    ctx.buckets.recordCreated(
+      ownedBucket({ driver: moved, name: "photos" }, "photos"),
+      resourceId("bucket", "pictures"),
+    );
     await assert.rejects(
       bucket.delete(outputs),
       errorWith(
@@ -309,7 +313,10 @@ forEachContract("what a run owns", (contract) => {
     );
     // DATA-016: a retry has the same doubt.
     beginRun();
-    ctx.buckets.keep(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
+    ctx.buckets.keep(
+      ownedBucket({ driver: moved, name: "photos" }, "photos"),
+      resourceId("bucket", "pictures"),
+    );
     await assert.rejects(
       bucket.delete(outputs),
       errorWith("OwnershipUnclear", "PULUMI_COSI_DISTINCT_IDS=photos"),
@@ -410,10 +417,14 @@ describe("a process that serves buckets and deployments at one socket", () => {
     }
     const [one, two] = [cosi, deployment].map(({ driverReference }) => driverReference(endpoint));
     assert.ok(one !== undefined && two !== undefined);
-    ctx.buckets.recordStateName(one, "orders", "orders");
-    ctx.buckets.keep(ownedBucket({ driver: one, name: "kept" }, "kept"), "orders");
-    ctx.buckets.recordStateName(two, "orders", undefined);
-    assert.ok(ctx.buckets.isInUse(ownedBucket({ driver: one, name: "kept" }, "kept"), "old"));
-    assert.ok(!ctx.buckets.isInUse(ownedBucket({ driver: two, name: "kept" }, "kept"), "old"));
+    const orders = (driver: typeof one) => identifyBucket({ driver, logicalName: "orders" }).id;
+    ctx.buckets.keep(ownedBucket({ driver: one, name: "kept" }, "kept"), orders(one));
+    ctx.buckets.release(orders(two));
+    assert.ok(
+      ctx.buckets.isInUse(ownedBucket({ driver: one, name: "kept" }, "kept"), resourceId("bucket", "old")),
+    );
+    assert.ok(
+      !ctx.buckets.isInUse(ownedBucket({ driver: two, name: "kept" }, "kept"), resourceId("bucket", "old")),
+    );
   });
 });

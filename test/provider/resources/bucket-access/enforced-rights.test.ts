@@ -62,7 +62,7 @@ describe("the typed rights of an AppBucket, with a fake driver that ignores para
 
   it("fails the preview once the capabilities are recorded", async () => {
     const news = inputs("cosi:index:AppBucketAccess");
-    ctx.recordedCapabilities.set(news.driver.seed, []);
+    ctx.drivers.learn(news.driver.seed, { capabilities: [] });
     assertCode((await access.check({}, news)).failures.join(), "UnsupportedFeature", "accessMode");
   });
 

@@ -68,7 +68,7 @@ describe("an access with an existing account", () => {
     const reference = { ...bundled.reference, retryBudgetSeconds: 1 };
     const nextRun = () => {
       beginRun();
-      ctx.extensionDrivers.add(reference.seed);
+      ctx.drivers.learn(reference.seed, { servesExtension: true });
     };
     nextRun();
     const addressOf = ({ endpoint, region }: Properties) => [endpoint, region];

@@ -77,7 +77,7 @@ describe("access for a ServiceAccount", () => {
 
   it("fails the preview on a store without roles", async () => {
     beginRun();
-    ctx.recordedCapabilities.set(seed, ["tags"]);
+    ctx.drivers.learn(seed, { capabilities: ["tags"] });
     assertCode((await access.check({}, inputs())).failures.join(), "UnsupportedFeature", "roles");
   });
 

@@ -4,11 +4,14 @@ import { select } from "../../../../provider/util/select";
 import { wire, type Lifecycle, type Properties } from "../../lifecycle";
 import type { Invocation } from "./executor";
 import type { Goal, ProgramRun, Registration } from "./program-run";
+import type { EngineCall } from "./step-check";
 
 /** A resource in the state. */
 export interface Entry extends Goal {
   readonly id: string;
   readonly outputs: Properties;
+  /** Its URN before any rename. */
+  readonly createdAs?: string | undefined;
   readonly hasInitErrors?: boolean;
   /** Deleted, but not created again yet. */
   readonly isPendingReplacement?: boolean;
@@ -36,10 +39,13 @@ export class Deployment {
   #olds: Entry[];
   readonly #registered = new Set<string>();
   readonly #replaced = new Set<string>();
+  readonly #forced = new Map<Entry, EngineCall["forcedBy"]>();
   readonly #deletedEarly = new Set<string>();
   readonly #targeted = new Set<string>();
   #renamed = new Map<string, string>();
   readonly #skippedCreates = new Set<string>();
+  /** Why the engine makes its current `diff` or `delete`. */
+  call: EngineCall = { entry: { urn: "" }, step: "program" };
 
   constructor(
     state: readonly Entry[],
@@ -58,6 +64,7 @@ export class Deployment {
     for (const old of this.#olds.filter((entry) => entry.isCustom && !entry.isPendingReplacement)) {
       const provider = this.providerOf(old.outputs);
       const read = await provider.read(old.id, old.outputs);
+      this.call = { entry: old, step: "refresh" };
       if (read !== undefined) await provider.diff(read.outputs, old.inputs, old.id);
       const inputs = read !== undefined && Object.keys(read.inputs).length > 0 ? read.inputs : old.inputs;
       this.#change(old, read && { inputs, outputs: read.outputs, hasInitErrors: false });
@@ -106,7 +113,8 @@ export class Deployment {
       if (this.#isTarget(urn) || dependencies.some((each) => targeted.has(each))) targeted.add(urn);
     }
     for (const old of inDeleteOrder(this.#olds.filter(({ urn }) => targeted.has(urn)))) {
-      await this.#delete(old);
+      const isSuperseded = this.#news.some(({ urn }) => urn === old.urn);
+      await this.#delete(old, isSuperseded ? "superseded" : "removed");
       this.#change(old, undefined);
     }
   }
@@ -118,7 +126,10 @@ export class Deployment {
     this.#registered.add(urn);
     const save = (entry: Entry): Promise<void> => {
       this.#olds = this.#olds.filter((each) => each.urn !== urn || each.isPendingDelete);
-      this.#news.push(entry);
+      this.#news.push({
+        ...entry,
+        createdAs: old === undefined || this.#replaced.has(urn) ? urn : old.createdAs,
+      });
       if (!entry.hasInitErrors || !this.#targeted.has(urn)) respond(entry.id, entry.outputs);
       return Promise.resolve();
     };
@@ -171,6 +182,7 @@ export class Deployment {
       isForced ||
       isTriggered(old, goal) ||
       goal.replaceWith.some((each) => this.#replaced.has(each));
+    this.call = { entry: old, step: "program" };
     const diff = isImplied ? {} : await provider.diff(old.outputs, inputs, old.id);
     if (!isImplied && !old.isPendingReplacement && !(diff.changes && diff.replaces?.length)) {
       const { id, outputs } = old;
@@ -178,6 +190,7 @@ export class Deployment {
       return () => write(id, async () => ({ id, outputs: await provider.update(id, outputs, inputs) }));
     }
     this.#replaced.add(urn);
+    if (!wasDeleted && !diff.replaces?.length) this.#forced.set(old, isForced ? "flag" : "option");
     if (wasDeleted) return create;
     if (!isForced) inputs = await check({});
     if (!(goal.deleteBeforeReplace ?? diff.deleteBeforeReplace)) return create;
@@ -185,7 +198,7 @@ export class Deployment {
     for (const each of condemned) this.#deletedEarly.add(each.urn);
     return async () => {
       for (const each of condemned) {
-        await this.#delete(each);
+        await this.#delete(each, "deleteFirst");
         this.#change(each, each.isPendingDelete ? undefined : { isPendingReplacement: true });
       }
       await create();
@@ -225,15 +238,19 @@ export class Deployment {
       if (unknown.length === 0) continue;
       const inputs = { ...old.inputs };
       for (const key of unknown) inputs[key] = pulumi.runtime.unknownValue;
+      this.call = { entry: old, step: "dependency" };
       const { replaces = [] } = await this.providerOf(old.outputs).diff(old.outputs, inputs, old.id);
       if (replaces.length > 0) found.push(old);
     }
     const following = open.filter((old) => old.replaceWith.includes(root) && !found.includes(old));
+    for (const old of following) this.#forced.set(old, "replaceWith");
     return [...found, ...following].filter(({ isPendingReplacement }) => !isPendingReplacement);
   }
 
-  async #delete({ isCustom, isPendingReplacement, retainOnDelete, id, outputs }: Entry): Promise<void> {
+  async #delete(entry: Entry, step: EngineCall["step"]): Promise<void> {
+    const { isCustom, isPendingReplacement, retainOnDelete, id, outputs } = entry;
     if (!isCustom || isPendingReplacement || retainOnDelete || this.options.isPreview) return;
+    this.call = { entry, step, forcedBy: this.#forced.get(entry) };
     await this.providerOf(outputs).delete(outputs, id);
   }
 

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { format } from "node:util";
 import type * as supervised from "../../../../provider/driver/process/supervised-driver";
@@ -13,6 +14,7 @@ import { fakeKubernetes } from "./fake-kubernetes";
 import { faultVariables } from "./faults";
 import { untilKillPoint } from "./kill-point";
 import { ProgramRun } from "./program-run";
+import { checkSteps } from "./step-check";
 
 // The built package, which the program and the stored provider paths resolve to.
 const load = createRequire(__filename);
@@ -64,6 +66,7 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
         isPreview,
       },
     );
+    const wrongSteps = checkSteps(ctx.steps, () => deployment.call);
     // As without checkpoints, an export has none of this run's steps.
     const exported = invocation.exportFails === true ? undefined : stack.state;
     ctx.state.resources = () => Promise.resolve(exported);
@@ -89,6 +92,7 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
       if (!isPreview) stack.state = deployment.state;
       await ctx.connections.close();
       restoreListeners();
+      assert.deepEqual(wrongSteps, []);
     }
   }
 
