@@ -15,7 +15,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // With the Pulumi CLI. The lifecycles of the other models that are not frozen are `program` or `lifecycle` in their folders.
     ...within("integration/apps/app-bucket", "program service-account"),
     ...within("integration", "cli/review/review examples/quickstart packaging/install recovery/kills/basic"),
-    ...within("integration/programs", "languages/yaml plugin/replace-with policy-pack/policy"),
+    ...within("integration/programs", "engine-steps languages/yaml plugin/replace-with policy-pack/policy"),
   ],
   "test:full": [
     // They need Go.

@@ -7,7 +7,7 @@ import type { CompleteProvider } from "./hosted";
 
 type Result<Value> = Value | Promise<Value>;
 
-/** The methods of a provider. Each also receives what {@link Steps} knows about the call. */
+/** The methods of a provider. Each also receives what `Steps` knows about the call. */
 export interface Operations<Inputs, Outputs> {
   check(
     olds: Inputs,
@@ -59,7 +59,7 @@ export function withSteps<Inputs extends object, Outputs>(
     },
     async diff(id, olds, news) {
       const entry = identify(olds);
-      const step = steps.diff<Inputs, Outputs>(entry, news);
+      const step = steps.diff<Inputs, Outputs>(entry, [identify(news), news]);
       const result = await operations.diff(id, olds, news, step);
       steps.diffed(step, [entry, olds], result);
       return result;

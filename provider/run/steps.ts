@@ -63,6 +63,9 @@ interface Entry<Inputs = unknown, Outputs = Inputs> {
   plan?: { readonly order: "createFirst" | "deleteFirst"; readonly olds: Outputs } | undefined;
 }
 
+/** The properties that a call receives or returns, and the resource that they describe. */
+type Call<Properties = unknown> = readonly [Identity, Properties];
+
 export interface DiffStep<Inputs = unknown, Outputs = Inputs> {
   readonly history: History<Inputs, Outputs>;
   /** `dependency`: the engine asks whether to delete the resource along with one that it replaces. */
@@ -102,8 +105,8 @@ export class Steps {
 
   /** Call before a `check`. @param stored Absent if it has no state. */
   check<Inputs, Outputs>(
-    [identity, inputs]: readonly [Identity, Inputs],
-    stored: readonly [Identity, Inputs] | undefined,
+    [identity, inputs]: Call<Inputs>,
+    stored: Call<Inputs> | undefined,
     options: Options = {},
   ): History<Inputs, Outputs> {
     const { id } = identity;
@@ -120,26 +123,28 @@ export class Steps {
   }
 
   /** Call with the result of a `check`, which the later calls receive. */
-  checked(history: History, [identity, inputs]: readonly [Identity, unknown]): void {
+  checked(history: History, [identity, inputs]: Call): void {
     if (history.phase === "kept") Object.assign(history, { checked: inputs });
     this.#index(identity, history);
   }
 
   /** Call before a `diff`. */
-  diff<Inputs, Outputs>(identity: Identity, news: Inputs): DiffStep<Inputs, Outputs> {
-    const history = this.of<Inputs, Outputs>(identity);
-    if (isDeclared(history) && this.#histories.get(entryKey(identity)) === history)
-      return { history, reason: "program" };
+  diff<Inputs, Outputs>(entry: Identity, [identity, news]: Call<Inputs>): DiffStep<Inputs, Outputs> {
+    // Only the program's resource is diffed with the result of a `check`.
+    const checked = this.#histories.get(entryKey(identity));
+    if (checked !== undefined && isDeclared(checked))
+      return { history: this.#index(entry, checked) as History<Inputs, Outputs>, reason: "program" };
+    const history = this.of<Inputs, Outputs>(entry);
     // A refresh passes the stored inputs, which are never unknown.
     if (!containsUnknown(news)) return { history, reason: "refresh" };
-    if (!this.#histories.has(identity.id)) this.#histories.set(identity.id, history);
+    if (!this.#histories.has(entry.id)) this.#histories.set(entry.id, history);
     return { history, reason: "dependency" };
   }
 
   /** Call with the result of a `diff`. */
   diffed(
     { history, reason }: DiffStep,
-    [entry, olds]: readonly [Identity, unknown],
+    [entry, olds]: Call,
     { replaces = [], deleteBeforeReplace = false }: { replaces?: string[]; deleteBeforeReplace?: boolean },
   ): void {
     if (reason === "program") {

@@ -132,7 +132,7 @@ const inputKeys = [
 export function createProvider(ctx: RunContext) {
   return objectProvider<NameGuardInputs, NameGuardOutputs>(ctx, {
     type: "NameGuard",
-    identify: (guard) => identifyChild(`guard of ${guard.kind.kind}`, guard),
+    identify: (guard) => identifyChild(`guard of ${stringAt(guard, "kind", "kind") ?? ""}`, guard),
     inputKeys,
 
     check(olds, { programPolicy, ...given }, failures) {

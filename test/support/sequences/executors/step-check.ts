@@ -19,8 +19,8 @@ export function checkSteps(steps: Steps, currentCall: () => EngineCall): string[
     );
   };
   const [diff, remove] = [steps.diff.bind(steps), steps.delete.bind(steps)];
-  steps.diff = <Inputs, Outputs>(identity: Identity, news: Inputs) => {
-    const answer = diff<Inputs, Outputs>(identity, news);
+  steps.diff = <Inputs, Outputs>(entry: Identity, news: readonly [Identity, Inputs]) => {
+    const answer = diff<Inputs, Outputs>(entry, news);
     if (answer.reason !== currentCall().step) report(answer.reason);
     return answer;
   };
