@@ -1,3 +1,5 @@
-import { describePreviewedStacks } from "../support/stack-suite";
+import { describeOtherPluginStacks } from "../support/plugin-suite";
+import { describeOtherStacks } from "../support/stack-suite";
 
-describePreviewedStacks();
+describeOtherStacks();
+describeOtherPluginStacks();

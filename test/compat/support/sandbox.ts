@@ -35,7 +35,10 @@ runtime: { name: nodejs, options: { typescript: false } }
 plugins: { providers: [{ name: cosi, path: plugins }] }
 `;
 
-/** A stack that uses one checkout's package, plugin and drivers, with private servers. */
+/** Lends an API server without objects, which the sandbox does not stop. */
+type SharedCluster = (issuesTokens: boolean) => Promise<Cluster>;
+
+/** A stack that uses one checkout's package, plugin and drivers. Its servers are private, unless it borrows a cluster. */
 export class Sandbox {
   private constructor(
     private readonly program: string,
@@ -44,6 +47,7 @@ export class Sandbox {
     readonly store: ObjectStore,
     readonly databases: DatabaseServer,
     private readonly kubelet: FakeKubelet | undefined,
+    private readonly ownsCluster: boolean,
   ) {}
 
   readonly #startedAt = new Date();
@@ -53,9 +57,14 @@ export class Sandbox {
    * If the program reads `TOKEN_ISSUER`, the store trusts the ServiceAccount tokens of the cluster. If a Driver has a
    * `service`, the servers are also behind Services.
    */
-  static async start(checkout: Checkout, program: string, storeName?: StoreName): Promise<Sandbox> {
+  static async start(
+    checkout: Checkout,
+    program: string,
+    storeName?: StoreName,
+    shared?: SharedCluster,
+  ): Promise<Sandbox> {
     const hasRoles = program.includes("env.TOKEN_ISSUER");
-    const starting = Cluster.start(hasRoles);
+    const starting = shared?.(hasRoles) ?? Cluster.start(hasRoles);
     const [cluster, store, databases] = await Promise.all([
       starting,
       hasRoles
@@ -89,11 +98,15 @@ export class Sandbox {
     }
     fs.mkdirSync(file("plugins"));
     fs.symlinkSync(checkout.bin("pulumi-resource-cosi"), file("plugins/pulumi-resource-cosi"));
-    return new Sandbox(program, stack, cluster, store, databases, kubelet);
+    return new Sandbox(program, stack, cluster, store, databases, kubelet, shared === undefined);
   }
 
-  static async restore(checkout: Checkout, snapshot: StackSnapshot): Promise<Sandbox> {
-    const sandbox = await Sandbox.start(checkout, snapshot.program, snapshot.store.name);
+  static async restore(
+    checkout: Checkout,
+    snapshot: StackSnapshot,
+    shared?: SharedCluster,
+  ): Promise<Sandbox> {
+    const sandbox = await Sandbox.start(checkout, snapshot.program, snapshot.store.name, shared);
     await Promise.all([
       sandbox.cluster.restore(snapshot.cluster),
       sandbox.store.restore(snapshot.store),
@@ -177,6 +190,7 @@ export class Sandbox {
   async stop(): Promise<void> {
     await this.#stopController?.();
     await this.kubelet?.stop();
-    await Promise.all([this.stack.remove(), this.cluster.stop(), this.store.stop(), this.databases.stop()]);
+    await Promise.all([this.stack.remove(), this.store.stop(), this.databases.stop()]);
+    if (this.ownsCluster) await this.cluster.stop();
   }
 }

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { Checkout } from "./checkout";
+import { extentOf, type Extent } from "./extent";
 import { Fixtures, type StackName } from "./fixtures";
 import { Sandbox, type State } from "./sandbox";
+import { sharedCluster } from "./shared-cluster";
 import { waitingKeys, waitingKeysIn, withOverlapsSince } from "./waiting-keys";
 
 /** The file in ../integration that runs each stack. Several files spread the work over the workers. */
@@ -16,42 +18,38 @@ const files = {
   interrupted: "interrupted",
 } as const satisfies Record<Exclude<StackName, "plugin">, string>;
 
-/** `npm test` only previews these stacks, and `test:full` runs them whole. */
-const previewed: Readonly<Record<string, readonly StackName[]>> = {
-  "0.1.0": ["complete", "interrupted"],
-  "0.2.0": ["minio", "garage", "ceph", "interrupted"],
-  "0.4.0": ["complete", "minio", "garage", "ceph", "interrupted"],
-  "0.5.0": ["complete", "minio", "garage", "ceph", "interrupted"],
-};
+/** The recorded stacks. Those of one name are neighbours, because they can share an API server. */
+const stacks = (Object.keys(files) as (keyof typeof files)[]).flatMap((name) =>
+  Fixtures.all()
+    .filter((fixtures) => fixtures.has(name))
+    .map((fixtures) => ({ fixtures, name, extent: extentOf(fixtures.version, name) })),
+);
 
 /** Declares the tests of `npm test` for one file's stacks of every release. */
 export function describeStacks(file: (typeof files)[keyof typeof files]): void {
-  for (const fixtures of Fixtures.all()) {
-    for (const name of [...fixtures.settledStacks(), "interrupted" as const]) {
-      if (files[name] !== file) continue;
-      describeStack(fixtures, name, { previewOnly: previewed[fixtures.version]?.includes(name) ?? false });
-    }
-  }
+  for (const { fixtures, name, extent } of stacks)
+    if (files[name] === file) describeStack(fixtures, name, extent);
 }
 
-/** Declares all tests for the stacks that {@link describeStacks} only previews. */
-export function describePreviewedStacks(): void {
-  for (const [version, names] of Object.entries(previewed))
-    for (const name of names) describeStack(new Fixtures(version), name, { previewOnly: false });
+/** Declares all tests for the stacks that {@link describeStacks} does not run whole. */
+export function describeOtherStacks(): void {
+  for (const { fixtures, name, extent } of stacks)
+    if (extent !== "whole") describeStack(fixtures, name, "whole");
 }
 
 /** Runs the current build against a stack that a release recorded. */
-function describeStack(fixtures: Fixtures, name: StackName, { previewOnly }: { previewOnly: boolean }): void {
+function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): void {
   describe(`the ${name} stack of release ${fixtures.version}`, function () {
     this.timeout(300_000);
     const fixture = fixtures.read(name);
     const { expected } = fixture;
+    const restore = () => Sandbox.restore(Checkout.current, fixture, sharedCluster);
     let sandbox: Sandbox;
 
     let stop = () => Promise.resolve();
 
     before(async function () {
-      sandbox = await skipIfUnavailable(this, name, Sandbox.restore(Checkout.current, fixture));
+      sandbox = await skipIfUnavailable(this, name, restore());
       stop = () => sandbox.stop();
     });
     after(() => stop());
@@ -63,19 +61,21 @@ function describeStack(fixtures: Fixtures, name: StackName, { previewOnly }: { p
       },
     );
 
-    if (previewOnly) return;
+    if (extent === "preview") return;
 
-    it("refreshes without losing a stored value, exposing a secret or finding drift", async () => {
-      const objects = await sandbox.cluster.capture();
-      await sandbox.refresh();
-      const refreshed = new Set(storedValues(await sandbox.exportState()));
-      assert.deepEqual(
-        storedValues(sandbox.stateOf(fixture)).filter((value) => !refreshed.has(value)),
-        [],
-      );
-      assert.deepEqual(await sandbox.cluster.capture(), objects);
-      assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()), expected.previewAfterRefresh);
-    });
+    if (extent === "whole") {
+      it("refreshes without losing a stored value, exposing a secret or finding drift", async () => {
+        const objects = await sandbox.cluster.capture();
+        await sandbox.refresh();
+        const refreshed = new Set(storedValues(await sandbox.exportState()));
+        assert.deepEqual(
+          storedValues(sandbox.stateOf(fixture)).filter((value) => !refreshed.has(value)),
+          [],
+        );
+        assert.deepEqual(await sandbox.cluster.capture(), objects);
+        assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()), expected.previewAfterRefresh);
+      });
+    }
 
     it("is destroyed without an update, and retains exactly what the release retains", async () => {
       await sandbox.importState(sandbox.stateOf(fixture));
@@ -88,11 +88,13 @@ function describeStack(fixtures: Fixtures, name: StackName, { previewOnly }: { p
       assert.deepEqual((await sandbox.stack.state()).resources, []);
     });
 
+    if (extent === "destroy") return;
+
     const waiting = waitingKeys(fixture.state);
     if (waiting.length > 0) {
       it("loses its waiting keys, and no other, in the first update after their overlap", async () => {
         await sandbox.stop();
-        sandbox = await Sandbox.restore(Checkout.current, fixture);
+        sandbox = await restore();
         const twoDaysAgo = new Date(Date.now() - 48 * 3_600_000);
         await sandbox.importState(withOverlapsSince(sandbox.stateOf(fixture), twoDaysAgo));
         const { contents } = sandbox.databases;
@@ -116,7 +118,7 @@ function describeStack(fixtures: Fixtures, name: StackName, { previewOnly }: { p
     if (name === "interrupted") {
       it("is completed by an update, with no duplicate bucket and no orphaned key", async () => {
         await sandbox.stop();
-        sandbox = await Sandbox.restore(Checkout.current, fixture);
+        sandbox = await restore();
         await sandbox.stack.up();
         assert.deepEqual(await sandbox.inventory(), expected.afterUp);
         assert.deepEqual(await sandbox.preview(), []);

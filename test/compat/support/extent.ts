@@ -1,0 +1,12 @@
+import { Fixtures, type StackName } from "./fixtures";
+
+/** Which of a stack's tests run: the preview, the preview and the destroy, or all of them. */
+export type Extent = "preview" | "destroy" | "whole";
+
+/** How far `npm test` runs a stack. `test:full` runs every stack whole. */
+export function extentOf(version: string, name: StackName, releases = Fixtures.all()): Extent {
+  if (version === releases.at(-1)?.version) return "whole";
+  // They hold the first format of waiting keys.
+  if (version === "0.4.0" && (name === "apps" || name === "controller")) return "whole";
+  return version === releases[0]?.version && name === "complete" ? "destroy" : "preview";
+}

@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+import { Checkout } from "./checkout";
+import { extentOf } from "./extent";
+import { Fixtures } from "./fixtures";
+import { Sandbox } from "./sandbox";
+import { sharedCluster } from "./shared-cluster";
+import { storedValues, withoutNewAnchors } from "./stack-suite";
+
+const releases = Fixtures.all().filter((fixtures) => fixtures.has("plugin"));
+const isWhole = ({ version }: Fixtures) => extentOf(version, "plugin") === "whole";
+
+/** Declares the tests of `npm test` for the plugin's stack of every release. */
+export function describePluginStacks(): void {
+  for (const fixtures of releases) describePluginStack(fixtures, isWhole(fixtures));
+}
+
+/** Declares the whole test for the stacks that {@link describePluginStacks} only previews. */
+export function describeOtherPluginStacks(): void {
+  for (const fixtures of releases) if (!isWhole(fixtures)) describePluginStack(fixtures, true);
+}
+
+function describePluginStack(fixtures: Fixtures, whole: boolean): void {
+  const title = whole
+    ? "moves to the current version with the same buckets, keys and cluster objects"
+    : "previews no change to its resources";
+  describe(`a stack that requests the plugin version of release ${fixtures.version}`, function () {
+    this.timeout(300_000);
+
+    it(`${title} [DATA-010]`, async function () {
+      const fixture = fixtures.read("plugin");
+      const sandbox = await skipIfUnavailable(
+        this,
+        "minio",
+        Sandbox.restore(Checkout.current, fixture, sharedCluster),
+      );
+      try {
+        const isResource = (text: string) => !text.includes("pulumi:providers:cosi");
+        assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()).filter(isResource), []);
+        if (!whole) return;
+        const objects = await sandbox.cluster.capture();
+        await sandbox.stack.up();
+        assert.deepEqual(await sandbox.cluster.capture(), objects);
+        const state = await sandbox.exportState();
+        assert.deepEqual(
+          state.deployment.resources
+            .filter(({ type }) => !isResource(type))
+            .map(({ inputs }) => inputs?.["version"]),
+          [Checkout.current.manifest.version],
+        );
+        const [recorded, updated] = [sandbox.stateOf(fixture), state].map((each) =>
+          storedValues(each).filter(isResource).sort(),
+        );
+        assert.deepEqual(
+          updated?.filter((value) => !(fixtures.isBefore("0.4.0") && value.includes(":WorkloadAnchor::"))),
+          recorded,
+        );
+        await sandbox.refresh();
+        assert.deepEqual(await sandbox.preview(), []);
+        await sandbox.stack.destroy();
+        assert.deepEqual(await sandbox.inventory(), fixture.expected.afterDestroy);
+      } finally {
+        await sandbox.stop();
+      }
+    });
+  });
+}
