@@ -10,9 +10,7 @@ import { beginRun, closeConnections } from "../support/run";
 import { driverReference } from "../support/settings";
 import { bucketProvider } from "../support/providers";
 
-describe("resource registration", function () {
-  this.timeout(60_000);
-
+describe("resource registration", () => {
   it("the import option is rejected before it reaches Pulumi, and the error names the alternative [CASE-U03]", async () => {
     const wayOn =
       /^\[UnsupportedOption\] (Driver store|Bucket archive|BucketAccess reader): .*"old-2019".*existingBucketId.*cosi\.Bucket.*objectstorage\.Bucket/s;

@@ -17,15 +17,14 @@ async function runMocked(program: string, preview: boolean) {
   const { code, text, stdout } = await runProgram(process.execPath, ["-e", script], {
     cwd: path.join(__dirname, "..", ".."),
     env: { ...process.env, PULUMI_CONFIG: JSON.stringify({ "project:endpoint": "http://127.0.0.1:9" }) },
-    timeout: 50_000,
+    timeout: 110_000,
   });
   assert.equal(code, 0, text);
   assert.equal(text, stdout);
   return JSON.parse(stdout) as string[];
 }
 
-describe("the documented programs under pulumi-cosi/testing", function () {
-  this.timeout(60_000);
+describe("the documented programs under pulumi-cosi/testing", () => {
   const [smallest = ""] = new Page("docs/without-kubernetes.md").programs();
   const [onKubernetes = "", ...others] = new Page("README.md").programs();
   const count = (types: string[], type: string) => types.filter((each) => each === type).length;

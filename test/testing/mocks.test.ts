@@ -204,9 +204,7 @@ const programs = {
   "classes by name": classesByName,
 };
 
-describe("pulumi-cosi/testing", function () {
-  this.timeout(60_000);
-
+describe("pulumi-cosi/testing", () => {
   it("names Kubernetes objects as the provider does", async () => {
     await setMocks();
     const { Namespace, ConfigMap } = k8s.core.v1;
@@ -409,9 +407,7 @@ describe("pulumi-cosi/testing", function () {
   });
 });
 
-describe("ordinary mocks", function () {
-  this.timeout(60_000);
-
+describe("ordinary mocks", () => {
   const setOrdinaryMocks = (outputs: object = {}) =>
     pulumi.runtime.setMocks({
       newResource: ({ name, inputs }) => ({ id: `${name}_id`, state: { ...readRecord(inputs), ...outputs } }),

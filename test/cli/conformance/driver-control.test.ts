@@ -10,7 +10,6 @@ const leaver =
   "require('node:child_process').spawn(process.execPath, ['-e', 'setInterval(() => 0, 1000)'], { stdio: 'ignore' }).unref()";
 
 describe("supervision of a driver started by a conformance run", function () {
-  this.timeout(60_000);
   const methods = Object.getOwnPropertyDescriptors(DriverWatch.prototype);
   let told: string[];
 

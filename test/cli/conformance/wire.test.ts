@@ -12,8 +12,7 @@ import { idsWith } from "./support/tested-driver";
 const path = "/cosi.v1alpha1.Identity/DriverGetInfo";
 const patience = 10_000;
 
-describe("the conformance gRPC client", function () {
-  this.timeout(60_000);
+describe("the conformance gRPC client", () => {
   let folder: string;
   let socket: string;
   let server: http2.Http2Server;

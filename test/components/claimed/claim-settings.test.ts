@@ -5,8 +5,7 @@ import { errorWith } from "../../support/errors";
 import { makeDriver } from "../objectbucket/mocks";
 import { run } from "../objectstorage/mocks";
 
-describe("the settings of a claim", function () {
-  this.timeout(60_000);
+describe("the settings of a claim", () => {
   const args = { namespace: "shop", settings: { lifecycleRules: [{ id: "old", expirationDays: 30 }] } };
   const protocols = ["S3"];
 

@@ -17,9 +17,7 @@ import {
 
 type Refusal = [what: string, changes: Program, message: RegExp, code?: ErrorCode];
 
-describe("arguments of the 2020-02-27 components", function () {
-  this.timeout(60_000);
-
+describe("arguments of the 2020-02-27 components", () => {
   const protocols = '"azureBlob", "gcs", "s3"';
   const rejected: Refusal[] = [
     [

@@ -67,9 +67,7 @@ const ofNamed = (bucketClassName: string, driver?: "given", preview = false) =>
     { preview },
   );
 
-describe("the 2020-02-27 components", function () {
-  this.timeout(60_000);
-
+describe("the 2020-02-27 components", () => {
   it("write a class with top-level fields and explicit defaults [K02-013] [K02-052] [K02-053] [K02-113]", async () => {
     const result = await program();
     assert.equal(custom(result, "BucketClass").inputs["apiVersion"], "cosi.io/v1alpha1");

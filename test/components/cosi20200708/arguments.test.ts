@@ -11,9 +11,7 @@ const nothing = untyped(undefined);
 
 type Refusal = [what: string, changes: Program, message: RegExp, code?: ErrorCode];
 
-describe("arguments of the 2020-07-08 components", function () {
-  this.timeout(60_000);
-
+describe("arguments of the 2020-07-08 components", () => {
   const protocols = '"azureBlob", "gcs", "s3"';
   const rejected: Refusal[] = [
     [

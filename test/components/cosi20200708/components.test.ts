@@ -38,9 +38,7 @@ function childrenOf({ placed }: Run, component: string): string[] {
     .sort();
 }
 
-describe("the 2020-07-08 components", function () {
-  this.timeout(60_000);
-
+describe("the 2020-07-08 components", () => {
   it("write classes with top-level fields and explicit defaults", async () => {
     const result = await greenfield();
     assert.deepEqual(topLevel(custom(result, "BucketClass")), {

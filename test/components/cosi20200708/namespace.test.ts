@@ -16,9 +16,7 @@ contexts:
 current-context: first
 `;
 
-describe("the default namespace of a request", function () {
-  this.timeout(60_000);
-
+describe("the default namespace of a request", () => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "namespace-"));
   const file = path.join(folder, "kubeconfig");
   const before: Record<string, string | undefined> = {};

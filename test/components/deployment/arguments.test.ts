@@ -11,9 +11,7 @@ const untyped = (value: unknown) => value as never;
 const nothing = untyped(undefined);
 const laterNothing = untyped(pulumi.output(undefined));
 
-describe("arguments of the platform.plural.sh/v1alpha1 components", function () {
-  this.timeout(60_000);
-
+describe("arguments of the platform.plural.sh/v1alpha1 components", () => {
   const rejected: [string, Changes, RegExp][] = [
     [
       "a policy in another spelling",

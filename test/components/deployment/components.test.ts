@@ -18,9 +18,7 @@ function withoutMetadata({ inputs }: Registered): object {
   return Object.fromEntries(Object.entries(inputs).filter(([field]) => field !== "metadata"));
 }
 
-describe("the components of platform.plural.sh/v1alpha1", function () {
-  this.timeout(60_000);
-
+describe("the components of platform.plural.sh/v1alpha1", () => {
   it("write classes without a spec and with an explicit policy [DEP-091]", async () => {
     const registered = await program({ deploymentClass: { deletionPolicy: undefined } as never });
     assert.deepEqual(withoutMetadata(custom(registered, "DeploymentClass")), {

@@ -40,8 +40,7 @@ function connectionOf({ inputs }: Registered): unknown[] {
   return [kubeconfig, context];
 }
 
-describe("the cluster of a component", function () {
-  this.timeout(60_000);
+describe("the cluster of a component", () => {
   const secret = new Lifecycle(inCurrentRun(createProvider));
   const secretInputs = async (program: () => unknown, preview = false) =>
     wire(secretOf(await run(program, { preview })).inputs);

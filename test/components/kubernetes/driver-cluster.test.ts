@@ -23,8 +23,7 @@ async function resolved(
   return wire(only(await run(() => new cosi.Driver("store", { s3 }, options())), "Driver").inputs)["s3"];
 }
 
-describe("the cluster of a Driver's Service and Secret", function () {
-  this.timeout(60_000);
+describe("the cluster of a Driver's Service and Secret", () => {
   afterEach(() => {
     pulumi.runtime.setAllConfig({});
   });

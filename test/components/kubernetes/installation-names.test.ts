@@ -15,8 +15,7 @@ async function names(...clusters: InstallArgs[]): Promise<Record<string, string>
   return Object.fromEntries(providers.map(({ name, inputs }) => [String(inputs["kubeconfig"]), name]));
 }
 
-describe("names of the resources that a cluster's components share", function () {
-  this.timeout(60_000);
+describe("names of the resources that a cluster's components share", () => {
   const [a, b, c] = [{ kubeconfig: "a" }, { kubeconfig: "b", context: "blue" }, { kubeconfig: "c" }];
   const pinned = { ...b, resourceName: "objectstorage-blue" };
 

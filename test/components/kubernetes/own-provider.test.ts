@@ -4,9 +4,7 @@ import * as objectstorage from "../../../components/objectstorage";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { only, run } from "../objectstorage/mocks";
 
-describe("the kubernetes provider of a component's cluster", function () {
-  this.timeout(60_000);
-
+describe("the kubernetes provider of a component's cluster", () => {
   let ofEnvironment: string | undefined;
 
   beforeEach(() => {

@@ -35,8 +35,7 @@ async function providerInputs(
   return providers[0]?.inputs ?? {};
 }
 
-describe("the provider of the components' objects, with a faked @pulumi/kubernetes version", function () {
-  this.timeout(60_000);
+describe("the provider of the components' objects, with a faked @pulumi/kubernetes version", () => {
   const manifest = createRequire(__filename)("@pulumi/kubernetes/package.json") as { version: string };
   const { version } = manifest;
 

@@ -29,9 +29,7 @@ async function fieldsOf(args: Partial<StorageClassArgs>): Promise<Record<string,
 
 const own = `cosi.objectbucket.io/${driverName}`;
 
-describe("a StorageClass of object buckets", function () {
-  this.timeout(60_000);
-
+describe("a StorageClass of object buckets", () => {
   it("is a storage.k8s.io/v1 object with a provisioner and an explicit Retain policy [OBC-032] [OBC-036]", async () => {
     const { result } = await classProgram({ labels: { team: "shop" }, annotations: { note: "x" } });
     const { apiVersion, kind, metadata, ...fields } = custom(result, "StorageClass").inputs;
@@ -313,8 +311,7 @@ describe("a StorageClass of object buckets", function () {
   });
 });
 
-describe("the role of users who claim buckets", function () {
-  this.timeout(60_000);
+describe("the role of users who claim buckets", () => {
   const subjects = [{ kind: "Group", name: "shop" }];
 
   it("is limited to claims in their namespace [OBC-038]", async () => {

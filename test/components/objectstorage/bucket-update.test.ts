@@ -3,9 +3,7 @@ import * as objectstorage from "../../../components/objectstorage";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { only, run, type Answer } from "./mocks";
 
-describe("a preview that updates a claim's bucket", function () {
-  this.timeout(60_000);
-
+describe("a preview that updates a claim's bucket", () => {
   function program(): void {
     const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
     const bucketClass = new objectstorage.BucketClass("gold", { driver });

@@ -3,9 +3,7 @@ import * as objectstorage from "../../../components/objectstorage";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { only, run, type Registered } from "./mocks";
 
-describe("the deletion policy of a claim", function () {
-  this.timeout(60_000);
-
+describe("the deletion policy of a claim", () => {
   const program = (deletionPolicy?: string) =>
     run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });

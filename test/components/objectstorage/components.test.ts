@@ -76,9 +76,7 @@ function dynamic(registered: readonly Registered[], type: string): Registered {
   );
 }
 
-describe("the components of objectstorage.k8s.io/v1alpha1", function () {
-  this.timeout(60_000);
-
+describe("the components of objectstorage.k8s.io/v1alpha1", () => {
   it("write classes without a spec and with an explicit policy [OS1-007] [OS1-012]", async () => {
     const registered = await program({
       bucketClass: { deletionPolicy: undefined } as Program["bucketClass"] & object,
@@ -266,9 +264,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
   });
 });
 
-describe("a BucketMirror", function () {
-  this.timeout(60_000);
-
+describe("a BucketMirror", () => {
   const mirror = (use: (mirror: objectstorage.BucketMirror) => void, parameters?: Record<string, string>) =>
     run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
@@ -308,9 +304,7 @@ describe("a BucketMirror", function () {
   });
 });
 
-describe("the arguments of the components", function () {
-  this.timeout(60_000);
-
+describe("the arguments of the components", () => {
   /** Simulates input from an untyped program. */
   const untyped = (value: unknown) => value as never;
   const nothing = untyped(undefined);

@@ -4,9 +4,7 @@ import { Driver } from "../../../provider/resources/driver/driver";
 import type { AccessObjects } from "../../../provider/lifecycle/model";
 import { only, run } from "./mocks";
 
-describe("the controller check of objectstorage components [OS1-006]", function () {
-  this.timeout(60_000);
-
+describe("the controller check of objectstorage components [OS1-006]", () => {
   for (const allowController of [false, true]) {
     it(`is ${allowController ? "disabled by allowController" : "requested by each claim and access"}`, async () => {
       const registered = await run(() => {

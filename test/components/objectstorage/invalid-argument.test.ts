@@ -5,9 +5,7 @@ import * as objectstorage from "../../../components/objectstorage";
 import { Driver } from "../../../provider/resources/driver/driver";
 import { run } from "./mocks";
 
-describe("an invalid argument error", function () {
-  this.timeout(60_000);
-
+describe("an invalid argument error", () => {
   it("omits its large component when inspected, since Pulumi inspects every program error", async () => {
     const failing = run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });

@@ -27,8 +27,7 @@ function output(parts: { value?: unknown; secret?: true; dependencies?: string[]
 const driver = output({ value: reference, dependencies: [driverUrn] });
 const app = { namespace: "shop", driver };
 
-describe("the plugin's components", function () {
-  this.timeout(60_000);
+describe("the plugin's components", () => {
   let engine: RecordingEngine;
   let monitor: FakeMonitor;
   let plugin: PluginProcess;

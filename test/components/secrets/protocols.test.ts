@@ -83,9 +83,7 @@ function pod({ volumes, volumeMounts }: cosi.AppWorkload | cosi.objectstorage.Bu
   return new k8s.core.v1.Pod("app", { spec: { volumes, containers: [{ name: "main", volumeMounts }] } });
 }
 
-describe("a workload without a key", function () {
-  this.timeout(60_000);
-
+describe("a workload without a key", () => {
   const components = {
     AppBucket: () => app({ serviceAccountName }),
     AppBucketAccess: () =>
@@ -153,8 +151,7 @@ describe("a workload without a key", function () {
   });
 });
 
-describe("the other values of a driver", function () {
-  this.timeout(60_000);
+describe("the other values of a driver", () => {
   const none = { accessKeyId: null, accessSecretKey: null, accessToken: null, expiry: null, region: null };
   const extra = {
     accessID: "GOOG1",
@@ -199,8 +196,7 @@ describe("the other values of a driver", function () {
   });
 });
 
-describe("the preview of a Secret that does not fit its credentials", function () {
-  this.timeout(60_000);
+describe("the preview of a Secret that does not fit its credentials", () => {
   const content = "InvalidSecretContent";
   const byClass = { namespace, bucketClassName: "gold", bucketAccessClassName: "keys", serviceAccountName };
   const cases: [string, () => unknown, Parameters<typeof assertCode>[1], RegExp][] = [

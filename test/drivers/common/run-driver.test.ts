@@ -100,8 +100,7 @@ const drivers = [
 for (const each of drivers) {
   const { program, command, endpoint, prefix, services, invalid, ids } = each;
 
-  describe(`${command} as a process`, function () {
-    this.timeout(60_000);
+  describe(`${command} as a process`, () => {
     let backend: FakeBackend;
     let folders: Folders;
     const running: DriverProcess[] = [];

@@ -9,8 +9,7 @@ import { LOOPBACK_CERTIFICATE } from "./support/loopback-certificate";
 
 const SECRET = "secret-of-the-administrator";
 
-describe("the S3 driver as a process", function () {
-  this.timeout(60_000);
+describe("the S3 driver as a process", () => {
   let store: FakeStore;
   let folders: Folders;
   let env: Record<string, string>;

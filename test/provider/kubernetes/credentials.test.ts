@@ -330,8 +330,7 @@ describe("the credentials of a kubeconfig's user", () => {
       });
     }
 
-    it("can come from a device login, whose prompt is shown while the plugin waits", async function () {
-      this.timeout(60_000);
+    it("can come from a device login, whose prompt is shown while the plugin waits", async () => {
       const prompt = "Open https://login.example.com/device and enter the code ABCD-1234";
       const script = `echo '${prompt}' >&2; sleep 4; echo '{"status":{"token":"one"}}'`;
       const transport = await server.open({}, { exec: { command: "sh", args: ["-c", script] } });

@@ -109,14 +109,14 @@ describe("a request to an API server", () => {
       pauses.map((milliseconds) => Math.floor(milliseconds / 200)),
       [1, 2, 4, 8, 16],
     );
-  }).timeout(20_000);
+  });
 
   it("succeeds if the server recovers after more than five attempts", async () => {
     const away = { status: 429, body: status("TooManyRequests", "later") };
     server.answers = [away, away, away, away, away, { status: 201, body: '{"metadata":{"name":"creds"}}' }];
     await transport.send(request);
     assert.equal(server.requests.length, 6);
-  }).timeout(20_000);
+  });
 
   it("honors Retry-After unless that exceeds its timeout", async () => {
     const values = [() => "1", () => new Date(Date.now() + 2_500).toUTCString()];

@@ -41,8 +41,7 @@ async function startRun(TMPDIR: string) {
   };
 }
 
-describe("a run with the plugin and the host of dynamic providers", function () {
-  this.timeout(60_000);
+describe("a run with the plugin and the host of dynamic providers", () => {
   let driver: FakeDriver;
   let folder: string;
   let first: Awaited<ReturnType<typeof startRun>>;

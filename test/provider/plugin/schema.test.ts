@@ -28,8 +28,7 @@ const modules = {
   deployment,
 };
 
-describe("the schema for other languages", function () {
-  this.timeout(60_000);
+describe("the schema for other languages", () => {
   let written: Schema;
 
   before(() => {

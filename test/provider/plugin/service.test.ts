@@ -31,8 +31,7 @@ const waits = {
   firstRetryDelayMilliseconds: 10,
 };
 
-describe("the plugin's provider protocol", function () {
-  this.timeout(60_000);
+describe("the plugin's provider protocol", () => {
   let engine: RecordingEngine;
   let plugin: PluginProcess;
   let driver: FakeDriver;
@@ -618,9 +617,7 @@ describe("the plugin's provider protocol", function () {
   });
 });
 
-describe("the plugin's process", function () {
-  this.timeout(60_000);
-
+describe("the plugin's process", () => {
   it("logs warnings and call traces to the engine under their resource before responding", async () => {
     const engine = await new RecordingEngine().start();
     const driver = await alwaysOkDriver().start();

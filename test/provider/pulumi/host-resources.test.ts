@@ -18,8 +18,7 @@ const declared = {
 };
 const types = ["Driver", "Bucket", "BucketAccess"] as const;
 
-describe("resources in Pulumi's dynamic provider host", function () {
-  this.timeout(60_000);
+describe("resources in Pulumi's dynamic provider host", () => {
   let engine: FakeEngine;
   let host: ProviderHost;
   let driver: FakeDriver;

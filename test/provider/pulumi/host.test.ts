@@ -31,8 +31,7 @@ function kubeconfigOf(server: http.Server): string {
   });
 }
 
-describe("Pulumi's host of dynamic providers", function () {
-  this.timeout(60_000);
+describe("Pulumi's host of dynamic providers", () => {
   let engine: FakeEngine;
   let host: ProviderHost;
   let driver: FakeDriver;

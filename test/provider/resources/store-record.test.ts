@@ -16,8 +16,7 @@ import { startSmallStoreDriver, type SmallStoreDriver } from "../../support/stor
 
 const bucket = new Lifecycle(bucketProvider);
 
-describe("the store and owner that a resource records, on fake stores", function () {
-  this.timeout(30_000);
+describe("the store and owner that a resource records, on fake stores", () => {
   let home: SmallStoreDriver, other: SmallStoreDriver;
   beforeEach(async () => {
     [home, other] = await Promise.all([startSmallStoreDriver(), startSmallStoreDriver()]);

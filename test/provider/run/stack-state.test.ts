@@ -7,7 +7,6 @@ import type { StackState } from "../../../provider/run/stack-state";
 import { createRunFolder } from "../../../tools/local/run-folder";
 
 describe("the reader of the stack's state, under a fake CLI", function () {
-  this.timeout(60_000);
   const urn = "urn:pulumi:prod::shop::cosi:index:Bucket::photos";
   const exportsArguments = `echo '{ "deployment": { "resources": [{ "urn": "${urn}", "stack": "'$3'" }] } }'`;
   const provider = `

@@ -8,8 +8,7 @@ import { bundleKubeconfig } from "../../../tools/setup/bundle-kubeconfig";
 
 const root = path.join(__dirname, "..", "..", "..");
 
-describe("the bundle that reads a kubeconfig", function () {
-  this.timeout(60_000);
+describe("the bundle that reads a kubeconfig", () => {
   let folder: string;
 
   before(async () => {

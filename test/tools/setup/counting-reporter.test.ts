@@ -10,8 +10,7 @@ import { startFixture } from "../fixtures/start-fixture";
 
 const root = path.join(__dirname, "..", "..", "..");
 
-describe("a mocha run", function () {
-  this.timeout(60_000);
+describe("a mocha run", () => {
   let folder: string;
 
   beforeEach(() => {

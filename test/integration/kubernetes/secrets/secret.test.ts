@@ -307,8 +307,7 @@ describe("the Secret of an access", function () {
     });
   });
 
-  it("names a foreign finalizer that blocks its deletion [CASE-U25]", async function () {
-    this.timeout(90_000);
+  it("names a foreign finalizer that blocks its deletion [CASE-U25]", async () => {
     const { id, outs } = await provider.create(inputs);
     await kube.client.patch(secretKind, inputs, { metadata: { finalizers: ["example.com/held"] } });
     await assert.rejects(

@@ -12,8 +12,7 @@ import { bucketAccessProvider, bucketProvider } from "../../../support/providers
 import { beginRun, closeConnections, ctx, inCurrentRun } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 
-describe("a fake driver that reads the Bucket object on revoke and delete", function () {
-  this.timeout(60_000);
+describe("a fake driver that reads the Bucket object on revoke and delete", () => {
   const ceph = "rook.ceph.objectstorage.k8s.io";
   let harness: ClaimHarness;
   /** The RPC and the parameters that the driver found. */

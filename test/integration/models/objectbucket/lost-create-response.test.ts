@@ -3,8 +3,7 @@ import { RequestDeadlines } from "../../../support/faults/request-deadlines";
 import { assertSucceeded } from "../../../support/faults/small-stack";
 import { ClaimWorld } from "../../../support/models/objectbucket/world";
 
-describe("an API server that creates the claim but does not respond", function () {
-  this.timeout(60_000);
+describe("an API server that creates the claim but does not respond", () => {
   let world: ClaimWorld;
   let deadlines: RequestDeadlines;
   before(async () => {

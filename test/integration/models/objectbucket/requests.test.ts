@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { assertSucceeded } from "../../../support/faults/small-stack";
 import { ClaimWorld } from "../../../support/models/objectbucket/world";
 
-describe("the API requests of a new ObjectBucketClaim", function () {
-  this.timeout(60_000);
+describe("the API requests of a new ObjectBucketClaim", () => {
   let world: ClaimWorld;
   before(async () => {
     world = await ClaimWorld.start();

@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { assertSucceeded } from "../../../support/faults/small-stack";
 import { ClaimWorld, unknownBackend } from "../../../support/models/objectbucket/world";
 
-describe("a destroy of a claim whose up was killed at its grant", function () {
-  this.timeout(60_000);
+describe("a destroy of a claim whose up was killed at its grant", () => {
   let world: ClaimWorld;
   before(async () => {
     world = await ClaimWorld.start();

@@ -225,8 +225,7 @@ describe("a driver that returns an error code", function () {
   }
 });
 
-describe("a proxy that responds instead of the driver", function () {
-  this.timeout(60_000);
+describe("a proxy that responds instead of the driver", () => {
   let world: DriverWorld;
   let proxy: HttpProxy;
 

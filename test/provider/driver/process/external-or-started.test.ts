@@ -14,8 +14,7 @@ import {
   driverProvider,
 } from "../../../support/providers";
 
-describe("the same program with an external driver and a started driver", function () {
-  this.timeout(60_000);
+describe("the same program with an external driver and a started driver", () => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "found-"));
   const fixed = { STUB_BUCKET: "of-the-store" };
   let found: ChildProcess;

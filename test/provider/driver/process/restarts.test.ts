@@ -6,8 +6,7 @@ import { eventually, isAlive, StubDriver } from "../../../support/stub-driver";
 import { closeConnections } from "../../../support/run";
 import { bucketProvider } from "../../../support/providers";
 
-describe("a started driver that dies in mid-run", function () {
-  this.timeout(60_000);
+describe("a started driver that dies in mid-run", () => {
   const bucket = new Lifecycle(bucketProvider);
   let stub: StubDriver;
 

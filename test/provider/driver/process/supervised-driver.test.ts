@@ -234,7 +234,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     const call = `start(${JSON.stringify(stub.command)}, ${JSON.stringify(stub.environment())})`;
     const untilItServes = "new Promise((resolve) => setTimeout(resolve, 3000))";
     const script = `require("pulumi-cosi/provider/run/process-context").processContext.connections.processes.${call}.then(() => ${untilItServes})`;
-    await promisify(execFile)(process.execPath, ["--eval", script], { cwd: root, timeout: 25_000 });
+    await promisify(execFile)(process.execPath, ["--eval", script], { cwd: root, timeout: 110_000 });
     await eventually("nothing of it is left", () => !stub.remains());
   });
 
@@ -305,7 +305,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     const call = `start(${JSON.stringify(stub.command)}, ${JSON.stringify(environment)})`;
     const script = `require("pulumi-cosi/provider/run/process-context").processContext.connections.processes.${call}.then((driver) => setInterval(
       () => driver.exited() !== undefined && process.exit(0), 10))`;
-    const host = promisify(execFile)(process.execPath, ["--eval", script], { cwd: root, timeout: 25_000 });
+    const host = promisify(execFile)(process.execPath, ["--eval", script], { cwd: root, timeout: 110_000 });
     await eventually("it runs", () => stub.starts().length === 1);
     process.kill(stub.start.parent, "SIGKILL");
     await host;

@@ -3,8 +3,7 @@ import { AccessStack } from "../../../support/access-stack";
 import { closeConnections } from "../../../support/run";
 import { startSmallStoreDriver, type SmallStoreDriver } from "../../../support/stores/small-store-driver";
 
-describe("additionalBuckets, on a fake store", function () {
-  this.timeout(30_000);
+describe("additionalBuckets, on a fake store", () => {
   let driver: SmallStoreDriver;
   before(async () => {
     driver = await startSmallStoreDriver();

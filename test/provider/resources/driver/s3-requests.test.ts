@@ -86,8 +86,7 @@ describe("the preview of a resource whose Driver has the s3 input", () => {
     assert.equal(await bucket({ ...bad, driver: { ...identity, endpoint: "unix:///cosi.sock" } }), "");
   });
 
-  it("loads no S3 client", function () {
-    this.timeout(60_000);
+  it("loads no S3 client", () => {
     const script = `require("pulumi-cosi/provider/bucket/provider");
       console.log(Object.keys(require.cache).filter((file) => file.includes("@aws-sdk")).length)`;
     assert.equal(execFileSync(process.execPath, ["-e", script], { encoding: "utf8" }), "0\n");

@@ -122,8 +122,7 @@ describe("the minio backend, on a fake of RustFS", () => {
     assert.match(await outcomeOf(start().accounts.revoke("photos", "cosi-app")), /^unavailable/);
   });
 
-  it("undoes notifications that a server without targets stores and rejects, and can still remove them", async function () {
-    this.timeout(30_000);
+  it("undoes notifications that a server without targets stores and rejects, and can still remove them", async () => {
     const driver = start();
     await driver.buckets.create("photos", NONE);
     const notify = (...names: string[]) =>

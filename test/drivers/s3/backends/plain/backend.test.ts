@@ -149,8 +149,7 @@ describe("the s3 backend, on a fake store", () => {
     assert.deepEqual(photos(), { isVersioned: true, keys: [], policy });
   });
 
-  it("never takes, empties or expires the bucket of another, in any sequence [DATA-003] [DATA-011]", async function () {
-    this.timeout(60_000);
+  it("never takes, empties or expires the bucket of another, in any sequence [DATA-003] [DATA-011]", async () => {
     const faults = [OUTAGE, storeError(403, "AccessDenied"), { status: 501, body: "" }];
     const step = (...actions: string[]) =>
       fc.record({
