@@ -11,6 +11,7 @@ import {
   type TransportOptions,
 } from "../../../provider/kubernetes/transport";
 import { errorWith } from "../../support/errors";
+import { useFakeClock } from "../../support/fake-clock";
 import { kubeconfigOf } from "../../support/kubeconfig";
 import { ctx } from "../../support/run";
 
@@ -30,7 +31,7 @@ class ScriptedServer {
     request.resume();
     const answer = this.answers[Math.min(this.requests.length, this.answers.length - 1)];
     this.requests.push(request);
-    this.times.push(performance.now());
+    this.times.push(Date.now());
     const headers = { "Content-Type": "application/json", ...answer?.headers };
     response.writeHead(answer?.status ?? 500, headers).end(answer?.body);
   });
@@ -98,6 +99,7 @@ describe("a request to an API server", () => {
   });
 
   it("is retried with backoff until its timeout while the server is unavailable", async () => {
+    useFakeClock();
     server.answers = [{ status: 503, body: "" }];
     const patient = await server.open({ requestMs: 7_000 });
     await assert.rejects(
