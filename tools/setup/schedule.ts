@@ -25,7 +25,7 @@ interface Grouping {
 }
 
 const GROUPINGS: Readonly<Record<Kind, Grouping>> = {
-  unit: { batches: (files) => files / 30, seconds: 4 },
+  unit: { batches: (files) => files / 15, seconds: 4 },
   // One API server for each worker of a machine with two cores.
   sharedServer: { batches: (files) => Math.min(files / 5, 4), seconds: 20 },
   pulumi: { batches: (files) => files, seconds: 150 },
