@@ -4,6 +4,7 @@
  */
 const { hash } = require("node:crypto");
 const fs = require("node:fs");
+const { SourceMap } = require("node:module");
 const path = require("node:path");
 
 const root = path.join(__dirname, "..", "..");
@@ -61,9 +62,23 @@ require.extensions[".ts"] = (module, file) => {
   module._compile(fs.readFileSync(`${entry}.js`, "utf8"), file);
 };
 
-// Unlike Node's own support, it reads a map only for a stack trace, and stays in effect if the Pulumi SDK installs its own.
-require("@cspotcode/source-map-support").install({
-  environment: "node",
-  retrieveSourceMap: (file) =>
-    entries.has(file) ? { url: file, map: fs.readFileSync(`${entries.get(file)}.map`, "utf8") } : null,
-});
+/** @type {Map<string, SourceMap>} */
+const sourceMaps = new Map();
+
+/** Describes a stack frame with its position in the TypeScript source. @param {NodeJS.CallSite} site */
+function frameOf(site) {
+  const entry = entries.get(site.getFileName());
+  if (entry === undefined) return site;
+  const map = sourceMaps.get(entry) ?? new SourceMap(JSON.parse(fs.readFileSync(`${entry}.map`, "utf8")));
+  sourceMaps.set(entry, map);
+  const [line, column] = [site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1];
+  const origin = map.findOrigin(line, column);
+  if (!("lineNumber" in origin)) return site;
+  // oxlint-disable-next-line typescript/no-base-to-string -- V8 describes a call site.
+  return String(site).replace(`.ts:${line}:${column}`, `.ts:${origin.lineNumber}:${origin.columnNumber}`);
+}
+
+// The Pulumi SDK formats a stack for each promise. With source-map-support, that doubles the time of a component's test.
+const formatStack = Error.prepareStackTrace.bind(Error);
+Error.prepareStackTrace = (error, sites) =>
+  formatStack(error, /** @type {NodeJS.CallSite[]} */ (sites.map(frameOf)));

@@ -29,10 +29,16 @@ describe("the TypeScript loader", () => {
     assert.equal(await run(), "two true");
   });
 
-  it("keeps the lines of the source in stack traces, also after the Pulumi SDK has installed its source maps", async () => {
-    const sdkSupport = `require("node:module").createRequire(${JSON.stringify(require.resolve("@pulumi/pulumi"))})("source-map-support")`;
-    write("interface Removed {", "}", "", `${sdkSupport}.install();`, "console.log(new Error().stack);");
-    for (const stack of [await run(), await run()]) assert.match(stack, /^Error.*\n.*\/main\.ts:5:13\)/);
+  it("keeps the positions of the source in stack traces, also from the cache", async () => {
+    write(
+      "interface Removed {}",
+      "",
+      "function fail(_: Removed): Error { return new Error(); }",
+      "",
+      "console.log(fail({}).stack);",
+    );
+    for (const stack of [await run(), await run()])
+      assert.match(stack, /^Error\n +at fail \(.*\/main\.ts:3:43\)\n.*\/main\.ts:5:13\)/);
   });
 
   it("lets several processes fill the same entry", async () => {
