@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { quickProgram } from "../../../support/programs/program";
 import { Stack, type CommandResult } from "../../../support/stack";
 import { StrictDriver } from "../../../support/strict-driver";
 import { plainPack, violationsIn, writePolicyPack } from "./policy-pack";
@@ -69,7 +70,7 @@ describe("the policy pack, as the CLI runs it", function () {
   let stack: Stack;
 
   before(async () => {
-    stack = await Stack.create({ source: program(wrong) });
+    stack = await Stack.create({ source: program(wrong) }, quickProgram);
   });
   after(() => stack.remove());
 
@@ -154,13 +155,16 @@ describe("the policy pack, when the driver name is unknown until up", function (
 
   before(async () => {
     driver = await new StrictDriver("strange.example.com").start();
-    stack = await Stack.create({
-      source: `
+    stack = await Stack.create(
+      {
+        source: `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", { endpoint: ${JSON.stringify(driver.fake.endpoint)} });
 new cosi.Bucket("photos", { driver });
 `,
-    });
+      },
+      quickProgram,
+    );
   });
   after(async () => {
     await stack.remove();
