@@ -7,7 +7,7 @@ import {
   objectBucketKind,
   storageClassKind,
 } from "../../provider/models/objectbucket/kinds";
-import { ImportError } from "./import-error";
+import { InputError } from "../input";
 import { listing, parseDocuments } from "./list-text";
 
 /** Output of `kubectl get`, and its source for error messages. */
@@ -52,7 +52,7 @@ const kinds = [objectBucketClaimKind, objectBucketKind, storageClassKind, bucket
 /**
  * Removes duplicates.
  *
- * @throws ImportError if two objects with the same name differ.
+ * @throws InputError if two objects with the same name differ.
  */
 function deduplicate(objects: readonly KubernetesObject[]): KubernetesObject[] {
   const found = new Map<string, KubernetesObject>();
@@ -60,7 +60,7 @@ function deduplicate(objects: readonly KubernetesObject[]): KubernetesObject[] {
     const name = `${object.kind ?? ""} ${pathOf(object.metadata)}`;
     const other = found.get(name) ?? object;
     if (!isDeepStrictEqual(other, object)) {
-      throw new ImportError(
+      throw new InputError(
         `${name} is listed twice, with different content. List all kinds at once: ${listing}`,
       );
     }
@@ -85,13 +85,13 @@ function objectsOf(list: unknown, source: string): KubernetesObject[] {
       !(isObject(item) && typeof item.apiVersion === "string"),
   );
   if (incomplete >= 0) {
-    throw new ImportError(
+    throw new InputError(
       `${source}: item ${incomplete + 1} is an ObjectBucketClaim without apiVersion or metadata.name. Use the output of ${listing}`,
     );
   }
   const objects = items.filter(isObject);
   if (items.length > 0 && objects.length === 0) {
-    throw new ImportError(
+    throw new InputError(
       `${source} is not a Kubernetes object or a list of objects. Use the output of ${listing}`,
     );
   }

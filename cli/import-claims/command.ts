@@ -1,6 +1,6 @@
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
-import { limitsText, maxListMiB, readFileText } from "../input";
+import { InputError, limitsText, maxListMiB, readFileText } from "../input";
 import { printable } from "../printable";
 import { installStep, type WrittenProject } from "../project-folder";
 import { UsageError } from "../usage-error";
@@ -8,7 +8,6 @@ import { readImportArguments, type ImportArguments } from "./arguments";
 import { selectClaims } from "./claims";
 import { readLists, type ClusterLists, type ListText } from "./cluster-lists";
 import { selectCosiClaims } from "./cosi-claims";
-import { ImportError } from "./import-error";
 import { listing } from "./list-text";
 import { writeProject } from "./project";
 
@@ -49,13 +48,7 @@ export const importClaims: Command = {
       terminal.out(help);
       return exitCodes.ok;
     }
-    try {
-      return await runImport(options, terminal);
-    } catch (error) {
-      if (!(error instanceof ImportError)) throw error;
-      terminal.err(`pulumi-cosi import-claims: ${printable(error.message)}\n`);
-      return exitCodes.cannotRun;
-    }
+    return runImport(options, terminal);
   },
 };
 
@@ -75,7 +68,7 @@ async function runImport(options: ImportArguments, terminal: Terminal): Promise<
     terminal.err("warning: BucketClaims are only imported with --mode controller.\n");
   if (count === 0 && skipped.length === 0) {
     const wanted = classes.length === 0 ? "" : ` of the StorageClass ${classes.join(" or ")}`;
-    throw new ImportError(
+    throw new InputError(
       `${claims.source} has no ObjectBucketClaim${driver ? "" : " or BucketClaim"}${wanted}, so no program is written`,
     );
   }

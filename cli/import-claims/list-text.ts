@@ -1,8 +1,7 @@
 import { loadAll, YAMLException } from "js-yaml";
 import { errorText } from "../../provider/util/error-text";
 import { isRecord } from "../../provider/util/values";
-import { checkJsonDepth, maxDepth, tooDeep } from "../input";
-import { ImportError } from "./import-error";
+import { InputError, checkJsonDepth, maxDepth, tooDeep } from "../input";
 
 /** The command that produces a complete input. */
 export const listing = "kubectl get obc,ob,sc -A -o json";
@@ -10,16 +9,16 @@ export const listing = "kubectl get obc,ob,sc -A -o json";
 /**
  * Parses the JSON or YAML output of kubectl. Errors give a position and never quote the input, which may hold Secrets.
  *
- * @throws ImportError
+ * @throws InputError
  */
 export function parseDocuments(source: string, text: string): unknown[] {
   const plain = text.replace(/^\ufeff/, "");
   if (plain.trim() === "") {
-    throw new ImportError(`${source} is empty. Check that ${listing} succeeds.`);
+    throw new InputError(`${source} is empty. Check that ${listing} succeeds.`);
   }
   // NUL cannot occur in JSON, but it is every other byte of UTF-16.
   if (plain.includes("\0")) {
-    throw new ImportError(
+    throw new InputError(
       `${source} is in UTF-16. In Windows PowerShell, write it with ${listing} | Out-File -Encoding utf8 <file>`,
     );
   }
@@ -48,11 +47,11 @@ function parseYaml(source: string, text: string): unknown[] {
       ? "has an unsupported YAML alias"
       : "is not JSON or YAML: syntax error";
     const location = error.mark ? ` at line ${error.mark.line + 1}` : "";
-    throw new ImportError(`${source} ${problem}${location}. ${advice}`);
+    throw new InputError(`${source} ${problem}${location}. ${advice}`);
   }
   // Truncated YAML is usually still valid, but kubectl writes `kind` after the items.
   if (documents.some((document) => isRecord(document) && "items" in document && !("kind" in document))) {
-    throw new ImportError(`${source} is truncated: its list has no "kind". ${advice}`);
+    throw new InputError(`${source} is truncated: its list has no "kind". ${advice}`);
   }
   return documents;
 }
@@ -62,7 +61,7 @@ function parseJson(source: string, plain: string): unknown {
   try {
     return JSON.parse(plain);
   } catch (error) {
-    throw new ImportError(
+    throw new InputError(
       `${source} is not JSON${syntaxErrorDetail(errorText(error), plain.length)}. Write it again with ${listing}`,
     );
   }
