@@ -1,8 +1,7 @@
-import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
-import { errorText } from "../provider/util/error-text";
+import type { parseArgs, ParseArgsOptionsConfig } from "node:util";
 import type { Terminal } from "./command";
 import { maxStackMiB, readFileText } from "./input";
-import { UsageError } from "./usage-error";
+import { UsageError, parseFlags } from "./usage-error";
 
 /** Where `review` and `graph` get their state or preview. */
 export interface StackSource {
@@ -20,12 +19,7 @@ export function parseStackArguments<const Options extends ParseArgsOptionsConfig
   source: StackSource;
 } {
   const separator = args.includes("--") ? args.indexOf("--") : args.length;
-  let parsed;
-  try {
-    parsed = parseArgs({ args: args.slice(0, separator), options, allowPositionals: true });
-  } catch (error) {
-    throw new UsageError(errorText(error));
-  }
+  const parsed = parseFlags({ args: args.slice(0, separator), options, allowPositionals: true });
   const [file, extra] = parsed.positionals;
   if (extra !== undefined)
     throw new UsageError(`Unexpected argument ${JSON.stringify(extra)}. Pass one file.`);

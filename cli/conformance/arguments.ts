@@ -1,4 +1,3 @@
-import { parseArgs } from "node:util";
 import type { ConformanceOptions } from "./options";
 import { defaultPrefix, maximumPrefixLength } from "./names";
 import {
@@ -11,7 +10,7 @@ import { AuthenticationType } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { podProblems, type PodSettings } from "../../provider/driver/pod/settings";
 import { parseSocketEndpoint } from "../../provider/driver/connect/endpoint";
 import { errorText } from "../../provider/util/error-text";
-import { UsageError } from "../usage-error";
+import { UsageError, parseFlags } from "../usage-error";
 
 export interface ConformanceArguments {
   readonly options: ConformanceOptions;
@@ -98,13 +97,7 @@ function split(args: readonly string[]): {
 }
 
 function parsed(args: readonly string[]) {
-  const config = { args: [...args], options: flags, allowPositionals: true, strict: true } as const;
-  let result;
-  try {
-    result = parseArgs(config);
-  } catch (error) {
-    throw new UsageError(errorText(error));
-  }
+  const result = parseFlags({ args, options: flags, allowPositionals: true });
   // The text may hold a secret, so it is not shown.
   if (result.positionals.length > 0) {
     throw new UsageError(

@@ -1,7 +1,6 @@
-import { parseArgs } from "node:util";
 import { parseEndpoint } from "../../provider/driver/connect/endpoint";
 import { errorText } from "../../provider/util/error-text";
-import { UsageError } from "../usage-error";
+import { UsageError, parseFlags } from "../usage-error";
 
 /** The driver that the program will call. */
 export interface ImportedDriver {
@@ -37,7 +36,7 @@ const flags = {
 
 /** @throws UsageError */
 export function readImportArguments(args: readonly string[]): ImportArguments | { readonly help: true } {
-  const { values, positionals } = parsed(args);
+  const { values, positionals } = parseFlags({ args, options: flags, allowPositionals: true });
   if (values.help) return { help: true };
   const [file, ...more] = positionals;
   const [second] = more;
@@ -57,14 +56,6 @@ export function readImportArguments(args: readonly string[]): ImportArguments | 
     driver: parseDriver(values.mode, values.endpoint, values["driver-name"]),
     folder: out,
   };
-}
-
-function parsed(args: readonly string[]) {
-  try {
-    return parseArgs({ args: [...args], options: flags, allowPositionals: true, strict: true });
-  } catch (error) {
-    throw new UsageError(errorText(error));
-  }
 }
 
 function parseDriver(

@@ -1,6 +1,4 @@
-import { parseArgs } from "node:util";
-import { errorText } from "../../provider/util/error-text";
-import { UsageError } from "../usage-error";
+import { UsageError, parseFlags } from "../usage-error";
 import { clusterFlags, readClusterFlags, type ClusterInputs } from "./cluster";
 
 export interface InventoryArguments {
@@ -28,7 +26,7 @@ const flags = {
 export function readInventoryArguments(
   args: readonly string[],
 ): InventoryArguments | { readonly help: true } {
-  const { values, tokens } = parsed(args);
+  const { values, tokens } = parseFlags({ args, options: flags, allowPositionals: true, tokens: true });
   if (values.help) return { help: true };
   const [states, names] = [new Set<string>(), new Set<string>()];
   let list: Set<string> | undefined;
@@ -54,12 +52,4 @@ export function readInventoryArguments(
   if (!folder) throw new UsageError("--adopt requires --out, for example --out adopted.");
   if (json) throw new UsageError("--json cannot be used with --adopt.");
   return { help: false, states: [...states], cluster, driver, json, adopt: { names: [...names], folder } };
-}
-
-function parsed(args: readonly string[]) {
-  try {
-    return parseArgs({ args: [...args], options: flags, allowPositionals: true, tokens: true });
-  } catch (error) {
-    throw new UsageError(errorText(error));
-  }
 }
