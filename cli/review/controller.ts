@@ -4,7 +4,7 @@ import { takeoverRisk } from "../../provider/util/takeover-risk";
 import { canonical } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { dataId, describeStep, driverOf } from "./resources";
+import { dataId, subjectOf } from "./resources";
 import { containsHidden, hiddenOrValue, isHidden } from "./values";
 
 /** True for a controller-mode claim or access. */
@@ -57,11 +57,12 @@ export function normalizeState(type: string, state: PlannedState, observed = sta
 /** Reports the ObjectBucketClaims that put existing data under the policy Delete. */
 export function operatorFindings(steps: readonly PlannedStep[]): Finding[] {
   return steps.filter(isControlled).flatMap((step): Finding[] => {
-    const { op, urn, after } = step;
+    const { op, after } = step;
     if (after === undefined) return [];
     const found = op === "create" || op === "replace" ? takeover(step, after) : policyReset(step, after);
-    const common = { resource: describeStep(step), urn, driver: driverOf(after) };
-    return found === undefined ? [] : [{ category: "protection-lowered", ...common, ...found }];
+    return found === undefined
+      ? []
+      : [{ category: "protection-lowered", ...subjectOf(step, after), ...found }];
   });
 }
 

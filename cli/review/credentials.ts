@@ -16,7 +16,6 @@ import {
 } from "./old-keys";
 import type { PlannedState, PlannedStep } from "./preview";
 import {
-  describeStep,
   driverOf,
   grantsAtCreate,
   hasCredentials,
@@ -27,6 +26,7 @@ import {
   isData,
   nounOf,
   reasonOf,
+  subjectOf,
 } from "./resources";
 import { secretFindings, secretsIn, type SecretOf } from "./secrets";
 import { isHidden, isUnknown, readable, readableText } from "./values";
@@ -177,9 +177,7 @@ function disruptedHolders(step: PlannedStep, context: PreviewContext): Finding[]
     .filter(({ readsFiles }) => !(readsFiles && rereadsFiles))
     .map(({ step: workload, object }) => ({
       category: "workload-disrupted",
-      resource: describeStep(workload),
-      urn: workload.urn,
-      driver: driverOf(before),
+      ...subjectOf(workload, before),
       object,
       secret,
       what: `${object} reads Secret ${secret} and loses access, unless it restarts before the old key is revoked`,
@@ -276,9 +274,7 @@ function finding(
   };
   return {
     category,
-    resource: describeStep(step),
-    urn: step.urn,
-    driver: driverOf(state),
+    ...subjectOf(step, state),
     object: account ?? "(not yet known)",
     what: what[category] ?? "",
     why: explain(step, category, context),

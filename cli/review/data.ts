@@ -9,16 +9,7 @@ import {
 import type { Finding } from "./finding";
 import { findNewOwners, type HasNewOwner } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
-import {
-  dataId,
-  describeStep,
-  driverOf,
-  isAccess,
-  isData,
-  isGuestAccess,
-  nounOf,
-  reasonOf,
-} from "./resources";
+import { dataId, isAccess, isData, isGuestAccess, nounOf, reasonOf, subjectOf } from "./resources";
 import { hiddenOrValue, knownProperties, readableText } from "./values";
 
 /** Reports data that a deletion or replacement destroys or orphans. */
@@ -84,9 +75,7 @@ function common(
   object: string,
 ): Omit<Finding, "category" | "what" | "policy"> {
   return {
-    resource: describeStep(step),
-    urn: step.urn,
-    driver: driverOf(before),
+    ...subjectOf(step, before),
     object,
     why: reasonOf(step),
   };

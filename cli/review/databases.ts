@@ -1,7 +1,7 @@
 import type { Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
-import { dataId, dataKindOf, describeStep, driverOf, isData, nounOf, reasonOf } from "./resources";
+import { dataId, dataKindOf, isData, nounOf, reasonOf, subjectOf } from "./resources";
 import { hiddenOrValue, isHidden, knownProperties, readable } from "./values";
 
 type Effect = Pick<Finding, "category" | "what" | "why">;
@@ -12,7 +12,7 @@ export function databaseFindings(steps: readonly PlannedStep[]): Finding[] {
   return steps
     .filter((step) => isData(step) && dataKindOf(step) === "deployment")
     .flatMap((step) => {
-      const { op, after, urn } = step;
+      const { op, after } = step;
       const [owner] = previousOwners(step);
       const isMoved = op === "replace" && owner !== step;
       const before = isMoved ? step.before : owner?.before;
@@ -21,7 +21,7 @@ export function databaseFindings(steps: readonly PlannedStep[]): Finding[] {
       const effects = isMoved
         ? move(step, object)
         : lostProtection(`${nounOf(step)} ${object}`, before, after);
-      const common = { resource: describeStep(step), urn, driver: driverOf(before), object };
+      const common = { ...subjectOf(step, before), object };
       return effects.map((effect) => ({ ...common, ...effect }));
     });
 }

@@ -3,7 +3,7 @@ import { resourceTypes, typeName } from "../../provider/models/descriptors";
 import { declaredUrn, describeUrn } from "./declared";
 import type { Finding } from "./finding";
 import type { PlannedStep } from "./preview";
-import { describeStep, driverOf, isData } from "./resources";
+import { isData, subjectOf } from "./resources";
 import { writtenSecret } from "./secrets";
 import { isHidden, readable, readableText } from "./values";
 
@@ -68,9 +68,7 @@ function deletedData(step: PlannedStep, users: readonly PlannedStep[]): Finding[
 function common(step: PlannedStep, user: PlannedStep) {
   const change = step.op === "delete" ? "removed" : "replaced";
   return {
-    resource: describeStep(step),
-    urn: step.urn,
-    driver: driverOf(user.after),
+    ...subjectOf(step, user.after),
     why: `its ${step.type} is ${change}; first apply retainOnDelete to it in a separate update`,
   };
 }

@@ -4,7 +4,7 @@ import { policyOf } from "./data";
 import { mayBeDeleted, plannedOutcome } from "./deletion";
 import type { Finding } from "./finding";
 import type { PlannedStep } from "./preview";
-import { dataId, describeStep, driverOf, isData } from "./resources";
+import { dataId, isData, subjectOf } from "./resources";
 import { knownProperties, readable } from "./values";
 
 /** Reports the existing buckets that the stack takes ownership of, because it can then delete them. */
@@ -23,9 +23,7 @@ export function transferFindings(steps: readonly PlannedStep[]): Finding[] {
     return [
       {
         category: "protection-lowered",
-        resource: describeStep(step),
-        urn: step.urn,
-        driver: driverOf(after),
+        ...subjectOf(step, after),
         object,
         ...policyOf(outcome),
         what: `this stack takes ownership of bucket ${object}${previous}${deletion}`,

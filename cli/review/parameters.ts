@@ -5,7 +5,7 @@ import { isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
 import type { Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedStep } from "./preview";
-import { dataId, describeStep, driverOf } from "./resources";
+import { dataId, subjectOf } from "./resources";
 import { isHidden, isUnknown, knownProperties } from "./values";
 
 /** A parameter that can delete data or widen access when it is applied to an existing bucket. */
@@ -70,9 +70,7 @@ function findingOf(step: PlannedStep, { key, category, what, isRisky }: RiskyPar
   return [
     {
       category,
-      resource: describeStep(step),
-      urn: step.urn,
-      driver: driverOf(step.before),
+      ...subjectOf(step, step.before),
       object,
       what: what(`bucket ${object}`, value),
       why: value === undefined ? `the preview does not show ${field}` : `${field} changed`,

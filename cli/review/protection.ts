@@ -12,7 +12,7 @@ import {
 import type { Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
-import { dataId, describeStep, driverOf, isAccess, isAdopted, isData, nounOf } from "./resources";
+import { dataId, isAccess, isAdopted, isData, nounOf, subjectOf } from "./resources";
 import { isHidden, knownProperties, readable, readableText } from "./values";
 
 interface Lowered {
@@ -147,9 +147,7 @@ function common(
 ): Omit<Finding, "what" | "why" | "policy"> {
   return {
     category: "protection-lowered",
-    resource: describeStep(step),
-    urn: step.urn,
-    driver: driverOf(before),
+    ...subjectOf(step, before),
     object,
   };
 }

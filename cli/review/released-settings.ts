@@ -5,7 +5,7 @@ import { deletedUrns, retainingOption } from "./deletion";
 import type { Finding } from "./finding";
 import { findBucketUsers } from "./ownership";
 import type { PlannedStep } from "./preview";
-import { dataId, describeStep, driverOf, reasonOf } from "./resources";
+import { dataId, reasonOf, subjectOf } from "./resources";
 import { hiddenOrValue, isHidden, knownProperties } from "./values";
 
 /** Reports the settings that stay in force in an adopted or retained bucket after its resource is removed. */
@@ -45,9 +45,7 @@ export function releasedSettingsFindings(steps: readonly PlannedStep[]): Finding
     return [
       {
         category: "orphaned-data",
-        resource: describeStep(step),
-        urn: step.urn,
-        driver: driverOf(before),
+        ...subjectOf(step, before),
         object,
         what: `bucket ${object} ${stays}. ${remedy}`,
         why: reasonOf(step),

@@ -8,6 +8,7 @@ import {
 } from "../../provider/models/descriptors";
 import { isOwnDynamicType } from "../../provider/util/type-token";
 import { isRecord } from "../../provider/util/values";
+import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isHidden, isUnknown, readable, readableText } from "./values";
 
@@ -135,4 +136,12 @@ export function appliesSettings({ type, op }: PlannedStep): boolean {
 /** True for an access, and for a claim that gets its credentials from a controller. */
 export function hasCredentials(type: string): boolean {
   return isAccessType(type) || resourceTypes.get(type)?.controlled?.secretName !== undefined;
+}
+
+/** The fields that identify a finding's resource. @param state The state that names its driver. */
+export function subjectOf(
+  step: PlannedStep,
+  state: PlannedState | undefined,
+): Pick<Finding, "resource" | "urn" | "driver"> {
+  return { resource: describeStep(step), urn: step.urn, driver: driverOf(state) };
 }

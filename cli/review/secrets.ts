@@ -2,7 +2,7 @@ import { isAppComponent, resourceTypes } from "../../provider/models/descriptors
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { describeStep, driverOf, hasCredentials, isAccess, isData, isDataType, typeOfUrn } from "./resources";
+import { hasCredentials, isAccess, isData, isDataType, subjectOf, typeOfUrn } from "./resources";
 import { containsHidden, readable, readableText } from "./values";
 
 type SecretName = readonly [namespace: unknown, name: unknown];
@@ -72,9 +72,7 @@ function secretChanges(step: PlannedStep, account: PlannedStep | undefined): Fin
   const state = account?.before ?? account?.after;
   const object = readableText(state, "accountId", "bucketId", "name") ?? "(not yet known)";
   const finding = (location: SecretName, parts: Pick<Finding, "category" | "what" | "why">): Finding => ({
-    resource: describeStep(step),
-    urn: step.urn,
-    driver: driverOf(state),
+    ...subjectOf(step, state),
     object,
     secret: formatName(location),
     ...parts,

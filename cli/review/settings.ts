@@ -13,7 +13,7 @@ import { moreAnonymousAccess } from "./anonymous";
 import type { Category, Finding } from "./finding";
 import { findBucketUsers } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
-import { appliesSettings, dataId, describeStep, driverOf } from "./resources";
+import { appliesSettings, dataId, subjectOf } from "./resources";
 import { containsHidden, hiddenOrValue, isHidden, knownProperties, readable } from "./values";
 
 /** A bucket setting whose change can put existing data at risk or widen access to it. */
@@ -96,9 +96,7 @@ export function settingsFindings(steps: readonly PlannedStep[]): Finding[] {
       return [
         {
           category,
-          resource: describeStep(step),
-          urn: step.urn,
-          driver: driverOf(owner),
+          ...subjectOf(step, owner),
           object,
           what: what(`bucket ${object}`),
           why: reasonFor(path, previous, next),

@@ -3,7 +3,7 @@ import { moreAnonymousAccess } from "./anonymous";
 import type { Finding } from "./finding";
 import { moreBuckets, otherClass, widerModes } from "./mode";
 import type { PlannedState, PlannedStep } from "./preview";
-import { describeStep, driverOf } from "./resources";
+import { subjectOf } from "./resources";
 import { otherServiceAccount } from "./service-account";
 import { widerRights } from "./rights";
 import { containsHidden, readable, readableText } from "./values";
@@ -88,9 +88,7 @@ function namespacesOf(state: PlannedState | undefined): Namespaces {
 function common(step: PlannedStep): Omit<Finding, "what" | "why"> {
   return {
     category: "access-widening",
-    resource: describeStep(step),
-    urn: step.urn,
-    driver: driverOf(step.after ?? step.before),
+    ...subjectOf(step, step.after ?? step.before),
     object: readableText(step.before, "bucketId", "deploymentId", "accountId", "name") ?? step.name,
   };
 }

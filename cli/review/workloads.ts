@@ -2,7 +2,7 @@ import { componentTypes, resourceTypes, typeName } from "../../provider/models/d
 import { declaredUrn, describeUrn } from "./declared";
 import type { Finding } from "./finding";
 import type { PlannedStep } from "./preview";
-import { describeStep, driverOf, isAccess, isData, typeOfUrn } from "./resources";
+import { isAccess, isData, subjectOf, typeOfUrn } from "./resources";
 
 /** Reports resources of other packages that are deleted before their replacement because of this package's resources. */
 export function workloadFindings(steps: readonly PlannedStep[]): Finding[] {
@@ -29,9 +29,7 @@ export function workloadFindings(steps: readonly PlannedStep[]): Finding[] {
     return [
       {
         category: "workload-disrupted",
-        resource: describeStep(step),
-        urn: step.urn,
-        driver: driverOf(backed.get(declared)?.[0]?.before),
+        ...subjectOf(step, backed.get(declared)?.[0]?.before),
         object,
         what: `${object} is deleted before its replacement is created`,
         why:
