@@ -11,6 +11,7 @@ import {
   type DriverRevokeBucketAccessRequest,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { DriverGetDeploymentStatusResponse } from "../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
+import { maximumStringBytes } from "../../provider/contracts/fields/limits";
 import { leavesOutcomeUnknown } from "../../provider/driver/call/codes";
 import { passwordValues, secretValues, unloggableValues } from "./credentials";
 import { DriverStartError, type DriverControl } from "./driver-control";
@@ -22,7 +23,6 @@ import type { ConformanceOptions } from "./options";
 import { ReportMask } from "./report-mask";
 import { RetryBudget } from "./retry-budget";
 import type { Rpc } from "./rpc";
-import { maximumStringBytes } from "./size-limits";
 import { isWordOf, testedContract, type TestedContract } from "./tested-contract";
 import { UnsafeProbeError } from "./unsafe-probes";
 import { Wire, type WireReply } from "./wire";

@@ -3,12 +3,12 @@ import type {
   DriverCreateBucketResponse,
   DriverGrantBucketAccessResponse,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
+import { mapBytes, maximumMapBytes, maximumStringBytes } from "../../../provider/contracts/fields/limits";
 import type { Check, Problem } from "../check";
 import { accountIdOf, type Context } from "../context";
 import type { Exchange } from "../exchange";
 import { expectInvalid, verdict } from "../expectations";
 import type { ReportMask } from "../report-mask";
-import { filledMap, mapBytes, maximumMapBytes, maximumStringBytes } from "../size-limits";
 import type { TestedContract } from "../tested-contract";
 import { Probes } from "../unsafe-probes";
 
@@ -171,3 +171,9 @@ export const limitChecks: readonly Check[] = [
     },
   },
 ];
+
+/** Pads a map to the given size with one more entry. */
+function filledMap(map: ReadonlyMap<string, string>, key: string, bytes: number): Map<string, string> {
+  const room = bytes - mapBytes(map) - Buffer.byteLength(key);
+  return new Map([...map, [key, "x".repeat(Math.max(0, room))]]);
+}

@@ -1,10 +1,5 @@
+import { mapBytes, maximumMapBytes, maximumStringBytes } from "../../../provider/contracts/fields/limits";
 import { DriverError } from "../driver-error";
-
-/** Longest string field in bytes of UTF-8 (specification, "Size Limits"). */
-const MAX_STRING_BYTES = 128;
-
-/** Largest map field in bytes of UTF-8, all keys and values together (same section). */
-const MAX_MAP_BYTES = 4096;
 
 /**
  * Checks a field that is REQUIRED.
@@ -15,7 +10,7 @@ export function checkRequired(field: string, value: string): void {
   if (value === "") {
     throw new DriverError("invalid-argument", `${field} is required and was not given`);
   }
-  checkSize(field, Buffer.byteLength(value), MAX_STRING_BYTES);
+  checkSize(field, Buffer.byteLength(value), maximumStringBytes);
 }
 
 /**
@@ -24,11 +19,7 @@ export function checkRequired(field: string, value: string): void {
  * @throws DriverError `invalid-argument` if it is too large.
  */
 export function checkMapSize(field: string, map: ReadonlyMap<string, string>): void {
-  const bytes = [...map].reduce(
-    (sum, entry) => sum + Buffer.byteLength(entry[0]) + Buffer.byteLength(entry[1]),
-    0,
-  );
-  checkSize(field, bytes, MAX_MAP_BYTES);
+  checkSize(field, mapBytes(map), maximumMapBytes);
 }
 
 function checkSize(field: string, bytes: number, limit: number): void {

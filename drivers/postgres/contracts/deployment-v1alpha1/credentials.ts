@@ -1,10 +1,8 @@
 import type { CredentialDetails } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import { caKey, loginVariables } from "../../../../provider/contracts/credentials/postgres";
+import { mapBytes, maximumMapBytes } from "../../../../provider/contracts/fields/limits";
 import type { ClientConfig } from "../../config";
 import type { Grant } from "../../core/accounts";
-
-/** The contract's limit for the keys and values of a map. */
-const MAX_SECRETS_BYTES = 4096;
 
 /** Returns the credentials as libpq variables and as a URL. */
 export function postgresCredentials(
@@ -14,6 +12,6 @@ export function postgresCredentials(
 ): CredentialDetails {
   const secrets = new Map(Object.entries(loginVariables({ ...client, database, user, password, role })));
   // pulumi-cosi adds a larger CA itself, from the Driver's settings.
-  if (Buffer.byteLength([...secrets].flat().join("")) > MAX_SECRETS_BYTES) secrets.delete(caKey);
+  if (mapBytes(secrets) > maximumMapBytes) secrets.delete(caKey);
   return { secrets };
 }
