@@ -1,8 +1,9 @@
-import { createHash, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { errorText } from "../provider/util/error-text";
 import { packageTarball } from "../provider/util/package-info";
+import { sha256 } from "../provider/util/values";
 import { InputError } from "./input";
 
 export interface WrittenProject {
@@ -186,8 +187,6 @@ function newProjectName(folder: string, { declarations, fallbackName }: Project)
     .replace(/[^a-z0-9]+/g, "-")
     .slice(0, maxPrefixLength)
     .replace(/^-+|-+$/g, "");
-  const hash = createHash("sha256")
-    .update(JSON.stringify([location, declarations.text]))
-    .digest("hex");
+  const hash = sha256(JSON.stringify([location, declarations.text]));
   return `${start === "" ? fallbackName : start}-${hash.slice(0, 8)}`;
 }

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "../provider/util/values";
 
 /** The location of every mocked bucket. The domain is reserved, so nothing can be reached there. */
 export const store = { host: "s3.example.test", endpoint: "https://s3.example.test", region: "us-east-1" };
@@ -24,5 +24,5 @@ export class FakeBackend {
 }
 
 function hex(parts: unknown[]): string {
-  return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
+  return sha256(JSON.stringify(parts));
 }

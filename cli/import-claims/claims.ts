@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { RejectedError } from "../../provider/kubernetes/kubernetes-error";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { pathOf, type KubernetesObject } from "../../provider/kubernetes/object";
@@ -19,7 +18,7 @@ import {
   readClaim,
   readObjectBucket,
 } from "../../provider/models/objectbucket/records";
-import { isRecord } from "../../provider/util/values";
+import { isRecord, sha256 } from "../../provider/util/values";
 import type { ClusterLists } from "./cluster-lists";
 
 /** An entry of claims.json: a resource name and the component's arguments. */
@@ -234,5 +233,5 @@ function resourceNames(claims: readonly ClaimName[]): string[] {
 }
 
 function hashOf({ namespace, name }: ClaimName): string {
-  return createHash("sha256").update(`${namespace}/${name}`).digest("hex").slice(0, 8);
+  return sha256(`${namespace}/${name}`, 8);
 }

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import {
@@ -16,7 +15,7 @@ import {
   type SecretOptions,
 } from "../../provider/resources/bucket-access/secret-data";
 import { select } from "../../provider/util/select";
-import { canonical } from "../../provider/util/values";
+import { canonical, sha256 } from "../../provider/util/values";
 import type { NamedComponent } from "../kubernetes/custom-resource";
 import { validateInput } from "../kubernetes/validation";
 import { clientVariables } from "./extra-keys";
@@ -139,9 +138,7 @@ export function withDriverKeys(
 
 /** A hash of a Secret's data that is not itself secret. */
 export function checksumOf(data: pulumi.Output<Record<string, string>>): pulumi.Output<string> {
-  return pulumi.unsecret(
-    data.apply((values) => createHash("sha256").update(canonical(values)).digest("hex").slice(0, 32)),
-  );
+  return pulumi.unsecret(data.apply((values) => sha256(canonical(values), 32)));
 }
 
 export function s3Connection(

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "../util/values";
 
 /**
  * Opaque owner of a create or grant. `cosi-driver-s3` records it and rejects the same name from a second owner,
@@ -28,10 +28,7 @@ export interface Succession {
 
 /** The value for {@link requestMetadata}. */
 export function requestOf(...parts: readonly string[]): string {
-  return createHash("sha256")
-    .update(JSON.stringify(["request", ...parts]))
-    .digest("hex")
-    .slice(0, 32);
+  return sha256(JSON.stringify(["request", ...parts]), 32);
 }
 
 /**
@@ -42,10 +39,7 @@ export function ownerOf(
   { seed, ownerSeed = seed }: { seed: string; ownerSeed?: string },
   stackId?: string | null,
 ): string {
-  return createHash("sha256")
-    .update(`owner ${stackId ?? ownerSeed}`)
-    .digest("hex")
-    .slice(0, 32);
+  return sha256(`owner ${stackId ?? ownerSeed}`, 32);
 }
 
 /** Request header with {@link ExpectedOwners} as JSON. The bundled drivers check it, and other drivers ignore it. */

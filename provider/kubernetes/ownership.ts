@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "../util/values";
 import { RejectedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "./object";
 import type { KubernetesTarget } from "./target";
@@ -125,5 +125,5 @@ export function componentAnnotations(
 
 /** The stack id of an app component's Secret, which has no installation to record one. */
 export function stackIdOfSeed(driverSeed: string): string {
-  return createHash("sha256").update(`stack-id ${driverSeed}`).digest("hex").slice(0, 32);
+  return sha256(`stack-id ${driverSeed}`, 32);
 }

@@ -1,5 +1,4 @@
-import { createHash } from "node:crypto";
-import { canonical, isUnknown } from "../util/values";
+import { canonical, isUnknown, sha256 } from "../util/values";
 import { isKubeconfigText, readKubeconfig } from "./kubeconfig";
 import type { KubernetesTarget } from "./target";
 import type { ClusterPool } from "./cluster-pool";
@@ -40,10 +39,7 @@ export async function stackServer(
     const { cluster, server } = await readKubeconfig(kubeconfig, context ?? undefined);
     // Empty and omitted fields are equivalent.
     const fields = Object.entries(cluster).filter(([, value]) => Boolean(value));
-    const digest = createHash("sha256")
-      .update(canonical(Object.fromEntries(fields)))
-      .digest("hex")
-      .slice(0, 32);
+    const digest = sha256(canonical(Object.fromEntries(fields)), 32);
     return { path: isKubeconfigText(kubeconfig) ? null : kubeconfig, context, server, digest, identifier };
   } catch {
     return undefined;

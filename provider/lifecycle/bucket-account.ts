@@ -1,11 +1,10 @@
-import { createHash } from "node:crypto";
 import type { IssuedCredential } from "../contracts/contract";
 import { rememberCredentials } from "../contracts/credentials/masking";
 import { contractTraits } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import type { RunContext } from "../run/context";
 import type { OwnedObject } from "../run/ownership";
-import { canonical, secretOutput } from "../util/values";
+import { canonical, secretOutput, sha256 } from "../util/values";
 
 /** The account that a create issues, in contracts without a separate grant. */
 export interface BucketAccount {
@@ -47,7 +46,7 @@ function credentialsOf({ kind, values }: IssuedCredential): Record<string, strin
 
 /** A truncated SHA-256. */
 function checksumOf(credentials: Readonly<Record<string, string>>): string {
-  return createHash("sha256").update(canonical(credentials)).digest("hex").slice(0, 32);
+  return sha256(canonical(credentials), 32);
 }
 
 /** Fields that are not secret. */

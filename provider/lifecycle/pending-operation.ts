@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { finalizerDrift, withFinalizer, withoutFinalizer } from "../kubernetes/finalizers";
 import { attemptAll } from "../kubernetes/kubernetes-error";
 import {
@@ -9,7 +8,7 @@ import {
 } from "../kubernetes/metadata";
 import { type KubernetesObject, hasAnnotation, hasFinalizer } from "../kubernetes/object";
 import { errorText } from "../util/error-text";
-import { canonical } from "../util/values";
+import { canonical, sha256 } from "../util/values";
 import type { Preparation } from "./hooks";
 import type { LivePolicy } from "./live-policy";
 import type { CreateRequest } from "./model";
@@ -102,10 +101,7 @@ export class PendingCreate {
     private readonly rules: CreateRules,
   ) {
     this.#resumesAnyRequest = grantsAtCreate;
-    this.hash = createHash("sha256")
-      .update(canonical([driverName, parameters]))
-      .digest("hex")
-      .slice(0, 16);
+    this.hash = sha256(canonical([driverName, parameters]), 16);
   }
 
   /** Writes the annotation and the finalizer before the RPC. */

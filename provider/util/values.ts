@@ -130,3 +130,8 @@ export function digest(value: unknown): string {
 export function nonEmpty(value: string | null | undefined): string | undefined {
   return value === null || value === "" ? undefined : value;
 }
+
+/** The SHA-256 of a text in hexadecimal. @param length Keeps only that many digits. */
+export function sha256(text: string, length?: number): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, length);
+}

@@ -1,5 +1,5 @@
-import { createHash } from "node:crypto";
 import type { ExpectedOwners, ExpectedStore, Presence } from "../../../provider/contracts/metadata";
+import { sha256 } from "../../../provider/util/values";
 import { DriverError } from "../driver-error";
 import { parseStrings } from "./caller";
 
@@ -191,5 +191,5 @@ function isSameInstance(one: string | undefined, other: string | undefined): boo
 }
 
 function shortHash(text: string): string {
-  return createHash("sha256").update(text).digest("hex").slice(0, 8);
+  return sha256(text, 8);
 }

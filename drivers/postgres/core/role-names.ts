@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "../../../provider/util/values";
 import type { AccessMode } from "./account-parameters";
 
 /** The NOLOGIN roles of a deployment. */
@@ -41,7 +41,7 @@ export function heirName(
 }
 
 function nameOf(part: string, deployment: string, unique: readonly string[]): string {
-  const hash = createHash("sha256").update(unique.join("\n")).digest("hex").slice(0, HASH);
+  const hash = sha256(unique.join("\n"), HASH);
   const readable = deployment.replaceAll(/[^A-Za-z0-9_-]+/g, "-").slice(0, READABLE);
   return `deployment-${part}-${readable}-${hash}`;
 }

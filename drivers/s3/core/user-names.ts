@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "../../../provider/util/values";
 
 /** Longest name of an IAM user (IAM user guide, "IAM and AWS STS quotas"). */
 const MAX_USER_NAME = 64;
@@ -44,8 +44,4 @@ export function intentUserName(driver: string, bucket: string): string {
 /** A user name without the characters that MinIO and Ceph mishandle. The hash in the name keeps it unique. */
 export function plainUserName(user: string): string {
   return user.replace(/[+=,]/g, "_");
-}
-
-function sha256(text: string): string {
-  return createHash("sha256").update(text).digest("hex");
 }

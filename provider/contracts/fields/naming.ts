@@ -1,6 +1,5 @@
-import { createHash } from "node:crypto";
 import { traitsOf } from "../traits";
-import { canonical } from "../../util/values";
+import { canonical, sha256 } from "../../util/values";
 import { stringSizeProblem, type DriverLimits } from "./limits";
 
 /** Source: COSI specification, Size Limits. */
@@ -18,10 +17,7 @@ const hashLength = 16;
  * @returns At most 63 characters of `[a-z0-9-]`, alphanumeric at both ends.
  */
 export function computedName(seed: string, logicalName: string, identity: unknown): string {
-  const hash = createHash("sha256")
-    .update(canonical([seed, logicalName, identity]))
-    .digest("hex")
-    .slice(0, hashLength);
+  const hash = sha256(canonical([seed, logicalName, identity]), hashLength);
   const readable = logicalName
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-")

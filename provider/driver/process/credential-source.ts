@@ -1,6 +1,5 @@
 // Finds the administrator's credentials for a bundled driver.
-import { createHash } from "node:crypto";
-import { canonical } from "../../util/values";
+import { canonical, sha256 } from "../../util/values";
 import { ConnectFailure } from "../connect/connect-failure";
 import type { SecretSettings } from "../service/settings";
 
@@ -34,9 +33,7 @@ export interface CredentialSource {
  * under a prefix that is specific to the store and the administrator.
  */
 export function overridePrefix(location: unknown, administrator: string | undefined): string {
-  const hash = createHash("sha256")
-    .update(canonical([location, administrator]))
-    .digest("hex");
+  const hash = sha256(canonical([location, administrator]));
   return `PULUMI_COSI_${hash.slice(0, 6).toUpperCase()}`;
 }
 

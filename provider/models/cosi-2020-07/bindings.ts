@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { withFinalizer, withoutFinalizer } from "../../kubernetes/finalizers";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
@@ -7,6 +6,7 @@ import { labelValue } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
+import { sha256 } from "../../util/values";
 import { provisionerLabel, finalizer } from "../cosi-proposals/objects";
 import { type Kinds, grantingAnnotation } from "./kinds";
 import { isBoundThrough, type RequestName, parseIdentity } from "./names";
@@ -87,7 +87,7 @@ export async function bind(
 
 /** The annotation key of a pending grant. Hashed, because an entry is not a valid key. */
 function grantingKey(entry: string): string {
-  return `${grantingAnnotation}${createHash("sha256").update(entry).digest("hex").slice(0, 16)}`;
+  return `${grantingAnnotation}${sha256(entry, 16)}`;
 }
 
 /** The backend bucket has not been created yet. */

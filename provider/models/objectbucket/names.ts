@@ -1,5 +1,5 @@
-import { createHash } from "node:crypto";
 import { s3NameProblem } from "../../contracts/fields/s3-name";
+import { sha256 } from "../../util/values";
 
 /**
  * How a bucket is named if the claim sets no `bucketName`. `prefixAndUid` appends the claim's UID to
@@ -65,7 +65,7 @@ export function bucketPrefixProblem(prefix: string): string | undefined {
 
 /** Appends a hash of the claim, truncating the name to fit. */
 function hashed(name: string, { namespace, name: claimName }: ClaimName, maxLength: number): string {
-  const hash = createHash("sha256").update(`${namespace}/${claimName}`).digest("hex").slice(0, hashLength);
+  const hash = sha256(`${namespace}/${claimName}`, hashLength);
   return `${truncate(name, maxLength - hashLength - 1)}-${hash}`;
 }
 

@@ -1,9 +1,9 @@
 // Lets a stack be destroyed after its store.
-import { createHash } from "node:crypto";
 import { DriverError } from "../../driver/call/driver-error";
 import { defaultHint } from "../../driver/call/hints";
 import type { StoreScope } from "../../driver/call/store-scope";
 import type { RunContext } from "../../run/context";
+import { sha256 } from "../../util/values";
 import { isUnreachable, tryStore, type Subject } from "./store-presence";
 
 const variable = "PULUMI_COSI_STORE_GONE";
@@ -16,7 +16,7 @@ export async function withGoneStore(
   remove: () => Promise<void>,
 ): Promise<void> {
   if (scope.expected === undefined) return remove();
-  const store = createHash("sha256").update(scope.expected.identity).digest("hex").slice(0, 8);
+  const store = sha256(scope.expected.identity, 8);
   const confirmed = (process.env[variable] ?? "").split(",").filter(Boolean);
   if (confirmed.includes(store))
     scope.isGone = isUnreachable(ctx, resource, await tryStore(ctx, resource, scope, "bucket"));

@@ -5,7 +5,6 @@
  * The cluster has both records, so that a killed run or an older state loses neither (DATA-016). The overwritten data is
  * in a second Secret: an annotation would reveal it, and a key of the same Secret would hand it to the workloads.
  */
-import { createHash } from "node:crypto";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, objectOf, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
 import { stringAt } from "../../kubernetes/fields";
@@ -14,7 +13,7 @@ import { retryOnConflict, withNulls } from "../../kubernetes/metadata";
 import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import type { WrittenMetadata } from "../../lifecycle/data-object";
 import { select } from "../../util/select";
-import { isRecord } from "../../util/values";
+import { isRecord, sha256 } from "../../util/values";
 
 /** Holds the {@link Adoption} as JSON. */
 const adoptedAnnotation = "pulumi-cosi/adopted";
@@ -146,8 +145,7 @@ function backupOf({ metadata: { namespace = "", name } }: KubernetesObject) {
   const suffix = "-before-adoption";
   return {
     namespace,
-    name:
-      (name.length + suffix.length > 253 ? createHash("sha256").update(name).digest("hex") : name) + suffix,
+    name: (name.length + suffix.length > 253 ? sha256(name) : name) + suffix,
   };
 }
 

@@ -1,4 +1,5 @@
-import { createHash, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
+import { sha256 } from "../../../../provider/util/values";
 
 /** Account and bucket names have at most 63 characters. */
 const READABLE = 42;
@@ -21,5 +22,5 @@ export function grantedAccountName(bucket: string, id: string = randomUUID()): s
 /** A readable name that does not collide with the account names of other contracts. */
 function nameOf(bucket: string, ...parts: readonly string[]): string {
   const text = ["cosi-2020-02", bucket, ...parts].join("\n");
-  return `${bucket.slice(0, READABLE)}-${createHash("sha256").update(text).digest("hex").slice(0, HASH)}`;
+  return `${bucket.slice(0, READABLE)}-${sha256(text, HASH)}`;
 }

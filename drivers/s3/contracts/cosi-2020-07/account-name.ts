@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "../../../../provider/util/values";
 
 /** Names in the core have at most 63 characters; an access object's may have 253. */
 const READABLE = 46;
@@ -9,6 +9,6 @@ const HASH = 16;
  * one cluster may be called as that of another.
  */
 export function accountNameOf(bucket: string, access: string): string {
-  const hash = createHash("sha256").update(`${bucket}\n${access}`).digest("hex").slice(0, HASH);
+  const hash = sha256(`${bucket}\n${access}`, HASH);
   return `${access.slice(0, READABLE)}-${hash}`;
 }
