@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { signalGroup } from "../../provider/util/process-group";
+import { withTimeout } from "../../provider/util/timeout";
 
 export interface ExitStatus {
   readonly code: number | null;
@@ -94,16 +95,8 @@ export class DriverProcess {
   }
 
   /** Waits for the exit. @returns `undefined` on timeout. */
-  async ended(timeoutMs: number): Promise<ExitStatus | undefined> {
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<undefined>((resolve) => {
-      timer = setTimeout(resolve, timeoutMs, undefined);
-    });
-    try {
-      return await Promise.race([this.#ended, late]);
-    } finally {
-      clearTimeout(timer);
-    }
+  ended(timeoutMs: number): Promise<ExitStatus | undefined> {
+    return withTimeout(this.#ended, timeoutMs, () => undefined);
   }
 }
 

@@ -3,6 +3,7 @@ import { Socket } from "node:net";
 import { exitWithEngine } from "../util/host-process";
 import { signalGroup } from "../util/process-group";
 import { givenSecrets } from "../util/secrets/given-secrets";
+import { withTimeout } from "../util/timeout";
 import { isRecord } from "../util/values";
 import { CredentialsError, errorCode } from "./kubernetes-error";
 import { maskedStderr } from "./exec-stderr";
@@ -96,19 +97,13 @@ async function credentialsOf(
   }, promptDelayMs);
   const kill = (): void => void signalGroup(child.pid, "SIGKILL");
   const stopWatching = onExit(kill);
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => {
-      const within = `within ${deadlineMs / 1000} s`;
-      reject(
-        new CredentialsError(
-          `${plugin} returned no credentials ${within} and was killed. If it prompts for a login, log in first`,
-        ),
-      );
-    }, deadlineMs);
-  });
   try {
-    await Promise.race([finished(plugin, child, output, installHint), timeout]);
+    await withTimeout(finished(plugin, child, output, installHint), deadlineMs, () => {
+      const within = `within ${deadlineMs / 1000} s`;
+      throw new CredentialsError(
+        `${plugin} returned no credentials ${within} and was killed. If it prompts for a login, log in first`,
+      );
+    });
     return parseCredentials(plugin, output.stdout);
   } catch (error) {
     kill();
@@ -119,7 +114,6 @@ async function credentialsOf(
   } finally {
     if (child.stderr instanceof Socket) child.stderr.unref();
     clearInterval(prompts);
-    clearTimeout(timer);
     stopWatching();
   }
 }

@@ -1,3 +1,4 @@
+import { withTimeout } from "../../../provider/util/timeout";
 import type { Log } from "../../common/log";
 import { DriverError } from "../../common/driver-error";
 import { toDriverError } from "./store-error";
@@ -66,7 +67,11 @@ export class Emptyings {
     );
     const busy = () =>
       new DriverError("aborted", `it is being emptied and deleted: ${soFar()}; call again later`);
-    const emptying = { finished: () => withinMs(this.maxWaitMs, outcome, busy), busy };
+    const finished = () =>
+      withTimeout(outcome, this.maxWaitMs, () => {
+        throw busy();
+      });
+    const emptying = { finished, busy };
     this.#underWay.set(bucket, { emptying, outcome });
     return emptying;
   }
@@ -75,20 +80,5 @@ export class Emptyings {
   async stop(): Promise<void> {
     this.#stopping = true;
     await Promise.allSettled([...this.#underWay.values()].map(({ outcome }) => outcome));
-  }
-}
-
-/** Waits for the outcome, with a timeout. */
-async function withinMs(ms: number, outcome: Promise<void>, late: () => Error): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => {
-      reject(late());
-    }, ms);
-  });
-  try {
-    await Promise.race([outcome, timeout]);
-  } finally {
-    clearTimeout(timer);
   }
 }

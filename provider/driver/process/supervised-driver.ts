@@ -4,6 +4,7 @@ import { Socket } from "node:net";
 import * as path from "node:path";
 import type { EndpointVariable } from "../../contracts/contract";
 import { errorText } from "../../util/error-text";
+import { withTimeout } from "../../util/timeout";
 import { canonical } from "../../util/values";
 import { parseSocketEndpoint, type SocketEndpoint } from "../connect/endpoint";
 import { terminateGroup, type DriverGroup } from "../../util/process-group";
@@ -207,14 +208,9 @@ async function start(
     exited: () => end,
     lastLines: () => {
       if (end !== undefined) return Promise.resolve([]);
-      return new Promise((resolve) => {
-        const giveUp = setTimeout(resolve, responseTimeoutMs, []);
-        waiting.push((lines) => {
-          clearTimeout(giveUp);
-          resolve(lines);
-        });
-        supervisor.stdin.write(`${linesCommand}\n`);
-      });
+      const lines = new Promise<readonly string[]>((resolve) => waiting.push(resolve));
+      supervisor.stdin.write(`${linesCommand}\n`);
+      return withTimeout(lines, responseTimeoutMs, () => []);
     },
     stop: async () => {
       forget();
