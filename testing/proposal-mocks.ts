@@ -7,7 +7,7 @@ import {
   isBrownfield,
   type RequestInputs,
 } from "../provider/models/cosi-2020-07/request-state";
-import { isRecord, readRecord } from "../provider/util/values";
+import { isRecord, readList, readRecord } from "../provider/util/values";
 import { store } from "./fake-backend";
 import type { ResourceMock } from "./resource-mock";
 
@@ -49,9 +49,7 @@ export const bucketRequestBinding: ResourceMock = ({ given, backend }) => {
 
 export const adminBucket: ResourceMock = ({ given, backend }) => {
   const id = stringAt(given, "name") ?? "";
-  const namespaces: unknown[] = Array.isArray(given["permittedNamespaces"])
-    ? given["permittedNamespaces"]
-    : [];
+  const namespaces = readList(given["permittedNamespaces"]);
   backend.proposalBuckets.set(id, {
     provisioner: stringAt(given, "provisioner") ?? "",
     protocol: stringAt(given, "protocol") ?? "s3",

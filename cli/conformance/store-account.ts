@@ -11,6 +11,7 @@ import {
 } from "@aws-sdk/client-s3";
 import { pickCredentials, readCredentials } from "../../provider/contracts/credentials/reader";
 import { errorText } from "../../provider/util/error-text";
+import { readRecord } from "../../provider/util/values";
 import type { Context } from "./context";
 import type { AccessResult, BucketNaming, CredentialProbe } from "./credential-probe";
 import { InconclusiveError } from "./inconclusive";
@@ -237,10 +238,8 @@ function objectPath(bucket: string, key: string): string {
 }
 
 function httpStatusOf(error: unknown): number | undefined {
-  if (typeof error !== "object" || error === null || !("$metadata" in error)) return undefined;
-  const metadata = error.$metadata;
-  if (typeof metadata !== "object" || metadata === null || !("httpStatusCode" in metadata)) return undefined;
-  return typeof metadata.httpStatusCode === "number" ? metadata.httpStatusCode : undefined;
+  const status = readRecord(readRecord(error)["$metadata"])["httpStatusCode"];
+  return typeof status === "number" ? status : undefined;
 }
 
 function readS3(secrets: ReadonlyMap<string, ReadonlyMap<string, string>>): {

@@ -1,5 +1,5 @@
 import { readStoredInputs, readStoredOutputs } from "../../provider/plugin/stored-state";
-import { isRecord } from "../../provider/util/values";
+import { isRecord, readList } from "../../provider/util/values";
 import { checkJsonDepth, InputError } from "../input";
 
 /** The old or new state of a resource. */
@@ -174,7 +174,7 @@ function replaceSources(state: unknown, reasons: readonly string[]): string[] {
     reasons.length === 0
       ? [...Object.values(ofInputs), replaceWith, [deletedWith, provider]]
       : reasons.map((reason) => ofInputs[/[^.[]+/.exec(reason)?.[0] ?? ""]);
-  return lists.flatMap(listOf).filter((urn) => typeof urn === "string");
+  return lists.flatMap(readList).filter((urn) => typeof urn === "string");
 }
 
 /** @param type Used if the state has no type of its own. The two differ after an alias. */
@@ -195,7 +195,7 @@ function linksOf(resource: Readonly<Record<string, unknown>>): Links {
   const ofProperties = isRecord(propertyDependencies) ? Object.values(propertyDependencies) : [];
   // `<URN>::<id>`
   const ofProvider = typeof provider === "string" ? provider.split("::").slice(0, -1).join("::") : undefined;
-  const all = [parent, deletedWith, ofProvider, ...[dependencies, ...ofProperties].flatMap(listOf)];
+  const all = [parent, deletedWith, ofProvider, ...[dependencies, ...ofProperties].flatMap(readList)];
   const dependsOn = new Set(all.filter((urn): urn is string => typeof urn === "string" && urn !== ""));
   return {
     parent: typeof parent === "string" ? parent : undefined,
@@ -205,8 +205,4 @@ function linksOf(resource: Readonly<Record<string, unknown>>): Links {
     isComponent: custom !== true,
     isProtected: protect === true,
   };
-}
-
-function listOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
 }

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/util/values";
+import { isRecord, readList } from "../../provider/util/values";
 import { moreAnonymousAccess } from "./anonymous";
 import type { Finding } from "./finding";
 import { moreBuckets, otherClass, widerModes } from "./mode";
@@ -77,7 +77,7 @@ function namespacesOf(state: PlannedState | undefined): Namespaces {
   const { inputs = {} } = state ?? {};
   const { spec } = inputs;
   const given = namespaceFields.map((field) => inputs[field] ?? (isRecord(spec) ? spec[field] : undefined));
-  const entries = given.flatMap((list) => (Array.isArray(list) ? (list as readonly unknown[]) : []));
+  const entries = given.flatMap(readList);
   const names = entries.map((entry) => readable(isRecord(entry) ? entry["name"] : entry));
   return {
     names: names.filter((name) => name !== undefined),

@@ -8,7 +8,7 @@ import {
   type ApiProtocol,
 } from "../../provider/models/cosi-proposals/protocols";
 import type { Driver } from "../../provider/resources/driver/driver";
-import { isRecord } from "../../provider/util/values";
+import { isRecord, readList } from "../../provider/util/values";
 import type { DriverRules } from "../cosi-proposals/driver-name";
 import { signatureVersions } from "../cosi-proposals/values";
 import {
@@ -30,7 +30,7 @@ export function validAccessMode(argument: string, value: unknown): AccessMode {
 
 /** K02-051: unknown protocol names are allowed. */
 export function validProtocolList(argument: string, value: unknown): string[] {
-  const entries: unknown[] = Array.isArray(value) ? value : [];
+  const entries = readList(value);
   const names = entries.filter((entry) => typeof entry === "string").filter((entry) => entry !== "");
   if (names.length > 0 && names.length === entries.length) return names;
   throw invalidValue(argument, value, 'a list of at least one name, such as "s3", "gcs" or "azureBlob"');

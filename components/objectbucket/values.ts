@@ -6,6 +6,7 @@ import {
   reclaimPolicies,
   type ReclaimPolicy,
 } from "../../provider/models/objectbucket/class-parameters";
+import { readList } from "../../provider/util/values";
 import { invalidValue, oneOf, ProblemError, validParameterMap } from "../kubernetes/validation";
 
 /** OBC-030, OBC-032. */
@@ -25,7 +26,7 @@ export function validClassParameters(value: unknown): Record<string, string> {
 
 /** OBC-079: names of keys. An empty list allows none. */
 export function validAllowedConfig(value: unknown): string[] {
-  const entries: unknown[] = Array.isArray(value) ? value : [];
+  const entries = readList(value);
   const names = entries.filter((entry) => typeof entry === "string").filter((entry) => entry !== "");
   if (Array.isArray(value) && names.length === entries.length) return names;
   throw invalidValue("allowedAdditionalConfig", value, 'a list of keys, such as ["maxSize", "bucketPolicy"]');

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/util/values";
+import { isRecord, readList } from "../../provider/util/values";
 import type { BucketEndpoint } from "../../provider/models/objectbucket/endpoint";
 import { quoted } from "../kubernetes/validation";
 
@@ -10,7 +10,7 @@ export const keySets: readonly KeySet[] = ["rook", "seed"];
 
 /** Validates `keySets` (OBC-041). */
 export function keySetProblem(value: unknown): string | undefined {
-  const entries: readonly unknown[] = Array.isArray(value) ? value : [];
+  const entries = readList(value);
   const isValid = entries.length > 0 && entries.every((entry) => keySets.some((known) => known === entry));
   if (isValid) return undefined;
   return `is ${JSON.stringify(value)}, but must be a list of "rook", "seed" or both.`;

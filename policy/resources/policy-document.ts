@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/util/values";
+import { isRecord, tryParseJson } from "../../provider/util/values";
 
 /** A policy statement with lower-case keys. */
 export type Statement = ReadonlyMap<string, unknown>;
@@ -41,12 +41,8 @@ function membersOf(value: unknown, known: readonly string[]): Statement | undefi
  * Returns `undefined` for invalid JSON and for duplicate keys, ignoring case. Stores disagree on which duplicate wins.
  */
 export function parseStrictJson(text: string): unknown {
-  try {
-    const document: unknown = JSON.parse(text);
-    return hasDuplicateKeys(text, document) ? undefined : document;
-  } catch {
-    return undefined;
-  }
+  const document = tryParseJson(text);
+  return hasDuplicateKeys(text, document) ? undefined : document;
 }
 
 /** A JSON string, followed by a colon if it is a key. */

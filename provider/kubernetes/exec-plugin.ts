@@ -4,7 +4,7 @@ import { exitWithEngine } from "../util/host-process";
 import { signalGroup } from "../util/process-group";
 import { givenSecrets } from "../util/secrets/given-secrets";
 import { withTimeout } from "../util/timeout";
-import { isRecord } from "../util/values";
+import { isRecord, tryParseRecord } from "../util/values";
 import { CredentialsError, errorCode } from "./kubernetes-error";
 import { maskedStderr } from "./exec-stderr";
 import { textOf, type Entry } from "./kubeconfig-content";
@@ -169,13 +169,8 @@ function finished(
 }
 
 function parseCredentials(plugin: string, output: string): IssuedCredentials {
-  let status: unknown;
-  try {
-    const response: unknown = JSON.parse(output);
-    status = isRecord(response) ? response["status"] : undefined;
-  } catch {
-    // The parser's message would quote the credentials.
-  }
+  // The parser's message would quote the credentials.
+  const status = tryParseRecord(output)?.["status"];
   if (!isRecord(status)) throw new CredentialsError(`${plugin} wrote no ExecCredential with a status`);
   const token = textOf(status, "token");
   const certificate = textOf(status, "clientCertificateData");

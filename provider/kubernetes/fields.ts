@@ -1,4 +1,4 @@
-import { isRecord, readStringMap } from "../util/values";
+import { isRecord, readList, readStringMap } from "../util/values";
 
 /** Reads a nested field of an object that someone else wrote. */
 export function fieldAt(object: unknown, ...path: string[]): unknown {
@@ -18,6 +18,5 @@ export function stringsAt(object: unknown, ...path: string[]): Record<string, st
 
 /** The list at a path, or an empty one. */
 export function listAt(value: unknown, ...path: string[]): readonly unknown[] {
-  const found = fieldAt(value, ...path);
-  return Array.isArray(found) ? found : [];
+  return readList(fieldAt(value, ...path));
 }

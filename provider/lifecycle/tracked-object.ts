@@ -17,7 +17,7 @@ import {
 } from "../kubernetes/object";
 import type { KubernetesTarget } from "../kubernetes/target";
 import type { RunContext } from "../run/context";
-import { tryParseJson } from "../util/values";
+import { readList, tryParseJson } from "../util/values";
 
 type Predicate = (object: KubernetesObject) => boolean;
 
@@ -151,6 +151,5 @@ export function matchesAnnotations(
 
 /** Parses an annotation that holds a JSON array. Anything else reads as empty. */
 export function annotationList(object: KubernetesObject | undefined, key: string): unknown[] {
-  const value = tryParseJson(object?.metadata.annotations?.[key]);
-  return Array.isArray(value) ? value : [];
+  return readList(tryParseJson(object?.metadata.annotations?.[key]));
 }

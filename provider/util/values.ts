@@ -22,13 +22,17 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Reads a field of untrusted JSON. Here and in the next two functions, a missing or mistyped value is empty. */
+/** Reads a field of untrusted JSON. Here and in the next three functions, a missing or mistyped value is empty. */
 export function readRecord(value: unknown): Record<string, unknown> {
   return isRecord(value) ? value : {};
 }
 
 export function readString(value: unknown): string {
   return typeof value === "string" ? value : "";
+}
+
+export function readList(value: unknown): unknown[] {
+  return Array.isArray(value) ? value : [];
 }
 
 export function readStringMap(value: unknown): Record<string, string> {
@@ -45,6 +49,12 @@ export function tryParseJson(text = ""): unknown {
   } catch {
     return undefined;
   }
+}
+
+/** Returns `undefined` for anything but a JSON object. */
+export function tryParseRecord(text: string | undefined): Record<string, unknown> | undefined {
+  const value = tryParseJson(text);
+  return isRecord(value) ? value : undefined;
 }
 
 /** Drops `null` properties, which count as omitted. */

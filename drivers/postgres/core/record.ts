@@ -1,3 +1,4 @@
+import { tryParseRecord } from "../../../provider/util/values";
 import { originClause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
@@ -59,7 +60,7 @@ export async function writeDeploymentRecord(session: Session, record: Deployment
 }
 
 export function parseDeploymentRecord(comment: string): DeploymentRecord | undefined {
-  const found = parse(comment);
+  const found = tryParseRecord(comment);
   if (found?.["kind"] !== "deployment") return undefined;
   const common = parseCommon(found);
   const origin = typeof found["origin"] === "string" && { origin: found["origin"] };
@@ -70,7 +71,7 @@ export function parseDeploymentRecord(comment: string): DeploymentRecord | undef
 }
 
 export function parseAccountRecord(comment: string): AccountRecord | undefined {
-  const found = parse(comment);
+  const found = tryParseRecord(comment);
   if (found?.["kind"] !== "account" || typeof found["account"] !== "string") return undefined;
   const common = parseCommon(found);
   const lineage = typeof found["lineage"] === "string" && { lineage: found["lineage"] };
@@ -86,7 +87,7 @@ export function parseAccountRecord(comment: string): AccountRecord | undefined {
 }
 
 export function parseHeirRecord(comment: string): HeirRecord | undefined {
-  const found = parse(comment);
+  const found = tryParseRecord(comment);
   if (found?.["kind"] !== "heir") return undefined;
   const { driver, deployment, of } = found;
   if (typeof driver !== "string" || typeof deployment !== "string" || typeof of !== "string")
@@ -136,15 +137,6 @@ export function requireSameOwner(
 }
 
 type Found = Readonly<Record<string, unknown>>;
-
-function parse(comment: string): Found | undefined {
-  try {
-    const value: unknown = JSON.parse(comment);
-    return typeof value === "object" && value !== null ? { ...value } : undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 function parseCommon(found: Found) {
   const { driver, deployment, parameters, owner } = found;

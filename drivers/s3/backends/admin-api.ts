@@ -1,8 +1,8 @@
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { isRecord, tryParseRecord } from "../../../provider/util/values";
 import { DriverError } from "../../common/driver-error";
 import type { Log } from "../../common/log";
-import { isObject, jsonObject } from "../core/settings/json-object";
 import type { Store } from "../core/store";
 import { traced } from "../core/store-error";
 
@@ -27,7 +27,7 @@ class AdminError extends Error {
   constructor(status: number, body: string, format: ErrorFormat) {
     const element = (name: string) => new RegExp(`<Error>.*<${name}>([^<]*)<`, "s").exec(body)?.[1];
     const fields =
-      format === "xml" ? { Code: element("Code"), Message: element("Message") } : jsonObject(body);
+      format === "xml" ? { Code: element("Code"), Message: element("Message") } : tryParseRecord(body);
     const { Code, code = Code, Message, message = Message }: Record<string, unknown> = fields ?? {};
     super(typeof message === "string" ? message : "");
     this.name = typeof code === "string" ? code : "UnexpectedResponse";
@@ -86,7 +86,7 @@ export class AdminApi {
     const body = String(received);
     // A proxy answers with these for a path that it does not route, or does not allow.
     const isPage = status < 400 || [401, 403, 404].includes(status);
-    const { Code, code = Code } = jsonObject(body) ?? {};
+    const { Code, code = Code } = tryParseRecord(body) ?? {};
     if (!isPage || typeof code === "string" || /<(Error|\w+Result)\b/.test(body)) return body;
     throw new NotFromStoreError(this.endpoint, path);
   }
@@ -131,7 +131,7 @@ export class AdminApi {
 
 /** A member of a response object, or undefined. */
 export function member(response: unknown, name: string): unknown {
-  return isObject(response) ? response[name] : undefined;
+  return isRecord(response) ? response[name] : undefined;
 }
 
 /** A required string member of a response object. */
@@ -149,7 +149,7 @@ export function list(value: unknown): readonly unknown[] {
 
 /** The members of a required response object. */
 export function members(response: unknown): [string, unknown][] {
-  if (isObject(response)) return Object.entries(response);
+  if (isRecord(response)) return Object.entries(response);
   throw unexpectedResponse("an object");
 }
 

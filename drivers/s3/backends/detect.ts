@@ -1,8 +1,8 @@
 import { GetUserCommand, ListUserTagsCommand } from "@aws-sdk/client-iam";
+import { tryParseRecord } from "../../../provider/util/values";
 import { isMisconfiguration } from "../../common/calls/misconfiguration";
 import { DriverError } from "../../common/driver-error";
 import { quote, shorten } from "../../common/text";
-import { jsonObject } from "../core/settings/json-object";
 import { kindOf } from "../core/store-error";
 import { intentUserName } from "../core/user-names";
 import { type AdminApi, NotFromStoreError, member } from "./admin-api";
@@ -42,7 +42,7 @@ async function probeAdminApis({ config }: BackendContext, api: AdminApi): Promis
     });
   const minio = await probe("/minio/admin/v3/info");
   if (isAdminError(minio)) {
-    requireMinioRegion(api.endpoint, jsonObject(minio ?? "")?.["Region"], config.region);
+    requireMinioRegion(api.endpoint, tryParseRecord(minio ?? "")?.["Region"], config.region);
     return "minio";
   }
   if (/<Message>[^<]*\bGarage\b/.test(minio ?? "")) return "garage";
@@ -55,7 +55,7 @@ async function probeAdminApis({ config }: BackendContext, api: AdminApi): Promis
 }
 
 function isAdminError(body = ""): boolean {
-  return typeof jsonObject(body)?.["Code"] === "string";
+  return typeof tryParseRecord(body)?.["Code"] === "string";
 }
 
 async function isRustfs(api: AdminApi): Promise<boolean> {

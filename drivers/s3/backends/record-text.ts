@@ -1,5 +1,5 @@
 import { originPart } from "../../../provider/contracts/origin";
-import { jsonObject } from "../core/settings/json-object";
+import { tryParseRecord } from "../../../provider/util/values";
 import { type Tags, TAG, originTag, withoutTag } from "../core/tags";
 
 /** The record of a user that the driver did not create. It is not empty, so the user is never adopted. */
@@ -17,7 +17,7 @@ export function encodeRecord(record: Tags): string {
 export function decodeRecord(text: string): Tags {
   // Some JSON encoders escape slashes.
   const [, encoded = "", origin = ""] = RECORD.exec(text.replaceAll("\\/", "/")) ?? [];
-  const entries = Object.entries(jsonObject(Buffer.from(encoded, "base64url").toString()) ?? {});
+  const entries = Object.entries(tryParseRecord(Buffer.from(encoded, "base64url").toString()) ?? {});
   if (entries.length === 0) return FOREIGN;
   return {
     ...Object.fromEntries(entries.map(([key, value]) => [key, String(value)])),

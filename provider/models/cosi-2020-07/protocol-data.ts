@@ -1,6 +1,6 @@
 import { providerContextOf } from "../../contracts/cosi-2020-07/provider-context";
 import type { BucketInfo, ProviderContext } from "../../contracts/contract";
-import { isRecord, readString, readStringMap, tryParseJson, nonEmpty } from "../../util/values";
+import { nonEmpty, readString, readStringMap, tryParseRecord } from "../../util/values";
 import type { BucketRecord } from "./records";
 import type { ProtocolFields } from "./specs";
 import { bucketNameField, protocolOf, type ApiProtocol } from "../cosi-proposals/protocols";
@@ -77,8 +77,8 @@ export function writeContext(context: ProviderContext | undefined): string | nul
 
 /** `undefined` for a missing or malformed annotation. The caller then derives the context. */
 function readContext(json: string | undefined): ProviderContext | undefined {
-  const value = tryParseJson(json);
-  if (!isRecord(value)) return undefined;
+  const value = tryParseRecord(json);
+  if (value === undefined) return undefined;
   const text = (key: string): string => readString(value[key]);
   switch (value["kind"]) {
     case "s3":

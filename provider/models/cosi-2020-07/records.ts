@@ -1,5 +1,5 @@
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
-import { isRecord, readRecord, readStringMap, readString } from "../../util/values";
+import { isRecord, readList, readRecord, readString, readStringMap } from "../../util/values";
 import type { AnonymousAccess } from "../../contracts/contract";
 import type { KubernetesObject } from "../../kubernetes/object";
 import { isProtected } from "../cosi-proposals/objects";
@@ -65,7 +65,7 @@ export function readBucket(object: KubernetesObject): BucketRecord {
     releasePolicy: spec["releasePolicy"] === "Delete" ? "Delete" : "Retain",
     anonymousAccessMode: readAccessMode(spec["anonymousAccessMode"]) ?? "private",
     bucketClassName: readString(spec["bucketClassName"]),
-    bindings: list(spec["bindings"]).filter((entry) => typeof entry === "string"),
+    bindings: readList(spec["bindings"]).filter((entry) => typeof entry === "string"),
     granting: Object.entries(metadata.annotations ?? {}).flatMap(([key, value]) =>
       key.startsWith(grantingAnnotation) ? [value] : [],
     ),
@@ -110,7 +110,7 @@ export function readAccessClass(object: KubernetesObject): AccessClassCopy | und
   if (protocol === undefined) return undefined;
   const actions = readRecord(object["policyActions"]);
   const named = (key: "allow" | "deny"): object => {
-    const known = list(actions[key]).filter((entry) => typeof entry === "string");
+    const known = readList(actions[key]).filter((entry) => typeof entry === "string");
     return known.length === 0 ? {} : { [key]: known };
   };
   const policyActions = { ...named("allow"), ...named("deny") };
@@ -124,14 +124,10 @@ export function readAccessClass(object: KubernetesObject): AccessClassCopy | und
 }
 
 function namespaces(value: unknown): PermittedNamespace[] {
-  return list(value)
+  return readList(value)
     .filter(isRecord)
     .map(({ name, uid }) => ({
       name: readString(name),
       uid: typeof uid === "string" && uid !== "" ? uid : null,
     }));
-}
-
-function list(value: unknown): unknown[] {
-  return Array.isArray(value) ? value : [];
 }

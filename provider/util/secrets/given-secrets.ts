@@ -1,5 +1,5 @@
 import { secretsWithin } from "./address-password";
-import { isRecord } from "../values";
+import { isRecord, tryParseJson } from "../values";
 import { isPath, isSecretName, isOrdinary } from "./secret-names";
 
 /**
@@ -32,11 +32,7 @@ function secretsOfArgument(argument: string, before: string): string[] {
 /** Finds values with secret names in a JSON document. */
 function secretsOfJson(text: string): string[] {
   if (!/^\s*[{[]/.test(text)) return [];
-  try {
-    return secretsIn("", JSON.parse(text));
-  } catch {
-    return [];
-  }
+  return secretsIn("", tryParseJson(text));
 }
 
 function secretsIn(name: string, value: unknown): string[] {

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { S3Client } from "@aws-sdk/client-s3";
+import { tryParseRecord } from "../../../../provider/util/values";
 import { quote } from "../../../common/text";
 import type { BucketOwners, BucketStore } from "../../core/backend";
 import { type Accessor, getPolicy, putPolicy } from "../../core/settings/accessors";
-import { jsonObject } from "../../core/settings/json-object";
 import { invalidSetting, setting } from "../../core/settings/setting-refusal";
 import { unlessGone } from "../../core/store-error";
 import { TAG, userIn } from "../../core/tags";
@@ -117,7 +117,7 @@ async function setStatement(s3: S3Client, bucket: string, statement: object | un
 
 /** Replaces or removes the driver's statement. An empty text is no policy. */
 function withStatement(policy: string, statement: object | undefined): string {
-  const document = jsonObject(policy) ?? { Version: "2012-10-17" };
+  const document = tryParseRecord(policy) ?? { Version: "2012-10-17" };
   const given = statementsIn(policy);
   const others = given.filter((one) => !hasOwnId(one));
   if (statement === undefined && others.length === given.length) return policy;
@@ -126,7 +126,7 @@ function withStatement(policy: string, statement: object | undefined): string {
 }
 
 function statementsIn(policy: string): unknown[] {
-  return [member(jsonObject(policy), "Statement") ?? []].flat();
+  return [member(tryParseRecord(policy), "Statement") ?? []].flat();
 }
 
 function hasOwnId(statement: unknown): boolean {

@@ -1,7 +1,7 @@
 import type { RightsParameter } from "../../../../provider/contracts/extension/key-rights";
+import { tryParseRecord } from "../../../../provider/util/values";
 import { DriverError } from "../../../common/driver-error";
 import type { Backend, UserStore } from "../../core/backend";
-import { jsonObject } from "../../core/settings/json-object";
 import { TAG } from "../../core/tags";
 import { type AdminApi, member } from "../admin-api";
 import type { BackendContext } from "../context";
@@ -67,7 +67,7 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
  */
 export async function validateGarage(admin: AdminApi, s3: AdminApi, region: string): Promise<void> {
   const invalid = (message: string) => new DriverError("failed-precondition", message);
-  const rejection = jsonObject(await admin.probe("/v2/GetClusterHealth"));
+  const rejection = tryParseRecord(await admin.probe("/v2/GetClusterHealth"));
   if (rejection?.["code"] !== "AccessDenied") {
     throw invalid(
       `${admin.endpoint} is not the admin API of Garage 2; check S3_DRIVER_ADMIN_ENDPOINT and S3_DRIVER_BACKEND`,

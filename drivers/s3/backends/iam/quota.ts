@@ -4,9 +4,9 @@ import {
   PutBucketPolicyCommand,
   type S3Client,
 } from "@aws-sdk/client-s3";
+import { tryParseRecord } from "../../../../provider/util/values";
 import { rejectionReason } from "../../core/store-error";
 import type { Quota } from "../../core/settings/bucket-settings";
-import { jsonObject } from "../../core/settings/json-object";
 
 /** SeaweedFS's S3 extension: `GET` and `PUT /bucket?seaweedfs-quota` with a JSON body. */
 const SUBRESOURCE = { "seaweedfs-quota": "" } as const;
@@ -56,7 +56,7 @@ export class BucketQuotas {
     get.middlewareStack.add(toQuota, { step: "build", name: "toQuota" });
     try {
       const { Policy: document = "" } = await this.s3.send(get);
-      const { quota_size: size, quota_enabled: enabled } = jsonObject(document) ?? {};
+      const { quota_size: size, quota_enabled: enabled } = tryParseRecord(document) ?? {};
       if (typeof size !== "number") return undefined;
       return enabled === false ? 0 : size;
     } catch (error) {

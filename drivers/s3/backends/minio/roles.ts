@@ -1,7 +1,7 @@
 import type { OidcSettings } from "../../../../provider/contracts/extension/roles";
+import { tryParseRecord } from "../../../../provider/util/values";
 import { DriverError } from "../../../common/driver-error";
 import type { Permission, Role, RoleStore } from "../../core/backend";
-import { jsonObject } from "../../core/settings/json-object";
 import { unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { type Trust, trustIn } from "../../core/trust";
@@ -74,7 +74,7 @@ export class MinioRoles implements RoleStore {
     const trust = trustIn(record);
     const { roleArn, rolePolicies } = await this.#providerFor(trust);
     warnOfUnenforcedLimits("MinIO", permissions);
-    const allowed = statementsOf(jsonObject(minioPolicy(permissions, [])));
+    const allowed = statementsOf(tryParseRecord(minioPolicy(permissions, [])));
     const statements = (target: string) => [recordStatement(record), ...restrictTo(trust, allowed, target)];
     await this.#exclusively(async () => {
       const policies = await this.#policies();

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as sdk from "@aws-sdk/client-s3";
 import type { LifecycleRule as WireRule } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { isRecord } from "../../../../provider/util/values";
 import { fromTagEntries, toTagEntries } from "../tags";
-import { isObject } from "./json-object";
 
 /** A lifecycle rule of the S3 API. */
 export type Rule = Omit<sdk.LifecycleRule, "Prefix"> & {
@@ -112,7 +112,7 @@ function membersOf(value: unknown, path: string): string[] {
   if (value instanceof Date) return [`${path}=${value.getTime()}`];
   if (Array.isArray(value))
     return value.map((item) => `${path}=${JSON.stringify(membersOf(item, "").sort())}`);
-  if (isObject(value)) {
+  if (isRecord(value)) {
     return Object.entries(value).flatMap(([name, member]) =>
       membersOf(member, path ? `${path}.${name}` : name),
     );

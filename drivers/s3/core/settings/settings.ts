@@ -5,6 +5,7 @@ import {
   capabilities,
   isReservedTag,
 } from "../../../../provider/contracts/extension/fields";
+import { tryParseRecord } from "../../../../provider/util/values";
 import { OwnerGuard } from "../../../common/calls/owner-guard";
 import { DriverError } from "../../../common/driver-error";
 import type { Backend } from "../backend";
@@ -12,7 +13,6 @@ import type { Buckets } from "../buckets";
 import { kindOf, reasonOf } from "../store-error";
 import { type Tags, TAG } from "../tags";
 import { type OpenBucket, fromWireSettings, toWireSettings } from "./accessors";
-import { jsonObject } from "./json-object";
 import { applySettings, explained, read } from "./pipeline";
 
 /** Reads and updates the settings of existing buckets. */
@@ -72,7 +72,7 @@ export class Settings {
   }
 
   #problem(field: SettingField, wanted: BucketSettings, record: Tags): string | undefined {
-    if (field === "policy" && wanted.policy !== "" && jsonObject(wanted.policy) === undefined)
+    if (field === "policy" && wanted.policy !== "" && tryParseRecord(wanted.policy) === undefined)
       return "must be a JSON object";
     if (field === "tags" && Object.keys(wanted.tags).some(isReservedTag))
       return 'keys that start with "cosi-" or "aws:" are reserved';
