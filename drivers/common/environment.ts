@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isDriverName } from "../../provider/contracts/driver-name";
+import { errorText } from "../../provider/util/error-text";
 import { ConfigError } from "./config-error";
 
 /** The variables that the driver was started with; an empty value counts as absent. */
@@ -69,7 +70,9 @@ export function certificateAuthorities(env: Environment, variable: string): stri
     new X509Certificate(pem);
     return pem;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new ConfigError(variable, `"${file}" is not a readable file of PEM certificates (${reason})`);
+    throw new ConfigError(
+      variable,
+      `"${file}" is not a readable file of PEM certificates (${errorText(error)})`,
+    );
   }
 }

@@ -1,3 +1,4 @@
+import { errorText } from "../../provider/util/error-text";
 import { packageFile, packageVersion } from "../../provider/util/package-info";
 import type { Calls } from "./calls/calls";
 import { ConfigError } from "./config-error";
@@ -51,8 +52,7 @@ export function runDriver(
   // Keep serving if the parent closes stderr.
   process.stderr.on("error", () => undefined);
   serve(create).catch((error: unknown) => {
-    const reason = error instanceof Error ? error.message : String(error);
-    process.stderr.write(`${program.name}: ${reason.replace(/\s+/g, " ")}\n`);
+    process.stderr.write(`${program.name}: ${errorText(error).replace(/\s+/g, " ")}\n`);
     process.exit(error instanceof ConfigError ? EXIT_CONFIG : 1);
   });
 }

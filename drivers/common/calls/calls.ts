@@ -11,6 +11,7 @@ import {
   warningMetadata,
   wrongStoreMetadata,
 } from "../../../provider/contracts/metadata";
+import { errorText } from "../../../provider/util/error-text";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
 import { collectWarnings } from "./call-warnings";
@@ -141,8 +142,7 @@ export class Calls {
 
   /** A response that cannot be sent must not crash the driver. */
   #replyFailed<Response>(rpc: string, fault: unknown, callback: sendUnaryData<Response>): void {
-    const reason = fault instanceof Error ? fault.message : String(fault);
-    this.log.error("reply failed", { rpc, reason });
+    this.log.error("reply failed", { rpc, reason: errorText(fault) });
     try {
       callback({
         code: status.INTERNAL,

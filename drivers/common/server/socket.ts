@@ -2,6 +2,7 @@ import { lstatSync, renameSync, unlinkSync } from "node:fs";
 import { access, constants } from "node:fs/promises";
 import { createConnection } from "node:net";
 import { dirname } from "node:path";
+import { errorText } from "../../../provider/util/error-text";
 import { ConfigError } from "../config-error";
 import type { SocketConfig } from "./socket-config";
 
@@ -9,7 +10,7 @@ import type { SocketConfig } from "./socket-config";
 export async function claimSocketPath({ path, variable }: SocketConfig): Promise<void> {
   const folder = dirname(path);
   await access(folder, constants.W_OK | constants.X_OK).catch((error: unknown) => {
-    throw new ConfigError(variable, `cannot create a socket in "${folder}" (${reasonOf(error)})`);
+    throw new ConfigError(variable, `cannot create a socket in "${folder}" (${errorText(error)})`);
   });
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) {
@@ -59,8 +60,4 @@ function isListening(path: string): Promise<boolean> {
       resolve(error.code !== "ECONNREFUSED");
     });
   });
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,4 +1,5 @@
 import { DatabaseError } from "pg";
+import { errorText } from "../../../provider/util/error-text";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import { shorten } from "../../common/text";
 
@@ -62,7 +63,7 @@ function isConnectionFailure(error: unknown): boolean {
 
 export function reasonOf(error: unknown): string {
   if (error instanceof DriverError) return error.message;
-  const message = (error instanceof Error ? error.message : String(error)).replace(/\s+/g, " ").trim();
+  const message = errorText(error).replace(/\s+/g, " ").trim();
   if (error instanceof DatabaseError) {
     const detail = error.detail === undefined ? "" : ` (${error.detail.replace(/\s+/g, " ")})`;
     return shorten(`the server returned ${error.code ?? "an error"}: ${message}${detail}`, MAX_REASON);

@@ -1,3 +1,4 @@
+import { errorText } from "../../../provider/util/error-text";
 import { isTlsError } from "../../../provider/util/tls-trust";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Log } from "../../common/log";
@@ -242,7 +243,7 @@ export async function traced<T>(
 export function reasonOf(error: unknown): string {
   if (error instanceof DriverError) return error.message;
   const code = codeOf(error);
-  const message = (error instanceof Error ? error.message : String(error)).replace(/\s+/g, " ").trim();
+  const message = errorText(error).replace(/\s+/g, " ").trim();
   const summary = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
   const status = httpStatusOf(error);
   const answer = status === undefined ? summary : `the store returned ${status} ${summary}`;

@@ -1,6 +1,7 @@
 import { IAMClient } from "@aws-sdk/client-iam";
 import { S3Client } from "@aws-sdk/client-s3";
 import { createHash, getFips } from "node:crypto";
+import { errorText } from "../../../provider/util/error-text";
 import { ConfigError } from "../../common/config-error";
 import { iamRegion } from "../aws-partition";
 import type { StoreConfig } from "../config";
@@ -82,10 +83,9 @@ export async function requireDefaultCredentials(config: StoreConfig, log: Log): 
   try {
     await s3.config.credentials();
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
     throw new ConfigError(
       "AWS_ACCESS_KEY_ID",
-      `is not set, and the AWS SDK found no other credentials (${reason}); set the administrator's keys or AWS_PROFILE`,
+      `is not set, and the AWS SDK found no other credentials (${errorText(error)}); set the administrator's keys or AWS_PROFILE`,
     );
   } finally {
     s3.destroy();
