@@ -43,7 +43,7 @@ export function driftOf(format: DataFormat, found: KubernetesObject, inputs: Dat
   if (typeof inputs.finalizer === "string" && !finalizers.includes(inputs.finalizer)) {
     drift.push(`finalizer ${inputs.finalizer} is missing`);
   }
-  const changedKeys = dataDrift(inputs.data, decoded(format, found));
+  const changedKeys = keyDrift("data key", decoded(format, found), inputs.data);
   return [
     ...drift,
     ...(inputs.owner === undefined ? [] : ownerDrift(found, inputs.owner)),
@@ -61,7 +61,7 @@ export function isLocked(
   found: KubernetesObject,
   { data }: Pick<DataObjectInputs, "data">,
 ): boolean {
-  return isImmutable(found) && dataDrift(data, decoded(format, found)).length > 0;
+  return isImmutable(found) && keyDrift("data key", decoded(format, found), data).length > 0;
 }
 
 /** Neither the data of an immutable object nor the flag itself can be changed. */
@@ -89,14 +89,18 @@ function mapDrift(
     .map(([key]) => `${what} ${key} is ${live[key] ?? "missing"}`);
 }
 
-/** Names the changed keys, which Pulumi's diff would hide behind `[secret]`. */
-function dataDrift(written: DataObjectInputs["data"], live: DataObjectInputs["data"]): string[] {
+/** Names the changed keys, which Pulumi's diff would hide behind `[secret]`. Values may be secret and are omitted. */
+export function keyDrift(
+  subject: string,
+  live: Readonly<Record<string, string>>,
+  written: Readonly<Record<string, string>>,
+): string[] {
   const keys = [...new Set([...Object.keys(written), ...Object.keys(live)])];
   return keys
-    .filter((key) => written[key] !== live[key])
+    .filter((key) => live[key] !== written[key])
     .map((key) => {
-      if (live[key] === undefined) return `data key ${key} is missing`;
-      return `data key ${key} was ${written[key] === undefined ? "added" : "changed"}`;
+      if (live[key] === undefined) return `${subject} ${key} is missing`;
+      return `${subject} ${key} was ${written[key] === undefined ? "added" : "changed"}`;
     });
 }
 

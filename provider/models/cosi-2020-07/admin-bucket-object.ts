@@ -1,3 +1,4 @@
+import { keyDrift } from "../../kubernetes/data-object-format";
 import { withNulls } from "../../kubernetes/metadata";
 import { componentAnnotations } from "../../kubernetes/ownership";
 import { sameValue } from "../../util/values";
@@ -73,13 +74,13 @@ export function driftOf(found: KubernetesObject, written: AdminBucketOutputs): s
     ...fieldDrift("releasePolicy", live, "Retain"),
     ...fieldDrift("anonymousAccessMode", live, written.anonymousAccessMode),
     ...fieldDrift("protocol", live, written.protocol),
-    ...mapDrift("protocol field", live.protocolFields, written.protocolFields),
-    ...mapDrift("parameter", live.parameters, written.parameters ?? {}),
+    ...keyDrift("protocol field", live.protocolFields, written.protocolFields),
+    ...keyDrift("parameter", live.parameters, written.parameters ?? {}),
     ...(sameValue(live.permittedNamespaces, written.permitted)
       ? []
       : ["spec.permittedNamespaces has changed"]),
-    ...mapDrift("label", select(labels, written.labels), written.labels ?? {}),
-    ...mapDrift("annotation", select(annotations, annotationsOf(written)), annotationsOf(written)),
+    ...keyDrift("label", select(labels, written.labels), written.labels ?? {}),
+    ...keyDrift("annotation", select(annotations, annotationsOf(written)), annotationsOf(written)),
   ];
 }
 
@@ -92,21 +93,6 @@ function fieldDrift(
   return now === written
     ? []
     : [`spec.${field} is ${JSON.stringify(now)}, expected ${JSON.stringify(written)}`];
-}
-
-/** Reports keys only, because values may be secret. */
-function mapDrift(
-  subject: string,
-  live: Readonly<Record<string, string>>,
-  written: Readonly<Record<string, string>>,
-): string[] {
-  const keys = [...new Set([...Object.keys(written), ...Object.keys(live)])];
-  return keys
-    .filter((key) => live[key] !== written[key])
-    .map((key) => {
-      if (live[key] === undefined) return `${subject} ${key} is missing`;
-      return `${subject} ${key} was ${written[key] === undefined ? "added" : "changed"}`;
-    });
 }
 
 /** The entries of `map` whose keys are in `own`. */
