@@ -11,7 +11,7 @@ import {
   type ObjectReference,
 } from "./object";
 import { SharedReads } from "./shared-reads";
-import type { Transport } from "./transport";
+import type { ApiRequest, Transport } from "./transport";
 import { CosiError } from "../util/errors";
 
 export interface ListOptions {
@@ -99,17 +99,13 @@ export class KubernetesClient {
   async get(kind: KubernetesKind, reference: ObjectReference): Promise<KubernetesObject | undefined> {
     const path = objectPath(kind, reference);
     const isCached = this.#written.delete(path);
-    try {
-      const response = await this.#transport.send({
-        method: "GET",
-        path,
-        about: { verb: "get", kind, reference },
-      });
-      return isCached ? this.#remember(kind, path, asObject(response)) : asObject(response);
-    } catch (error) {
-      if (error instanceof KubernetesError && error.notFound) return undefined;
-      throw error;
-    }
+    const response = await this.#sendUnlessMissing({
+      method: "GET",
+      path,
+      about: { verb: "get", kind, reference },
+    });
+    if (response === undefined) return undefined;
+    return isCached ? this.#remember(kind, path, asObject(response)) : asObject(response);
   }
 
   /** Like {@link get}, with the time of the last write by a manager of `field`, in milliseconds on the server's clock. */
@@ -118,21 +114,17 @@ export class KubernetesClient {
     reference: ObjectReference,
     field: string,
   ): Promise<{ object: KubernetesObject; writtenAt: number } | undefined> {
-    try {
-      const about = { verb: "get", kind, reference } as const;
-      const response = await this.#transport.send({
-        method: "GET",
-        path: objectPath(kind, reference),
-        about,
-      });
-      const times = listAt(response, "metadata", "managedFields")
-        .filter((entry) => fieldAt(entry, "fieldsV1", `f:${field}`) !== undefined)
-        .map((entry) => Date.parse(String(fieldAt(entry, "time"))));
-      return { object: asObject(response), writtenAt: Math.max(0, ...times.filter(Number.isFinite)) };
-    } catch (error) {
-      if (error instanceof KubernetesError && error.notFound) return undefined;
-      throw error;
-    }
+    const about = { verb: "get", kind, reference } as const;
+    const response = await this.#sendUnlessMissing({
+      method: "GET",
+      path: objectPath(kind, reference),
+      about,
+    });
+    if (response === undefined) return undefined;
+    const times = listAt(response, "metadata", "managedFields")
+      .filter((entry) => fieldAt(entry, "fieldsV1", `f:${field}`) !== undefined)
+      .map((entry) => Date.parse(String(fieldAt(entry, "time"))));
+    return { object: asObject(response), writtenAt: Math.max(0, ...times.filter(Number.isFinite)) };
   }
 
   /** The request is retried if the response is lost, so a 409 may refer to the object that this call created. */
@@ -242,14 +234,9 @@ export class KubernetesClient {
   /** The API versions of the kind's group, such as `apps/v1`. Unlike a CRD, every user may read them by default. */
   async servedVersions(kind: KubernetesKind): Promise<string[]> {
     const [group = ""] = kind.apiVersion.split("/");
-    try {
-      const about = { verb: "discover", kind, reference: { name: "*" } };
-      const response = await this.#transport.send({ method: "GET", path: `/apis/${group}`, about });
-      return listAt(response, "versions").flatMap((version) => stringAt(version, "groupVersion") ?? []);
-    } catch (error) {
-      if (error instanceof KubernetesError && error.notFound) return [];
-      throw error;
-    }
+    const about = { verb: "discover", kind, reference: { name: "*" } };
+    const response = await this.#sendUnlessMissing({ method: "GET", path: `/apis/${group}`, about });
+    return listAt(response, "versions").flatMap((version) => stringAt(version, "groupVersion") ?? []);
   }
 
   /** Runs a command in a container, without a shell or TTY. */
@@ -314,56 +301,55 @@ export class KubernetesClient {
       found.push(
         ...items.map((item) => (fields === undefined ? asObject(item) : pickFields(asObject(item), fields))),
       );
-      const metadata = isRecord(response?.["metadata"]) ? response["metadata"] : {};
-      next = typeof metadata["continue"] === "string" ? metadata["continue"] : "";
+      next = stringAt(response, "metadata", "continue") ?? "";
     } while (next !== "" && found.length < limit);
     return found;
   }
 
-  async #listPage(
-    kind: KubernetesKind,
-    namespace: string | undefined,
-    query: Record<string, string>,
-  ): Promise<Readonly<Record<string, unknown>> | undefined> {
+  /** @returns `undefined` if the server responds with 404. */
+  async #sendUnlessMissing(request: ApiRequest): Promise<Readonly<Record<string, unknown>> | undefined> {
     try {
-      return await this.#transport.send({
-        method: "GET",
-        path: listPath(kind, namespace),
-        query,
-        about: { verb: "list", kind, reference: { namespace, name: "*" } },
-      });
+      return await this.#transport.send(request);
     } catch (error) {
       if (error instanceof KubernetesError && error.notFound) return undefined;
       throw error;
     }
   }
 
+  #listPage(
+    kind: KubernetesKind,
+    namespace: string | undefined,
+    query: Record<string, string>,
+  ): Promise<Readonly<Record<string, unknown>> | undefined> {
+    return this.#sendUnlessMissing({
+      method: "GET",
+      path: listPath(kind, namespace),
+      query,
+      about: { verb: "list", kind, reference: { namespace, name: "*" } },
+    });
+  }
+
   /** @returns `undefined` if the object does not exist. */
-  async #delete(
+  #delete(
     kind: KubernetesKind,
     reference: ObjectReference,
     preconditions: DeletePreconditions | undefined,
     { dryRun = false }: WriteOptions = {},
   ): Promise<Readonly<Record<string, unknown>> | undefined> {
-    try {
-      return await this.#transport.send({
-        method: "DELETE",
-        path: objectPath(kind, reference),
-        // The server reads dryRun from the body. The query makes it visible to proxies.
-        query: dryRun ? { dryRun: "All" } : {},
-        body: {
-          apiVersion: "v1",
-          kind: "DeleteOptions",
-          propagationPolicy: "Background",
-          ...(preconditions === undefined ? {} : { preconditions }),
-          ...(dryRun ? { dryRun: ["All"] } : {}),
-        },
-        about: { verb: "delete", kind, reference },
-      });
-    } catch (error) {
-      if (error instanceof KubernetesError && error.notFound) return undefined;
-      throw error;
-    }
+    return this.#sendUnlessMissing({
+      method: "DELETE",
+      path: objectPath(kind, reference),
+      // The server reads dryRun from the body. The query makes it visible to proxies.
+      query: dryRun ? { dryRun: "All" } : {},
+      body: {
+        apiVersion: "v1",
+        kind: "DeleteOptions",
+        propagationPolicy: "Background",
+        ...(preconditions === undefined ? {} : { preconditions }),
+        ...(dryRun ? { dryRun: ["All"] } : {}),
+      },
+      about: { verb: "delete", kind, reference },
+    });
   }
 
   async #patch(
