@@ -98,43 +98,36 @@ export class DriverCalls {
     return this.options.timeoutSeconds * 1000;
   }
 
-  getInfo(options: CallOptions = {}): Promise<Exchange<DriverGetInfoResponse>> {
-    return this.#withRetries(options, () => this.#getInfo(options));
-  }
-
-  async #getInfo(options: CallOptions): Promise<Exchange<DriverGetInfoResponse>> {
-    const exchange = await this.#call(this.contract.rpcs.getInfo, {}, [], options);
-    if (exchange.reply !== undefined) this.replies.infos.push(exchange.reply);
-    return exchange;
+  getInfo(): Promise<Exchange<DriverGetInfoResponse>> {
+    return this.#withRetries({}, async () => {
+      const exchange = await this.#call(this.contract.rpcs.getInfo, {}, [], {});
+      if (exchange.reply !== undefined) this.replies.infos.push(exchange.reply);
+      return exchange;
+    });
   }
 
   create(
     fields: Partial<DriverCreateBucketRequest>,
     options: CallOptions = {},
   ): Promise<Exchange<DriverCreateBucketResponse>> {
-    return this.#withRetries(options, () => this.#create(fields, options));
-  }
-
-  async #create(
-    fields: Partial<DriverCreateBucketRequest>,
-    options: CallOptions,
-  ): Promise<Exchange<DriverCreateBucketResponse>> {
-    const request: BucketRequest = { name: "", parameters: new Map(), ...fields };
-    this.#requireCallable(this.contract.rpcs.create, [request.name]);
-    const wasUnconfirmed = this.ledger.unconfirmedBuckets.some(({ name }) => name === request.name);
-    this.ledger.bucketRequested(request);
-    const exchange = await this.#call(this.contract.rpcs.create, fields, [request.name], options);
-    if (exchange.reply !== undefined) {
-      if (request.name.length <= maximumStringBytes) this.replies.buckets.push(exchange.reply);
-      this.created.creates.push(exchange);
-      this.#sentNames.set(exchange.reply.bucketId, request.name);
-      this.ledger.bucketCreated(request, exchange.reply.bucketId);
-    } else if (existsAlready(exchange) && !this.ledger.buckets.some(({ name }) => name === request.name)) {
-      this.ledger.bucketExists(request);
-    } else if (isDefiniteRejection(exchange) || (exchange.neverSent && !wasUnconfirmed)) {
-      this.ledger.bucketRejected(request);
-    }
-    return exchange;
+    return this.#withRetries(options, async () => {
+      const request: BucketRequest = { name: "", parameters: new Map(), ...fields };
+      this.#requireCallable(this.contract.rpcs.create, [request.name]);
+      const wasUnconfirmed = this.ledger.unconfirmedBuckets.some(({ name }) => name === request.name);
+      this.ledger.bucketRequested(request);
+      const exchange = await this.#call(this.contract.rpcs.create, fields, [request.name], options);
+      if (exchange.reply !== undefined) {
+        if (request.name.length <= maximumStringBytes) this.replies.buckets.push(exchange.reply);
+        this.created.creates.push(exchange);
+        this.#sentNames.set(exchange.reply.bucketId, request.name);
+        this.ledger.bucketCreated(request, exchange.reply.bucketId);
+      } else if (existsAlready(exchange) && !this.ledger.buckets.some(({ name }) => name === request.name)) {
+        this.ledger.bucketExists(request);
+      } else if (isDefiniteRejection(exchange) || (exchange.neverSent && !wasUnconfirmed)) {
+        this.ledger.bucketRejected(request);
+      }
+      return exchange;
+    });
   }
 
   /**
@@ -142,69 +135,62 @@ export class DriverCalls {
    * learn the account ID, and needs the bucket for it.
    */
   delete(fields: Partial<DriverDeleteBucketRequest>, options: CallOptions = {}): Promise<Exchange> {
-    return this.#withRetries(options, () => this.#delete(fields, options));
-  }
-
-  async #delete(fields: Partial<DriverDeleteBucketRequest>, options: CallOptions): Promise<Exchange> {
-    const unconfirmed = this.ledger.unconfirmedAccesses.find(({ bucketId }) => bucketId === fields.bucketId);
-    if (unconfirmed !== undefined && options.force !== true) {
-      throw new InconclusiveError(
-        `the grant of ${unconfirmed.name} on ${this.contract.object} ${unconfirmed.bucketId} got no response`,
+    return this.#withRetries(options, async () => {
+      const unconfirmed = this.ledger.unconfirmedAccesses.find(
+        ({ bucketId }) => bucketId === fields.bucketId,
       );
-    }
-    const exchange = await this.#call(this.contract.rpcs.delete, fields, [fields.bucketId ?? ""], options);
-    if (exchange.code === status.OK) this.ledger.bucketRemoved(fields.bucketId ?? "");
-    return exchange;
+      if (unconfirmed !== undefined && options.force !== true) {
+        throw new InconclusiveError(
+          `the grant of ${unconfirmed.name} on ${this.contract.object} ${unconfirmed.bucketId} got no response`,
+        );
+      }
+      const exchange = await this.#call(this.contract.rpcs.delete, fields, [fields.bucketId ?? ""], options);
+      if (exchange.code === status.OK) this.ledger.bucketRemoved(fields.bucketId ?? "");
+      return exchange;
+    });
   }
 
   grant(
     fields: Partial<DriverGrantBucketAccessRequest>,
     options: CallOptions = {},
   ): Promise<Exchange<DriverGrantBucketAccessResponse>> {
-    return this.#withRetries(options, () => this.#grant(fields, options));
-  }
-
-  async #grant(
-    fields: Partial<DriverGrantBucketAccessRequest>,
-    options: CallOptions,
-  ): Promise<Exchange<DriverGrantBucketAccessResponse>> {
-    const request: AccessRequest = {
-      bucketId: "",
-      name: "",
-      parameters: new Map(),
-      authenticationType: AuthenticationType.UnknownAuthenticationType,
-      ...fields,
-    };
-    const objects = [request.bucketId, request.name];
-    this.#requireCallable(this.contract.rpcs.grant, objects);
-    const ofSame = ({ bucketId, name }: AccessRequest): boolean =>
-      name === request.name && bucketId === request.bucketId;
-    const wasUnconfirmed = this.ledger.unconfirmedAccesses.some(ofSame);
-    this.ledger.accessRequested(request);
-    const exchange = await this.#call(this.contract.rpcs.grant, fields, objects, options);
-    if (exchange.reply !== undefined) {
-      if (request.name.length <= maximumStringBytes) this.replies.grants.push(exchange.reply);
-      this.created.grants.push(exchange);
-      this.#sentNames.set(exchange.reply.accountId, request.name);
-      this.#remember(exchange.reply, objects);
-      this.ledger.accountCreated(request, exchange.reply.accountId);
-    } else if (existsAlready(exchange) && !this.ledger.accounts.some(({ name }) => name === request.name)) {
-      this.ledger.accessExists(request);
-    } else if (isDefiniteRejection(exchange) || (exchange.neverSent && !wasUnconfirmed)) {
-      this.ledger.accessRejected(request);
-    }
-    return exchange;
+    return this.#withRetries(options, async () => {
+      const request: AccessRequest = {
+        bucketId: "",
+        name: "",
+        parameters: new Map(),
+        authenticationType: AuthenticationType.UnknownAuthenticationType,
+        ...fields,
+      };
+      const objects = [request.bucketId, request.name];
+      this.#requireCallable(this.contract.rpcs.grant, objects);
+      const ofSame = ({ bucketId, name }: AccessRequest): boolean =>
+        name === request.name && bucketId === request.bucketId;
+      const wasUnconfirmed = this.ledger.unconfirmedAccesses.some(ofSame);
+      this.ledger.accessRequested(request);
+      const exchange = await this.#call(this.contract.rpcs.grant, fields, objects, options);
+      if (exchange.reply !== undefined) {
+        if (request.name.length <= maximumStringBytes) this.replies.grants.push(exchange.reply);
+        this.created.grants.push(exchange);
+        this.#sentNames.set(exchange.reply.accountId, request.name);
+        this.#remember(exchange.reply, objects);
+        this.ledger.accountCreated(request, exchange.reply.accountId);
+      } else if (existsAlready(exchange) && !this.ledger.accounts.some(({ name }) => name === request.name)) {
+        this.ledger.accessExists(request);
+      } else if (isDefiniteRejection(exchange) || (exchange.neverSent && !wasUnconfirmed)) {
+        this.ledger.accessRejected(request);
+      }
+      return exchange;
+    });
   }
 
   revoke(fields: Partial<DriverRevokeBucketAccessRequest>, options: CallOptions = {}): Promise<Exchange> {
-    return this.#withRetries(options, () => this.#revoke(fields, options));
-  }
-
-  async #revoke(fields: Partial<DriverRevokeBucketAccessRequest>, options: CallOptions): Promise<Exchange> {
-    const { bucketId = "", accountId = "" } = fields;
-    const exchange = await this.#call(this.contract.rpcs.revoke, fields, [bucketId, accountId], options);
-    if (exchange.code === status.OK) this.ledger.accountRemoved(bucketId, accountId);
-    return exchange;
+    return this.#withRetries(options, async () => {
+      const { bucketId = "", accountId = "" } = fields;
+      const exchange = await this.#call(this.contract.rpcs.revoke, fields, [bucketId, accountId], options);
+      if (exchange.code === status.OK) this.ledger.accountRemoved(bucketId, accountId);
+      return exchange;
+    });
   }
 
   status(deploymentId: string): Promise<Exchange<DriverGetDeploymentStatusResponse>> {
