@@ -158,6 +158,17 @@ export async function unlessGone<T>(request: Promise<T>): Promise<T | undefined>
   }
 }
 
+/** Returns false if the name of a create request exists. */
+export async function unlessTaken(request: Promise<unknown>): Promise<boolean> {
+  try {
+    await request;
+    return true;
+  } catch (error) {
+    if (kindOf(error) !== "already-exists") throw error;
+    return false;
+  }
+}
+
 /** Error codes that redirect a request to the bucket's region. */
 const OTHER_REGION: readonly string[] = ["PermanentRedirect", "AuthorizationHeaderMalformed"];
 

@@ -1,7 +1,7 @@
 import { PutUserPolicyCommand } from "@aws-sdk/client-iam";
 import type { Access, AccessKey, Permission, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
-import { kindOf, rejectionReason, unlessGone } from "../../core/store-error";
+import { rejectionReason, unlessGone, unlessTaken } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { type Statement, bucketArn } from "../access-policy";
@@ -29,19 +29,14 @@ export class CephUsers implements UserStore {
 
   async create(user: string, record: Tags): Promise<boolean> {
     const uid = await this.#uid(user);
-    try {
-      // A negative limit forbids creating buckets.
-      await this.api.call("PUT", "user", {
-        uid,
-        "display-name": encodeRecord(record),
-        "generate-key": "false",
-        "max-buckets": "-1",
-      });
-      return true;
-    } catch (error) {
-      if (kindOf(error) !== "already-exists") throw error;
-      return false;
-    }
+    // A negative limit forbids creating buckets.
+    const request = this.api.call("PUT", "user", {
+      uid,
+      "display-name": encodeRecord(record),
+      "generate-key": "false",
+      "max-buckets": "-1",
+    });
+    return unlessTaken(request);
   }
 
   async setRecord(user: string, record: Tags): Promise<void> {

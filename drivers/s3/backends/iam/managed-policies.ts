@@ -10,10 +10,10 @@ import {
   type Role,
 } from "@aws-sdk/client-iam";
 import { isAmazonIam, policyPartition } from "../../aws-partition";
-import { unlessGone } from "../../core/store-error";
+import { unlessGone, unlessTaken } from "../../core/store-error";
 import type { BackendContext } from "../context";
 import { iamPolicy } from "./policy";
-import { type RoleDialect, unlessTaken } from "./roles";
+import type { RoleDialect } from "./roles";
 
 /** In characters, on AWS. */
 const MANAGED_POLICY_LIMIT = 6144;

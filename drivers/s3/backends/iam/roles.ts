@@ -7,7 +7,7 @@ import {
 import type { OidcSettings } from "../../../../provider/contracts/extension/roles";
 import { DriverError } from "../../../common/driver-error";
 import type { Permission, Role, RoleStore } from "../../core/backend";
-import { isDeleteConflict, isUnsupported, kindOf, unlessGone } from "../../core/store-error";
+import { isDeleteConflict, isUnsupported, unlessGone, unlessTaken } from "../../core/store-error";
 import { type Tags, TAG, withoutTag } from "../../core/tags";
 import { type Trust, trustIn } from "../../core/trust";
 import type { BackendContext } from "../context";
@@ -127,15 +127,4 @@ export class IamRoles implements RoleStore {
 function descriptionOf(record: Tags): string {
   const complete = encodeRecord(record);
   return complete.length <= DESCRIPTION_LIMIT ? complete : encodeRecord(withoutTag(record, TAG.origin));
-}
-
-/** Returns false if the name of a create request exists. */
-export async function unlessTaken(request: Promise<unknown>): Promise<boolean> {
-  try {
-    await request;
-    return true;
-  } catch (error) {
-    if (kindOf(error) !== "already-exists") throw error;
-    return false;
-  }
 }

@@ -25,6 +25,7 @@ import {
   kindOf,
   toDriverError,
   unlessGone,
+  unlessTaken,
 } from "../../core/store-error";
 import { type Tags, fromTagEntries, toTagEntries } from "../../core/tags";
 import { policyDocument, recordStatement } from "../access-policy";
@@ -67,16 +68,10 @@ export class IamUsers implements UserStore {
   async create(user: string, record: Tags): Promise<boolean> {
     const { iamPath: Path, permissionsBoundary: PermissionsBoundary } = this.config;
     const Tags = this.#hasTags ? toTagEntries(record) : undefined;
-    try {
-      await this.#requireIam(
-        this.store.once.iam.send(new CreateUserCommand({ UserName: user, Tags, Path, PermissionsBoundary })),
-      );
-    } catch (error) {
-      if (kindOf(error) !== "already-exists") throw error;
-      this.recent.note(user);
-      return false;
-    }
+    const command = new CreateUserCommand({ UserName: user, Tags, Path, PermissionsBoundary });
+    const isNew = await unlessTaken(this.#requireIam(this.store.once.iam.send(command)));
     this.recent.note(user);
+    if (!isNew) return false;
     try {
       // SeaweedFS ignores the tags in CreateUser.
       await this.setRecord(user, record);
