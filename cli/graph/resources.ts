@@ -3,7 +3,7 @@ import { isRecord } from "../../provider/util/values";
 import { InputError, parsePulumiJson, snapshotOf } from "../input";
 import { isControlled, normalizeState, normalizeSteps } from "../review/controller";
 import { readPreview, readState, type Links, type PlannedState, type PlannedStep } from "../review/preview";
-import { isAccessType, isDataType } from "../review/resources";
+import { isAccessType, isDataType, nameOfUrn, typeOfUrn } from "../review/resources";
 
 export type Change = "created" | "changed" | "replaced" | "deleted";
 
@@ -53,7 +53,7 @@ function fromState(resource: unknown, index: number): GraphResource | undefined 
   if (!isRecord(resource)) return undefined;
   const { urn, delete: isPendingDelete } = resource;
   if (typeof urn !== "string") return undefined;
-  const { type, name } = parseUrn(urn);
+  const [type, name] = [typeOfUrn(urn), nameOfUrn(urn)];
   const isPending = isPendingDelete === true;
   if (isPending && !isBackendType(type)) return undefined;
   const state = normalizeState(type, readState(resource, type));
@@ -78,17 +78,6 @@ function isBackendType(type: string): boolean {
 /** A resource pending deletion shares its URN with its replacement. */
 function pendingUrn(urn: string, index: number): string {
   return `${urn}::left-${index}`;
-}
-
-function parseUrn(urn: string): { prefix: string; chain: string[]; type: string; name: string } {
-  const parts = urn.split("::");
-  const chain = (parts[2] ?? "").split("$");
-  return {
-    prefix: parts.slice(0, 2).join("::"),
-    chain,
-    type: chain.at(-1) ?? "",
-    name: parts.slice(3).join("::"),
-  };
 }
 
 const changes: Readonly<Record<string, Change>> = {
@@ -145,10 +134,11 @@ function withPlaceholders(resources: ReadonlyMap<string, GraphResource>): GraphR
 }
 
 function createPlaceholder(urn: string): GraphResource {
-  const { prefix, chain, type, name } = parseUrn(urn);
-  const above = chain.slice(0, -1);
+  const [type, name] = [typeOfUrn(urn), nameOfUrn(urn)];
+  const [stack, project, types = ""] = urn.split("::");
+  const above = types.split("$").slice(0, -1);
   // Components give their children their own name.
-  const parent = above.length === 0 ? undefined : [prefix, above.join("$"), name].join("::");
+  const parent = above.length === 0 ? undefined : [stack, project, above.join("$"), name].join("::");
   const links: Links = {
     parent,
     provider: undefined,

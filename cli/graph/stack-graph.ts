@@ -1,4 +1,5 @@
 import { roles, type Role } from "../../provider/models/descriptor";
+import { nameOfUrn } from "../review/resources";
 import { deleteSteps, type Deletion } from "./deletion";
 import { edgesOf } from "./edges";
 import { membership } from "./membership";
@@ -88,7 +89,7 @@ function compareNodes(one: Node, other: Node): number {
 
 /** The logical name. Physical names may have a random suffix. */
 function logicalName({ id }: Node): string {
-  return id.split("::").slice(3).join("::");
+  return nameOfUrn(id);
 }
 
 function withoutGaps(nodes: readonly Node[]): Node[] {

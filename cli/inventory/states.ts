@@ -6,7 +6,7 @@ import { isRecord, isSecretOutput, tryParseJson } from "../../provider/util/valu
 import { InputError, parsePulumiJson, snapshotOf } from "../input";
 import { waitingKeys } from "../review/old-keys";
 import { readState } from "../review/preview";
-import { grantsAtCreate, typeOfUrn } from "../review/resources";
+import { grantsAtCreate, nameOfUrn, typeOfUrn } from "../review/resources";
 import { hiddenOrValue, isHidden, knownProperties, readable } from "../review/values";
 import { originOf } from "../../provider/contracts/origin";
 import type { StoredDriver } from "./stack-driver";
@@ -74,7 +74,7 @@ export class States {
     const owner = source === undefined ? undefined : ownerOf({ seed: source });
     if (owner !== undefined) this.owners.set(owner, `${project}/${stack}`);
     if (typeName(type) === "Driver" && at("s3") !== undefined)
-      this.drivers.push({ path: `${project}/${stack}/${urn.split("::").slice(3).join("::")}`, properties });
+      this.drivers.push({ path: `${project}/${stack}/${nameOfUrn(urn)}`, properties });
     if (descriptor.manages === undefined) return true;
 
     const isAdopted =

@@ -1,6 +1,7 @@
 import { readStoredInputs, readStoredOutputs } from "../../provider/plugin/stored-state";
 import { isRecord, readList } from "../../provider/util/values";
 import { checkJsonDepth, InputError } from "../input";
+import { nameOfUrn, typeOfUrn } from "./resources";
 
 /** The old or new state of a resource. */
 export interface PlannedState {
@@ -143,15 +144,14 @@ function readStep(step: unknown, source: string): PlannedStep {
   if (typeof op !== "string" || typeof urn !== "string") {
     throw new PreviewError(`${source} has a step that does not come from pulumi preview --json`);
   }
-  const parts = urn.split("::");
-  const type = (parts[2] ?? "").split("$").at(-1) ?? "";
+  const type = typeOfUrn(urn);
   const reasons = Array.isArray(replaceReasons) ? replaceReasons.map(String) : [];
   const isLeftOver = op.startsWith("delete") && isRecord(oldState) && oldState["delete"] === true;
   return {
     op,
     urn,
     type,
-    name: parts.slice(3).join("::"),
+    name: nameOfUrn(urn),
     before: isRecord(oldState) ? readState(oldState, type) : undefined,
     after: isRecord(newState) ? readState(newState, type) : undefined,
     replaceReasons: reasons,
