@@ -1,5 +1,6 @@
 import * as http2 from "node:http2";
 import * as net from "node:net";
+import { tryDecodeUri } from "../../provider/util/values";
 
 export type Address = { readonly path: string } | { readonly host: string; readonly port: number };
 
@@ -128,10 +129,11 @@ function readReply(
 ): Omit<WireReply, "late" | "neverSent"> {
   const status = headers["grpc-status"];
   const code = typeof status === "string" && /^\d+$/.test(status) ? Number(status) : undefined;
+  const message = String(headers["grpc-message"] ?? "");
   const whole = data.length >= prefixBytes && data.length - prefixBytes === data.readUInt32BE(1);
   return {
     code,
-    message: percentDecoded(String(headers["grpc-message"] ?? "")),
+    message: tryDecodeUri(message) ?? message,
     details: headers["grpc-status-details-bin"] !== undefined,
     body: whole ? data.subarray(prefixBytes) : undefined,
     lost: code === undefined ? (lost ?? withoutStatus(headers, rstCode)) : undefined,
@@ -144,12 +146,4 @@ function withoutStatus(headers: http2.IncomingHttpHeaders, rstCode: number): str
   const sent = headers["grpc-status"];
   const status = sent === undefined ? "no grpc-status" : `grpc-status ${JSON.stringify(sent)}`;
   return `the reply has ${status} (HTTP status ${String(http)}, HTTP/2 code ${rstCode})`;
-}
-
-function percentDecoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }

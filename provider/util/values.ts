@@ -57,6 +57,15 @@ export function tryParseRecord(text: string | undefined): Record<string, unknown
   return isRecord(value) ? value : undefined;
 }
 
+/** Decodes percent-encoding. Returns `undefined` if it is malformed. */
+export function tryDecodeUri(text: string): string | undefined {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return undefined;
+  }
+}
+
 /** Drops `null` properties, which count as omitted. */
 export function withoutNulls<T extends object>(properties: T): T {
   const result = { ...properties };

@@ -1,4 +1,5 @@
 // Amazon S3 matches the prefix and suffix of a notification against the URL-encoded object key.
+import { tryDecodeUri } from "../../util/values";
 
 const ENCODED = /^([\w!.*'()/+-]|%[\dA-F]{2})*$/i;
 
@@ -14,10 +15,6 @@ export function decodeAmazonFilter(filter: string): string {
 }
 
 function decoded(filter: string): string | undefined {
-  try {
-    return ENCODED.test(filter) ? decodeURIComponent(filter.replaceAll("+", " ")) : undefined;
-  } catch {
-    // The escapes are not UTF-8, as in "50%ab".
-    return undefined;
-  }
+  // Escapes that are not UTF-8, as in "50%ab", cannot be decoded either.
+  return ENCODED.test(filter) ? tryDecodeUri(filter.replaceAll("+", " ")) : undefined;
 }

@@ -1,3 +1,5 @@
+import { tryDecodeUri } from "../values";
+
 /** Matches names such as `password`, `AccountKey`, `sslpassword`, `sig` and `X-Amz-Signature`. */
 const secretName = /pass|pwd|secret|token|key$|(?:^|[-_.])sig(?:nature)?$/i;
 
@@ -23,13 +25,5 @@ export function secretsWithin(text: string): string[] {
 
 function withinUrl({ password, searchParams }: URL): string[] {
   const parameters = [...searchParams].flatMap(([name, value]) => (secretName.test(name) ? [value] : []));
-  return [password, decoded(password), ...parameters];
-}
-
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return [password, tryDecodeUri(password) ?? password, ...parameters];
 }

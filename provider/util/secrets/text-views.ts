@@ -1,3 +1,5 @@
+import { tryDecodeUri } from "../values";
+
 /** A decoded string with a mapping back to the original. */
 export interface TextView {
   readonly text: string;
@@ -101,18 +103,10 @@ function decoder(pattern: RegExp, read: (found: RegExpMatchArray) => string | un
 
 /** One character in UTF-8, of one to four bytes. */
 const percents = /%[0-7][0-9a-f]|%[c-f][0-9a-f](?:%[89ab][0-9a-f]){1,3}/i;
-const urlDecoder = decoder(new RegExp(percents, "gi"), readPercents);
-const formDecoder = decoder(new RegExp(`${percents.source}|\\+`, "gi"), (found) =>
-  found[0] === "+" ? " " : readPercents(found),
+const urlDecoder = decoder(new RegExp(percents, "gi"), ([found]) => tryDecodeUri(found));
+const formDecoder = decoder(new RegExp(`${percents.source}|\\+`, "gi"), ([found]) =>
+  found === "+" ? " " : tryDecodeUri(found),
 );
-
-function readPercents([found]: RegExpMatchArray): string | undefined {
-  try {
-    return decodeURIComponent(found);
-  } catch {
-    return undefined;
-  }
-}
 
 const controls: Readonly<Record<string, string>> = {
   a: "\x07",
