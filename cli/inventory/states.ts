@@ -2,7 +2,7 @@ import { accountNameOf } from "../../drivers/s3/contracts/cosi-2020-07/account-n
 import { plainUserName } from "../../drivers/s3/core/user-names";
 import { ownerOf } from "../../provider/contracts/metadata";
 import { resourceTypes, typeName } from "../../provider/models/descriptors";
-import { isRecord, isSecretOutput, tryParseJson } from "../../provider/util/values";
+import { isRecord, isSecretOutput, mapValues, tryParseJson } from "../../provider/util/values";
 import { InputError, parsePulumiJson, snapshotOf } from "../input";
 import { waitingKeys } from "../review/old-keys";
 import { readState } from "../review/preview";
@@ -142,5 +142,5 @@ function withoutSecretWrappers(value: unknown): unknown {
   const { plaintext } = value;
   if (isSecretOutput(value) && typeof plaintext === "string")
     return withoutSecretWrappers(tryParseJson(plaintext));
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withoutSecretWrappers(part)]));
+  return mapValues(value, withoutSecretWrappers);
 }

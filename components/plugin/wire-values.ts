@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { outputWith } from "../../provider/pulumi/sdk-workarounds";
-import { isRecord, isSecretOutput, isUnknown, secretOutput } from "../../provider/util/values";
+import { isRecord, isSecretOutput, isUnknown, mapValues, secretOutput } from "../../provider/util/values";
 
 /** A value from the engine, and what its wrappers say about it. Its members can have wrappers of their own. */
 export interface Marked {
@@ -54,5 +54,5 @@ export function toInput(marked: Marked): unknown {
 function mapMembers(value: unknown, map: (member: unknown) => unknown): unknown {
   if (Array.isArray(value)) return value.map(map);
   if (!isRecord(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, map(member)]));
+  return mapValues(value, map);
 }

@@ -1,4 +1,4 @@
-import { isRecord } from "../util/values";
+import { isRecord, mapValues } from "../util/values";
 import { type KubernetesKind, type KubernetesObject, type OwnerReference, secretKind } from "./object";
 import type { KubernetesTarget } from "./target";
 
@@ -106,10 +106,6 @@ export function keyDrift(
 
 export function decoded({ decode }: DataFormat, { data }: KubernetesObject): Record<string, string> {
   return mapValues(isRecord(data) ? data : {}, (value) => decode(String(value)));
-}
-
-function mapValues<T, R>(record: Readonly<Record<string, T>>, map: (value: T) => R): Record<string, R> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));
 }
 
 /** The object that a Secret or ConfigMap belongs to. */

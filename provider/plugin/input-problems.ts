@@ -1,4 +1,4 @@
-import { isSecretOutput, plain, sameValue, withoutNulls } from "../util/values";
+import { isSecretOutput, mapValues, plain, sameValue, withoutNulls } from "../util/values";
 import type { InputProblem, ObjectType } from "../pulumi/inputs/described";
 import { isMap } from "../pulumi/inputs/value-kinds";
 import { isOmitted, propertyProblems, suggestName } from "../pulumi/inputs/value-problems";
@@ -41,12 +41,10 @@ export function inputProblems(kind: ResourceKind, olds: Properties, news: Proper
 /** Removes the `null` members of object inputs, which count as omitted. */
 export function withoutNullMembers({ type }: ResourceKind, inputs: Properties): Properties {
   const { properties } = inputsOfResource(type);
-  return Object.fromEntries(
-    Object.entries(inputs).map(([name, value]) => {
-      const hasMembers = properties[name]?.properties !== undefined;
-      return [name, hasMembers ? withoutNullEntries(value) : value];
-    }),
-  );
+  return mapValues(inputs, (value, name) => {
+    const hasMembers = properties[name]?.properties !== undefined;
+    return hasMembers ? withoutNullEntries(value) : value;
+  });
 }
 
 function withoutNullEntries(value: unknown): unknown {

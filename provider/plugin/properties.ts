@@ -1,6 +1,6 @@
 import { runtime } from "@pulumi/pulumi";
 import { Struct, type JavaScriptValue } from "google-protobuf/google/protobuf/struct_pb";
-import { isRecord } from "../util/values";
+import { isRecord, mapValues } from "../util/values";
 import { isComponentToken } from "./schema-types";
 import { parseUrn } from "./urn";
 
@@ -24,7 +24,7 @@ function withoutResources(properties: Properties): Properties {
     if (id === undefined || isComponentToken(parseUrn(String(urn)).type)) return urn;
     return id === "" ? runtime.unknownValue : id;
   };
-  return Object.fromEntries(Object.entries(properties).map(([key, value]) => [key, convert(value)]));
+  return mapValues(properties, convert);
 }
 
 /** Omits `undefined` properties, which a Struct cannot represent. */

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isRecord, isUnknown, holdsSecret, isSecretOutput, plainProperties } from "../util/values";
+import { holdsSecret, isRecord, isSecretOutput, isUnknown, mapValues, plainProperties } from "../util/values";
 import type { InputProblem, ObjectType, ValueType } from "../pulumi/inputs/described";
 import { isMap } from "../pulumi/inputs/value-kinds";
 import { isOmitted, propertyProblems, unwrapSecret } from "../pulumi/inputs/value-problems";
@@ -132,12 +132,10 @@ export function unpackReference(given: unknown, { within }: Pick<ReferenceType, 
   const value = unwrapSecret(given);
   if (!isMap(value)) return given;
   const { [partsKey]: secrets, ...fields } = value;
-  const inner = Object.fromEntries(
-    Object.entries(fields).map(([name, field]) => {
-      const type = within[name];
-      return [name, type === undefined ? field : unpackReference(field, type)];
-    }),
-  );
+  const inner = mapValues(fields, (field, name) => {
+    const type = within[name];
+    return type === undefined ? field : unpackReference(field, type);
+  });
   if (arePaths(secrets)) return secrets.reduce(markedAt, inner);
   return isSecretOutput(given) ? secret(inner) : inner;
 }

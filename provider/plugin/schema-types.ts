@@ -1,5 +1,6 @@
 import type { ObjectType, ValueType } from "../pulumi/inputs/described";
 import { CosiError } from "../util/errors";
+import { mapValues } from "../util/values";
 import schema from "./schema.json";
 
 export interface SchemaType {
@@ -32,7 +33,7 @@ const resources: Readonly<Record<string, DescribedResource>> = schema.resources;
 export function inputsOfResource(type: string): ObjectType {
   const found = resources[`cosi:index:${type}`];
   if (found === undefined) throw new Error(`the schema has no resource ${type}`);
-  return { properties: resolveAll(found.inputProperties), required: found.requiredInputs };
+  return { properties: mapValues(found.inputProperties, resolved), required: found.requiredInputs };
 }
 
 export function isComponentToken(token: string): boolean {
@@ -62,10 +63,8 @@ function resolved(given: SchemaType): ValueType {
     ...(type === undefined ? {} : { type }),
     ...(items === undefined ? {} : { items: resolved(items) }),
     ...(additionalProperties === undefined ? {} : { additionalProperties: resolved(additionalProperties) }),
-    ...(properties === undefined ? {} : { properties: resolveAll(properties), required: required ?? [] }),
+    ...(properties === undefined
+      ? {}
+      : { properties: mapValues(properties, resolved), required: required ?? [] }),
   };
-}
-
-function resolveAll(properties: Readonly<Record<string, SchemaType>>): Record<string, ValueType> {
-  return Object.fromEntries(Object.entries(properties).map(([name, type]) => [name, resolved(type)]));
 }

@@ -1,4 +1,4 @@
-import { isRecord, isSecretOutput, secretOutput } from "../util/values";
+import { isRecord, isSecretOutput, mapValues, secretOutput } from "../util/values";
 
 /** Wraps a value as a secret, unless it is one. */
 export function secret(value: unknown): unknown {
@@ -19,16 +19,12 @@ export function copyPropertySecrets(
   properties: Readonly<Record<string, unknown>>,
   pattern: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(properties).map(([key, value]) => [key, copySecrets(value, pattern[key])]),
-  );
+  return mapValues(properties, (value, key) => copySecrets(value, pattern[key]));
 }
 
 /** The entries of an object. If the object is secret, so is each entry. */
 export function entriesOf(value: unknown): Record<string, unknown> | undefined {
   if (!isSecretOutput(value)) return isRecord(value) ? value : undefined;
   const inner = entriesOf(value.value);
-  return inner === undefined
-    ? undefined
-    : Object.fromEntries(Object.entries(inner).map(([key, entry]) => [key, secret(entry)]));
+  return inner === undefined ? undefined : mapValues(inner, secret);
 }

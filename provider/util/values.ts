@@ -66,6 +66,14 @@ export function tryDecodeUri(text: string): string | undefined {
   }
 }
 
+/** Converts each value of an object, and keeps its keys. */
+export function mapValues<T, R>(
+  record: Readonly<Record<string, T>>,
+  map: (value: T, key: string) => R,
+): Record<string, R> {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
+}
+
 /** Drops `null` properties, which count as omitted. */
 export function withoutNulls<T extends object>(properties: T): T {
   const result = { ...properties };
@@ -128,7 +136,7 @@ export function plain(value: unknown): unknown {
 
 /** {@link plain} for a resource's properties. */
 export function plainProperties(properties: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(properties).map(([key, value]) => [key, plain(value)]));
+  return mapValues(properties, plain);
 }
 
 /**
@@ -137,7 +145,7 @@ export function plainProperties(properties: Readonly<Record<string, unknown>>): 
  */
 export function secretValues(values: Record<string, string>): Record<string, string> {
   if (!isRecord(values)) return secretOutput(values);
-  return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, secretOutput(value)]));
+  return mapValues(values, secretOutput);
 }
 
 /** A short map key for a possibly large value. Independent of property order. */

@@ -1,4 +1,4 @@
-import { isRecord, tryParseJson } from "../../util/values";
+import { isRecord, mapValues, tryParseJson } from "../../util/values";
 import { unordered } from "./unordered";
 
 type Statement = Readonly<Record<string, unknown>>;
@@ -13,7 +13,7 @@ export function samePolicyOutline(one: string, other: string): boolean {
   const outline = (value: unknown, key = ""): unknown => {
     if (Array.isArray(value)) return value.map((item) => outline(item));
     if (!isRecord(value)) return key === "Effect" ? value : "";
-    return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, outline(member, name)]));
+    return mapValues(value, outline);
   };
   return unordered(outline(statementsOf(one))) === unordered(outline(statementsOf(other)));
 }
@@ -61,10 +61,7 @@ function hasOwnStatement(effect: string, policy: string, other: string): boolean
 
 /** The statements of a policy for a message. A condition can hold a token, as with `aws:Referer`. */
 export function withoutConditionValues(policy: string): unknown {
-  const hide = (value: unknown): unknown =>
-    isRecord(value)
-      ? Object.fromEntries(Object.entries(value).map(([key, member]) => [key, hide(member)]))
-      : "[secret]";
+  const hide = (value: unknown): unknown => (isRecord(value) ? mapValues(value, hide) : "[secret]");
   return statementsOf(policy).map(({ Condition, ...rest }) => ({
     ...rest,
     ...(Condition !== undefined && { Condition: hide(Condition) }),

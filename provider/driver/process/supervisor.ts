@@ -13,6 +13,7 @@ import * as path from "node:path";
 import * as readline from "node:readline";
 import { errorText } from "../../util/error-text";
 import { terminationGraceMs, signalGroup, type DriverGroup } from "../../util/process-group";
+import { mapValues } from "../../util/values";
 import { linesCommand, LastLines } from "./last-lines";
 import { watchEngine } from "../../util/host-process";
 import { createSocketPath } from "../connect/endpoint";
@@ -55,9 +56,7 @@ function supervise(request: StartRequest, socket: string): () => string[] {
   const endpoint = `unix://${socket}`;
   const fill = (text: string): string => text.replaceAll("{endpoint}", endpoint);
   const [program, ...args] = request.command;
-  const environment = Object.fromEntries(
-    Object.entries(request.environment).map(([key, value]) => [key, fill(value)]),
-  );
+  const environment = mapValues(request.environment, fill);
   const outputs = { stdout: new LastLines(), stderr: new LastLines() };
   const driver = spawn(program, args.map(fill), {
     cwd: request.workingDirectory,

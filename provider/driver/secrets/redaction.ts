@@ -17,7 +17,7 @@ import { contractOf } from "../../contracts/registry";
 import { isAddressKey } from "../../contracts/credentials/masking";
 import { secretsWithin } from "../../util/secrets/address-password";
 import { errorText } from "../../util/error-text";
-import { isRecord } from "../../util/values";
+import { isRecord, mapValues } from "../../util/values";
 import { requireWireTypes } from "./wire-types";
 import { CosiError } from "../../util/errors";
 
@@ -142,9 +142,7 @@ function redactField(
     return value.map((entry) => redactMessage(registry, inner, entry, secrets));
   }
   if (field.fieldKind === "map" && isRecord(value)) {
-    return Object.fromEntries(
-      Object.entries(value).map(([key, entry]) => [key, redactMessage(registry, inner, entry, secrets)]),
-    );
+    return mapValues(value, (entry) => redactMessage(registry, inner, entry, secrets));
   }
   return redactMessage(registry, inner, value, secrets);
 }

@@ -1,6 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { secretKind } from "../../kubernetes/object";
+import { mapValues } from "../../util/values";
 import { ConnectFailure } from "../connect/connect-failure";
 import { permanent, toConnectFailure } from "../pod/cluster";
 import type { SecretSettings } from "./settings";
@@ -49,7 +50,5 @@ export async function readSecretValues(
       { code: permanent, hint: `Correct the Secret, or the ${credential}Key of ${input}.` },
     );
   };
-  return Object.fromEntries(
-    Object.entries(keys).map(([credential, key]) => [credential, read(credential, key)]),
-  );
+  return mapValues(keys, (key, credential) => read(credential, key));
 }

@@ -1,5 +1,5 @@
 import { billionthsOf } from "../../util/quantity";
-import { canonical, isRecord, isUnknown, tryParseJson } from "../../util/values";
+import { canonical, isRecord, isUnknown, mapValues, tryParseJson } from "../../util/values";
 import { objectStoreOf } from "./class-parameters";
 
 type StringMap = Readonly<Record<string, string>>;
@@ -187,5 +187,5 @@ function unwrapSingletons(value: unknown): unknown {
     return entries.length === 1 && typeof first === "string" ? first : entries.map(unwrapSingletons);
   }
   if (!isRecord(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, entry]) => [key, unwrapSingletons(entry)]));
+  return mapValues(value, unwrapSingletons);
 }

@@ -14,7 +14,7 @@ import { isWrittenBy } from "../../kubernetes/ownership";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { LivePolicy } from "../../lifecycle/live-policy";
 import type { RunContext } from "../../run/context";
-import { isRecord, sameValue, readRecord } from "../../util/values";
+import { isRecord, mapValues, readRecord, sameValue } from "../../util/values";
 import { annotationsOf, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { belongsToClaim, readObjectBucket, type ObjectBucketRecord } from "./records";
@@ -245,15 +245,10 @@ function requireOwn(content: ObjectBucketContent, found: KubernetesObject): void
 
 /** A merge patch that replaces nested maps instead of merging them. */
 function replacingPatch(live: unknown, wanted: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(wanted).map(([key, value]) => {
-      const before = isRecord(live) ? live[key] : undefined;
-      return [
-        key,
-        isRecord(value) && isRecord(before)
-          ? { ...withNulls(before), ...replacingPatch(before, value) }
-          : value,
-      ];
-    }),
-  );
+  return mapValues(wanted, (value, key) => {
+    const before = isRecord(live) ? live[key] : undefined;
+    return isRecord(value) && isRecord(before)
+      ? { ...withNulls(before), ...replacingPatch(before, value) }
+      : value;
+  });
 }

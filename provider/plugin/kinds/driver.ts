@@ -3,7 +3,7 @@ import { sameDriverName } from "../../contracts/driver-name";
 import { markKubeconfig } from "../../driver/pod/settings";
 import { clusterOf, defaultContract, defaultTimeouts, markCredentials } from "../../driver/settings";
 import { select } from "../../util/select";
-import { holdsSecret, isRecord, isUnknown, plainProperties } from "../../util/values";
+import { holdsSecret, isRecord, isUnknown, mapValues, plainProperties } from "../../util/values";
 import { isEmptyMap } from "../lost-secrets";
 import { untyped, type ResourceKind } from "../kind";
 import type { Properties } from "../properties";
@@ -42,9 +42,7 @@ export const driverKind: ResourceKind = {
   complete: (inputs) => ({
     ...inputs,
     contract: inputs["contract"] ?? defaultContract(inputs),
-    ...Object.fromEntries(
-      Object.entries(defaultTimeouts).map(([wait, value]) => [wait, inputs[wait] ?? value]),
-    ),
+    ...mapValues(defaultTimeouts, (value, wait) => inputs[wait] ?? value),
     // In a reference, an empty map indicates a lost secret.
     environment: isEmptyMap(inputs["environment"]) ? undefined : secret(inputs["environment"] ?? undefined),
     s3: markCredentials(inputs["s3"], secret),
