@@ -1,6 +1,7 @@
 import type { ProviderContext as WireContext } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
 import { nonEmpty } from "../../util/values";
 import type { BucketInfo, Protocol, ProviderContext } from "../contract";
+import { withoutEmpty } from "../generated-method";
 
 type Parameters = Readonly<Record<string, string>>;
 
@@ -61,26 +62,30 @@ export function bucketInfoOf(
   context: ProviderContext | null,
   parameters: Parameters,
 ): BucketInfo {
-  const returned = context === null ? {} : fieldsOf(context);
-  const field = (name: string): string => nonEmpty(returned[name]) ?? parameters[name] ?? "";
-  const kept = context === null ? {} : { providerContext: context };
+  const fields = { ...parameters, ...(context && withoutEmpty(fieldsOf(context))) };
+  // Drivers and class parameters may use lower case.
+  const signatureVersion = fields["signatureVersion"]?.toUpperCase() ?? "";
+  const info = infoOfFields(protocol, { ...fields, signatureVersion });
+  return context === null ? info : { ...info, providerContext: context };
+}
+
+/** The bucket info for the fields of a Bucket's protocol. Missing fields are empty. */
+export function infoOfFields(protocol: Protocol, fields: Parameters): BucketInfo {
+  const field = (name: string): string => fields[name] ?? "";
   switch (protocol) {
-    case "S3":
-      return {
-        protocol,
-        region: field("region"),
-        signatureVersion: signatureVersionOf(field("signatureVersion")),
-        ...kept,
-      };
+    case "S3": {
+      const version = field("signatureVersion");
+      const signatureVersion = version === "V2" ? "S3V2" : version === "V4" ? "S3V4" : null;
+      return { protocol, region: field("region"), signatureVersion };
+    }
     case "Azure":
-      return { protocol, storageAccount: field("storageAccount"), ...kept };
+      return { protocol, storageAccount: field("storageAccount") };
     case "GCS":
       return {
         protocol,
         privateKeyName: field("privateKeyName"),
         projectId: field("projectId"),
         serviceAccount: field("serviceAccount"),
-        ...kept,
       };
   }
 }
@@ -96,17 +101,6 @@ function fieldsOf(context: ProviderContext): Parameters {
       return {};
     case "generic":
       return context.bucketData;
-  }
-}
-
-function signatureVersionOf(text: string): "S3V2" | "S3V4" | null {
-  switch (text.toUpperCase()) {
-    case "V2":
-      return "S3V2";
-    case "V4":
-      return "S3V4";
-    default:
-      return null;
   }
 }
 

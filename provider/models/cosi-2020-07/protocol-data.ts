@@ -1,4 +1,4 @@
-import { providerContextOf } from "../../contracts/cosi-2020-07/provider-context";
+import { infoOfFields, providerContextOf } from "../../contracts/cosi-2020-07/provider-context";
 import type { BucketInfo, ProviderContext } from "../../contracts/contract";
 import { nonEmpty, readString, readStringMap, tryParseRecord } from "../../util/values";
 import type { BucketRecord } from "./records";
@@ -44,30 +44,10 @@ export function bucketInfoOf(bucket: BucketRecord): BucketInfo | null {
   const { protocol: apiProtocol, protocolFields: fields, parameters } = bucket;
   if (apiProtocol === undefined) return null;
   const protocol = protocolOf(apiProtocol);
-  const info = plainInfo(protocol, fields);
+  const info = infoOfFields(protocol, fields);
   const providerContext =
     readContext(bucket.providerContext) ?? providerContextOf({ protocol, parameters, bucketInfo: info });
   return { ...info, providerContext };
-}
-
-function plainInfo(protocol: BucketInfo["protocol"], fields: ProtocolFields): BucketInfo {
-  const field = (name: string): string => fields[name] ?? "";
-  switch (protocol) {
-    case "S3": {
-      const version = field("signatureVersion");
-      const signatureVersion = version === "V2" ? "S3V2" : version === "V4" ? "S3V4" : null;
-      return { protocol, region: field("region"), signatureVersion };
-    }
-    case "Azure":
-      return { protocol, storageAccount: field("storageAccount") };
-    case "GCS":
-      return {
-        protocol,
-        privateKeyName: field("privateKeyName"),
-        projectId: field("projectId"),
-        serviceAccount: field("serviceAccount"),
-      };
-  }
 }
 
 /** K07-049: serializes a context for the annotation. */
