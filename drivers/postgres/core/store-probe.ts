@@ -15,28 +15,17 @@ export function storeProbe(
   { host, port, user, forwarding }: ServerConfig,
   driver: string,
 ): StoreProbe {
+  const deploymentOf = (name: string) =>
+    server.locked([], (session) => findDeployment(session, name, deploymentRoles(driver, name).owner));
+  const roleOf = (account: string) => server.locked([], (session) => findRole(session, driver, account));
   return {
     address: `${host}:${port}${forwarding?.cluster === undefined ? "" : ` in cluster ${forwarding.cluster}`}`,
     principal: user,
     id: () => server.locked([], systemIdentifier),
-    bucket: (deployment) =>
-      server.locked([], async (session) => {
-        const { role } = await findDeployment(session, deployment, deploymentRoles(driver, deployment).owner);
-        return role?.record;
-      }),
-    account: (_deployment, account) =>
-      server.locked([], async (session) => (await findRole(session, driver, account))?.record),
-    hasBucket: (deployment) =>
-      server.locked([], async (session) => {
-        const { database } = await findDeployment(
-          session,
-          deployment,
-          deploymentRoles(driver, deployment).owner,
-        );
-        return database !== undefined;
-      }),
-    hasAccount: (_deployment, account) =>
-      server.locked([], async (session) => (await findRole(session, driver, account)) !== undefined),
+    bucket: async (deployment) => (await deploymentOf(deployment)).role?.record,
+    account: async (_deployment, account) => (await roleOf(account))?.record,
+    hasBucket: async (deployment) => (await deploymentOf(deployment)).database !== undefined,
+    hasAccount: async (_deployment, account) => (await roleOf(account)) !== undefined,
   };
 }
 
