@@ -178,17 +178,10 @@ export class DriverControl {
     const [program = "", ...args] = this.command.map((argument) =>
       argument.replaceAll(endpointPlaceholder, address ?? ""),
     );
-    const variables = {
-      ...driverEnvironment({}),
-      TMPDIR: this.temporaryFolder,
-      [this.endpointVariable]: address,
-      ...environment,
-    };
+    const variables = { TMPDIR: this.temporaryFolder, [this.endpointVariable]: address, ...environment };
     const driver = new DriverProcess({
       command: workingDirectory === undefined ? commandOf(program, args) : absolute(commandOf(program, args)),
-      environment: Object.fromEntries(
-        Object.entries(variables).filter((entry): entry is [string, string] => entry[1] !== undefined),
-      ),
+      environment: driverEnvironment(variables),
       workingDirectory: workingDirectory ?? process.cwd(),
     });
     this.#processes.push(driver);
