@@ -16,7 +16,6 @@ export interface Command {
   readonly name: string;
   /** One line for the list of commands. */
   readonly summary: string;
-  readonly help: string;
   /** Printed on Ctrl-C while the command cleans up. @default "Stopping" */
   readonly interrupted?: string;
   /** @returns the exit code. @throws UsageError */

@@ -55,7 +55,6 @@ unreachable, or a required check could not be completed); 130 interrupted.
 export const conformance: Command = {
   name: "conformance",
   summary: "Check a driver against its specification",
-  help,
   interrupted: "Cleaning up",
   run: async (args, terminal) => {
     const { options, json, help: helpRequested } = readConformanceArguments(args, terminal.environment);

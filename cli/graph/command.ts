@@ -48,7 +48,6 @@ const flags = {
 export const graphCommand: Command = {
   name: "graph",
   summary: "Draw a stack's storage resources and their destroy order",
-  help,
   run: async (args, terminal) => {
     const { values, source } = parseStackArguments(args, flags);
     if (values.help) {

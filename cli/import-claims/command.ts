@@ -41,7 +41,6 @@ Exit code: 0 all claims imported; 1 some left out; 2 usage error; 3 the command 
 export const importClaims: Command = {
   name: "import-claims",
   summary: "Generate a program that adopts a cluster's existing claims",
-  help,
   run: async (args, terminal) => {
     const options = readImportArguments(args);
     if (options.help) {

@@ -59,7 +59,6 @@ Exit codes: 0 success, 1 the list is incomplete, 2 invalid arguments or variable
 export const inventoryCommand: Command = {
   name: "inventory",
   summary: "List a store's buckets and accounts, or generate a program that adopts buckets",
-  help,
   run: async (args, terminal) => {
     const options = readInventoryArguments(args);
     if (options.help) {

@@ -56,7 +56,6 @@ const incompleteWarning =
 export const reviewCommand: Command = {
   name: "review",
   summary: "Summarize the data, credential and access changes in a preview",
-  help,
   run: async (args, terminal) => {
     const { values, source } = parseStackArguments(args, flags);
     if (values.help) {
