@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { ConfigError } from "../../drivers/common/config-error";
-import { type Environment, optional } from "../../drivers/common/environment";
+import { ConfigError, optional, type Environment } from "../../drivers/common/environment";
 import { createLog } from "../../drivers/common/log";
 import { amazonS3Url } from "../../drivers/s3/aws-partition";
 import { selectBackend } from "../../drivers/s3/backends/select";

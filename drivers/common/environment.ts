@@ -2,10 +2,21 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isDriverName } from "../../provider/contracts/driver-name";
 import { errorText } from "../../provider/util/error-text";
-import { ConfigError } from "./config-error";
 
 /** The variables that the driver was started with; an empty value counts as absent. */
 export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** A missing or invalid environment variable. The driver exits with status 78. */
+export class ConfigError extends Error {
+  override readonly name = "ConfigError";
+
+  constructor(
+    readonly variable: string,
+    reason: string,
+  ) {
+    super(`${variable}: ${reason}`);
+  }
+}
 
 /** The value of a variable, or undefined if it is absent or empty. */
 export function optional(env: Environment, name: string): string | undefined {

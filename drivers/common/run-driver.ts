@@ -1,7 +1,7 @@
 import { errorText } from "../../provider/util/error-text";
 import { packageFile, packageVersion } from "../../provider/util/package-info";
 import type { Calls } from "./calls/calls";
-import { ConfigError } from "./config-error";
+import { ConfigError } from "./environment";
 import type { Log, LogFields } from "./log";
 import { type Service, startServer } from "./server/driver-server";
 import type { SocketConfig } from "./server/socket-config";

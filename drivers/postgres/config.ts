@@ -4,14 +4,14 @@ import { clientSslModes, hostFormat, isHost, sslModes } from "../../provider/con
 import { postgresDriverName } from "../../provider/contracts/driver-name";
 import { isExtensionName } from "../../provider/contracts/extension/database-settings";
 import {
-  type Environment,
+  ConfigError,
   certificateAuthorities,
   choice,
   driverName,
   optional,
   required,
+  type Environment,
 } from "../common/environment";
-import { ConfigError } from "../common/config-error";
 import { LOG_LEVELS, type LogLevel } from "../common/log";
 import { type SocketConfig, readSocketConfig } from "../common/server/socket-config";
 

@@ -7,14 +7,14 @@ import {
   oidcVariables,
 } from "../../provider/contracts/extension/roles";
 import {
-  type Environment,
+  ConfigError,
   certificateAuthorities,
   choice,
   driverName,
   optional,
   required,
+  type Environment,
 } from "../common/environment";
-import { ConfigError } from "../common/config-error";
 import { LOG_LEVELS, type LogLevel } from "../common/log";
 import { type SocketConfig, readSocketConfig } from "../common/server/socket-config";
 import { amazonS3Url, isAtAmazon } from "./aws-partition";

@@ -1,5 +1,4 @@
-import { ConfigError } from "../common/config-error";
-import { type Environment, optional } from "../common/environment";
+import { ConfigError, optional, type Environment } from "../common/environment";
 
 /**
  * Returns a store URL without a trailing slash, or undefined if the variable is unset. `http:` opts out of TLS.

@@ -18,9 +18,23 @@ import { collectWarnings } from "./call-warnings";
 import { readCaller } from "./caller";
 import { isMisconfiguration, StoreWrites } from "./misconfiguration";
 import { OtherOwnerError, OwnerGuard, RetainedError } from "./owner-guard";
-import { STATUS_CODE } from "./status";
 import { type StoreGuard, WrongStoreError } from "./store-guard";
 import { withOrigin } from "./origin";
+
+/** The gRPC code of each kind of error (specification, "Error Scheme"). */
+const STATUS_CODE: Readonly<Record<ErrorKind, status>> = {
+  "invalid-argument": status.INVALID_ARGUMENT,
+  "out-of-range": status.OUT_OF_RANGE,
+  "not-found": status.NOT_FOUND,
+  "already-exists": status.ALREADY_EXISTS,
+  "failed-precondition": status.FAILED_PRECONDITION,
+  "permission-denied": status.PERMISSION_DENIED,
+  unauthenticated: status.UNAUTHENTICATED,
+  "resource-exhausted": status.RESOURCE_EXHAUSTED,
+  aborted: status.ABORTED,
+  unavailable: status.UNAVAILABLE,
+  internal: status.INTERNAL,
+};
 
 /** How one RPC is served. */
 export interface UnaryCall<Request, Response> {

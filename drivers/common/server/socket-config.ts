@@ -1,5 +1,4 @@
-import { ConfigError } from "../config-error";
-import { type Environment, optional, required } from "../environment";
+import { ConfigError, optional, required, type Environment } from "../environment";
 
 export interface SocketConfig {
   readonly path: string;

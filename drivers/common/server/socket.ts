@@ -3,7 +3,7 @@ import { access, constants } from "node:fs/promises";
 import { createConnection } from "node:net";
 import { dirname } from "node:path";
 import { errorText } from "../../../provider/util/error-text";
-import { ConfigError } from "../config-error";
+import { ConfigError } from "../environment";
 import type { SocketConfig } from "./socket-config";
 
 /** Removes a stale socket file. @throws ConfigError if the path is in use, unwritable or not a socket. */

@@ -2,7 +2,7 @@ import { IAMClient } from "@aws-sdk/client-iam";
 import { S3Client } from "@aws-sdk/client-s3";
 import { createHash, getFips } from "node:crypto";
 import { errorText } from "../../../provider/util/error-text";
-import { ConfigError } from "../../common/config-error";
+import { ConfigError } from "../../common/environment";
 import { iamRegion } from "../aws-partition";
 import type { StoreConfig } from "../config";
 import type { Log } from "../../common/log";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { ConfigError } from "../../../drivers/common/config-error";
+import { ConfigError } from "../../../drivers/common/environment";
 import { readConfig } from "../../../drivers/postgres/config";
 
 const DRIVERS = join(__dirname, "../../../drivers");

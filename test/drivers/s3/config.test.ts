@@ -2,8 +2,8 @@ import { S3Client } from "@aws-sdk/client-s3";
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { ConfigError } from "../../../drivers/common/environment";
 import { readConfig } from "../../../drivers/s3/config";
-import { ConfigError } from "../../../drivers/common/config-error";
 
 const FOLDER = join(__dirname, "../../../drivers/s3");
 

@@ -5,9 +5,8 @@ import {
   type IdentityServer,
   type ProvisionerServer,
 } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
-import { checkAuthenticationType } from "../../../common/calls/authentication-type";
 import type { Calls } from "../../../common/calls/calls";
-import { checkMapSize, checkRequired } from "../../../common/calls/fields";
+import { checkAuthenticationType, checkMapSize, checkRequired } from "../../../common/calls/fields";
 import type { Service } from "../../../common/server/driver-server";
 import { quote } from "../../../common/text";
 import { checkAccountParameters } from "../../core/account-parameters";

@@ -11,9 +11,8 @@ import type { AccessKey } from "../../core/backend";
 import { checkContext, checkParameters, ownerIn } from "../../core/parameters";
 import { subjectOf, withoutServiceAccount } from "../../core/trust";
 import { quote } from "../../../common/text";
-import { checkAuthenticationType } from "../../../common/calls/authentication-type";
 import type { Calls } from "../../../common/calls/calls";
-import { checkMapSize, checkRequired } from "../../../common/calls/fields";
+import { checkAuthenticationType, checkMapSize, checkRequired } from "../../../common/calls/fields";
 
 /** The service `cosi.v1alpha1.Provisioner`. */
 export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
