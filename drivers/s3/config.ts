@@ -18,7 +18,6 @@ import {
 import { LOG_LEVELS, type LogLevel } from "../common/log";
 import { type SocketConfig, readSocketConfig } from "../common/server/socket-config";
 import { amazonS3Url, isAtAmazon } from "./aws-partition";
-import { storeUrl } from "./store-url";
 
 const BACKENDS = ["iam", "minio", "garage", "ceph", "s3"] as const;
 
@@ -252,4 +251,22 @@ export function usesDefaultCredentials(env: Environment): boolean {
   return ["AWS_ACCESS_KEY_ID", "S3_DRIVER_ADMIN_TOKEN", ...CREDENTIAL_SOURCES].every(
     (name) => optional(env, name) === undefined,
   );
+}
+
+/**
+ * Returns a store URL without a trailing slash, or undefined if the variable is unset. `http:` opts out of TLS.
+ *
+ * @throws ConfigError for anything but `http(s)://host[:port]`. Credentials in the URL would leak to clients.
+ */
+function storeUrl(env: Environment, name: string): string | undefined {
+  const value = optional(env, name);
+  if (value === undefined) {
+    return undefined;
+  }
+  const url = URL.parse(value);
+  const plain = url !== null && ["http:", "https:"].includes(url.protocol) && url.href === `${url.origin}/`;
+  if (!plain) {
+    throw new ConfigError(name, "is not a URL of the form https://host[:port] or http://host[:port]");
+  }
+  return url.origin;
 }

@@ -1,11 +1,13 @@
+import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError, type ErrorKind } from "../../../common/driver-error";
 import type { Backend } from "../../core/backend";
+import type { Accessors, OpenBucket, StoreSettings } from "../../core/settings/accessors";
+import { notifications } from "../../core/settings/notifications";
 import { reasonOf } from "../../core/store-error";
 import type { AdminApi } from "../admin-api";
 import type { BackendContext } from "../context";
 import { MinioApi } from "./api";
 import { minioBackend } from "./backend";
-import { rustfsNotifications } from "./rustfs-notifications";
 
 /** RustFS reports these permanent conditions as InternalError, with status 500. */
 const KIND_BY_MESSAGE: readonly (readonly [RegExp, ErrorKind])[] = [
@@ -46,4 +48,39 @@ export function rustfsBackend(context: BackendContext, admin: AdminApi): Backend
             : {},
       ),
   };
+}
+
+/** The permanent failures that follow the write. The first two have status 500. */
+const NOT_ACTIVATED =
+  /^Failed to add rules: (Configuration|Bucket notification) error|^Invalid ARN in notification/;
+
+/** RustFS stores notifications before it validates their targets, so a rejected write must be undone. */
+const rustfsNotifications: Accessors["notifications"] = {
+  ...notifications,
+  async write(bucket, settings) {
+    const earlier = await notifications.read(bucket);
+    const rejection = await store(bucket, settings);
+    // A server without targets also rejects an empty list, after it has removed the notifications.
+    if (settings.notifications.length === 0) return;
+    if (rejection !== undefined) {
+      await store(bucket, { ...settings, notifications: earlier });
+      throw new DriverError(
+        "invalid-argument",
+        `setting "notifications": ${reasonOf(rejection)}; create the target in RustFS and use its ARN`,
+        { cause: rejection },
+      );
+    }
+    warnCaller("RustFS may accept a notification target that does not exist. Check that the events arrive.");
+  },
+};
+
+/** @returns the error if RustFS has stored the notifications but cannot activate them. */
+async function store(bucket: OpenBucket, settings: StoreSettings): Promise<Error | undefined> {
+  try {
+    await notifications.write(bucket, settings);
+    return undefined;
+  } catch (error) {
+    if (error instanceof Error && NOT_ACTIVATED.test(error.message)) return error;
+    throw error;
+  }
 }
