@@ -6,13 +6,12 @@ import { isRecord } from "../../provider/util/values";
 import { isControlled } from "../review/controller";
 import { waitingKeys } from "../review/old-keys";
 import type { PlannedState } from "../review/preview";
-import { isAccessType, isDataType } from "../review/resources";
-import { readable, readableText } from "../review/values";
+import { driverOf, isAccessType, isDataType } from "../review/resources";
+import { hiddenOrValue, knownProperties, readable, readableText } from "../review/values";
 import { describeDeletion } from "./deletion";
 import { roleOf, type Members } from "./membership";
 import type { Change, GraphResource } from "./resources";
 import type { Node } from "./stack-graph";
-import { storeName } from "./store-name";
 
 /** URNs deleted by the previewed update, and by a destroy after it. */
 export interface DeletedUrns {
@@ -146,4 +145,19 @@ function changeOf({ change }: GraphResource, all: readonly GraphResource[]): Cha
   const changes = new Set(all.map((member) => member.change).filter((each) => each !== undefined));
   if (changes.has("replaced")) return "replaced";
   return changes.size === 0 ? undefined : "changed";
+}
+
+/** The address of a resource's store, or the name of its driver if the Driver's inputs do not show one. */
+function storeName(state: PlannedState): string {
+  const at = (path: string) => hiddenOrValue(knownProperties(state), `driver.${path}`);
+  for (const input of ["s3", "postgres"]) {
+    const [name, namespace] = ["name", "namespace"].map((key) => readable(at(`${input}.service.${key}`)));
+    if (name !== undefined && namespace !== undefined) return `${name}.${namespace}.svc`;
+  }
+  const [host, port] = [readable(at("postgres.host")), at("postgres.port")];
+  if (host !== undefined) return typeof port === "number" ? `${host}:${port}` : host;
+  const region = readable(at("s3.region"));
+  if (region !== undefined && (at("s3.endpoint") ?? at("s3.service")) === undefined)
+    return `Amazon S3 ${region}`;
+  return URL.parse(readable(at("s3.endpoint")) ?? "")?.host ?? driverOf(state);
 }

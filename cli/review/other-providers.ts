@@ -1,9 +1,8 @@
 // Pulumi deletes removed resources last, so another provider can delete what this update has just adopted.
 import { resourceTypes, typeName } from "../../provider/models/descriptors";
-import { declaredUrn, describeUrn } from "./declared";
 import type { Finding } from "./finding";
 import type { PlannedStep } from "./preview";
-import { isData, subjectOf } from "./resources";
+import { declaredUrn, describeUrn, isData, subjectOf } from "./resources";
 import { writtenSecret } from "./secrets";
 import { isHidden, readable, readableText } from "./values";
 

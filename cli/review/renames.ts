@@ -1,10 +1,9 @@
 import { pluginPrefix } from "../../provider/models/descriptors";
 import { aliasOption, pythonAliasOption, type FormerName } from "../../provider/util/alias-option";
 import { sameValue } from "../../provider/util/values";
-import { declaredUrn, describeUrn } from "./declared";
 import type { Rename } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isAccess, isData, typeOfUrn } from "./resources";
+import { declaredUrn, describeUrn, isAccess, isData, typeOfUrn } from "./resources";
 import { containsHidden, hiddenOrValue } from "./values";
 
 /** If one of these inputs differs, an alias would not keep the bucket or the account. */

@@ -1,8 +1,7 @@
 import { canonical } from "../../provider/util/values";
-import { declaredUrn } from "./declared";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isAccess, isData } from "./resources";
+import { declaredUrn, isAccess, isData } from "./resources";
 import { hiddenOrValue, knownProperties, readable, readableText } from "./values";
 
 /** Finds the address of a finding's store, if the preview shows it. */

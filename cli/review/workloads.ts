@@ -1,8 +1,7 @@
 import { componentTypes, resourceTypes, typeName } from "../../provider/models/descriptors";
-import { declaredUrn, describeUrn } from "./declared";
 import type { Finding } from "./finding";
 import type { PlannedStep } from "./preview";
-import { isAccess, isData, subjectOf, typeOfUrn } from "./resources";
+import { declaredUrn, describeUrn, isAccess, isData, subjectOf, typeOfUrn } from "./resources";
 
 /** Reports resources of other packages that are deleted before their replacement because of this package's resources. */
 export function workloadFindings(steps: readonly PlannedStep[]): Finding[] {
