@@ -45,7 +45,7 @@ export interface Check {
    * @returns `undefined` if the check does not apply.
    * @throws InconclusiveError if its setup fails.
    */
-  run(context: Context): Promise<Verdict | undefined>;
+  run(context: Context): Verdict | undefined | Promise<Verdict | undefined>;
 }
 
 export interface Finding {

@@ -57,7 +57,7 @@ export const credentialChecks: readonly Check[] = [
           answered: `secrets with the key ${mask.applyToDriverText(JSON.stringify(key))}`,
           wanted: "keys of [A-Za-z0-9._-]",
         }));
-      return Promise.resolve(verdict(problems));
+      return verdict(problems);
     },
   },
   {

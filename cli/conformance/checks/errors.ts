@@ -80,22 +80,20 @@ export const errorChecks: readonly Check[] = [
           answered: `it failed to restart: ${answered}`,
           wanted: "a successful restart",
         }));
-      return Promise.resolve(
-        verdict([
-          ...firstOfEachRpc(
-            lost.filter(({ late }) => late),
-            `a status within ${context.options.timeoutSeconds} s (--timeout gives it more time)`,
-          ),
-          ...firstOfEachRpc(
-            // Failed connections after the first lost call are its consequence.
-            lost.filter(({ late }) => !late).filter(({ neverSent }, index) => index === 0 || !neverSent),
-            "a status",
-          ),
-          ...firstOfEachRpc(strange, `a code from 0 to ${highestCode}`),
-          ...crashes,
-          ...notStarted,
-        ]),
-      );
+      return verdict([
+        ...firstOfEachRpc(
+          lost.filter(({ late }) => late),
+          `a status within ${context.options.timeoutSeconds} s (--timeout gives it more time)`,
+        ),
+        ...firstOfEachRpc(
+          // Failed connections after the first lost call are its consequence.
+          lost.filter(({ late }) => !late).filter(({ neverSent }, index) => index === 0 || !neverSent),
+          "a status",
+        ),
+        ...firstOfEachRpc(strange, `a code from 0 to ${highestCode}`),
+        ...crashes,
+        ...notStarted,
+      ]);
     },
   },
   {
@@ -112,7 +110,7 @@ export const errorChecks: readonly Check[] = [
           ),
         ];
       });
-      return Promise.resolve(verdict(problems));
+      return verdict(problems);
     },
   },
   {
@@ -121,11 +119,9 @@ export const errorChecks: readonly Check[] = [
     recordsOnly: true,
     run: (context) => {
       const detailed = context.exchanges.filter(({ details }) => details);
-      return Promise.resolve(
-        verdict(
-          firstOfEachRpc(detailed, "no trailer grpc-status-details-bin: status details MUST be empty").map(
-            (found) => ({ ...found, answered: `${found.answered}, with grpc-status-details-bin` }),
-          ),
+      return verdict(
+        firstOfEachRpc(detailed, "no trailer grpc-status-details-bin: status details MUST be empty").map(
+          (found) => ({ ...found, answered: `${found.answered}, with grpc-status-details-bin` }),
         ),
       );
     },

@@ -66,15 +66,13 @@ export const fieldChecks: readonly Check[] = [
     recordsOnly: true,
     run: ({ created: { grants } }) => {
       const reason = "no grant returned a valid response";
-      if (grants.length === 0) return Promise.resolve({ is: "skipped", reason });
+      if (grants.length === 0) return { is: "skipped", reason };
       const withoutId = grants.find(({ reply }) => reply?.accountId === "");
       const withoutEntry = grants.find(({ reply }) => reply?.credentials.size === 0);
-      return Promise.resolve(
-        verdict([
-          withoutId && problem(withoutId, "an account_id that is not empty"),
-          withoutEntry && problem(withoutEntry, "credentials with one entry or more"),
-        ]),
-      );
+      return verdict([
+        withoutId && problem(withoutId, "an account_id that is not empty"),
+        withoutEntry && problem(withoutEntry, "credentials with one entry or more"),
+      ]);
     },
   },
   {

@@ -152,21 +152,19 @@ export const limitChecks: readonly Check[] = [
     recordsOnly: true,
     run: (context) => {
       if (context.options.largeFields) {
-        return Promise.resolve({
+        return {
           is: "skipped",
           reason: "the driver documents larger limits (--large-fields)",
-        });
+        };
       }
       const { infos, buckets, grants } = context.replies;
       const { mask, contract } = context;
-      return Promise.resolve(
-        verdict(
-          oncePerField([
-            ...infos.flatMap(({ name }) => tooLong("name of DriverGetInfo", name, mask)),
-            ...buckets.flatMap((reply) => bucketReplyProblems(reply, contract, mask)),
-            ...grants.flatMap((reply) => grantReplyProblems(reply, contract, mask)),
-          ]),
-        ),
+      return verdict(
+        oncePerField([
+          ...infos.flatMap(({ name }) => tooLong("name of DriverGetInfo", name, mask)),
+          ...buckets.flatMap((reply) => bucketReplyProblems(reply, contract, mask)),
+          ...grants.flatMap((reply) => grantReplyProblems(reply, contract, mask)),
+        ]),
       );
     },
   },

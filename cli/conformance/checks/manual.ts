@@ -6,11 +6,10 @@ function manual(ids: Check["ids"], reason: string | ((contract: TestedContract) 
   return {
     ids,
     recordsOnly: true,
-    run: ({ contract }) =>
-      Promise.resolve({
-        is: "skipped",
-        reason: typeof reason === "string" ? reason : reason(contract),
-      }),
+    run: ({ contract }) => ({
+      is: "skipped",
+      reason: typeof reason === "string" ? reason : reason(contract),
+    }),
   };
 }
 

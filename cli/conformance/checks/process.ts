@@ -78,7 +78,7 @@ export const processChecks: readonly Check[] = [
         ...[...open].map((file) => ({ sent, answered: `${file} is open for writing`, wanted })),
         ...created.map((name) => ({ sent, answered: `${name} was created in TMPDIR`, wanted })),
       ];
-      return Promise.resolve(verdict(problems));
+      return verdict(problems);
     },
   },
   {
@@ -91,7 +91,7 @@ export const processChecks: readonly Check[] = [
       const hits = [...context.issued].filter((secret) => output.includes(secret)).length;
       const answered = `${hits} of ${context.issued.size} issued secrets appear in the driver's output`;
       const problems = hits === 0 ? [] : [{ sent: "the grants of this run", answered, wanted: "none" }];
-      return Promise.resolve(verdict(problems, "at the log level that the driver was started with"));
+      return verdict(problems, "at the log level that the driver was started with");
     },
   },
 ];

@@ -28,12 +28,12 @@ export function missingBucketObject(context: Context): string | null {
 }
 
 /** A removal that never works is reported here, once. The checks that would repeat it are not run. */
-function removalVerdict(context: Context, verb: "delete" | "revoke"): Promise<Verdict | undefined> {
+function removalVerdict(context: Context, verb: "delete" | "revoke"): Verdict | undefined {
   const failure = neverWorks(context, verb);
-  if (failure === undefined) return Promise.resolve(undefined);
+  if (failure === undefined) return undefined;
   const reason = lookupFailure(context, failure);
-  if (reason !== null) return Promise.resolve({ is: "skipped", reason, unfinished: true });
-  return Promise.resolve(verdict([expectOk(failure, "the driver returned this id in this run")]));
+  if (reason !== null) return { is: "skipped", reason, unfinished: true };
+  return verdict([expectOk(failure, "the driver returned this id in this run")]);
 }
 
 export const removalChecks: readonly Check[] = [

@@ -65,7 +65,7 @@ export const separationChecks: readonly Check[] = [
     needs: ["access"],
     last: true,
     recordsOnly: true,
-    run: (context) => Promise.resolve(verdict(sharedSecrets(context))),
+    run: (context) => verdict(sharedSecrets(context)),
   },
   {
     ids: { deployment: "DEP-026" },
@@ -75,7 +75,7 @@ export const separationChecks: readonly Check[] = [
     run: (context) => {
       const problems = administratorSecrets(context);
       const skipReason = "comparing granted credentials with the driver's own needs --command";
-      return Promise.resolve(verdict(problems, context.control === undefined ? skipReason : undefined));
+      return verdict(problems, context.control === undefined ? skipReason : undefined);
     },
   },
 ];

@@ -168,9 +168,7 @@ export const socketChecks: readonly Check[] = [
       const mode = fs.statSync(controlOf(context).socket).mode & permissions;
       const answered = `a socket with mode 0${mode.toString(8)}`;
       const wide = (mode & othersMayEnter) !== 0;
-      return Promise.resolve(
-        verdict(wide ? [{ sent: "a start under umask 000", answered, wanted: "0600" }] : []),
-      );
+      return verdict(wide ? [{ sent: "a start under umask 000", answered, wanted: "0600" }] : []);
     },
   },
   {

@@ -52,7 +52,7 @@ export const wireChecks: readonly Check[] = [
     ids: { cosi: "GRPC-003", deployment: "DEP-001" },
     last: true,
     recordsOnly: true,
-    run: ({ exchanges, created: { creates }, contract }): Promise<Verdict> => {
+    run: ({ exchanges, created: { creates }, contract }): Verdict => {
       const answered = exchanges.filter(({ code, lost }) => code === status.OK && lost === undefined);
       const unreadable = answered.filter(({ reply }) => reply === undefined);
       const broken = answered.filter(({ invalidUtf8 }) => invalidUtf8);
@@ -63,9 +63,7 @@ export const wireChecks: readonly Check[] = [
         ...firstOfEachRpc(withoutId, `a ${contract.objectId} that is not empty`),
       ];
       const reason = `no ${contract.rpcs.create.name} returned a valid response`;
-      return Promise.resolve(
-        problems.length === 0 && creates.length === 0 ? { is: "skipped", reason } : verdict(problems),
-      );
+      return problems.length === 0 && creates.length === 0 ? { is: "skipped", reason } : verdict(problems);
     },
   },
   {
