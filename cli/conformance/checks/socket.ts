@@ -4,7 +4,7 @@ import { status } from "@grpc/grpc-js";
 import type { Check, Problem } from "../check";
 import type { Context } from "../context";
 import { DriverStartError, isServed, type DriverControl } from "../driver-control";
-import { describeExit, type DriverProcess, type ExitStatus } from "../driver-process";
+import { describeExit, type ExitStatus } from "../driver-process";
 import { codeText } from "../exchange";
 import { expectOk, recommended, verdict } from "../expectations";
 import { InconclusiveError } from "../inconclusive";
@@ -66,10 +66,8 @@ async function wrongStartProblems(control: DriverControl, wrong: WrongStart): Pr
 }
 
 /** Expects a driver instance to exit with an error. */
-async function expectExit(driver: DriverProcess, control: DriverControl, sent: string): Promise<Problem[]> {
-  const end = await driver.ended(control.startMilliseconds + failFastMilliseconds);
-  driver.signal("SIGKILL");
-  await driver.ended(failFastMilliseconds);
+async function expectExit(control: DriverControl, endpoint: string, sent: string): Promise<Problem[]> {
+  const { end } = await startToFail(control, endpoint);
   if (end !== undefined && end.code !== 0 && end.code !== null) return [];
   const answered = end === undefined ? "it kept running" : describeExit(end);
   return [{ sent, answered, wanted: "an exit with a status other than 0" }];
@@ -93,7 +91,7 @@ async function staleSocketProblems(context: Context, control: DriverControl): Pr
 
 async function secondInstanceProblems(context: Context, control: DriverControl): Promise<Problem[]> {
   const sent = "a second start at a socket on which a driver listens";
-  const problems = await expectExit(control.spawn(control.socket, {}), control, sent);
+  const problems = await expectExit(control, control.socket, sent);
   context.disconnect();
   const first = (await isServed(control.socket)) ? await context.getInfo() : undefined;
   if (first?.code !== status.OK) {
@@ -112,7 +110,7 @@ async function regularFileProblems(control: DriverControl): Promise<Problem[]> {
   const content = "not a socket";
   fs.writeFileSync(file, content);
   const sent = "a start with a regular file at the socket path";
-  const problems = await expectExit(control.spawn(file, {}), control, sent);
+  const problems = await expectExit(control, file, sent);
   const intact = fs.statSync(file, { throwIfNoEntry: false })?.isFile() === true;
   if (!intact || fs.readFileSync(file, "utf8") !== content) {
     problems.push({ sent, answered: "the file was changed or removed", wanted: "an unchanged file" });
