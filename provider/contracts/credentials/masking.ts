@@ -1,5 +1,6 @@
 import { secretsWithin } from "../../util/secrets/address-password";
 import type { Logger } from "../../util/logger";
+import { wordsOf } from "../../util/secrets/secret-names";
 import { isRecord, secretOutput } from "../../util/values";
 
 /** Matches driver keys such as `bucketName` and Secret keys such as `AWS_ENDPOINT_URL_S3`. */
@@ -9,18 +10,11 @@ const addressKey =
 /** Matches the last word of keys such as `PGHOST`, `dbPort` and `sslmode`. */
 const locationWord = /^(?:pg)?(?:host|hostname|hostaddr|port|database|dbname|sslmode|sslrootcert)$/;
 
-/** Splits `dbPort`, `DB_PORT` and `db.port` alike. */
-const wordBoundary = /[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])/;
-
 /** True for a credential key that only locates a bucket, database or role, or dates a token. Masking it would make messages unreadable. */
 export function isAddressKey(key: string): boolean {
-  const last = key
-    .split(wordBoundary)
-    .filter((word) => word !== "")
-    .at(-1);
   return (
     key.startsWith("BUCKET_NAME_") ||
-    locationWord.test((last ?? "").toLowerCase()) ||
+    locationWord.test(wordsOf(key).at(-1) ?? "") ||
     addressKey.test(key.toLowerCase().replaceAll(/[^a-z0-9]/g, ""))
   );
 }
