@@ -30,13 +30,17 @@ export type HoldersOf = (secret: string | undefined, isEarlier: boolean) => KeyH
 
 export function holdersIn(steps: readonly PlannedStep[]): HoldersOf {
   const secrets = steps.filter(({ type }) => resourceTypes.get(type)?.writesSecret !== undefined);
-  const restartedEarlier = restartingSecrets(secrets.map(({ before }) => before));
-  const restartedNow = restartingSecrets(secrets.map(({ after }) => after));
+  const storedSecrets = inputsByPath(secrets.map(({ before }) => before));
+  const plannedSecrets = inputsByPath(secrets.map(({ after }) => after));
   const references = Map.groupBy(steps.flatMap(secretReferences), ({ secret }) => secret);
   return (secret = "", isEarlier) => {
-    const isRestarted = (isEarlier ? restartedEarlier : restartedNow).has(secret);
+    const written = (isEarlier ? storedSecrets : plannedSecrets).get(secret);
+    const isRestarted = written?.["restartWorkloads"] === true;
     const restarts = (step: PlannedStep) =>
-      isRestarted || usesReloader(step) || changesPods(step) || (isEarlier && hasChecksum(step, secret));
+      isRestarted ||
+      usesReloader(step, secret, written?.["annotations"]) ||
+      changesPods(step) ||
+      (isEarlier && hasChecksum(step, secret));
     return [...Map.groupBy(references.get(secret) ?? [], ({ step }) => step)]
       .filter(([step]) => !(rollsOut(step) && restarts(step)))
       .map(([step, uses]) => ({
@@ -47,12 +51,9 @@ export function holdersIn(steps: readonly PlannedStep[]): HoldersOf {
   };
 }
 
-function restartingSecrets(states: readonly (PlannedState | undefined)[]): Set<string> {
-  const paths = states.flatMap((state) => {
-    const { restartWorkloads, namespace, name } = state?.inputs ?? {};
-    return restartWorkloads === true ? `${String(namespace)}/${String(name)}` : [];
-  });
-  return new Set(paths);
+function inputsByPath(states: readonly (PlannedState | undefined)[]): Map<string, PlannedState["inputs"]> {
+  const all = states.flatMap((state) => (state === undefined ? [] : [state.inputs]));
+  return new Map(all.map((inputs) => [`${String(inputs["namespace"])}/${String(inputs["name"])}`, inputs]));
 }
 
 /** Pods and charts name a Secret in fields such as `secretRef.name` and `existingSecret`. */
@@ -79,10 +80,41 @@ function changesPods(step: PlannedStep): boolean {
   return step.op === "update" && !sameValue(podInput(step, step.before), podInput(step, step.after));
 }
 
-function usesReloader({ before }: PlannedStep): boolean {
-  return stringsIn(before?.inputs).some(
-    ({ path, value }) => /(?<!configmap\.)reloader\.stakater\.com\//.test(path) && value !== "false",
+/** True if Reloader's annotations on the workload and on the Secret select that Secret. */
+function usesReloader({ before }: PlannedStep, secret: string, ofSecret: unknown): boolean {
+  const name = secret.slice(secret.indexOf("/") + 1);
+  const own = reloaderAnnotations(before?.inputs);
+  const marks = reloaderAnnotations(ofSecret);
+  const listIn = (key: string) =>
+    own
+      .get(key)
+      ?.split(",")
+      .map((entry) => entry.trim()) ?? [];
+  if (marks.get("ignore") === "true" || listIn("secrets.exclude.reload").includes(name)) return false;
+  return (
+    ["auto", "secret.auto"].some((key) => own.get(key) === "true") ||
+    listIn("secret.reload").some((pattern) => matchesWhole(pattern, name)) ||
+    (own.get("search") === "true" && marks.get("match") === "true")
   );
+}
+
+/** By their keys without the domain, such as `secret.auto`. A chart's values can have them at any path. */
+function reloaderAnnotations(value: unknown): Map<string, string> {
+  const key = /\.((?:secret|configmap)(?:s\.exclude)?\.)?reloader\.stakater\.com\/(\w+)$/;
+  return new Map(
+    stringsIn(value).flatMap(({ path, value: text }) => {
+      const [, prefix = "", name] = key.exec(path) ?? [];
+      return name === undefined ? [] : [[prefix + name, text] as const];
+    }),
+  );
+}
+
+function matchesWhole(pattern: string, text: string): boolean {
+  try {
+    return new RegExp(`^${pattern}$`).test(text);
+  } catch {
+    return false;
+  }
 }
 
 /** Recognizes the Secret's `podAnnotations`, and a `checksum` output under a key of the user. */

@@ -99,6 +99,33 @@ for (const type of [
       });
     }
 
+    const domain = "reloader.stakater.com";
+    for (const [own, ofSecret, restarts] of [
+      [{ [`secret.${domain}/auto`]: "true" }, {}, true],
+      [{ [`configmap.${domain}/auto`]: "true" }, {}, false],
+      [{ [`${domain}/auto`]: "false" }, {}, false],
+      [{ [`secret.${domain}/reload`]: "tls, photos" }, {}, true],
+      [{ [`secret.${domain}/reload`]: "pho.*" }, {}, true],
+      [{ [`secret.${domain}/reload`]: "tls,photo,(" }, {}, false],
+      [{ [`${domain}/search`]: "true" }, { [`${domain}/match`]: "true" }, true],
+      [{ [`${domain}/search`]: "true" }, {}, false],
+      [{ [`${domain}/auto`]: "true", [`secrets.exclude.${domain}/reload`]: "tls,photos" }, {}, false],
+      [{ [`${domain}/auto`]: "true", [`configmaps.exclude.${domain}/reload`]: "photos" }, {}, true],
+      [{ [`${domain}/auto`]: "true" }, { [`${domain}/ignore`]: "true" }, false],
+    ] as const) {
+      it(`${restarts ? "accepts" : "reports"} ${JSON.stringify(own)} for a Secret with ${JSON.stringify(ofSecret)}`, () => {
+        const findings = findingsOf(
+          leak,
+          secret({ annotations: ofSecret }),
+          web(inputs({ metadata: { annotations: own } })),
+        );
+        assert.equal(
+          findings.filter(({ category }) => category === "workload-disrupted").length,
+          restarts ? 0 : 1,
+        );
+      });
+    }
+
     it("names the workload for which a schedule or a change of rights keeps the key", () => {
       for (const reason of ["rotation", "parameters"]) {
         const [kept, ...others] = findingsOf(replaced({}, reason), secret(), web());
