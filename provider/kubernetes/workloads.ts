@@ -2,7 +2,7 @@
 import type { KubernetesClient } from "./client";
 import { fieldAt, stringAt } from "./fields";
 import { KubernetesError } from "./kubernetes-error";
-import { deploymentKind, type KubernetesKind, type KubernetesObject } from "./object";
+import { deploymentKind, podKind, type KubernetesKind, type KubernetesObject } from "./object";
 
 const appsKind = (kind: string) => ({ apiVersion: "apps/v1", kind, plural: `${kind.toLowerCase()}s` });
 
@@ -73,7 +73,10 @@ export function workloadReader(
       return { kind, name, isReplacingPod: true };
     if (object === replicaSet) return { kind, name, obstacle: "no controller", isReplacingPod: false };
     const obstacle = obstacleOf(object, pod);
-    const isReplacingPod = obstacle === undefined && isOutdated(object, replicaSet, pod);
+    const isReplacingPod =
+      obstacle === undefined &&
+      isOutdated(object, replicaSet, pod) &&
+      !(await hasOutlivedRollout(client, namespace, object, pod));
     return { kind, name, object, obstacle, isReplacingPod };
   };
 }
@@ -106,6 +109,24 @@ function isOutdated(
   return revision === null
     ? labels["pod-template-generation"] !== annotations["deprecated.daemonset.template.generation"]
     : labels["controller-revision-hash"] !== revision;
+}
+
+/**
+ * A rollback raises a DaemonSet's template generation, but leaves the Pods that the failed rollout never reached. So a
+ * Pod that still runs after the status has counted every node as updated is current, whatever its generation.
+ */
+async function hasOutlivedRollout(
+  client: KubernetesClient,
+  namespace: string,
+  { metadata, status }: KubernetesObject,
+  { metadata: { name, uid } }: KubernetesObject,
+): Promise<boolean> {
+  const desired = fieldAt(status, "desiredNumberScheduled");
+  const isObserved = fieldAt(status, "observedGeneration") === fieldAt(metadata, "generation");
+  if (desired === undefined || !isObserved || fieldAt(status, "updatedNumberScheduled") !== desired)
+    return false;
+  const pods = await client.list(podKind, { namespace, fieldSelector: `metadata.name=${name}` });
+  return pods.some((pod) => pod.metadata.uid === uid && pod.metadata.deletionTimestamp === undefined);
 }
 
 function hasNewerSibling(pod: KubernetesObject, pods: readonly KubernetesObject[]): boolean {

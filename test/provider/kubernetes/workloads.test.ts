@@ -59,6 +59,25 @@ describe("the workload of a Pod, with a fake client", () => {
     });
   }
 
+  const terminating = { metadata: { ...daemon.metadata, deletionTimestamp: "2100-01-02T00:00:00Z" } };
+  for (const [title, status, listedAgain, expected] of [
+    ["is complete", {}, [daemon], false],
+    ["has not reached every node", { updatedNumberScheduled: 1 }, [daemon], true],
+    ["is not observed yet", { observedGeneration: 2 }, [daemon], true],
+    ["has deleted it since it was listed", {}, [], true],
+    ["has begun to delete it since", {}, [terminating], true],
+  ] as const) {
+    it(`${expected ? "replaces" : "leaves"} an older Pod of a DaemonSet whose rollback ${title} [DATA-015]`, async () => {
+      const object = {
+        metadata: { ...template("3").metadata, generation: 3 },
+        status: { observedGeneration: 3, desiredNumberScheduled: 2, updatedNumberScheduled: 2, ...status },
+      };
+      const client = { get: () => Promise.resolve(object), list: () => Promise.resolve(listedAgain) };
+      const workload = await workloadReader(client as unknown as KubernetesClient, "shop", [daemon])(daemon);
+      assert.equal(workload.isReplacingPod, expected);
+    });
+  }
+
   it("finds a rollout from the other Pods if it may not be read", async () => {
     const old = podOf("ReplicaSet", { "pod-template-hash": "x1" }, "web-x1");
     const newer = (owner: string) =>
