@@ -7,7 +7,7 @@ import { workloadReader, type Workload } from "../kubernetes/workloads";
 export interface SecretUser {
   readonly namespace: string;
   readonly name: string;
-  /** When its oldest running container read the Secret. Infinite if none is running. */
+  /** When the oldest container whose copy is still in use read the Secret. Infinite if none has started. */
   readonly readAt: number;
   /** When its newest container did. A mounted Secret can be read at any time, so this is then infinite. */
   readonly lastReadAt: number;
@@ -45,20 +45,24 @@ function listPods(client: KubernetesClient, namespace: string): Promise<readonly
 
 export function usedSecretsOf(pod: KubernetesObject): string[] {
   const containers = [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")];
-  return [
-    ...containers.flatMap((container) => [
-      ...listAt(container, "envFrom").map((source) => fieldAt(source, "secretRef", "name")),
-      ...listAt(container, "env").map((variable) => fieldAt(variable, "valueFrom", "secretKeyRef", "name")),
-    ]),
-    ...mountedSecretsOf(pod),
-  ].filter((name) => typeof name === "string");
+  const volumes = listAt(pod, "spec", "volumes");
+  return [...containers.flatMap(variableSecretsOf), ...volumes.flatMap(volumeSecretsOf)].filter(
+    (name) => typeof name === "string",
+  );
 }
 
-function mountedSecretsOf(pod: KubernetesObject): unknown[] {
-  return listAt(pod, "spec", "volumes").flatMap((volume) => [
+function variableSecretsOf(container: unknown): unknown[] {
+  return [
+    ...listAt(container, "envFrom").map((source) => fieldAt(source, "secretRef", "name")),
+    ...listAt(container, "env").map((variable) => fieldAt(variable, "valueFrom", "secretKeyRef", "name")),
+  ];
+}
+
+function volumeSecretsOf(volume: unknown): unknown[] {
+  return [
     fieldAt(volume, "secret", "secretName"),
     ...listAt(volume, "projected", "sources").map((source) => fieldAt(source, "secret", "name")),
-  ]);
+  ];
 }
 
 export function userOf(
@@ -67,15 +71,32 @@ export function userOf(
 ): Omit<SecretUser, "namespace" | "workload"> {
   const { metadata, status } = pod;
   const { name, annotations = {}, deletionTimestamp } = metadata;
-  const starts = [...listAt(status, "containerStatuses"), ...listAt(status, "initContainerStatuses")]
-    .map((container) => Date.parse(String(fieldAt(container, "state", "running", "startedAt"))))
+  const nameOf = (named: unknown) => fieldAt(named, "name");
+  const volumes = listAt(pod, "spec", "volumes")
+    .filter((one) => volumeSecretsOf(one).includes(secretName))
+    .map(nameOf);
+  const readsSecret = (container: unknown) =>
+    variableSecretsOf(container).includes(secretName) ||
+    listAt(container, "volumeMounts").some((mount) => volumes.includes(nameOf(mount)));
+  // An init container can copy the key into a file, and does not run again when another container restarts. So the Pod
+  // keeps what a successful one has read. One that has failed reads the Secret again.
+  const readers = listAt(pod, "spec", "initContainers").filter(readsSecret).map(nameOf);
+  const initialized = listAt(status, "initContainerStatuses")
+    .filter((container) => readers.includes(nameOf(container)))
+    .map((container) => fieldAt(container, "state", "terminated"))
+    .filter((run) => fieldAt(run, "exitCode") === 0);
+  const running = [...listAt(status, "containerStatuses"), ...listAt(status, "initContainerStatuses")].map(
+    (container) => fieldAt(container, "state", "running"),
+  );
+  const starts = [...initialized, ...running]
+    .map((run) => Date.parse(String(fieldAt(run, "startedAt"))))
     .filter(Number.isFinite);
   // A node's clock can be behind, so a start before the Pod's creation counts as that creation.
   const createdAt = Date.parse(String(fieldAt(metadata, "creationTimestamp")));
   return {
     name,
     readAt: Math.max(createdAt, Math.min(...starts)),
-    lastReadAt: mountedSecretsOf(pod).includes(secretName) ? Infinity : Math.max(createdAt, ...starts),
+    lastReadAt: volumes.length > 0 ? Infinity : Math.max(createdAt, ...starts),
     terminatesAt: deletionTimestamp === undefined ? undefined : Date.parse(deletionTimestamp),
     annotations,
   };

@@ -273,6 +273,34 @@ describe("the Pods that use an old key [DATA-015]", function () {
       });
     }
 
+    it("keep the key that an init container has read, in a crash loop and after a restart", async () => {
+      const initContainers = [{ name: "render", image: "app", ...envFrom }];
+      const pod = await startPod("forge", { container: {}, spec: { initContainers } });
+      const startedAt = Reflect.get(pod, "creationTimestamp") as string;
+      const container = { image: "app", imageID: "", ready: false, restartCount: 1 };
+      const report = (state: object) =>
+        api.client.patchStatus(podKind, pod, {
+          initContainerStatuses: [
+            { ...container, name: "render", state: { terminated: { exitCode: 0, startedAt } } },
+          ],
+          containerStatuses: [{ ...container, name: "app", state }],
+        });
+      changeRights();
+      for (const isRunning of [false, true]) {
+        await nextSecond();
+        await report(
+          isRunning
+            ? { running: { startedAt: new Date().toISOString() } }
+            : { waiting: { reason: "CrashLoopBackOff" } },
+        );
+        assert.match(await update(unchanged), new RegExp(`OldKeyValid.*Pod ${namespace}/forge`));
+        assertKept();
+      }
+      await api.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+      await update(unchanged);
+      assertRevoked();
+    });
+
     for (const [title, rotation, edit] of [
       ["a changed trigger", { trigger: 2 }, {}],
       ["a changed trigger with new rights", { trigger: 2 }, { parameters: {} }],

@@ -39,6 +39,18 @@ describe("the Secrets that a Pod uses", () => {
 describe("the times at which a Pod read a Secret [DATA-015]", () => {
   const running = (...seconds: number[]) =>
     seconds.map((second) => ({ state: { running: { startedAt: iso(second * 1000) } } }));
+  const init = (container: object, more = {}) => ({
+    initContainers: [{ name: "init", ...container }],
+    ...more,
+  });
+  /** The init container ran at second 12. The main one has restarted at second 50, or is in CrashLoopBackOff. */
+  const afterInit = (exitCode: number, containerStatuses: object[] = running(50)) => ({
+    initContainerStatuses: [{ name: "init", state: { terminated: { exitCode, startedAt: iso(12_000) } } }],
+    containerStatuses,
+  });
+  const waiting = [{ state: { waiting: { reason: "CrashLoopBackOff" } } }];
+  const mounts = { volumeMounts: [{ name: "key" }] };
+  const keyVolume = { volumes: [{ name: "key", secret: { secretName: "creds" } }] };
   const rows: [string, object, object, first: number, last: number][] = [
     ["two containers", {}, { containerStatuses: running(30, 20) }, 20, 30],
     [
@@ -48,6 +60,12 @@ describe("the times at which a Pod read a Secret [DATA-015]", () => {
       15,
       20,
     ],
+    ["an init container and a restart", init(envFrom), afterInit(0), 12, 50],
+    ["an init container and a crash loop", init(envFrom), afterInit(0, waiting), 12, 12],
+    ["an init container that mounts it", init(mounts, keyVolume), afterInit(0), 12, Infinity],
+    ["an init container that does not mount it", init({}, keyVolume), afterInit(0), 50, Infinity],
+    ["an init container that does not read it", init({}), afterInit(0), 50, 50],
+    ["an init container that has failed", init(envFrom), afterInit(1, waiting), Infinity, 10],
     ["a node whose clock is behind", {}, { containerStatuses: running(5) }, 10, 10],
     [
       "a container that has never started",
