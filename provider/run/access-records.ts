@@ -1,3 +1,5 @@
+import type { GrantedCredentials } from "../contracts/credentials/reader";
+import type { ExpectedStore } from "../contracts/metadata";
 import type { DriverReference } from "../driver/reference";
 import type { RotationSchedule, WaitingKey } from "../keys/waiting-key";
 import type { DataObjectContent } from "../kubernetes/data-object-format";
@@ -6,7 +8,6 @@ import { belowStack } from "../util/type-token";
 import { containsUnknown } from "../util/values";
 import type { CurrentClass } from "./current-classes";
 import { identifyAccess, type DriverAccess } from "./resource-id";
-import type { ReplacedAccount } from "./rotations";
 import { isDeclared, type History, type Steps } from "./steps";
 
 /** The Secret from which Pods read a key. */
@@ -53,6 +54,23 @@ export interface Account<Key extends WaitingKey = WaitingKey> {
       }
     | undefined;
   readonly waitingKeys: readonly Key[];
+}
+
+/** An account that stays valid until its replacement is in use. */
+export interface ReplacedAccount {
+  readonly account: Account;
+  readonly name: string;
+  /** Only in a rotation, which derives the new name from it. */
+  readonly firstName?: string | undefined;
+  readonly accountId: string | null;
+  /** Adopted accounts are never revoked. */
+  readonly adopted: boolean;
+  /** For comparing what the old and the new key can do. */
+  readonly granted?: GrantedCredentials | null;
+  /** One of its additional buckets is replaced. */
+  readonly losesBucket?: boolean;
+  /** The new account must be granted in the same store. */
+  readonly store?: ExpectedStore | undefined;
 }
 
 /** The store's address, as a source reported it with a key. */

@@ -1,18 +1,13 @@
-import type { DriverReference } from "../driver/reference";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { observedPolicy, type ObservedPolicy } from "../deletion/decision";
 import { belowStack, childUrn, dynamicPrefix, isOwnComponentUrn } from "../util/type-token";
 import { digest, isUnknown } from "../util/values";
-import { identifyBucket } from "./resource-id";
+import { identifyBucket, type DriverResource } from "./resource-id";
 import type { StackState } from "./stack-state";
 import { isNew, type History, type Steps } from "./steps";
 
 /** A bucket or deployment, as the program declares it or the state stores it. */
-export interface BucketIdentity {
-  readonly driver: DriverReference;
-  readonly logicalName: string;
-  readonly parent?: string;
-  readonly name?: string;
+export interface BucketIdentity extends DriverResource {
   readonly existingBucketId?: string;
   readonly objects?: { readonly kubernetes: KubernetesTarget; readonly claim: ClaimIdentity | null };
 }
@@ -40,14 +35,10 @@ interface Entry {
   mayResume?: boolean;
   /** The engine will delete it along with a dependency, before it checks the new inputs. */
   deletedFirst?: { readonly name: string; readonly losesData: boolean } | undefined;
-  /** This run has asked the driver to create it. */
-  isCreated?: boolean;
-  /** The resource that asked. */
-  createdBy?: Pick<BucketIdentity, "logicalName" | "parent">;
-  /** `diff` planned a replacement. */
-  isReplaced?: boolean;
-  /** It is replaced but retained, so its keys keep working while the new bucket is created. */
-  isReleased?: boolean;
+  /** The resource that has asked the driver to create it in this run. */
+  createdBy?: DriverResource;
+  /** `diff` planned a replacement. A released bucket is deleted first but retained, so its keys keep working. */
+  replacement?: { readonly isReleased: boolean };
   /** The program has declared the bucket of this claim. */
   hasBucket?: boolean;
 }
@@ -104,26 +95,20 @@ export class ResourceRecords {
     this.#ofBackendName(name).policy = "Retain";
   }
 
-  /** Records what `diff` has planned for a bucket in the state. */
-  plan(bucket: BucketIdentity, plan: Pick<Entry, "mayResume" | "deletedFirst">): void {
-    Object.assign(this.ofBucket(bucket), plan);
+  /** Records what `diff` has planned for a bucket, or that a step has carried it out. */
+  plan(record: ResourceRecord, plan: Pick<Entry, "mayResume" | "deletedFirst">): void {
+    Object.assign(record, plan);
   }
 
   /** Records, for its accesses, that a bucket is replaced by one that is created first. */
   planSuccessor({ driver, name = "" }: BucketIdentity, isReleased: boolean): void {
-    Object.assign(this.ofDriver(driver, name), { isReplaced: true, isReleased });
-  }
-
-  /** Records that the engine has checked the new inputs of a bucket that it deletes first. */
-  checkedReplacement(history: History): void {
-    this.#at(history).deletedFirst = undefined;
+    Object.assign(this.ofDriver(driver, name), { replacement: { isReleased } });
   }
 
   /** Records that the create of a bucket has begun. */
   beginCreate(bucket: BucketIdentity): void {
     const { driver, name = "", existingBucketId } = bucket;
-    if (existingBucketId === undefined)
-      Object.assign(this.ofDriver(driver, name), { isCreated: true, createdBy: bucket });
+    if (existingBucketId === undefined) Object.assign(this.ofDriver(driver, name), { createdBy: bucket });
   }
 
   of(history: History): ResourceRecord {
@@ -142,7 +127,7 @@ export class ResourceRecords {
   }
 
   /** The record of a Driver's bucket, for its accesses. */
-  ofDriver({ seed }: DriverReference, name: string): ResourceRecord {
+  ofDriver({ seed }: DriverResource["driver"], name: string): ResourceRecord {
     return this.#at(`driver ${seed} ${name}`);
   }
 
@@ -172,14 +157,10 @@ export class ResourceRecords {
   #policyOfUnknownSuccessor(bucket: BucketIdentity): ObservedPolicy | undefined {
     const successors = this.steps.all<BucketIdentity & ClaimIdentity>().filter(isNew);
     const retaining = successors.filter((history) => this.of(history).policy === "Retain");
-    const urn = declaredUrn(bucket);
-    if (
-      retaining.some(
-        ({ inputs }) => inputs && this.state.declared.get(declaredUrn(inputs))?.aliases.includes(urn),
-      )
-    )
-      return "Retain";
-    const isPendingBucket = ({ phase, inputs }: (typeof successors)[number]) =>
+    const hasAlias = ({ inputs }: History<BucketIdentity>) =>
+      inputs && this.state.declared.get(declaredUrn(inputs))?.aliases.includes(declaredUrn(bucket));
+    if (retaining.some(hasAlias)) return "Retain";
+    const isPendingBucket = ({ phase, inputs }: History<BucketIdentity>) =>
       phase === "new" && (inputs?.objects ?? inputs?.existingBucketId) === undefined;
     // A claim's bucket is deleted before the engine checks the new one.
     const isPendingClaim = (claim: ResourceRecord | undefined) =>
@@ -189,24 +170,6 @@ export class ResourceRecords {
         ? retaining.some(isPendingBucket)
         : successors.some(({ inputs }) => isPendingClaim(this.ofComponent(inputs?.resource)));
     return mayBeRenamed ? "unknown" : undefined;
-  }
-
-  /**
-   * The name of the bucket that replaced this one in a failed update, if the program has since returned to this one's
-   * inputs. The replacement then stays, because removing a name keeps it.
-   */
-  revertedSuccessor(
-    { driver, name = "" }: BucketIdentity,
-    successor: History<BucketIdentity>,
-  ): string | undefined {
-    const { stored } = successor;
-    if (
-      this.of(successor).nextName !== name ||
-      stored?.name === name ||
-      stored?.existingBucketId !== undefined
-    )
-      return undefined;
-    return this.ofDriver(driver, name).isCreated === true ? undefined : stored?.name;
   }
 
   all(): ResourceRecord[] {

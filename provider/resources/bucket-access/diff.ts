@@ -2,10 +2,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { warnOfGap } from "../../keys/revoke";
 import type { RunContext } from "../../run/context";
-import type { ReplacedAccount } from "../../run/rotations";
 import { identifyAccess } from "../../run/resource-id";
 import type { DiffStep } from "../../run/steps";
-import type { AccessRecord } from "../../run/access-records";
+import type { AccessRecord, ReplacedAccount } from "../../run/access-records";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { isBucketRenamed } from "../bucket/renamed-bucket";
 import { isOtherDriver } from "../driver/driver-reference";
@@ -42,7 +41,7 @@ export async function diff(
   if (losesReplacedBucket(ctx, olds, news)) replaces.push("additionalBuckets");
   if (replaces.length > 0) {
     // The keys of a released bucket keep working, so the access is replaced later, after its own check.
-    const isReleased = ctx.records.ofDriver(olds.driver, olds.bucketName).isReleased === true;
+    const isReleased = ctx.records.ofDriver(olds.driver, olds.bucketName).replacement?.isReleased === true;
     if (!isDeclared && olds.objects === undefined && isReleased) return { changes: true, replaces: [] };
     return planReplacement(ctx, record, olds, news, replaces);
   }
@@ -107,7 +106,7 @@ function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): boolean {
 function isCreated(ctx: RunContext, olds: AccessOutputs, bucketName: string): boolean {
   const entry = identifyAccess(olds).id;
   const isGrantedSince = ctx.accounts.wasCreatedBy(ownedAccount(olds, olds.accountId), entry);
-  return !isGrantedSince && ctx.records.ofDriver(olds.driver, bucketName).isCreated === true;
+  return !isGrantedSince && ctx.records.ofDriver(olds.driver, bucketName).createdBy !== undefined;
 }
 
 /** The list otherwise changes in place, but running Pods need a replaced bucket until they have moved to the new one. */
@@ -119,7 +118,7 @@ function losesReplacedBucket(
   if (!ctx.accesses.of(olds).hasGeneratedName || isUnknown(additionalBuckets)) return false;
   return (olds.additionalBuckets ?? []).some(
     ({ bucketName, bucketId }) =>
-      ctx.records.ofDriver(olds.driver, bucketName).isReplaced === true &&
+      ctx.records.ofDriver(olds.driver, bucketName).replacement !== undefined &&
       !additionalBuckets.some((bucket) => bucket.bucketId === bucketId),
   );
 }

@@ -4,7 +4,7 @@ import type { CredentialEntries } from "../../contracts/credentials/reader";
 import type { DriverReference } from "../../driver/reference";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../keys/not-found";
-import type { Rotation } from "../../run/rotations";
+import type { Rotation } from "./rotation";
 import { secretOptionNames, type SecretOptions } from "./secret-data";
 
 export interface ExistingAccount {

@@ -7,7 +7,7 @@ import { driftOf } from "../../lifecycle/objects";
 import { UnwantedGrantError } from "../../lifecycle/model";
 import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
-import type { ReplacedAccount } from "../../run/rotations";
+import type { ReplacedAccount } from "../../run/access-records";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
 import { identifyAccess } from "../../run/resource-id";

@@ -33,10 +33,8 @@ export function nameAccount(
   if (firstNameOf(firstCheck) === firstName) inputs.driver = keepOwner(inputs.driver, firstCheck);
   if (isUnknown(news.rotation)) return olds.name ?? firstName;
   const stored = exists ? olds : replaced;
-  const recordedRotation = stored?.rotation && {
-    rotation: { ...stored.rotation, since: stored.rotationSince },
-  };
-  const rotation = planRotation(stored && (recordedRotation ?? {}), news.rotation, new Date());
+  const known = stored?.rotation && { ...stored.rotation, since: stored.rotationSince };
+  const rotation = planRotation(stored && { rotation: known }, news.rotation, new Date());
   if (rotation === undefined) return firstName;
   const { since, ...schedule } = rotation;
   const generation = firstCheck?.rotation?.generation ?? rotation.generation;

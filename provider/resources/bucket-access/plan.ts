@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { adopted, existingAccountProblem, withStoredNames } from "./existing-account";
 import { nameAccount } from "./naming";
-import { rotationProblem } from "./rotation";
+import { rotationProblem, type Rotation } from "./rotation";
 import type { AccessInputs } from "./inputs";
 import { newTokenFile, requestedAccount, type AccessHistory } from "./state";
 import { protocols, type AuthenticationType } from "../../contracts/contract";
@@ -24,7 +24,6 @@ import { containsUnknown, isUnknown, sameValue, withoutNulls, isRecord } from ".
 import { keepObjects } from "../../lifecycle/objects";
 import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
-import type { Rotation } from "../../run/rotations";
 import { identifyAccess, type ResourceId } from "../../run/resource-id";
 import { isNew } from "../../run/steps";
 import type { RunContext } from "../../run/context";

@@ -100,7 +100,7 @@ export async function guardReissue(
   // Granting a role again keeps its sessions.
   if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || record.hasRevokedKey()) return;
   // A claim whose bucket is new has no earlier key.
-  const isNewBucket = ctx.records.ofDriver(inputs.driver, inputs.bucketName).isCreated === true;
+  const isNewBucket = ctx.records.ofDriver(inputs.driver, inputs.bucketName).createdBy !== undefined;
   if (inputs.objects !== undefined && previous === undefined && isNewBucket) return;
   await permitReissue(ctx, account, async (secret) => {
     if (previous === undefined) {

@@ -1,8 +1,15 @@
 import { createHash } from "node:crypto";
 import { maximumNameLength } from "../../contracts/fields/naming";
-import type { PlannedRotation, RecordedRotation } from "../../run/rotations";
 import { isTriggered, type RotationSchedule } from "../../keys/waiting-key";
 import { isUnknown } from "../../util/values";
+
+/** A schedule and its progress. The timestamp is stored separately, because a saved plan cannot predict it. */
+export interface Rotation extends RotationSchedule {
+  /** Rotations so far. */
+  generation: number;
+  /** Name of the first account. Later names are derived from it. */
+  firstName: string;
+}
 
 export const dayInMilliseconds = 86_400_000;
 /** One year. */
@@ -13,13 +20,13 @@ const maxOverlapHours = 8760;
  * requests the same account name.
  *
  * @param olds `undefined` for a new access.
- * @returns `undefined` if the access never had a schedule.
+ * @returns The generation and its start in RFC 3339 format. `undefined` if the access never had a schedule.
  */
 export function planRotation(
-  olds: RecordedRotation | undefined,
+  olds: { readonly rotation?: (Rotation & { readonly since?: string | undefined }) | undefined } | undefined,
   news: RotationSchedule | undefined,
   now: Date,
-): (RotationSchedule & PlannedRotation) | undefined {
+): (RotationSchedule & { generation: number; since: string }) | undefined {
   const known = olds?.rotation;
   if (news === undefined) {
     if (known === undefined) return undefined;

@@ -317,7 +317,7 @@ export function diff(
   ctx: RunContext,
   olds: BucketOutputs,
   news: BucketInputs,
-  { reason }: DiffStep,
+  { reason, history }: DiffStep,
 ): pulumi.dynamic.DiffResult {
   const replaces = replacingInputs(olds, news);
   const isChecked = reason === "program";
@@ -346,7 +346,8 @@ export function diff(
   const isIncomplete = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
   const changes = isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news, inputKeys);
   // `replaceOnChanges` can turn a change into a replacement, whose preview must still protect the data.
-  if (isChecked) ctx.records.plan(olds, { mayResume: !changes || !deletesData(storedFacts(olds)) });
+  const mayResume = !changes || !deletesData(storedFacts(olds));
+  if (isChecked) ctx.records.plan(ctx.records.of(history), { mayResume });
   return { changes, replaces: [] };
 }
 

@@ -34,14 +34,15 @@ export async function remove(
 ): Promise<void> {
   const { name, bucketId, driver, objects } = outputs;
   const { driverName } = driver;
-  ctx.records.plan(outputs, { deletedFirst: undefined });
+  const record = ctx.records.of(step.history);
+  ctx.records.plan(record, { deletedFirst: undefined });
   maskParameters(ctx, outputs);
   rememberAccount(ctx, outputs);
   const subject = { stored: outputs, bucket: outputs };
   const inUse = isDeclaredAgain(ctx, outputs, step.history) || (await isInUse(ctx, outputs, bucketId));
   const facts = gatherFacts(ctx, subject, { inUse });
   // `replaceOnChanges` also replaces an unchanged resource whose last update failed.
-  const isReplaced = step.isForced && ctx.records.of(step.history).mayResume === true;
+  const isReplaced = step.isForced && record.mayResume === true;
   const { action, reason } = decideDeletion(gatherFacts(ctx, subject, { inUse, isReplaced }));
   if (action === "reject")
     throw new CosiError("DataProtected", dataProtectedMessage(outputs, [byOption], false));
@@ -104,12 +105,17 @@ function retentionReason(
   return `${policy} is "Retain" in the ${reason === "live" ? "cluster" : reason}`;
 }
 
-/** True, with a warning, if a revert has returned to this bucket's inputs but not to its generated name. */
+/**
+ * True, with a warning, if a failed update replaced this bucket and the program has since returned to its inputs. The
+ * replacement then stays in use, because removing a name keeps it.
+ */
 function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: BucketHistory): boolean {
-  const { name, driver, parent } = outputs;
-  const successor =
-    outputs.nameComputed === true ? ctx.records.revertedSuccessor(outputs, history) : undefined;
-  if (successor === undefined || outputs.nothingMade === true) return false;
+  const { name, driver, parent, nameComputed, nothingMade } = outputs;
+  const { name: successor = name, existingBucketId } = history.stored ?? {};
+  if (nameComputed !== true || nothingMade === true || ctx.records.of(history).nextName !== name)
+    return false;
+  if (successor === name || existingBucketId !== undefined || ctx.records.ofDriver(driver, name).createdBy)
+    return false;
   const input = nameInputOf(parent);
   const text =
     `A failed update replaced it with ${successor}, which stays in use because removing ${input} keeps the name. ` +

@@ -55,7 +55,7 @@ export function planReplacement(
     const mayReturn = replaces[0] === "replaceWith" || (replaces[0] === byOption && news.name === name);
     if (bucketId !== null && !mayReturn) warnOfEmptyReplacement(ctx, { ...olds, bucketId }, news);
   }
-  if (!isChecked) ctx.records.plan(olds, { deletedFirst: { name, losesData } });
+  if (!isChecked) ctx.records.plan(record, { deletedFirst: { name, losesData } });
 }
 
 /** False if the new bucket can be created while workloads still use the old one. Call it after the bucket's check. */
@@ -106,7 +106,7 @@ export function validateReplacement(
   // After an alias, the record has the former name. It may be that of a bucket that is already retained.
   const candidates = record.deletedFirst === undefined && news.onDelete === "" ? ctx.records.all() : [record];
   const deleted = candidates.flatMap(({ deletedFirst }) => deletedFirst ?? []);
-  ctx.records.checkedReplacement(history);
+  ctx.records.plan(record, { deletedFirst: undefined });
   if (deleted[0] !== undefined && deleted.every(({ losesData }) => losesData) && record.policy === "Retain")
     failures.add(policyInput(news), lateRetainMessage(deleted[0].name, news), "DataProtected");
 

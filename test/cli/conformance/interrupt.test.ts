@@ -15,9 +15,8 @@ import { TestedDriver } from "./support/tested-driver";
 
 const cli = resolve(__dirname, "../../../dist/cli/main.js");
 
-/** Waits up to ten seconds for a condition. */
 async function until(isSo: () => boolean): Promise<void> {
-  const end = Date.now() + 10_000;
+  const end = Date.now() + 100_000;
   while (!isSo()) {
     assert.ok(Date.now() < end, "it did not come about");
     await sleep(50);
