@@ -161,7 +161,10 @@ describe("the policy pack", () => {
     assert.ok(own.includes("provider/models/descriptors.ts"));
     // Only plain data and utilities.
     assert.deepEqual(
-      own.filter((file) => !/^provider\/(util\/|contracts\/|models\/.*descriptors?\.ts$)/.test(file)),
+      own.filter(
+        (file) =>
+          !/^provider\/(util\/|deletion\/decision\.ts$|contracts\/|models\/.*descriptors?\.ts$)/.test(file),
+      ),
       [],
     );
     assert.deepEqual(
