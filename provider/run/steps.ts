@@ -176,10 +176,10 @@ export class Steps {
       return { history, removal: isEarly ? "deleteFirst" : "superseded", planned, isForced };
     // Removals follow all creates, so an earlier delete is part of a replacement. After an alias, `--replace` checks
     // the new name and deletes the old one. It can also give an access a new lineage under the same name.
-    const namesake = this.#histories.get(identity.id);
+    const sameName = this.#histories.get(identity.id);
     const mayBeReplaced =
       this.all(identity.type).some((other) => other.phase === "new") ||
-      (namesake !== undefined && isNew(namesake) && namesake.entry === undefined);
+      (sameName !== undefined && isNew(sameName) && sameName.entry === undefined);
     return { history, removal: mayBeReplaced ? "unknown" : "removed", planned, isForced };
   }
 
