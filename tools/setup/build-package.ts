@@ -47,11 +47,15 @@ export async function buildPackage(root: string, say: (text: string) => void): P
       const stampFile = join(root, ".setup", "build.stamp");
       const sources = await contentHash(root, SOURCES);
       const stamp = async () => `${sources} ${await contentHash(root, OUTPUTS)}`;
-      if ((await readFile(stampFile, "utf8").catch(() => "")) === (await stamp())) return "up to date";
-      await generate(root);
-      await compile(root);
-      await writeFile(stampFile, await stamp());
-      return "built";
+      const current = await stamp();
+      const isBuilt = (await readFile(stampFile, "utf8").catch(() => "")) === current;
+      if (!isBuilt) {
+        await generate(root);
+        await compile(root);
+      }
+      // Tests compare the stamp's time with those of the sources, which a checkout can advance without changing them.
+      await writeFile(stampFile, isBuilt ? current : await stamp());
+      return isBuilt ? "up to date" : "built";
     },
     {
       onWait: (pid) => {

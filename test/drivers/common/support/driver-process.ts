@@ -101,9 +101,9 @@ export async function untilResponds(driver: DriverProcess, answer: Promise<unkno
 /** Fails if the build is older than its sources, to avoid testing stale code. */
 function assertBuilt(part: Program | "common"): void {
   const sources = join(ROOT, "drivers", part);
+  const builtAt = modified(join(ROOT, ".setup", "build.stamp"));
   for (const file of readdirSync(sources, { recursive: true, encoding: "utf8" })) {
-    const compiled = join(ROOT, "dist/drivers", part, file.replace(/\.ts$/, ".js"));
-    if (file.endsWith(".ts") && !(modified(compiled) >= modified(join(sources, file)))) {
+    if (file.endsWith(".ts") && !(builtAt >= modified(join(sources, file)))) {
       throw new Error(
         `drivers/${part}/${file} is newer than what was built of it: run "npm run build" first`,
       );
