@@ -597,6 +597,7 @@ describe("controller mode with a stand-in controller", function () {
     const first = await create(accesses, access());
     const oldKey = await env.key(namespace, "creds");
     const rotated = access({ rotation: { trigger: "1" } });
+    await accesses.check(first, rotated);
     assert.deepEqual(await accesses.diff(first, rotated), {
       changes: true,
       replaces: ["rotation"],
@@ -731,6 +732,7 @@ describe("controller mode with a stand-in controller", function () {
   it("protects a claim that was restored after the last refresh", async () => {
     const lost = { ...(await create(claims, claim())), uid: "before-restore", lost: true };
     await assert.rejects(claims.diff(lost, claim({}, "safe")), errorWith("DataProtected"));
+    await claims.check(lost, claim({ protectData: false }));
     await claims.diff(lost, claim({ protectData: false }));
     await assert.rejects(claims.delete(lost), errorWith("DataProtected"));
   });
@@ -757,6 +759,7 @@ describe("controller mode with a stand-in controller", function () {
     const metadata = { namespace, name: "app", ownerReferences };
     const first = await create(accesses, version(1));
     await env.client.create(secretKind, { metadata, ...content(first) });
+    await accesses.check(first, version(2));
     await accesses.diff(first, version(2));
     const { outputs: second } = await accesses.create(version(2));
     await assert.rejects(accesses.delete(first), errorWith("SecretNotRotated"));
@@ -784,6 +787,7 @@ describe("controller mode with a stand-in controller", function () {
       const first = await create(accesses, access(before));
       const key = await env.key(namespace, "creds");
       const rotated = access({ workloadSecretName: "app", rotation: { trigger: 1 } });
+      await accesses.check(first, rotated);
       await accesses.diff(first, rotated);
       const { outputs: second } = await accesses.create(rotated);
       await assert.rejects(accesses.delete(first), errorWith("SecretNotRotated", `${namespace}/app`));
