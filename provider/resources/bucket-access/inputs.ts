@@ -6,6 +6,7 @@ import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../keys/not-found";
 import type { Rotation } from "./rotation";
 import { secretOptionNames, type SecretOptions } from "./secret-data";
+import type { Options } from "../../run/steps";
 
 export interface ExistingAccount {
   accountId: string;
@@ -26,7 +27,9 @@ export interface AdditionalBucketInput {
   driverSeed?: string;
 }
 
-export interface AccessInputs extends SecretOptions {
+/** The methods find the `Options` in their history, not here. */
+export interface AccessInputs
+  extends SecretOptions, Pick<Options, "nameIsSecret" | "workloadSecret" | "__liveClass"> {
   driver: DriverReference;
   logicalName: string;
   parent?: string;

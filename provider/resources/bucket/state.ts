@@ -25,7 +25,7 @@ import type { SettingField } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
 import { withCode } from "../../util/errors";
 import { storedFacts, type DeletionPolicy, type StoredProperties } from "../../deletion/decision";
-import type { History } from "../../run/steps";
+import type { History, Options } from "../../run/steps";
 
 export type { DeletionPolicy };
 
@@ -34,7 +34,8 @@ export type ParametersChange = "resend" | "refuse";
 
 export const deletionPolicies: readonly string[] = ["Retain", "Delete"] satisfies DeletionPolicy[];
 
-export interface BucketInputs extends pulumi.UnwrappedObject<DatabaseSettings> {
+export interface BucketInputs
+  extends pulumi.UnwrappedObject<DatabaseSettings>, Pick<Options, "nameIsSecret"> {
   driver: DriverReference;
   logicalName: string;
   parent?: string;

@@ -2,10 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Credentials } from "../../contracts/credentials/credentials";
 import { DynamicResource } from "../../pulumi/resource";
 import type { ControlledInputs, Provisioned } from "./state";
-import type { Options } from "../../run/steps";
 
 export type ControlledArgs = {
-  [Key in keyof Omit<ControlledInputs & Pick<Options, "workloadSecret">, "mode">]: unknown;
+  [Key in keyof Omit<ControlledInputs, "mode">]: unknown;
 };
 
 /** An object that Pulumi writes and the cluster's controller provisions. The resource ID is its UID. */

@@ -1,10 +1,10 @@
 import type { Credentials } from "../../contracts/credentials/credentials";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RotationSchedule, WaitingKey } from "../../keys/waiting-key";
-import type { DeleteStep, History } from "../../run/steps";
+import type { DeleteStep, History, Options } from "../../run/steps";
 
 /** Inputs of a claim or access that the cluster's controller provisions. */
-export interface ControlledInputs {
+export interface ControlledInputs extends Pick<Options, "workloadSecret"> {
   mode: "controller";
   kubernetes: KubernetesTarget | null;
   /** `<organization>/<project>/<stack>`. */

@@ -8,13 +8,8 @@ import { accessOperations } from "../bucket-access/provider";
 
 /** The provider of `BucketAccess` with renamed properties. */
 export function createProvider(ctx: RunContext) {
-  return hosted(
-    ctx,
-    withTypeValidation(
-      "DeploymentAccess",
-      renamed(accessOperations(ctx, "cosi.Deployment"), deploymentProperties),
-    ),
-  );
+  const operations = renamed(accessOperations(ctx, "cosi.Deployment"), deploymentProperties);
+  return hosted(ctx, withTypeValidation("DeploymentAccess", operations));
 }
 
 export const provider = createProvider(processContext);

@@ -9,25 +9,20 @@ import { processContext } from "../../run/process-context";
 import { withCapabilities } from "./capabilities";
 
 export function createProvider(ctx: RunContext) {
-  return hosted(
-    ctx,
-    withTypeValidation<DriverInputs, DriverOutputs>(
-      "Driver",
-      withCapabilities(ctx, {
-        check(olds, { plainAddresses, ...news }: DriverInputs & { plainAddresses?: boolean }) {
-          if (plainAddresses === true) showAddresses(ctx.log, news.environment);
-          ctx.settingWriters.hasCheckedDriver = true;
-          return Promise.resolve(check(ctx, olds, news));
-        },
-        diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-        create: (inputs) => create(ctx, inputs),
-        read: (id, props) => Promise.resolve(read(id, props)),
-        update: (_id, olds, news) => update(ctx, olds, news),
-        // The driver is external, or exits with this process.
-        delete: () => Promise.resolve(),
-      }),
-    ),
-  );
+  const operations = withCapabilities(ctx, {
+    check(olds, { plainAddresses, ...news }: DriverInputs & { plainAddresses?: boolean }) {
+      if (plainAddresses === true) showAddresses(ctx.log, news.environment);
+      ctx.settingWriters.hasCheckedDriver = true;
+      return Promise.resolve(check(ctx, olds, news));
+    },
+    diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+    create: (inputs) => create(ctx, inputs),
+    read: (id, props) => Promise.resolve(read(id, props)),
+    update: (_id, olds, news) => update(ctx, olds, news),
+    // The driver is external, or exits with this process.
+    delete: () => Promise.resolve(),
+  });
+  return hosted(ctx, withTypeValidation<DriverInputs, DriverOutputs>("Driver", operations));
 }
 
 export const provider = createProvider(processContext);
