@@ -30,8 +30,8 @@ const seen: pulumi.ResourceTransform = ({ custom, props, opts }) =>
   custom ? { props, opts: { ...opts, additionalSecretOutputs: ["seen"] } } : undefined;
 const all = { protect: true, retainOnDelete: true, dependsOn: [before], transforms: [seen] };
 const makers = everyComponent(cosi, { kubeconfig });
-for (const [index, { what, make }] of makers.entries()) {
-  make("made-" + index, what.includes(".") ? { ...all, providers: [theirs] } : all);
+for (const [index, { what, create }] of makers.entries()) {
+  create("made-" + index, what.includes(".") ? { ...all, providers: [theirs] } : all);
 }
 fs.writeFileSync(process.env["MADE"]!, JSON.stringify(makers.map(({ what }) => what)));
 `;

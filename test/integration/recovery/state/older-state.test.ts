@@ -30,7 +30,7 @@ export const bucket = photos.bucketId;
 const sinceThen = `
 const films = new cosi.objectstorage.BucketClaim("films", { namespace, protocols: ["S3"], bucketClass: gold });
 const logs = new cosi.Bucket("logs", { driver, deletionPolicy: "Delete" });
-export const made = [films.bucketId, logs.bucketId];
+export const created = [films.bucketId, logs.bucketId];
 `;
 
 interface Outputs {
