@@ -8,7 +8,7 @@ import { checkClusterConflict } from "./cluster-conflict";
 import { withProperties } from "./failed";
 import { hasHidden } from "./internal-properties";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
-import { requireKnownFormat } from "./state-format";
+import { requireKnownFormat, withStoredFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
 import { readRecord, readString, withoutNulls } from "../util/values";
 import type { RunContext } from "../run/context";
@@ -114,7 +114,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         const { props, inputs, ...result } = await provider.read(id, recorded);
         return {
           ...result,
-          ...(props === undefined ? {} : { props: storeOutputs(props) }),
+          ...(props === undefined ? {} : { props: storeOutputs(withStoredFormat(props, recorded)) }),
           ...(inputs === undefined ? {} : { inputs: storeInputs(inputs) }),
         };
       }).catch((error: unknown) => {

@@ -1,17 +1,35 @@
 import { holdsSecret, isRecord, plain } from "../util/values";
 import { CosiError } from "../util/errors";
 
-/** The `schemaVersion` of stored resources. Increase it for any change that an older release would misread. */
+/** The `schemaVersion` of a resource that every release can manage. */
 export const stateFormat = 1;
+
+/** The highest `schemaVersion` that this release reads. Releases up to 0.5.0 reject it. */
+export const newestStateFormat = 2;
+
+/**
+ * The `schemaVersion` that a create or an update stores. Only the resources that need it get the newest one, so that
+ * other stacks can return to an older release.
+ *
+ * @param needsNewRelease An older release would do harm if it updated or deleted the resource.
+ */
+export function stateFormatFor(needsNewRelease: boolean): number {
+  return needsNewRelease ? newestStateFormat : stateFormat;
+}
+
+/** A refresh keeps the stored `schemaVersion`, because it writes nothing that an older release could misread. */
+export function withStoredFormat<Outputs extends object>(outputs: Outputs, stored: object = {}): Outputs {
+  return "schemaVersion" in stored ? { ...outputs, schemaVersion: stored.schemaVersion } : outputs;
+}
 
 /** Returns the state unchanged, or rejects it if a newer release wrote it. */
 export function requireKnownFormat<Properties extends object>(properties: Properties): Properties {
   const format: unknown = "schemaVersion" in properties ? properties.schemaVersion : undefined;
-  if (typeof format !== "number" || format <= stateFormat) return properties;
+  if (typeof format !== "number" || format <= newestStateFormat) return properties;
   throw new CosiError(
     "UnsupportedState",
     `The state was written by a newer version of pulumi-cosi (schemaVersion ${format}; this version supports ` +
-      `${stateFormat}). Install the version that last updated the stack.`,
+      `${newestStateFormat}). Install the version that last updated the stack.`,
   );
 }
 

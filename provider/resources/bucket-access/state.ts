@@ -71,7 +71,7 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<Pr
   __waitingTerms?: Readonly<Record<string, WaitingAccount["terms"]>>;
   /** Absent for deployments, for the children of components, and in older states. */
   secretData?: Record<string, string> | null;
-  schemaVersion: typeof stateFormat;
+  schemaVersion: number;
 }
 
 export type AccessHistory = History<AccessInputs, AccessOutputs>;

@@ -114,7 +114,7 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   __pendingParameters?: string[];
   /** The values that the store had before this resource first wrote them, as JSON. */
   __overwrittenSettings?: string;
-  schemaVersion: typeof stateFormat;
+  schemaVersion: number;
 }
 
 export const inputKeys = [

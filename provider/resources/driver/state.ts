@@ -16,7 +16,7 @@ export interface DriverOutputs extends ConnectionSettings {
   demandedDriverName: string | null;
   /** Random seed for generated names. */
   seed: string;
-  schemaVersion: typeof stateFormat;
+  schemaVersion: number;
 }
 
 /** The settings that came from the program. */
