@@ -52,7 +52,11 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
     ? revokeByEvidence({ ...observed, hasCredentials: false }, send)
     : revokeKey(ctx, { ...call, key: credentials.key }, observed, send));
   if (decision.action !== "revoke") {
-    await revokeWaitingTokens(ctx, outputs, outputs);
+    // Release 0.5.0 listed a waiting key without its tokens.
+    const areTokensListed = call.successor?.waitingKeys.some(
+      (key) => key.name === outputs.name && "tokens" in key,
+    );
+    if (decision.action !== "keep" || !areTokensListed) await revokeWaitingTokens(ctx, outputs, outputs);
     if (decision.action === "keep") {
       await narrowWaitingKeys(ctx, outputs, credentials ? [credentials.key] : [], buckets);
       return;

@@ -12,7 +12,7 @@ import type { GrantedAccount, KnownAccount, WaitingToken } from "./account";
 import { grantNewAccount, recoverAccount, revokeAccount } from "./calls";
 import { retainedAccount } from "./existing-account";
 import type { AccessInputs, CheckedInputs } from "./inputs";
-import { credentialsOf, failedAccess, ownedAccount, type AccessOutputs } from "./state";
+import { credentialsOf, failedAccess, ownedAccount, type AccessOutputs, type WaitingAccount } from "./state";
 
 /** Warns of an expiring token, and returns true if an update renews it. */
 export function plansRenewal(ctx: RunContext, outputs: AccessOutputs, news: AccessInputs): boolean {
@@ -108,13 +108,13 @@ export async function revokeExpired(
   return { ...account, renewal: { ...account.renewal, superseded } };
 }
 
-/** Revokes all waiting tokens. Call it before the current account leaves the state, which lists them. */
+/** Revokes all waiting tokens. Call it before the account that lists them leaves the state, unless it becomes a waiting key. */
 export async function revokeWaitingTokens(
   ctx: RunContext,
   inputs: CheckedInputs,
-  current: Pick<GrantedAccount, "accountId" | "renewal">,
+  current: Pick<GrantedAccount, "accountId" | "renewal"> & Pick<WaitingAccount, "tokens">,
 ): Promise<void> {
-  for (const { name, accountId, expiry } of current.renewal?.superseded ?? []) {
+  for (const { name, accountId, expiry } of current.tokens ?? current.renewal?.superseded ?? []) {
     const access = { ...inputs, name };
     const account = accountId === null ? await recoverAccount(ctx, access) : { accountId };
     if (account === null || account.accountId === current.accountId) continue;

@@ -43,6 +43,7 @@ export function accountOf(
     terms: { parameters, policyActions, serviceAccount, issued },
     additionalBuckets,
     owners: ownersOf(access),
+    ...(access.renewal?.superseded.length ? { tokens: access.renewal.superseded } : {}),
   };
   const areIn = (values: readonly string[], except?: readonly string[]) =>
     credentialDetector({ granted }, except)(values);

@@ -28,6 +28,7 @@ import {
   issuedFields,
   needsNoKeys,
   type IssuedCredentials,
+  type WaitingToken,
 } from "./account";
 import type { AccessInputs, AdditionalBucketInput, CheckedInputs } from "./inputs";
 import type { RunContext } from "../../run/context";
@@ -51,6 +52,8 @@ export interface WaitingAccount extends WaitingKey {
   readonly additionalBuckets?: AdditionalBucketInput[];
   /** The owners that the store may have recorded for it. A renamed Driver gives new accounts another one. */
   readonly owners?: readonly string[];
+  /** The earlier tokens of a renewed account. Pods may hold them too, so they are revoked with it. */
+  readonly tokens?: readonly WaitingToken[];
 }
 
 export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<ProtocolOutputs> {

@@ -13,6 +13,7 @@ import { isUsedElsewhere, sendRevoke, setAdditionalBuckets } from "./calls";
 import { maskGranted } from "./granted-secrets";
 import type { AccessInputs } from "./inputs";
 import { isSameLogin, loginOf } from "./login";
+import { revokeWaitingTokens } from "./renewal";
 import { accountOf, bucketsOf } from "./replacement";
 import type { AccessOutputs, WaitingAccount } from "./state";
 import type { AccessRecord } from "../../run/access-records";
@@ -72,6 +73,7 @@ export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<Waiti
     async send(permit, key) {
       const { name, accountId, terms } = key;
       const lifecycle = stored.objects && accessLifecycle(ctx, stored.objects);
+      await revokeWaitingTokens(ctx, accessOf(ctx, stored, key), key);
       await lifecycle?.markRevokeSent({ name });
       // An earlier run may have revoked it, so NOT_FOUND counts as success.
       await sendRevoke(permit, ctx, accessOf(ctx, stored, key), { accountId, issued: terms.issued }, true);

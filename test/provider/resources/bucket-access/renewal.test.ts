@@ -125,6 +125,23 @@ describe("a token with an expiry", () => {
     assert.deepEqual(tokens(), [stack.outputs["accessToken"]]);
   });
 
+  for (const [end, finish] of Object.entries({
+    "the overlap": () => stack.up({ rotation: { trigger: 1, overlapHours: 0 } }),
+    "another rotation": () => stack.up({ rotation: { trigger: 2, overlapHours: 0 } }),
+    "the access": () => stack.destroy(),
+  })) {
+    it(`waits with its successor for the overlap of a rotation, and ends with ${end} [DATA-015]`, async () => {
+      await due();
+      await stack.up();
+      const earlier = tokens();
+      await stack.up({ rotation: { trigger: 1, overlapHours: 24 } });
+      await stack.refresh();
+      assert.deepEqual(tokens(), [...earlier, stack.outputs["accessToken"]]);
+      await finish();
+      assert.deepEqual(tokens(), end === "the access" ? [] : [stack.outputs["accessToken"]]);
+    });
+  }
+
   it("is revoked after the new grant if it has expired, and later if that fails", async () => {
     lifetime = -day;
     await stack.up();
