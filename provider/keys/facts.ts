@@ -30,7 +30,7 @@ export interface GatheredFacts extends RevokeFacts {
   readonly secret?: WorkloadSecret | undefined;
   /** All Secrets whose Pods were listed. */
   readonly secrets?: readonly WorkloadSecret[];
-  /** When the Secret was last written, if it has a newer key. */
+  /** The Secret had a newer key by then. Absent if it has none. */
   readonly overwrittenAt?: number | undefined;
 }
 
@@ -41,13 +41,14 @@ export async function gatherRevokeFacts(
   observed: Observations = {},
 ): Promise<GatheredFacts> {
   const { method, account, successor } = old;
-  const situation = situationOf(ctx, old);
   const waited = Date.now() - old.startedAt;
+  const limits = limitsOf((successor ?? account).rotation, waited, process.env[waitVariable]);
+  const situation = { ...situationOf(ctx, old), waitedMs: limits.mayWait ? waited : undefined };
   const [secret, ...formerSecrets] = secretsOf(situation);
   const facts = {
     ...observed,
     ...situationFacts(situation, Date.now()),
-    ...limitsOf((successor ?? account).rotation, waited, process.env[waitVariable]),
+    ...limits,
     secret,
   };
   // If the key stays whatever its Pods do, only a `create` needs them, to name them in its warning.
@@ -56,7 +57,9 @@ export async function gatherRevokeFacts(
   return withCluster(ctx, facts, async (client) => {
     const [found, live] = await findSecret(client, secret, method === "delete" ? undefined : account);
     if (rules.lacksNewKey(situation, secret, live)) return { secret: found, replacement: "notInSecret" };
-    const overwrittenAt = live && rules.hasNewerKey(situation, live) ? live.writtenAt : undefined;
+    // If the time of the write is unknown, any Pod that started before this call may hold the key.
+    const overwrittenAt =
+      live && rules.hasNewerKey(situation, live) ? (live.writtenAt ?? old.startedAt) : undefined;
     const secrets = [...new Map([...formerSecrets, found].map((each) => [pathOf(each), each])).values()];
     const usage: rules.SecretUsage[] = [];
     for (const one of secrets) {
@@ -111,7 +114,7 @@ export function gatherRevertFacts(
 ): Promise<GatheredFacts> {
   const limits = limitsOf(undefined, Date.now() - startedAt, process.env[waitVariable]);
   return withCluster(ctx, { cause: "routine", ...limits, secret }, async (client) => {
-    const { writtenAt: restoredAt = 0 } = (await readSecret(client, secret)) ?? {};
+    const { writtenAt: restoredAt = startedAt } = (await readSecret(client, secret)) ?? {};
     const pods = await listSecretUsers(client, secret);
     return { holders: rules.revertHolders(pods, { since, restoredAt }, Date.now()) };
   });

@@ -16,13 +16,15 @@ import type { WaitingKey } from "./waiting-key";
 const catchUpMs = 120_000;
 /** A Pod that is still listed this long after its grace period is held by a finalizer or an unreachable node. */
 const overdueMs = 30_000;
+/** The time that the kubelet may take to report a start. */
+const statusLagMs = 5000;
 /** The most that S3 signatures tolerate. */
 const clockSkewMs = 900_000;
 
 /** A Secret as the API server has it. */
 export interface LiveSecret {
   readonly values: readonly string[];
-  readonly writtenAt: number;
+  readonly writtenAt: number | undefined;
   readonly object: KubernetesObject;
 }
 
@@ -75,6 +77,7 @@ export function holdersOf(
       const group = isOverdue(pod, now) ? "staying" : groupOf(pod, situation, name, until);
       if (group !== undefined) holders[group].push(pod);
     }
+    holders.leaving.push(...pods.filter((pod) => mayHaveStarted(pod, situation, overwrittenAt)));
   }
   return holders;
 }
@@ -82,8 +85,24 @@ export function holdersOf(
 /** True if the Pod read the Secret between the key's grant and `until`, when the key left the Secret. */
 function mayHold(pod: SecretUser, key: WaitingKey, until: number): boolean {
   if (!isRunning(pod) || pod.lastReadAt < timeOf(key.grantedAt, 0) - clockSkewMs) return false;
-  // Times have whole seconds, so a Pod can start in the second of the write. It is new, unless it is already terminating.
-  return pod.terminatesAt === undefined ? pod.readAt < until : pod.readAt <= until;
+  // Times have whole seconds, so a Pod can start in the second of the write.
+  if (pod.readAt !== until) return pod.readAt < until;
+  return pod.terminatesAt !== undefined || mayPredate(pod, until);
+}
+
+/** A Pod that was created in the second of a write is in doubt too, unless the write may have caused its rollout. */
+function mayPredate({ createdAt, workload: { obstacle } }: SecretUser, writtenAt: number): boolean {
+  return createdAt < writtenAt || (createdAt === writtenAt && obstacle !== undefined);
+}
+
+/** True if the Pod may have started just before the write, although its status does not show that yet. */
+function mayHaveStarted(
+  pod: SecretUser,
+  { method, waitedMs = Infinity }: Situation,
+  writtenAt: number,
+): boolean {
+  const isJustWritten = method === "delete" && Number.isFinite(writtenAt) && waitedMs < statusLagMs;
+  return isJustWritten && !isRunning(pod) && mayPredate(pod, writtenAt);
 }
 
 /** What moves a Pod to the new key. `undefined` if it has that key, or in a prediction will have it. */

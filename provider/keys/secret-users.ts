@@ -7,6 +7,7 @@ import { workloadReader, type Workload } from "../kubernetes/workloads";
 export interface SecretUser {
   readonly namespace: string;
   readonly name: string;
+  readonly createdAt: number;
   /** When the oldest container whose copy is still in use read the Secret. Infinite if none has started. */
   readonly readAt: number;
   /** When its newest container did. A mounted Secret can be read at any time, so this is then infinite. */
@@ -15,6 +16,7 @@ export interface SecretUser {
   readonly terminatesAt: number | undefined;
   readonly workload: Workload;
   readonly annotations: Readonly<Record<string, string>>;
+  readonly labels: Readonly<Record<string, string>>;
 }
 
 export function isRunning({ readAt }: SecretUser): boolean {
@@ -70,7 +72,7 @@ export function userOf(
   secretName: string,
 ): Omit<SecretUser, "namespace" | "workload"> {
   const { metadata, status } = pod;
-  const { name, annotations = {}, deletionTimestamp } = metadata;
+  const { name, annotations = {}, labels = {}, deletionTimestamp } = metadata;
   const nameOf = (named: unknown) => fieldAt(named, "name");
   const volumes = listAt(pod, "spec", "volumes")
     .filter((one) => volumeSecretsOf(one).includes(secretName))
@@ -95,9 +97,11 @@ export function userOf(
   const createdAt = Date.parse(String(fieldAt(metadata, "creationTimestamp")));
   return {
     name,
+    createdAt,
     readAt: Math.max(createdAt, Math.min(...starts)),
     lastReadAt: volumes.length > 0 ? Infinity : Math.max(createdAt, ...starts),
     terminatesAt: deletionTimestamp === undefined ? undefined : Date.parse(deletionTimestamp),
     annotations,
+    labels,
   };
 }

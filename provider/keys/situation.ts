@@ -27,6 +27,8 @@ export interface Situation {
   /** The Secret of an app component, as the program declares it or as this run has deleted it. */
   readonly declaredSecret?: WorkloadSecret | undefined;
   readonly deletedSecret?: WorkloadSecret | undefined;
+  /** How long the call has waited for Pods. Absent at its limit. */
+  readonly waitedMs?: number | undefined;
   /** When the key left the Secret, if the `create` of this run saw that. */
   readonly overwrittenAt?: number | undefined;
 }

@@ -2,6 +2,7 @@ import { canonical, isRecord } from "../util/values";
 import type { ExecStream } from "./exec-stream";
 import { listAt, fieldAt, stringAt } from "./fields";
 import { KubernetesError } from "./kubernetes-error";
+import { writtenAtAnnotation } from "./names";
 import {
   namespaceKind,
   podKind,
@@ -108,12 +109,15 @@ export class KubernetesClient {
     return isCached ? this.#remember(kind, path, asObject(response)) : asObject(response);
   }
 
-  /** Like {@link get}, with the time of the last write by a manager of `field`, in milliseconds on the server's clock. */
+  /**
+   * Like {@link get}, with the time in milliseconds of the last write by a manager of `field`, or of the last one that
+   * this package has recorded. The time is `undefined` if the object shows neither.
+   */
   async getWithWriteTime(
     kind: KubernetesKind,
     reference: ObjectReference,
     field: string,
-  ): Promise<{ object: KubernetesObject; writtenAt: number } | undefined> {
+  ): Promise<{ object: KubernetesObject; writtenAt: number | undefined } | undefined> {
     const about = { verb: "get", kind, reference } as const;
     const response = await this.#sendUnlessMissing({
       method: "GET",
@@ -123,8 +127,11 @@ export class KubernetesClient {
     if (response === undefined) return undefined;
     const times = listAt(response, "metadata", "managedFields")
       .filter((entry) => fieldAt(entry, "fieldsV1", `f:${field}`) !== undefined)
-      .map((entry) => Date.parse(String(fieldAt(entry, "time"))));
-    return { object: asObject(response), writtenAt: Math.max(0, ...times.filter(Number.isFinite)) };
+      .map((entry) => fieldAt(entry, "time"))
+      .concat(fieldAt(response, "metadata", "annotations", writtenAtAnnotation))
+      .map((time) => Date.parse(String(time)))
+      .filter(Number.isFinite);
+    return { object: asObject(response), writtenAt: times.length === 0 ? undefined : Math.max(...times) };
   }
 
   /** The request is retried if the response is lost, so a 409 may refer to the object that this call created. */

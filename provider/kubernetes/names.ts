@@ -32,6 +32,9 @@ export function labelValue(text: string): string {
     .replace(/[^a-zA-Z0-9]+$/, "");
 }
 
+/** When this package last changed the data of a Secret that has no `managedFields` to show it. */
+export const writtenAtAnnotation = "pulumi-cosi/written-at";
+
 /** The key in `podAnnotations`. It differs between Secrets, so that a Pod can merge the annotations of several. */
 export function checksumAnnotation(secretName: string): string {
   const name = secretName.length > maximumNameLength ? computedName("", secretName, null) : secretName;

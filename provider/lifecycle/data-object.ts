@@ -7,13 +7,16 @@ import {
   type DataObjectInputs,
 } from "../kubernetes/data-object-format";
 import { requireCreatable } from "../kubernetes/dry-run";
+import { fieldAt } from "../kubernetes/fields";
 import { releaseAndDelete } from "../kubernetes/finalizers";
 import { KubernetesError, RejectedError } from "../kubernetes/kubernetes-error";
 import { retryOnConflict, withNulls } from "../kubernetes/metadata";
-import { describe, type KubernetesObject } from "../kubernetes/object";
+import { writtenAtAnnotation } from "../kubernetes/names";
+import { describe, secretKind, type KubernetesObject } from "../kubernetes/object";
 import { requireOwnedByUid } from "../kubernetes/ownership";
 import { targetOutput } from "../kubernetes/target";
 import { stateFormat } from "../pulumi/state-format";
+import { readRecord } from "../util/values";
 
 /** The outputs that a Secret or ConfigMap has in addition to its inputs. */
 export interface DataObjectRecord {
@@ -94,9 +97,11 @@ export async function writeDataObject(
   }
   const update = async (object: KubernetesObject): Promise<KubernetesObject | undefined> => {
     const partial = await prepare(object);
-    if (partial !== undefined) return client.patch(kind, inputs, partial);
+    const write = async (patch: object) =>
+      client.patch(kind, inputs, kind === secretKind ? await withWriteTime(client, object, patch) : patch);
+    if (partial !== undefined) return write(partial);
     if (object.metadata.deletionTimestamp === undefined && !isLocked(format, object, inputs))
-      return client.patch(kind, inputs, patchOf(format, inputs, object, former));
+      return write(patchOf(format, inputs, object, former));
     await requireRecreatable(client, format, inputs);
     await removeDataObject(client, format, inputs, object);
     return undefined;
@@ -105,6 +110,27 @@ export async function writeDataObject(
     (await retryOnConflict(client, kind, inputs, update, found)) ??
     client.create(kind, objectOf(format, inputs))
   );
+}
+
+/** The time of a write separates the Pods of the old data from the new ones. Cleared `managedFields` never show it again. */
+async function withWriteTime(
+  client: KubernetesClient,
+  found: KubernetesObject,
+  patch: object,
+): Promise<object> {
+  const changesData = Object.entries(readRecord(fieldAt(patch, "data"))).some(
+    ([key, value]) => value !== (fieldAt(found, "data", key) ?? null),
+  );
+  if (!changesData) return patch;
+  const isDatedByServer =
+    found.metadata.annotations?.[writtenAtAnnotation] === undefined &&
+    (await client.getWithWriteTime(secretKind, found.metadata, "data"))?.writtenAt !== undefined;
+  if (isDatedByServer) return patch;
+  const metadata = readRecord(fieldAt(patch, "metadata"));
+  // Whole seconds, like the times of Pods.
+  const time = new Date().toISOString().replace(/\.\d+/, "");
+  const annotations = { ...readRecord(metadata["annotations"]), [writtenAtAnnotation]: time };
+  return { ...patch, metadata: { ...metadata, annotations } };
 }
 
 /** Prevents deleting an object that workloads use if the API server would reject its replacement. */
@@ -132,7 +158,7 @@ function patchOf(
   inputs: DataObjectContent,
   found: KubernetesObject,
   former: WrittenMetadata | undefined,
-): unknown {
+): object {
   const { metadata, data } = objectOf(format, inputs);
   const otherOwners = (found.metadata.ownerReferences ?? []).filter(({ uid }) => uid !== inputs.owner?.uid);
   const otherFinalizers = (found.metadata.finalizers ?? []).filter((entry) => entry !== inputs.finalizer);

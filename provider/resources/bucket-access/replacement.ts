@@ -118,7 +118,9 @@ export async function guardReissue(
     const { credentials } = previous;
     if (credentials === undefined || credentials.login.length === 0 || credentials.areIn(values))
       return undefined;
-    return writtenAt > Date.parse(credentials.key.grantedAt ?? "") ? writtenAt : undefined;
+    const grantedAt = Date.parse(credentials.key.grantedAt ?? "");
+    if (writtenAt === undefined) return grantedAt || 0;
+    return writtenAt > grantedAt ? writtenAt : undefined;
   });
 }
 

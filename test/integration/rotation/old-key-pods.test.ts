@@ -2,7 +2,12 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { deploymentKind, podKind } from "../../../provider/kubernetes/object";
+import {
+  deploymentKind,
+  podKind,
+  secretKind,
+  type KubernetesObject,
+} from "../../../provider/kubernetes/object";
 import { replicaSetKind } from "../../../provider/kubernetes/workloads";
 import { CosiError } from "../../../provider/util/errors";
 import { createProvider } from "../../../provider/resources/kubernetes/app-secret";
@@ -68,12 +73,16 @@ describe("the Pods that use an old key [DATA-015]", function () {
       metadata: { namespace, name, ...metadata },
       spec: { nodeName: "node", containers, ...spec },
     });
-    const state = { running: { startedAt: Reflect.get(pod.metadata, "creationTimestamp") as string } };
-    await api.client.patchStatus(podKind, pod.metadata, {
+    await reportStart(pod.metadata, phase);
+    return pod.metadata;
+  }
+
+  async function reportStart(pod: KubernetesObject["metadata"], phase = "Running") {
+    const state = { running: { startedAt: Reflect.get(pod, "creationTimestamp") as string } };
+    await api.client.patchStatus(podKind, pod, {
       phase,
       containerStatuses: [{ name: "app", image: "app", imageID: "", ready: true, restartCount: 0, state }],
     });
-    return pod.metadata;
   }
 
   /** A Deployment with one running Pod. */
@@ -201,6 +210,27 @@ describe("the Pods that use an old key [DATA-015]", function () {
     assert.deepEqual(driver.liveKeys(), [currentKey()]);
   });
 
+  for (const hasStarted of [true, false]) {
+    it(`waits for the status of a Job that was created before the write and has ${hasStarted ? "" : "not "}started`, async () => {
+      const job = await api.client.create(podKind, {
+        metadata: { namespace, name: "job", ...controlledBy("Job") },
+        spec: { containers: [{ name: "app", image: "app", ...envFrom }] },
+      });
+      changeRights();
+      await writeKey({ trigger: 1 });
+      const { done } = await waitingRevoke();
+      assertKept();
+      if (hasStarted) {
+        await reportStart(job.metadata);
+        await assert.rejects(done, errorWith("OldKeyHeld", `Job ${namespace}/web`));
+      } else {
+        afterHours(5 / 3600);
+        await done;
+      }
+      (hasStarted ? assertKept : assertRevoked)();
+    });
+  }
+
   describe("in a rollout that someone else started", () => {
     const rotation = { trigger: 2, waitSeconds: 0 };
 
@@ -266,10 +296,33 @@ describe("the Pods that use an old key [DATA-015]", function () {
           assert.equal(await previewsChange(rotation), true);
         }
         await web.exit();
+        await nextSecond();
         await startPod("restarted");
         await update(rotation);
         assertRevoked();
         assert.equal(await previewsChange(rotation), false);
+      });
+    }
+
+    for (const when of ["before"]) {
+      it(`keep the key until they restart, if managedFields are cleared ${when} the rotation`, async () => {
+        const clear = () =>
+          api.client.patch(secretKind, { namespace, name: "photos" }, { metadata: { managedFields: [{}] } });
+        const web = await startDeployment();
+        changeRights();
+        if (when === "before") await clear();
+        await update(unchanged);
+        await clear();
+        await nextSecond();
+        // Only the recorded time shows that this Pod has the new key.
+        if (when === "before") await startPod("new");
+        assert.doesNotMatch(await update(unchanged), /Pod \S+\/new/);
+        assertKept();
+        await web.exit();
+        await nextSecond();
+        await startPod("restarted");
+        await update(unchanged);
+        assertRevoked();
       });
     }
 

@@ -35,14 +35,16 @@ function pod(...changes: Partial<SecretUser>[]): SecretUser {
   const plain = { namespace: "shop", name: "web-1", terminatesAt: undefined, workload, annotations: {} };
   return changes.reduce<SecretUser>((all, one) => ({ ...all, ...one }), {
     ...plain,
+    labels: {},
     ...startedAt(rotatedAt - hour),
   });
 }
-const startedAt = (time: number) => ({ readAt: time, lastReadAt: time });
+const startedAt = (time: number) => ({ createdAt: time, readAt: time, lastReadAt: time });
 const workload = (fields: Partial<SecretUser["workload"]>) => ({
   workload: { ...pod().workload, ...fields },
 });
 const annotated = { annotations: { "checksum.pulumi-cosi/creds": "any" } };
+const job = workload({ kind: "Job", obstacle: "Job" });
 const rolling = workload({ isReplacingPod: true });
 const terminating = { terminatesAt: now };
 
@@ -58,10 +60,25 @@ function groupOf(situation: Situation, user: SecretUser, overwrittenAt?: number)
 }
 
 describe("the Pods that hold a key [DATA-015]", () => {
+  const createdEarlier = { createdAt: writtenAt - 1000 };
+  const pending = pod(startedAt(Infinity), createdEarlier);
   const stored = { ...deleting, key: { ...deleting.key, overwrittenAt: iso(rotatedAt) } };
   const rows: [string, SecretUser, boolean, Situation?][] = [
     ["started before the write", pod(startedAt(writtenAt - 1000)), true],
-    ["started in the second of the write", pod(startedAt(writtenAt)), false],
+    ["a rollout created and started in the second of the write", pod(startedAt(writtenAt)), false],
+    ["a Job created and started in that second", pod(startedAt(writtenAt), job), true],
+    ["was created earlier and started in that second", pod(startedAt(writtenAt), createdEarlier), true],
+    ["was created earlier and started later", pod(startedAt(writtenAt + 1000), createdEarlier, job), false],
+    ["was created earlier and may have started unreported", pending, true, { ...deleting, waitedMs: 4999 }],
+    ["has still not started after five seconds", pending, false, { ...deleting, waitedMs: 5000 }],
+    ["has not started at the limit of the wait", pending, false],
+    ["has not started since the write of an earlier update", pending, false, { ...updating, waitedMs: 0 }],
+    [
+      "was created later and has not started",
+      pod(pending, { createdAt: writtenAt + 1000 }, job),
+      false,
+      { ...deleting, waitedMs: 0 },
+    ],
     ["started in that second and is terminating", pod(startedAt(writtenAt), terminating), true],
     ["started later and is terminating", pod(startedAt(writtenAt + 1000), terminating), false],
     ["started 15 minutes before the grant", pod(startedAt(grantedAt - 900_000)), true],
