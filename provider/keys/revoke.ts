@@ -87,21 +87,33 @@ export async function permitReissue(
   if (facts.error === undefined) warnOfHolders(ctx, account.label, facts);
 }
 
-/** After a revert has restored a Secret, the key that it had `since` then is revoked. This waits for that key's Pods. */
+/**
+ * After a revert has restored a Secret, the key that it had `since` then is revoked. This waits for that key's Pods.
+ *
+ * @param advice How to move the Pods, if the caller writes the key back after a failure.
+ */
 export async function requireNoReadersSince(
   ctx: RunContext,
   secret: WorkloadSecret,
   since: number,
+  advice?: string,
 ): Promise<void> {
   const startedAt = Date.now();
   const [decision, facts] = await settle(ctx, secret.name, () =>
     gatherRevertFacts(ctx, secret, since, startedAt),
   );
   if (decision.action === "reject") {
+    const outcome =
+      advice === undefined
+        ? "is restored. The key of the reverted update"
+        : "keeps the component's key, which";
+    const reason =
+      advice !== undefined && decision.reason === "staying"
+        ? `because these workloads still use it: ${workloadsOf(facts, "staying")}. ${advice} ${revokeNow}`
+        : explain(decision.reason, facts)[1];
     throw new RejectedError(
       "RevertedKeyInUse",
-      `${describe(secretKind, secret)} is restored. The key of the reverted update stays valid, ` +
-        explain(decision.reason, facts)[1],
+      `${describe(secretKind, secret)} ${outcome} stays valid, ${reason}`,
     );
   }
   warnOfHolders(ctx, secret.name, facts);

@@ -104,6 +104,11 @@ export function keyDrift(
     });
 }
 
+/** The key that others have added, if this line of {@link driftOf} reports one. */
+export function addedKeyIn(drift: string): string | undefined {
+  return /^data key (\S+) was added$/.exec(drift)?.[1];
+}
+
 export function decoded({ decode }: DataFormat, { data }: KubernetesObject): Record<string, string> {
   return mapValues(isRecord(data) ? data : {}, (value) => decode(String(value)));
 }

@@ -1,72 +1,126 @@
 /*
- * A Secret that existed before its component. Only the declared entries are managed, and the values that they overwrite
- * return when they are removed.
+ * A Secret with `adoptSecret`. The component owns single entries, and only while they have the values that it wrote. The
+ * values that it overwrites return when it is removed.
  *
  * The cluster has both records, so that a killed run or an older state loses neither (DATA-016). The overwritten data is
  * in a second Secret: an annotation would reveal it, and a key of the same Secret would hand it to the workloads.
  */
+import {
+  adoptedAnnotation,
+  adoptionOf,
+  isAdopted,
+  type Adoption,
+  type Entries,
+} from "../../kubernetes/adoption";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { decoded, objectOf, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
+import {
+  addedKeyIn,
+  decoded,
+  isLocked,
+  objectOf,
+  secretFormat,
+  type DataObjectContent,
+} from "../../kubernetes/data-object-format";
 import { stringAt } from "../../kubernetes/fields";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { retryOnConflict, withNulls } from "../../kubernetes/metadata";
-import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import type { WrittenMetadata } from "../../lifecycle/data-object";
+import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { isOwnedByUid } from "../../kubernetes/ownership";
+import type { DataObjectRecord, WrittenMetadata } from "../../lifecycle/data-object";
+import type { Logger } from "../../util/logger";
 import { select } from "../../util/select";
-import { isRecord, sha256 } from "../../util/values";
+import { canonical, isRecord, mapValues, sha256 } from "../../util/values";
 
-/** Holds the {@link Adoption} as JSON. */
-const adoptedAnnotation = "pulumi-cosi/adopted";
 const backupAnnotation = "pulumi-cosi/backup-of";
 
-type Entries = Readonly<Record<string, unknown>>;
+export type SharedContent = DataObjectContent & { readonly adoptSecret?: boolean };
 
-/** The managed data keys, and the managed labels and annotations with their earlier values or `null`. */
-interface Adoption {
-  readonly keys: readonly string[];
-  readonly labels: Entries;
-  readonly annotations: Entries;
+/** What the state says that the component wrote. */
+export type Written = WrittenMetadata & Partial<Pick<DataObjectContent, "data"> & DataObjectRecord>;
+
+/** True if the component manages single entries of the Secret, or will after its next write. */
+export function isShared(found: KubernetesObject, { adoptSecret }: SharedContent): boolean {
+  return adoptSecret === true || isAdopted(found);
 }
 
-export function isAdopted({ metadata }: KubernetesObject): boolean {
-  return metadata.annotations?.[adoptedAnnotation] !== undefined;
+/** The content with which the Secret is created if it does not exist. */
+export function withCreationRecord<Content extends SharedContent>(content: Content): Content {
+  if (content.adoptSecret !== true) return content;
+  const record = { ...recordOfOwnSecret(content), digests: mapValues(content.data, digestOf) };
+  return { ...content, annotations: { ...content.annotations, [adoptedAnnotation]: JSON.stringify(record) } };
 }
 
 /** The Secret without the keys that others manage. */
-export function managedPart(
-  found: KubernetesObject,
-  { data }: Pick<DataObjectContent, "data">,
-): KubernetesObject {
-  if (!isAdopted(found)) return found;
-  return { ...found, data: select(dataOf(found), [...adoptionOf(found).keys, ...Object.keys(data)]) };
+export function managedPart(found: KubernetesObject, content: SharedContent): KubernetesObject {
+  if (!isShared(found, content)) return found;
+  const keys = [...(adoptionOf(found)?.keys ?? []), ...Object.keys(content.data)];
+  return { ...found, data: select(dataOf(found), keys) };
 }
 
-/** Backs up the values that the content overwrites, and returns the conditional patch that writes it. */
-export async function prepareAdoptedWrite(
+/** The data that the component last wrote, even if the state is older. It has no value of anyone else. */
+export function writtenData(found: KubernetesObject, { data }: DataObjectContent): Record<string, string> {
+  return { ...data, ...ownValues(found, currentRecord(found, { data }), data) };
+}
+
+/** The record of a Secret that this stack has written. It has none until its first write with `adoptSecret`. */
+export function currentRecord(found: KubernetesObject, ...written: readonly Written[]): Adoption {
+  return adoptionOf(found) ?? recordOfOwnSecret(...written);
+}
+
+/** The record of a Secret that the stack does not own. If its backup remains, it has only lost its annotations. */
+export async function recordOfForeignSecret(
   client: KubernetesClient,
   found: KubernetesObject,
+  ...written: readonly Written[]
+): Promise<Adoption> {
+  const live = decoded(secretFormat, found);
+  const wasAdopted = (await readBackup(client, found)) !== undefined;
+  const keys = Object.keys(live).filter(
+    (key) => wasAdopted && written.some(({ data }) => data?.[key] === live[key]),
+  );
+  return { keys, labels: {}, annotations: {} };
+}
+
+/**
+ * Backs up the values of others that the content overwrites, and returns the conditional patch that writes it.
+ *
+ * @returns `undefined` if the Secret must be recreated, and nothing of others is lost by that.
+ */
+export async function prepareAdoptedWrite(
+  log: Logger,
+  client: KubernetesClient,
+  [found, before]: readonly [KubernetesObject, Adoption],
   content: DataObjectContent,
-  former: WrittenMetadata | undefined,
-): Promise<object> {
-  const { resourceVersion, labels, annotations } = found.metadata;
-  const before = adoptionOf(found);
+  former: Written | undefined,
+): Promise<object | undefined> {
+  const { resourceVersion, deletionTimestamp, labels, annotations } = found.metadata;
+  const isStuck = deletionTimestamp !== undefined || isLocked(secretFormat, found, content);
+  if (isStuck && (await isDispensable(client, found, before))) return undefined;
+
+  const earlierLabels = stillManaged(before.labels, labels, former?.labels);
+  const earlierAnnotations = stillManaged(before.annotations, annotations, former?.annotations);
   const after: Adoption = {
+    ...select(before, ["created"]),
     keys: Object.keys(content.data).sort(),
-    labels: earlierValues(content.labels, { ...labels, ...before.labels }),
-    annotations: earlierValues(content.annotations, { ...annotations, ...before.annotations }),
+    digests: mapValues(content.data, digestOf),
+    labels: earlierValues(content.labels, { ...labels, ...earlierLabels }),
+    annotations: earlierValues(content.annotations, { ...annotations, ...earlierAnnotations }),
   };
-  const added = after.keys.filter((key) => !before.keys.includes(key));
-  const dropped = before.keys.filter((key) => !after.keys.includes(key));
-  // An interrupted adoption may have left one with older values.
-  if (!isAdopted(found)) await deleteBackup(client, found);
+  // Without digests, an older state could take the component's later values for those of others.
+  const own = ownValues(found, before);
+  const overwritten = select(
+    dataOf(found),
+    after.keys.filter((key) => own[key] === undefined),
+  );
+  const dropped = Object.keys(ownValues(found, before, former?.data)).filter((key) => !(key in content.data));
   const saved = dropped.length === 0 ? {} : dataOf(await readBackup(client, found));
   const patch = {
     metadata: {
       resourceVersion,
-      labels: { ...before.labels, ...content.labels },
+      labels: { ...earlierLabels, ...content.labels },
       annotations: {
         ...withNulls(ownAnnotations(former?.annotations)),
-        ...before.annotations,
+        ...earlierAnnotations,
         ...content.annotations,
         [adoptedAnnotation]: JSON.stringify(after),
       },
@@ -76,30 +130,56 @@ export async function prepareAdoptedWrite(
       ...objectOf(secretFormat, content).data,
     },
   };
-  const overwritten = select(dataOf(found), added);
-  if (Object.keys(overwritten).length > 0) {
-    // A rejected adoption leaves no resource that would delete the backup.
-    await client.patch(secretKind, content, patch, { dryRun: true });
-    await addToBackup(client, found, overwritten);
+  if (Object.keys(overwritten).length === 0) return patch;
+  // A rejected adoption leaves no resource that would delete the backup.
+  await client.patch(secretKind, content, patch, { dryRun: true });
+  await addToBackup(client, found, overwritten);
+  const edited = before.keys.filter((key) => key in overwritten);
+  if (edited.length > 0) {
+    const text = `Overwrites the edited values of ${edited.join(", ")}. The Secret ${backupOf(found).name} has them.`;
+    log.warn("Secret", pathOf(content), text);
   }
   return patch;
+}
+
+/** True if the component created the Secret, and neither it nor a backup has a value of others. */
+export async function isDispensable(
+  client: KubernetesClient,
+  found: KubernetesObject,
+  record: Adoption,
+  written?: Written["data"],
+): Promise<boolean> {
+  const own = ownValues(found, record, written);
+  if (record.created !== true || Object.keys(dataOf(found)).some((key) => own[key] === undefined))
+    return false;
+  return (await readBackup(client, found)) === undefined;
+}
+
+/** The managed keys to which others have written values. */
+export function editedKeys(found: KubernetesObject, record: Adoption, written: Written["data"]): string[] {
+  const own = ownValues(found, record, written);
+  return record.keys.filter((key) => key in dataOf(found) && own[key] === undefined);
 }
 
 /** The time of the backup, if restoring it would change a value. */
 export async function overwrittenSince(
   client: KubernetesClient,
   found: KubernetesObject,
+  record: Adoption,
+  written: Written["data"],
 ): Promise<string | undefined> {
   const backup = await readBackup(client, found);
   if (backup === undefined) return undefined;
-  const [saved, live] = [decoded(secretFormat, backup), decoded(secretFormat, found)];
-  const differs = adoptionOf(found).keys.some((key) => key in saved && saved[key] !== live[key]);
+  const saved = decoded(secretFormat, backup);
+  const own = Object.entries(ownValues(found, record, written));
+  const differs = own.some(([key, value]) => (saved[key] ?? value) !== value);
   return differs ? (stringAt(backup.metadata, "creationTimestamp") ?? undefined) : undefined;
 }
 
 /** Call once the Secret has no managed entries. */
 export async function endAdoption(client: KubernetesClient, found: KubernetesObject): Promise<void> {
-  await deleteBackup(client, found);
+  const backup = await readBackup(client, found);
+  if (backup !== undefined) await deleteBackup(client, backup);
   await retryOnConflict(client, secretKind, found.metadata, async ({ metadata }) => {
     const { uid, resourceVersion } = metadata;
     if (uid !== found.metadata.uid) return;
@@ -108,20 +188,48 @@ export async function endAdoption(client: KubernetesClient, found: KubernetesObj
   });
 }
 
-function adoptionOf({ metadata }: KubernetesObject): Adoption {
-  const text = metadata.annotations?.[adoptedAnnotation];
-  if (text === undefined) return { keys: [], labels: {}, annotations: {} };
-  try {
-    const { keys, labels, annotations } = JSON.parse(text) as Entries;
-    if (Array.isArray(keys) && isRecord(labels) && isRecord(annotations))
-      return { keys: keys.map(String), labels, annotations };
-  } catch {
-    // Reported below.
-  }
-  throw new RejectedError(
-    "ForeignObject",
-    `${describe(secretKind, metadata)} has an invalid annotation ${adoptedAnnotation}, so its managed keys are ` +
-      "unknown. Remove all its pulumi-cosi/ annotations, and run `pulumi up --refresh` with adoptSecret.",
+/** Describes a Secret that the component has created. A refresh of release 0.5.0 stored the keys of others too. */
+function recordOfOwnSecret(...written: readonly Written[]): Adoption {
+  const keys = written.flatMap(({ data = {}, drift }) =>
+    Object.keys(data).filter((key) => !(drift ?? []).map(addedKeyIn).includes(key)),
+  );
+  const withoutEarlier = (part: keyof WrittenMetadata) =>
+    earlierValues(Object.fromEntries(written.flatMap((each) => Object.entries(each[part] ?? {}))), {});
+  return {
+    created: true,
+    keys: [...new Set(keys)].sort(),
+    labels: withoutEarlier("labels"),
+    annotations: withoutEarlier("annotations"),
+  };
+}
+
+/**
+ * The managed entries that still have the component's values.
+ *
+ * @param written Stands in for the digests of a record that has none. Without either, every managed entry counts.
+ */
+function ownValues(
+  found: KubernetesObject,
+  { keys, digests }: Adoption,
+  written?: Written["data"],
+): Record<string, string> {
+  const isUnchanged = ([key, value]: [string, string]) =>
+    digests === undefined
+      ? written === undefined || written[key] === value
+      : digests[key] === digestOf(value, key);
+  const managed = Object.entries(decoded(secretFormat, found)).filter(([key]) => keys.includes(key));
+  return Object.fromEntries(managed.filter(isUnchanged));
+}
+
+function digestOf(value: string, key: string): string {
+  return sha256(canonical([key, value]), 16);
+}
+
+/** Omits the labels or annotations that others have changed since the component wrote them. */
+function stillManaged(earlier: Entries, live: Entries | undefined, written?: Entries | null): Entries {
+  return select(
+    earlier,
+    Object.keys(earlier).filter((key) => (written?.[key] ?? live?.[key]) === live?.[key]),
   );
 }
 
@@ -141,7 +249,7 @@ function dataOf(secret: KubernetesObject | undefined): Entries {
   return isRecord(secret?.["data"]) ? secret["data"] : {};
 }
 
-function backupOf({ metadata: { namespace = "", name } }: KubernetesObject) {
+export function backupOf({ metadata: { namespace = "", name } }: KubernetesObject) {
   const suffix = "-before-adoption";
   return {
     namespace,
@@ -149,9 +257,14 @@ function backupOf({ metadata: { namespace = "", name } }: KubernetesObject) {
   };
 }
 
+/** Ignores the backup of a deleted Secret of the same name, which the garbage collector has not removed yet. */
 async function readBackup(client: KubernetesClient, secret: KubernetesObject) {
   const found = await client.get(secretKind, backupOf(secret));
-  return found && isBackupOf(secret, found) ? found : undefined;
+  return found && isBackupOf(secret, found) && !isOutdated(secret, found) ? found : undefined;
+}
+
+function isOutdated({ metadata: { uid = "" } }: KubernetesObject, backup: KubernetesObject): boolean {
+  return backup.metadata.ownerReferences !== undefined && !isOwnedByUid(backup, uid);
 }
 
 function isBackupOf(secret: KubernetesObject, { metadata }: KubernetesObject): boolean {
@@ -162,21 +275,23 @@ async function addToBackup(client: KubernetesClient, secret: KubernetesObject, d
   const { name, uid = "" } = secret.metadata;
   const backup = backupOf(secret);
   const found = await client.get(secretKind, backup);
-  if (found === undefined) {
-    const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name, uid }];
-    const metadata = { ...backup, annotations: { [backupAnnotation]: name }, ownerReferences };
-    await client.create(secretKind, { metadata, data });
-  } else if (isBackupOf(secret, found)) await client.patch(secretKind, backup, { data });
-  else {
+  if (found !== undefined && !isBackupOf(secret, found)) {
     throw new RejectedError(
       "ForeignObject",
       `${describe(secretKind, secret.metadata)} was not changed, because another Secret has the name of its backup, ` +
         `${backup.name}. Rename that Secret, or set another secretName.`,
     );
   }
+  if (found !== undefined && !isOutdated(secret, found)) {
+    await client.patch(secretKind, backup, { data });
+    return;
+  }
+  if (found !== undefined) await deleteBackup(client, found);
+  const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name, uid }];
+  const metadata = { ...backup, annotations: { [backupAnnotation]: name }, ownerReferences };
+  await client.create(secretKind, { metadata, data });
 }
 
-async function deleteBackup(client: KubernetesClient, secret: KubernetesObject): Promise<void> {
-  const found = await readBackup(client, secret);
-  if (found !== undefined) await client.delete(secretKind, found.metadata, { uid: found.metadata.uid ?? "" });
+async function deleteBackup(client: KubernetesClient, { metadata }: KubernetesObject): Promise<void> {
+  await client.delete(secretKind, metadata, { uid: metadata.uid ?? "" });
 }

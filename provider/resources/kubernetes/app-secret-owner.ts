@@ -1,16 +1,20 @@
 // The stack id of an app component's Secret derives from its Driver, so a stack has one for each of its Drivers.
-import { stringAt } from "../../kubernetes/fields";
+import { isAdopted } from "../../kubernetes/adoption";
+import { decoded, secretFormat } from "../../kubernetes/data-object-format";
+import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { belongsToStack, hasOwnerAnnotation, stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
-import { isAdopted } from "./adopted-secret";
+import { sameValue } from "../../util/values";
+import { isShared, type SharedContent } from "./adopted-secret";
 
 interface SecretResource {
   readonly stack: string;
   readonly kubernetes: KubernetesTarget | null;
   readonly uid?: string | null;
   readonly adopted?: boolean;
+  readonly drift?: readonly string[] | null | undefined;
 }
 
 /** True if the stack wrote the Secret, with any of its Drivers. @param resources The inputs, the state, or both. */
@@ -37,4 +41,25 @@ export async function isOwnSecret(
     ctx.log.warn("Secret", pathOf(found.metadata), text);
   }
   return (entries ?? []).some((entry) => isWriter(stringAt(entry, "outputs", "seed")));
+}
+
+/**
+ * Adds `adoptSecret` to a state that was last written without a record of it, if that decides over a value of others.
+ * Only the stored inputs have it then, and a provider's `read` and `delete` do not receive them.
+ *
+ * @param ifUnknown Its value if the stored inputs cannot be read.
+ */
+export async function withStoredAdoptSecret<State extends SharedContent & SecretResource>(
+  ctx: RunContext,
+  found: KubernetesObject,
+  state: State,
+  ifUnknown: boolean,
+): Promise<State> {
+  const isUntouched = sameValue(decoded(secretFormat, found), state.data) && !state.drift?.length;
+  if (isShared(found, state) || isUntouched) return state;
+  const isSet = (entry: unknown) =>
+    stringAt(entry, "outputs", "uid") === state.uid &&
+    (fieldAt(entry, "inputs", "adoptSecret") ?? false) !== false;
+  const adoptSecret = (await ctx.state.unconfirmedResources())?.some(isSet) ?? ifUnknown;
+  return adoptSecret ? { ...state, adoptSecret } : state;
 }

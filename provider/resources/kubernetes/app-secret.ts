@@ -1,9 +1,16 @@
 // The Secret of an AppBucket. It has no owning object, so annotations prove that it belongs to the stack.
 import { setTimeout as pause } from "node:timers/promises";
 import { rememberCredentials } from "../../contracts/credentials/masking";
+import { isAdopted } from "../../kubernetes/adoption";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { hasNewIdentifier, replacedProviderAdvice } from "../../kubernetes/cluster-move";
-import { decoded, driftOf, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
+import {
+  addedKeyIn,
+  decoded,
+  driftOf,
+  secretFormat,
+  type DataObjectContent,
+} from "../../kubernetes/data-object-format";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
@@ -12,29 +19,35 @@ import { componentAnnotations, resourceAnnotation } from "../../kubernetes/owner
 import { keepPriorData, type PriorData } from "../../kubernetes/prior-data";
 import { diffResult } from "../../kubernetes/recorded";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
-import {
-  removeDataObject,
-  writeDataObject,
-  type DataObjectRecord,
-  type WrittenMetadata,
-} from "../../lifecycle/data-object";
+import { removeDataObject, writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
 import { objectProvider, partialFailure } from "../../lifecycle/object-provider";
 import { requireNoReadersSince } from "../../keys/revoke";
-import { stateFormat } from "../../pulumi/state-format";
+import { stateFormatFor } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { errorDetail } from "../../util/errors";
 import { select } from "../../util/select";
 import { sameValue, secretOutput } from "../../util/values";
+import { requireNoAdministratorEntry } from "./administrator-secret";
 import {
+  backupOf,
+  currentRecord,
+  editedKeys,
   endAdoption,
-  isAdopted,
+  isDispensable,
+  isShared,
   managedPart,
   overwrittenSince,
   ownAnnotations,
   prepareAdoptedWrite,
+  recordOfForeignSecret,
+  withCreationRecord,
+  writtenData,
+  type SharedContent,
+  type Written,
 } from "./adopted-secret";
 import { checksumKeys, planChecksum, writtenChecksum, type ChecksumInputs } from "./app-secret-checksum";
-import { isOwnSecret } from "./app-secret-owner";
+import { isOwnSecret, withStoredAdoptSecret } from "./app-secret-owner";
 import { finishRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError, requireAdoptable } from "./foreign-secret";
 import { planDatabaseSecret, databaseSecretKeys, type DatabaseSecretInputs } from "./app-secret-database";
@@ -48,7 +61,7 @@ export interface AppSecretInputs
   resource: string;
   isDefaultName?: boolean;
   restartWorkloads?: boolean;
-  /** Only permits the adoption. The Secret itself records that it is adopted. */
+  /** Applies from the next write, and causes none. From then on, the Secret itself records the managed entries. */
   adoptSecret?: boolean;
   /** The cluster that the program confirms. */
   clusterUid?: string | null;
@@ -66,6 +79,7 @@ const inputKeys = [
   "namespace",
   "name",
   "resource",
+  "adoptSecret",
   ...updatedKeys,
   ...checksumKeys,
   ...databaseSecretKeys,
@@ -91,7 +105,7 @@ export function createProvider(ctx: RunContext) {
     const { client, otherCluster } = await connect(inputs, expected);
     if (otherCluster !== undefined) throw otherCluster;
     const written = { ...inputs, clusterUid: client.clusterUid ?? expected };
-    const content = await withPendingRestart(client, contentOf(inputs));
+    const content = await withPendingRestart(client, withCreationRecord(contentOf(inputs)));
     let live: KubernetesObject | undefined;
     try {
       live = await writeDataObject(client, secretFormat, content, olds, async (found) => {
@@ -100,7 +114,12 @@ export function createProvider(ctx: RunContext) {
         if (isForeign && inputs.adoptSecret !== true) throw foreignSecretError(found);
         if (isForeign) await requireAdoptable(ctx.state, found);
         Object.assign(written, writtenChecksum(olds, inputs, decoded(secretFormat, found)));
-        return isForeign || isAdopted(found) ? prepareAdoptedWrite(client, found, content, olds) : undefined;
+        if (!isShared(found, inputs)) return undefined;
+        const record = isForeign
+          ? await recordOfForeignSecret(client, found, content, olds ?? {})
+          : currentRecord(found, content, olds ?? {});
+        if (record.created !== true) await requireNoAdministratorEntry(ctx, found, content);
+        return prepareAdoptedWrite(ctx.log, client, [found, record], content, olds);
       });
       await finishRestart(ctx.log, client, content, live);
       return outputsOf({ ...written, ...recordOf(live), drift: [] });
@@ -151,8 +170,10 @@ export function createProvider(ctx: RunContext) {
       const isChanged =
         (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
         updatedKeys.some((key) => !sameValue(olds[key], news[key]));
+      // A refresh may not have known of `adoptSecret`.
+      const drift = olds.drift?.filter((line) => news.adoptSecret !== true || addedKeyIn(line) === undefined);
       // Workloads switch to the new Secret before the old one is deleted.
-      return { ...diffResult(olds, news, replaces, isChanged), deleteBeforeReplace: false };
+      return { ...diffResult({ ...olds, drift }, news, replaces, isChanged), deleteBeforeReplace: false };
     },
 
     create: async (inputs) => ({ id: pathOf(inputs), outs: await write(inputs) }),
@@ -174,10 +195,12 @@ export function createProvider(ctx: RunContext) {
         ctx.log.warn("Secret", pathOf(props), text);
         return undefined;
       }
-      const managed = managedPart(found, props);
+      const state = await withStoredAdoptSecret(ctx, found, props, false);
+      const managed = managedPart(found, state);
+      const live = Object.entries(decoded(secretFormat, found)).filter(([key]) => key in props.data);
       return outputsOf({
-        ...props,
-        data: decoded(secretFormat, managed),
+        ...state,
+        data: isShared(found, state) ? writtenData(found, props) : Object.fromEntries(live),
         ...recordOf(found),
         drift: [...driftOf(secretFormat, managed, contentOf(props)), ...restartDrift(found)],
       });
@@ -196,11 +219,14 @@ export function createProvider(ctx: RunContext) {
       }
       // After `--replace`, or a rename without an alias, the program declares the same Secret under another resource.
       const { declared } = ctx.accesses.secretOf(ctx.objectWriters.writerOf({ ...props, kind: secretKind }));
-      if (declared !== undefined) await handBack(ctx, client, props, declared, found);
-      else if ((found.metadata.annotations?.[resourceAnnotation] ?? props.resource) === props.resource)
-        await (isAdopted(found)
-          ? release(ctx, client, props, found)
-          : removeDataObject(client, secretFormat, props, found));
+      if (declared !== undefined) return handBack(ctx, client, props, declared, found);
+      if ((found.metadata.annotations?.[resourceAnnotation] ?? props.resource) !== props.resource) return;
+      const hasOtherValues =
+        isShared(found, await withStoredAdoptSecret(ctx, found, props, true)) &&
+        !(await isDispensable(client, found, currentRecord(found, props), props.data));
+      await (hasOtherValues
+        ? release(ctx, client, props, found)
+        : removeDataObject(client, secretFormat, props, found));
     },
   });
 }
@@ -220,7 +246,7 @@ async function handBack(
 ): Promise<void> {
   const { annotations = {} } = found.metadata;
   let since = annotations[overwrittenAnnotation];
-  const write = (former: WrittenMetadata, extra = {}) =>
+  const write = (former: Written, extra = {}) =>
     rewrite(
       ctx,
       client,
@@ -242,27 +268,62 @@ async function handBack(
   await write({ annotations: { [overwrittenAnnotation]: since } });
 }
 
-/** Removes the managed entries of an adopted Secret. If that restores the application's earlier key, it is a revert. */
+/** Removes the component's values from a shared Secret. If that restores the application's earlier key, it is a revert. */
 async function release(
   ctx: RunContext,
   client: KubernetesClient,
   removed: Outputs,
   found: KubernetesObject,
 ): Promise<void> {
+  const { namespace, name, data } = removed;
+  const record = currentRecord(found, removed);
+  const edited = editedKeys(found, record, data);
   const annotations = ownAnnotations(found.metadata.annotations);
-  const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found));
-  // A component that only moves to another Secret keeps its key.
-  const isRevert = since !== undefined && ctx.accesses.secretOf(removed.resource).declared === undefined;
-  if (isRevert) annotations[overwrittenAnnotation] = since;
-  const restartWorkloads = isRevert && removed.restartWorkloads === true;
-  const empty = { namespace: removed.namespace, name: removed.name, data: {}, annotations, restartWorkloads };
-  await rewrite(ctx, client, removed, empty, {});
-  if (isRevert) await waitForReaders(ctx, removed, since);
+  const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found, record, data));
+  // A component that only moves to another Secret keeps its key. After an edit, Pods may have started with any key.
+  const isMoved = ctx.accesses.secretOf(removed.resource).declared !== undefined;
+  const empty = { namespace, name, data: {}, annotations, adoptSecret: true };
+  if (since === undefined || isMoved || edited.length > 0)
+    await rewrite(ctx, client, removed, empty, removed);
+  else await revertAdoption(ctx, client, removed, found, [empty, since]);
   await endAdoption(client, found);
-  const restored = since === undefined ? "" : ", and the values that they had overwritten are restored";
+  const restored = since === undefined ? "" : ", and those that they had overwritten are restored";
+  const kept = edited.length === 0 ? "" : ` The edited values of ${edited.join(", ")} are kept.`;
   ctx.log.info(
-    `Kept ${describe(secretKind, removed)}, which was adopted. The component's keys are removed${restored}.`,
+    `Kept ${describe(secretKind, removed)}, which others use too. The component's values are removed${restored}.${kept}`,
   );
+}
+
+/** A failed delete leaves the state as it was, so no later update would notice that the Secret has changed (DATA-016). */
+async function revertAdoption(
+  ctx: RunContext,
+  client: KubernetesClient,
+  removed: Outputs,
+  found: KubernetesObject,
+  [empty, since]: readonly [SharedContent, string],
+): Promise<void> {
+  const mark = { [overwrittenAnnotation]: since };
+  const restored = { ...empty, ...select(removed, ["restartWorkloads"]) };
+  const advice =
+    `To return them to the earlier values, copy the data of ${describe(secretKind, backupOf(found))} into it, restart ` +
+    "them and repeat the command.";
+  try {
+    await rewrite(
+      ctx,
+      client,
+      removed,
+      { ...restored, annotations: { ...empty.annotations, ...mark } },
+      removed,
+    );
+    await waitForReaders(ctx, removed, since, advice);
+  } catch (error) {
+    const own = { ...contentOf(removed), data: writtenData(found, removed) };
+    await rewrite(ctx, client, removed, own, { annotations: mark }).catch((failure: unknown) => {
+      const text = "may have its earlier values. To keep the component, run `pulumi up --refresh` with it.";
+      ctx.log.warn("Secret", pathOf(removed), `${text} ${errorDetail(failure)}`);
+    });
+    throw error;
+  }
 }
 
 /** Writes other content to the Secret of a removed resource. */
@@ -270,13 +331,15 @@ async function rewrite(
   ctx: RunContext,
   client: KubernetesClient,
   removed: Outputs,
-  content: DataObjectContent,
-  former: WrittenMetadata,
+  content: SharedContent,
+  former: Written,
 ): Promise<void> {
   const marked = await withPendingRestart(client, content);
   const written = await writeDataObject(client, secretFormat, marked, former, async (found) => {
     if (!(await isOwnSecret(ctx, found, removed))) throw foreignSecretError(found);
-    return isAdopted(found) ? prepareAdoptedWrite(client, found, marked, former) : undefined;
+    if (!isShared(found, content)) return undefined;
+    const record = currentRecord(found, removed, content);
+    return prepareAdoptedWrite(ctx.log, client, [found, record], marked, former);
   });
   // Times have whole seconds, and a Pod that starts in the second of this write counts as holding the removed key.
   if (restartDrift(written).length > 0) await pause(1000);
@@ -284,9 +347,14 @@ async function rewrite(
 }
 
 /** The removed key is revoked next. Only this check can tell its Pods from those with the restored key. */
-async function waitForReaders(ctx: RunContext, removed: Outputs, since: string): Promise<void> {
+async function waitForReaders(
+  ctx: RunContext,
+  removed: Outputs,
+  since: string,
+  advice?: string,
+): Promise<void> {
   ctx.accesses.recordSecret(removed.resource, { deleted: undefined });
-  await requireNoReadersSince(ctx, removed, Date.parse(since));
+  await requireNoReadersSince(ctx, removed, Date.parse(since), advice);
 }
 
 function recordOf(live: KubernetesObject | undefined): Pick<Outputs, "uid" | "adopted"> {
@@ -302,6 +370,7 @@ function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
   const { kubernetes, namespace, name, stack, resource, data, clusterUid = null, uid, drift } = outputs;
   return {
     ...(outputs.adopted === true && { adopted: true }),
+    ...(outputs.adoptSecret === true && { adoptSecret: true }),
     ...select(outputs, [
       "labels",
       "annotations",
@@ -319,7 +388,8 @@ function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
     clusterUid,
     uid,
     drift,
-    schemaVersion: stateFormat,
+    // Release 0.4.0 would delete the Secret, and 0.5.0 would overwrite values that others have written.
+    schemaVersion: stateFormatFor(outputs.adopted === true || outputs.adoptSecret === true),
   };
 }
 

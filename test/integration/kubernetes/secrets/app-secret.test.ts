@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import { adoptedAnnotation } from "../../../../provider/kubernetes/adoption";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { withNulls } from "../../../../provider/kubernetes/metadata";
 import { podKind, secretKind } from "../../../../provider/kubernetes/object";
+import { ownAnnotations } from "../../../../provider/resources/kubernetes/adopted-secret";
 import { createProvider } from "../../../../provider/resources/kubernetes/app-secret";
 import { assertCode, errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
@@ -56,7 +59,7 @@ describe("the Secret of an AppBucket", function () {
   it("is created again after a kill, updated in place and deleted", async () => {
     const first = await created();
     const outputs = await created();
-    assert.equal(outputs["uid"], first["uid"]);
+    assert.deepEqual([outputs["uid"], outputs["schemaVersion"]], [first["uid"], 1]);
     assert.equal((await secret.diff(outputs, inputs)).changes, false);
     const updated = await secret.update(outputs, { ...inputs, data: { OTHER: "second-value" } });
     assert.deepEqual([updated["uid"], await liveData()], [first["uid"], { OTHER: "second-value" }]);
@@ -192,6 +195,7 @@ describe("the Secret of an AppBucket", function () {
     const ours = { KEY: "first-value", ADDED: "added-value" };
     const backup = () => ({ namespace: inputs.namespace, name: "photos-before-adoption" });
     const edit = (patch: object) => kube.client.patch(secretKind, inputs, patch);
+    const annotated = (annotations: object) => ({ metadata: { annotations } });
     const secrets = async () =>
       (await kube.client.list(secretKind, { namespace: inputs.namespace })).map(
         ({ metadata: { uid, labels, annotations }, data }) => ({ uid, labels, annotations, data }),
@@ -239,7 +243,8 @@ describe("the Secret of an AppBucket", function () {
       );
       assert.equal((await secret.diff(refreshed, inputs)).changes, false);
       await edit({ stringData: { KEY: "edited" } });
-      const drifted = (await secret.read(outputs)).outputs;
+      const drifted = (await secret.read((await secret.read(outputs)).outputs)).outputs;
+      assert.doesNotMatch(JSON.stringify(drifted), /edited/);
       assert.deepEqual(drifted["drift"], ["data key KEY was changed"]);
       await secret.update(drifted, { ...inputs, data: { KEY: "second-value" } });
       assert.deepEqual(await liveData(), { ...original, KEY: "second-value", LATER: "later-value" });
@@ -250,14 +255,6 @@ describe("the Secret of an AppBucket", function () {
       await kube.client.delete(secretKind, backup());
       await remove(outputs);
       assert.deepEqual(await liveData(), { OTHER: original.OTHER });
-    });
-
-    it("creates and deletes a Secret that does not exist", async () => {
-      await kube.client.delete(secretKind, inputs);
-      const outputs = await created();
-      assert.deepEqual(await liveData(), ours);
-      await remove(outputs);
-      assert.deepEqual(await secrets(), []);
     });
 
     it("keeps the other keys when a rename without an alias is reverted", async () => {
@@ -273,24 +270,139 @@ describe("the Secret of an AppBucket", function () {
       assert.deepEqual(await liveData(), original);
     });
 
-    it("stops a revert before the new key is revoked, until no Pod has it", async () => {
+    it("[DATA-016] keeps its key after a removal that fails under a Pod, and the advice completes it", async () => {
       const before = await secrets();
       await startPod("early");
       await nextSecond();
       const outputs = await created();
-      const pod = await startPod("late");
-      const namesOnlyLate = errorWith("RevertedKeyInUse", `use it: Pod ${inputs.namespace}/late.`);
-      await assert.rejects(remove(outputs), namesOnlyLate);
-      assert.deepEqual(await liveData(), original);
-      await nextSecond();
-      await startPod("restarted");
-      await assert.rejects(remove(outputs), namesOnlyLate);
+      const [adopted, pod] = [await secrets(), await startPod("late")];
+      const namesOnlyLate = errorWith(
+        "RevertedKeyInUse",
+        `use it: Pod ${inputs.namespace}/late.`,
+        backup().name,
+      );
+      for (let attempt = 0; attempt < 2; attempt += 1) {
+        await assert.rejects(remove(outputs), namesOnlyLate);
+        assert.deepEqual(await secrets(), adopted);
+      }
+      await edit({ data: (await kube.client.get(secretKind, backup()))?.["data"] });
       await kube.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+      await startPod("restarted");
       await remove(outputs);
       assert.deepEqual(await secrets(), before);
     });
 
-    const annotated = (annotations: object) => ({ metadata: { annotations } });
+    /** Turns the Secret and its state into those of release 0.5.0. */
+    async function asOfRelease5(outputs: Properties): Promise<Properties> {
+      const { adoptSecret: _, adopted, ...rest } = outputs;
+      const text = (await live())?.metadata.annotations?.[adoptedAnnotation] ?? "";
+      const { digests: __, created: isCreated, ...record } = JSON.parse(text) as Properties;
+      await edit(annotated({ [adoptedAnnotation]: isCreated === true ? null : JSON.stringify(record) }));
+      return { ...rest, ...(isCreated !== true && { adopted }), schemaVersion: 1 };
+    }
+
+    for (const [release, stateOf] of Object.entries({
+      "this release": () => created(),
+      "release 0.5.0": async () => asOfRelease5(await created()),
+    })) {
+      it(`[DATA-007] leaves the values that the team wrote over those of ${release}`, async () => {
+        const outputs = await stateOf();
+        await edit({ stringData: { KEY: "own-key" }, metadata: { labels: { team: "own-team" } } });
+        await startPod("restarted");
+        const lines = await remove((await secret.read(outputs)).outputs);
+        assert.match(lines.join(), /edited values of KEY are kept/);
+        assert.deepEqual(await liveData(), { ...original, KEY: "own-key" });
+        assert.deepEqual(
+          (await secrets()).map(({ labels, annotations }) => [labels, annotations]),
+          [[{ team: "own-team" }, { note: "kept" }]],
+        );
+      });
+
+      describe(`if ${release} has created the Secret`, () => {
+        const session = { SESSION_KEY: "session-value" };
+        let outputs: Properties;
+        const storedInputs = (stored: object | undefined) => {
+          const entries = stored && [{ inputs: stored, outputs: { uid: outputs["uid"] } }];
+          ctx.state.resources = () => Promise.resolve(entries);
+        };
+
+        beforeEach(async () => {
+          await kube.client.delete(secretKind, inputs);
+          outputs = await stateOf();
+        });
+
+        it("[DATA-007] keeps an added value through a refresh, a rotation and a removal", async () => {
+          await edit({ stringData: session });
+          const refreshed = (await secret.read(outputs)).outputs;
+          assert.equal(refreshed["schemaVersion"], outputs["schemaVersion"]);
+          assert.equal((await secret.diff(refreshed, inputs)).changes, false);
+          const rotated = await secret.update(refreshed, { ...inputs, data: { KEY: "second-value" } });
+          assert.deepEqual(await liveData(), { ...session, KEY: "second-value" });
+          assert.deepEqual([rotated["schemaVersion"], (await secrets()).length], [2, 1]);
+          await remove(rotated);
+          const data = secretFormat.encode(session.SESSION_KEY);
+          assert.deepEqual(await secrets(), [
+            { uid: outputs["uid"], labels: undefined, annotations: undefined, data: { SESSION_KEY: data } },
+          ]);
+        });
+
+        for (const [title, stored] of Object.entries({ known: { adoptSecret: true }, unknown: undefined })) {
+          it(`keeps an added value in a removal without a write, if the stored inputs are ${title}`, async () => {
+            await edit({ stringData: session });
+            storedInputs(stored);
+            await secret.delete(outputs);
+            assert.deepEqual(await liveData(), session);
+          });
+        }
+
+        it("deletes it if it has only the component's values", async () => {
+          await secret.update(outputs, { ...inputs, data: { KEY: "second-value" } });
+          await remove(outputs);
+          assert.deepEqual(await secrets(), []);
+        });
+      });
+    }
+
+    it("backs up an edited value that a rotation overwrites, and never its own", async () => {
+      const outputs = await created();
+      await edit({ stringData: { KEY: "own-key" } });
+      const data = { KEY: "second-value", ADDED: "second-added" };
+      const lines = await printed(() => secret.update(outputs, { ...inputs, data }));
+      assert.match(lines.join(), /edited values of KEY\./);
+      await edit({
+        metadata: { annotations: withNulls(ownAnnotations((await live())?.metadata.annotations)) },
+      });
+      await remove(await created({ data }));
+      assert.deepEqual(await liveData(), { ...original, KEY: "own-key" });
+    });
+
+    it("recreates a Secret of its own that was made immutable, unless others have added to it", async () => {
+      await kube.client.delete(secretKind, inputs);
+      const outputs = await created();
+      await edit({ immutable: true });
+      const rotated = await secret.update(outputs, { ...inputs, data: { KEY: "second-value" } });
+      await edit({ stringData: { OTHER: "other-value" }, immutable: true });
+      await assert.rejects(secret.update(rotated, inputs), errorWith("KubernetesRejected"));
+      assert.deepEqual(await liveData(), { KEY: "second-value", OTHER: "other-value" });
+    });
+
+    it("[DATA-007] rejects the Secret of a Driver's administrator, if an entry would collide", async () => {
+      const before = await secrets();
+      const declareDriver = (adminTokenKey: string, name = inputs.name) => {
+        const { kubeconfig } = kube;
+        const credentialsFromSecret = { namespace: inputs.namespace, name, kubeconfig, adminTokenKey };
+        const s3 = { provider: "garage", endpoint: "http://127.0.0.1:1", credentialsFromSecret } as const;
+        ctx.drivers.record({ contract: "cosi.v1alpha1", driverName: "s3", seed: "seed", s3 });
+      };
+      declareDriver("KEY");
+      await assert.rejects(created(), errorWith("ForeignObject", "its KEY.", "s3.credentialsFromSecret"));
+      assert.deepEqual(await secrets(), before);
+      for (const [key, name] of [["OTHER"], ["KEY", "copy"]] as const) {
+        declareDriver(key, name);
+        await remove(await created());
+      }
+    });
+
     const argo = "argocd.argoproj.io/tracking-id";
     const owner = { apiVersion: "bitnami.com/v1alpha1", kind: "SealedSecret", name: "sealed", uid: "1" };
     for (const [reason, obstacle, remedy] of [
