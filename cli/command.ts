@@ -7,6 +7,8 @@ export interface Terminal {
   /** True if `err` is a terminal that can show progress. */
   readonly interactive: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** The working directory. Without one, no command looks for a project. */
+  readonly folder?: string;
   /** Aborted on Ctrl-C or a termination signal. */
   readonly interrupt: AbortSignal;
 }

@@ -19,6 +19,7 @@ runCommandLine(args, {
   input: process.stdin.isTTY ? undefined : (maxMiB) => readStreamText(process.stdin, "the input", maxMiB),
   interactive: process.stderr.isTTY,
   environment: process.env,
+  folder: process.cwd(),
   interrupt: interrupt.signal,
 }).then(
   (code) => {

@@ -20,7 +20,7 @@ export type PulumiResult =
  */
 export async function runPulumi(
   args: readonly string[],
-  { environment, interrupt }: Pick<Terminal, "environment" | "interrupt">,
+  { environment, folder, interrupt }: Pick<Terminal, "environment" | "folder" | "interrupt">,
 ): Promise<PulumiResult> {
   const command = args
     .slice(0, 2)
@@ -29,6 +29,7 @@ export async function runPulumi(
   const all = [...args.slice(0, 2), "--non-interactive", ...args.slice(2)];
   const cli = spawn("pulumi", all, {
     stdio: ["ignore", "pipe", "pipe"],
+    cwd: folder,
     env: { ...environment },
     signal: interrupt,
   });

@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
 import { errorText } from "../../provider/util/error-text";
-import type { Command, Terminal } from "../command";
+import type { Command } from "../command";
 import { exitCodes } from "../exit-codes";
+import { exportState } from "../exported-state";
 import { InputError, limitsText, maxStackMiB } from "../input";
-import { runPulumi } from "../run-pulumi";
 import { parseStackArguments, readStackSource } from "../stack-source";
 import { UsageError } from "../usage-error";
 import { collapseSimilar } from "./collapse";
@@ -58,7 +58,7 @@ export const graphCommand: Command = {
     if (format !== "mermaid" && format !== "svg") {
       throw new UsageError(`Invalid --format ${JSON.stringify(format)}. Use one of: mermaid, svg.`);
     }
-    const resources = readResources(...(await readStackSource(source, terminal, runExport)));
+    const resources = readResources(...(await readStackSource(source, terminal, exportState)));
     const diagram = buildDiagram(buildGraph(resources), values);
     const text = format === "svg" ? renderSvg(diagram) : renderMermaid(diagram);
     if (out === undefined) terminal.out(text);
@@ -76,12 +76,6 @@ function buildDiagram(graph: StackGraph, { order, all }: { order: boolean; all: 
     );
   }
   return orderDiagram(graph, all);
-}
-
-async function runExport(args: readonly string[], terminal: Terminal): Promise<string> {
-  const result = await runPulumi(["stack", "export", ...args], terminal);
-  if (!result.ok) throw new InputError(result.problem);
-  return result.stdout;
 }
 
 function writeFile(file: string, text: string): void {

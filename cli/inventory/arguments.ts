@@ -5,6 +5,8 @@ export interface InventoryArguments {
   readonly help: false;
   /** Paths, or `-` for standard input. */
   readonly states: readonly string[];
+  /** Without states, the stack to export. @default the current one */
+  readonly stack?: string | undefined;
   readonly cluster: ClusterInputs;
   /** Selects a Driver of the states. */
   readonly driver: string | undefined;
@@ -15,6 +17,7 @@ export interface InventoryArguments {
 const flags = {
   ...clusterFlags,
   state: { type: "string", multiple: true },
+  stack: { type: "string", short: "s" },
   driver: { type: "string" },
   json: { type: "boolean", default: false },
   adopt: { type: "string", multiple: true },
@@ -41,15 +44,24 @@ export function readInventoryArguments(
     }
     if (token.value !== undefined) list?.add(token.value);
   }
-  const { driver, json, out: folder } = values;
+  const { stack, driver, json, out: folder } = values;
+  if (stack !== undefined && states.size > 0) throw new UsageError("Pass either --stack or --state.");
   const cluster = readClusterFlags(values);
   if (driver !== undefined && (values.service ?? values.secret) !== undefined)
     throw new UsageError("--driver cannot be used with --service or --secret.");
   if (names.size === 0) {
     if (folder !== undefined) throw new UsageError("--out requires --adopt with the names of the buckets.");
-    return { help: false, states: [...states], cluster, driver, json, adopt: undefined };
+    return { help: false, states: [...states], stack, cluster, driver, json, adopt: undefined };
   }
   if (!folder) throw new UsageError("--adopt requires --out, for example --out adopted.");
   if (json) throw new UsageError("--json cannot be used with --adopt.");
-  return { help: false, states: [...states], cluster, driver, json, adopt: { names: [...names], folder } };
+  return {
+    help: false,
+    states: [...states],
+    stack,
+    cluster,
+    driver,
+    json,
+    adopt: { names: [...names], folder },
+  };
 }

@@ -120,6 +120,7 @@ export async function withClusterStore<T>(
     err(`${printable(line)}\n`);
   });
   const pool = { log, clusters: new ClusterPool(log), cancelled: interrupt };
+  pool.clusters.useStackConfig(driver?.config ?? {});
   try {
     const settings = { s3, clusterUid: service?.clusterUid ?? null, connectTimeoutSeconds };
     const names = driver ? undefined : flagNames;

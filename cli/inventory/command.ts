@@ -1,29 +1,32 @@
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
-import { limitsText, maxStackMiB, readFileText } from "../input";
+import { readClusterConfig } from "../exported-state";
+import { limitsText, maxStackMiB } from "../input";
 import { oneLine, printable } from "../printable";
-import { UsageError } from "../usage-error";
 import { adoptBuckets } from "./adopt";
 import { readInventoryArguments } from "./arguments";
 import { withClusterStore } from "./cluster";
+import { readStates } from "./read-states";
 import { publicInputs, selectDriver } from "./stack-driver";
-import { States } from "./states";
+import type { States } from "./states";
 import { classifyAccount, classifyBucket } from "./status";
 import { type OpenStore, type Scan, scanAccounts, scanBuckets, withStore } from "./store";
 import { renderTable } from "./table";
 
-const help = `Usage: pulumi-cosi inventory [--state <file>...] [--json]
+const help = `Usage: pulumi-cosi inventory [--stack <name> | --state <file>...] [--json]
        pulumi-cosi inventory --adopt <bucket>... --out <folder>
 
 List the buckets and accounts of an S3 store, or generate a program that adopts buckets.
-It changes no bucket or account and prints no secrets.
+It changes no bucket or account and prints no secrets. In a project's folder, it reads the
+stack's state from Pulumi.
 
 Examples:
-  pulumi stack export | pulumi-cosi inventory --state -
+  pulumi-cosi inventory
   pulumi-cosi inventory --state dev.json prod.json --json
   pulumi-cosi inventory --adopt photos logs --out adopted
 
 Options:
+  --stack <name>        The stack (default: the current one)
   --state <file>...     Output of pulumi stack export, or - for standard input
   --driver <name>       The Driver whose store to list, if the states use several
   --json                Print JSON instead of tables
@@ -65,14 +68,16 @@ export const inventoryCommand: Command = {
       terminal.out(help);
       return exitCodes.ok;
     }
-    const states = await readStates(options.states, terminal);
+    const states = await readStates(options, terminal);
     const warn = (text: string) => {
       terminal.err(`warning: ${printable(oneLine(text))}\n`);
     };
     states.warnings.forEach(warn);
     const driver = selectDriver(states.drivers, options, terminal.environment);
     const cluster = driver ? publicInputs(driver) : options.cluster;
-    return withClusterStore(cluster, driver, terminal, (environment) =>
+    const usesCluster = (driver?.s3.service ?? driver?.s3.credentialsFromSecret) !== undefined;
+    const config = states.isFromPulumi && usesCluster ? await readClusterConfig(options.stack, terminal) : {};
+    return withClusterStore(cluster, driver && { ...driver, config }, terminal, (environment) =>
       withStore(environment, async (store) => {
         if (options.adopt === undefined) return list(store, states, options.json, terminal, warn);
         terminal.out(
@@ -89,17 +94,6 @@ export const inventoryCommand: Command = {
     );
   },
 };
-
-async function readStates(files: readonly string[], { input }: Terminal): Promise<States> {
-  const states = new States();
-  for (const file of files) {
-    if (file !== "-") states.add(await readFileText(file, maxStackMiB), file);
-    else if (input !== undefined) states.add(await input(maxStackMiB), "the input");
-    else
-      throw new UsageError("Nothing is piped in for --state -. Pipe in pulumi stack export, or pass a file.");
-  }
-  return states;
-}
 
 async function list(
   store: OpenStore,

@@ -1,6 +1,7 @@
 // Takes the store from a Driver of the given states.
 import { type Environment, optional } from "../../drivers/common/environment";
 import { s3Location, s3Variables, type S3Settings } from "../../provider/driver/s3-settings";
+import type { StackConfig } from "../../provider/kubernetes/cluster-pool";
 import { canonical, isRecord, readStringMap, withoutNulls } from "../../provider/util/values";
 import { containsHidden, isHidden, readable } from "../review/values";
 import { UsageError } from "../usage-error";
@@ -17,20 +18,29 @@ export interface StoredDriver {
 export interface StackDriver {
   readonly s3: S3Settings;
   readonly environment: Environment;
+  readonly config?: StackConfig;
+}
+
+/** True if a flag or a variable names the store or its Secret. */
+export function isStoreGiven({ cluster }: InventoryArguments, shell: Environment): boolean {
+  return (
+    (cluster.service ?? cluster.credentialsFromSecret ?? optional(shell, s3Variables.endpoint)) !== undefined
+  );
 }
 
 /** Returns `undefined` if the flags or the variables configure the store. @throws UsageError */
 export function selectDriver(
   drivers: readonly StoredDriver[],
-  { driver: name, cluster }: InventoryArguments,
+  options: InventoryArguments,
   shell: Environment,
 ): StackDriver | undefined {
-  const given = cluster.service ?? cluster.credentialsFromSecret ?? optional(shell, s3Variables.endpoint);
+  const { driver: name } = options;
   // The variables select Amazon S3 with a region alone.
   const isAmazon =
     optional(shell, s3Variables.region) !== undefined &&
     drivers.some(({ properties: { s3 } }) => !isHidden(s3) && !hasAddress(s3));
-  if (name === undefined && (given !== undefined || isAmazon || drivers.length === 0)) return undefined;
+  if (name === undefined && (isStoreGiven(options, shell) || isAmazon || drivers.length === 0))
+    return undefined;
   const matches = drivers.filter(({ path }) => name === undefined || `/${path}`.endsWith(`/${name}`));
   const choices = drivers.map(({ path }) => path).join(", ") || "none";
   const [first] = matches;

@@ -2,12 +2,11 @@ import { accountNameOf } from "../../drivers/s3/contracts/cosi-2020-07/account-n
 import { plainUserName } from "../../drivers/s3/core/user-names";
 import { ownerOf } from "../../provider/contracts/metadata";
 import { resourceTypes, typeName } from "../../provider/models/descriptors";
-import { isRecord, isSecretOutput, mapValues, tryParseJson } from "../../provider/util/values";
-import { InputError, parsePulumiJson, snapshotOf } from "../input";
+import { resourcesIn, withoutSecretWrappers } from "../exported-state";
 import { waitingKeys } from "../review/old-keys";
 import { readState } from "../review/preview";
 import { grantsAtCreate, nameOfUrn, typeOfUrn } from "../review/resources";
-import { hiddenOrValue, isHidden, knownProperties, readable } from "../review/values";
+import { containsHidden, hiddenOrValue, isHidden, knownProperties, readable } from "../review/values";
 import { originOf } from "../../provider/contracts/origin";
 import type { StoredDriver } from "./stack-driver";
 
@@ -34,6 +33,10 @@ export class States {
   readonly owners = new Map<string, string>();
   readonly drivers: StoredDriver[] = [];
   readonly warnings: string[] = [];
+  /** An encrypted value identifies a resource or configures a store. */
+  needsSecrets = false;
+  /** The command has exported the state itself, so it can also read the stack's configuration. */
+  isFromPulumi = false;
 
   /**
    * Adds the output of `pulumi stack export`, or a checkpoint file of a state backend.
@@ -41,8 +44,10 @@ export class States {
    * @throws InputError
    */
   add(text: string, source: string): void {
-    const resources = resourcesIn(text, source);
+    const resources = Object.values(resourcesIn(text, source)).flat().map(withoutSecretWrappers);
     const hidden = resources.filter((resource) => !this.#addResource(resource));
+    this.needsSecrets ||=
+      hidden.length > 0 || this.drivers.some(({ properties }) => containsHidden(properties["s3"]));
     if (resources.length === 0) {
       this.warnings.push(
         `${source} has no resources. Buckets that a destroyed stack retained are listed as other-stack.`,
@@ -119,28 +124,4 @@ class Index {
   get(name: string | undefined): readonly StateResource[] {
     return (name === undefined ? undefined : this.#byName.get(name)) ?? [];
   }
-}
-
-/** Includes the resources of interrupted operations, which the next update completes. */
-function resourcesIn(text: string, source: string): Record<string, unknown>[] {
-  const advice = "Pass the complete output of pulumi stack export.";
-  const snapshot = snapshotOf(parsePulumiJson(text, source, advice));
-  const { resources, pending_operations: operations } = isRecord(snapshot) ? snapshot : {};
-  const [current, pending] = [resources ?? [], operations ?? []];
-  if (isRecord(snapshot) && Array.isArray(current) && Array.isArray(pending)) {
-    const all: unknown[] = [current, pending.map((each) => hiddenOrValue(each, "resource"))].flat();
-    if (all.every((each) => isRecord(each) && typeof each["urn"] === "string"))
-      return all.map(withoutSecretWrappers).filter(isRecord);
-  }
-  throw new InputError(`${source} is not the state of a Pulumi stack. ${advice}`);
-}
-
-/** Unwraps the secrets of `--show-secrets`. Encrypted ones stay hidden. */
-function withoutSecretWrappers(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutSecretWrappers);
-  if (!isRecord(value)) return value;
-  const { plaintext } = value;
-  if (isSecretOutput(value) && typeof plaintext === "string")
-    return withoutSecretWrappers(tryParseJson(plaintext));
-  return mapValues(value, withoutSecretWrappers);
 }

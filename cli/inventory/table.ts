@@ -1,5 +1,5 @@
 import { type Origin, originOf } from "../../provider/contracts/origin";
-import { oneLine, printable } from "../printable";
+import { alignedLines } from "../columns";
 import { revokeNowAdvice } from "../review/old-keys";
 import { type InventoryEntry, statuses } from "./status";
 
@@ -20,19 +20,8 @@ export function renderTable(noun: "bucket" | "account", entries: readonly Invent
   };
   const rows = groups
     .flatMap(([, group]) => group)
-    .map((entry) =>
-      Object.values(columns).map((column) => printable(oneLine(column(entry) ?? "-")).replaceAll("\t", " ")),
-    );
-  const all = [Object.keys(columns), ...rows];
-  const widths = Object.keys(columns).map((_, index) =>
-    all.reduce((width, row) => Math.max(width, row[index]?.length ?? 0), 0),
-  );
-  const lines = all.map((row) =>
-    row
-      .map((cell, index) => cell.padEnd(widths[index] ?? 0))
-      .join("  ")
-      .trimEnd(),
-  );
+    .map((entry) => Object.values(columns).map((column) => column(entry) ?? "-"));
+  const lines = alignedLines([Object.keys(columns), ...rows]);
   const total = `${entries.length} ${noun}${entries.length === 1 ? "" : "s"}`;
   const advice = entries.some(({ replacedAt }) => replacedAt !== undefined)
     ? `An update revokes a waiting key once its overlap has ended and its Pods have restarted; ${revokeNowAdvice}.\n`
