@@ -2,7 +2,7 @@
 import { isRecord } from "../../util/values";
 
 /** Outputs of an access. They are untyped, because `review` reads them from a preview. */
-type ExpiryOutputs = Readonly<Partial<Record<"expiry" | "grantedAt" | "issued" | "renewal", unknown>>>;
+export type ExpiryOutputs = Readonly<Partial<Record<"expiry" | "grantedAt" | "issued" | "renewal", unknown>>>;
 
 /** A token that has expired or is in the last third of its lifetime. */
 interface ExpiringToken {
@@ -18,16 +18,24 @@ const minimumLifetimeMinutes = 10;
 /** The renewal window if the state has no grant time. */
 const defaultWindowMilliseconds = 86_400_000;
 
-export function expiringToken(
-  { expiry, grantedAt, issued = null, renewal }: ExpiryOutputs,
-  now = Date.now(),
-): ExpiringToken | undefined {
-  const [start, end] = [Date.parse(String(grantedAt)), Date.parse(String(expiry))];
-  const window = Number.isNaN(start) ? defaultWindowMilliseconds : Math.max(end - start, 0) / 3;
-  if (typeof expiry !== "string" || !(now >= end - window)) return undefined;
+export function expiringToken(access: ExpiryOutputs, now = Date.now()): ExpiringToken | undefined {
+  const { expiry } = access;
+  if (typeof expiry !== "string" || !(now >= lastThird(access))) return undefined;
+  return { description: describeExpiry(expiry, now), renews: renewalTime(access) <= now };
+}
+
+/** From when an update renews the token, in milliseconds since the epoch. Infinite if none does. */
+export function renewalTime(access: ExpiryOutputs): number {
+  const { issued = null, renewal } = access;
   const isStalled = isRecord(renewal) && renewal["stalled"] === true;
+  const time = lastThird(access);
   // Credentials that are revoked individually are only rotated.
-  return { description: describeExpiry(expiry, now), renews: issued === null && !isStalled };
+  return issued !== null || isStalled || Number.isNaN(time) ? Infinity : time;
+}
+
+function lastThird({ expiry, grantedAt }: ExpiryOutputs): number {
+  const [start, end] = [Date.parse(String(grantedAt)), Date.parse(String(expiry))];
+  return end - (Number.isNaN(start) ? defaultWindowMilliseconds : Math.max(end - start, 0) / 3);
 }
 
 export function describeExpiry(expiry: string, now = Date.now()): string {

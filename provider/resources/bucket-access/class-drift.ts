@@ -5,7 +5,7 @@ import { select } from "../../util/select";
 import { isRecord } from "../../util/values";
 import { adopted } from "./existing-account";
 import type { AccessInputs } from "./inputs";
-import { dayInMilliseconds } from "./rotation";
+import { rotationTime, timestamp } from "../../keys/key-times";
 import { requiresRoles } from "./service-account";
 
 /** The inputs that an access copies from its class. */
@@ -44,7 +44,7 @@ function whenApplied(olds: Partial<AccessInputs>, checked: AccessInputs): string
     : "with the rotation in this update";
 }
 
-function dueDate({ rotation, rotationSince = "" }: AccessInputs): string {
-  const due = new Date(Date.parse(rotationSince) + Number(rotation?.everyDays) * dayInMilliseconds);
-  return Number.isNaN(due.getTime()) ? "" : ` (due on ${due.toISOString().slice(0, 10)})`;
+function dueDate({ rotation, rotationSince }: AccessInputs): string {
+  const due = timestamp(rotationTime(rotationSince, rotation));
+  return due === null ? "" : ` (due on ${due.slice(0, 10)})`;
 }

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { maximumNameLength } from "../../contracts/fields/naming";
+import { rotationTime } from "../../keys/key-times";
 import { isTriggered, type RotationSchedule } from "../../keys/waiting-key";
 import { isUnknown } from "../../util/values";
 
@@ -11,7 +12,6 @@ export interface Rotation extends RotationSchedule {
   firstName: string;
 }
 
-export const dayInMilliseconds = 86_400_000;
 /** One year. */
 const maxOverlapHours = 8760;
 
@@ -39,19 +39,10 @@ export function planRotation(
     return kept;
   }
   const { generation = 0, since = now.toISOString() } = known ?? {};
-  if (olds !== undefined && (isTriggered(known, news) || isDue(known, news, now))) {
+  if (olds !== undefined && (isTriggered(known, news) || now.getTime() >= rotationTime(known?.since, news))) {
     return { ...news, generation: generation + 1, since: now.toISOString() };
   }
   return { ...news, generation, since };
-}
-
-function isDue(
-  known: { readonly since?: string | undefined } | undefined,
-  { everyDays }: RotationSchedule,
-  now: Date,
-): boolean {
-  if (known?.since === undefined || typeof everyDays !== "number" || isUnknown(everyDays)) return false;
-  return now.getTime() >= Date.parse(known.since) + everyDays * dayInMilliseconds;
 }
 
 /** The account name of a generation. The hash avoids collisions with names that users choose. */
