@@ -12,6 +12,12 @@ export interface ClusterOptions {
   readonly tls?: { readonly cert: string; readonly key: string };
   /** The folder of `initdb` and `postgres`. @default those of the npm package */
   readonly installation?: string;
+  /** Client certificates from this CA, as PEM, authenticate the role `user`. Needs `tls`. */
+  readonly clientCertificates?: { readonly ca: string; readonly user: string };
+  /** Runs after `initdb`, for example to upgrade another server's data into the new folder. */
+  readonly beforeStart?: (data: string) => Promise<void>;
+  /** The superuser's password. @default a random one */
+  readonly password?: string;
   /** Additional `postgresql.conf` settings. */
   readonly settings?: Readonly<Record<string, string>>;
 }
@@ -33,7 +39,7 @@ export interface Cluster {
 export async function prepareCluster(
   folder: string,
   access: PostgresAccess,
-  { tls, installation, settings = {} }: ClusterOptions = {},
+  { tls, installation, clientCertificates, beforeStart, settings = {} }: ClusterOptions = {},
 ): Promise<Cluster> {
   const identity = serverIdentity();
   // Do not inherit the environment, whose `PG…` variables the programs would read.
@@ -58,6 +64,11 @@ export async function prepareCluster(
     { cwd: folder, env, ...identity },
   );
   await rm(passwordFile);
+  await beforeStart?.(data);
+  if (clientCertificates !== undefined) {
+    const rules = `hostssl all ${clientCertificates.user} all cert\nhost all all all scram-sha-256\n`;
+    await writeFor(identity, join(data, "pg_hba.conf"), rules);
+  }
   const all = {
     listen_addresses: access.host,
     port: `${access.port}`,
@@ -74,6 +85,9 @@ export async function prepareCluster(
           ssl_cert_file: await writeFor(identity, join(folder, "server.crt"), tls.cert),
           ssl_key_file: await writeFor(identity, join(folder, "server.key"), tls.key),
         }),
+    ...(clientCertificates && {
+      ssl_ca_file: await writeFor(identity, join(folder, "ca.crt"), clientCertificates.ca),
+    }),
     ...settings,
   };
   return {

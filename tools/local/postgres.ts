@@ -38,7 +38,7 @@ async function startAt(port: number, options: ClusterOptions): Promise<LocalPost
     host: "127.0.0.1",
     port,
     user: USER,
-    password: randomBytes(20).toString("hex"),
+    password: options.password ?? randomBytes(20).toString("hex"),
   };
   let server: ManagedProcess | undefined;
   const stop = async () => {

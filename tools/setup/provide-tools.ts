@@ -7,6 +7,7 @@ import {
   providePythonPackages,
 } from "../languages/provide-packages";
 import { provideContainerRuntime } from "../local/node/runtime-programs";
+import { providePgBouncer } from "../local/pgbouncer";
 import { isCephRelease, provideCeph } from "../local/stores/ceph-programs";
 import type { Tool } from "../toolchain/tool";
 import type { Report } from "../toolchain/tool-source";
@@ -97,8 +98,10 @@ async function provide(name: Requirement, report: Report, build: boolean): Promi
   if (name === "go-packages") return provideGoPackages().then(() => "Pulumi's Go SDK");
   const { version, source } = await (name === "containerd"
     ? provideContainerRuntime(report)
-    : isCephRelease(name)
-      ? provideCeph(name, report)
-      : provideTool(name, { report, build }));
+    : name === "pgbouncer"
+      ? providePgBouncer()
+      : isCephRelease(name)
+        ? provideCeph(name, report)
+        : provideTool(name, { report, build }));
   return `${name} ${version}${source === "cache" ? "" : ` (${source})`}`;
 }

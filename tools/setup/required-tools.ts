@@ -9,6 +9,7 @@ export type Requirement =
   | CephRelease
   | "azurite"
   | "containerd"
+  | "pgbouncer"
   | "package-managers"
   | "python-packages"
   | "python-clients"
@@ -55,6 +56,8 @@ export const nodeTools: readonly Requirement[] = ["kube-scheduler", "kubelet", "
 /** The clients of the application suite that only `test:full` runs. */
 const fullSuiteClients: readonly Requirement[] = ["python-clients", "s5cmd", "litestream", "tofu", "duckdb"];
 
+const postgresTools: readonly Requirement[] = ["pgbouncer", "postgres-15", "postgres-pgvector"];
+
 /** Some platforms cannot provide these. Outside CI, the tests that use them are then skipped. */
 export const optionalTools: readonly Requirement[] = [
   "weed-4.18",
@@ -70,6 +73,7 @@ export const optionalTools: readonly Requirement[] = [
   "python3",
   "moto",
   ...fullSuiteClients,
+  ...postgresTools,
   ...nodeTools,
 ];
 
@@ -95,6 +99,7 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
     ...always,
     ...nodeTools,
     ...fullSuiteClients,
+    ...postgresTools,
     "package-managers",
     "azurite",
     "pulumi-language-python",

@@ -40,7 +40,9 @@ export function condaSource(cache: string, env: Readonly<NodeJS.ProcessEnv>): To
               "--override-channels",
               "--channel=conda-forge",
               spec,
-              ...(conda.companions ?? []).map((name) => `${name}==${conda.version}`),
+              ...(conda.companions ?? []).map((name) =>
+                name.includes("==") ? name : `${name}==${conda.version}`,
+              ),
             ];
             if (isOffline(env)) args.push("--offline");
             // micromamba rejects an existing folder that is not an environment.

@@ -29,7 +29,7 @@ export interface CondaRecipe {
   readonly version: string;
   /** @default the name of the tool */
   readonly program?: string;
-  /** Other packages to install with it, in the same version. */
+  /** Other packages to install with it, in the same version unless they are written as `name==version`. */
   readonly companions?: readonly string[];
 }
 

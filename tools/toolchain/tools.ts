@@ -244,6 +244,22 @@ export const tools = {
     release: () => ({ absent: "it is released only as source code" }),
     conda: { package: "postgresql", version: "18.6" },
   },
+  // The server from which the tests upgrade.
+  "postgres-15": {
+    name: "postgres-15",
+    version: "15.18",
+    user: { kind: "own", reason: "the tests copy its whole installation" },
+    release: () => ({ absent: "it is released only as source code" }),
+    conda: { package: "postgresql", version: "15.18", program: "postgres" },
+  },
+  // A server with pgvector. Unlike the one from npm, it also has pg_upgrade. The version is that of pgvector.
+  "postgres-pgvector": {
+    name: "postgres-pgvector",
+    version: "0.8.1",
+    user: { kind: "own", reason: "the tests copy its whole installation" },
+    release: () => ({ absent: "it is released only as source code" }),
+    conda: { package: "pgvector", version: "0.8.1", program: "postgres", companions: ["postgresql==18.6"] },
+  },
   // The relay to a driver in a Pod.
   socat: {
     name: "socat",

@@ -94,6 +94,14 @@ psql linux-x64: it is released only as source code
 psql linux-arm64: it is released only as source code
 psql darwin-x64: it is released only as source code
 psql darwin-arm64: it is released only as source code
+postgres-15 linux-x64: it is released only as source code
+postgres-15 linux-arm64: it is released only as source code
+postgres-15 darwin-x64: it is released only as source code
+postgres-15 darwin-arm64: it is released only as source code
+postgres-pgvector linux-x64: it is released only as source code
+postgres-pgvector linux-arm64: it is released only as source code
+postgres-pgvector darwin-x64: it is released only as source code
+postgres-pgvector darwin-arm64: it is released only as source code
 socat linux-x64: it is released only as source code
 socat linux-arm64: it is released only as source code
 socat darwin-x64: it is released only as source code
