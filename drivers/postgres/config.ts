@@ -1,6 +1,13 @@
 import { dirname, resolve } from "node:path";
 import { certificatesIn } from "../../provider/contracts/credentials/postgres";
-import { clientSslModes, hostFormat, isHost, sslModes } from "../../provider/contracts/postgres-server";
+import {
+  clientSslModes,
+  hostFormat,
+  isHost,
+  isKeyPair,
+  sslModes,
+  verifiesServer,
+} from "../../provider/contracts/postgres-server";
 import { postgresDriverName } from "../../provider/contracts/driver-name";
 import { isExtensionName } from "../../provider/contracts/extension/database-settings";
 import {
@@ -24,7 +31,12 @@ export interface ServerConfig {
   /** A socket that leads to `host`, and the cluster in which that name is valid. */
   readonly forwarding?: { readonly socket: string; readonly cluster: string | undefined };
   readonly user: string;
-  readonly password: string;
+  /** Optional with a certificate. */
+  readonly password: string | undefined;
+  /** The administrator's client certificate and its key, as PEM. */
+  readonly certificate?: { readonly cert: string; readonly key: string };
+  /** For a server that rejects SCRAM verifiers. @default false */
+  readonly sendsPlainPasswords?: boolean;
   /** The database from which others are created and dropped. */
   readonly maintenanceDatabase: string;
   readonly sslMode: SslMode;
@@ -56,6 +68,10 @@ export interface Config {
 /** The specification requires this spelling. */
 const ENDPOINT_VARIABLE = "Deployment_ENDPOINT";
 
+const CERTIFICATE = "POSTGRES_DRIVER_CERTIFICATE";
+const KEY = "POSTGRES_DRIVER_PRIVATE_KEY";
+const PLAIN_PASSWORDS = "POSTGRES_DRIVER_SEND_PLAIN_PASSWORDS";
+
 const DEFAULT_PORT = 5432;
 
 /** Reads and validates the variables listed in README.md. @throws ConfigError */
@@ -78,6 +94,7 @@ const REQUIRED_VARIABLES = {
 function requiredVariable(env: Environment, name: keyof typeof REQUIRED_VARIABLES): string {
   const missing = Object.entries(REQUIRED_VARIABLES)
     .filter(([variable]) => optional(env, variable) === undefined)
+    .filter(([variable]) => variable !== "PGPASSWORD" || optional(env, CERTIFICATE) === undefined)
     .map(([variable, meaning]) => `${variable === name ? "it" : variable} to ${meaning}`);
   return required(env, name, `set ${missing.join(", and ")}`);
 }
@@ -93,12 +110,21 @@ function readServerConfig(env: Environment): ServerConfig {
       : (certificateAuthorities(env, "PGSSLROOTCERT") ?? optional(env, "POSTGRES_DRIVER_CA_BUNDLE"));
   const caCertificates = certificatesIn(authorities);
   const sslRootCert = readRootCert(env, "POSTGRES_DRIVER_CLIENT_SSLROOTCERT", clientSslMode);
+  const certificate = readCertificate(env, sslMode);
+  const sendsPlainPasswords = choice(env, PLAIN_PASSWORDS, ["true", "false"], "false") === "true";
+  if (sendsPlainPasswords && !verifiesServer(host, sslMode, authorities !== undefined))
+    throw new ConfigError(
+      PLAIN_PASSWORDS,
+      "it requires the SSL mode verify-full, or verify-ca with a private CA",
+    );
   return {
     host,
     port,
     ...readForwarding(env),
     user: requiredVariable(env, "PGUSER"),
-    password: requiredVariable(env, "PGPASSWORD"),
+    password: certificate ? optional(env, "PGPASSWORD") : requiredVariable(env, "PGPASSWORD"),
+    ...(certificate && { certificate }),
+    ...(sendsPlainPasswords && { sendsPlainPasswords }),
     maintenanceDatabase: optional(env, "PGDATABASE") ?? "postgres",
     sslMode,
     certificateAuthorities: authorities,
@@ -111,6 +137,17 @@ function readServerConfig(env: Environment): ServerConfig {
       ...(sslRootCert === undefined ? {} : { sslRootCert }),
     },
   };
+}
+
+function readCertificate(env: Environment, sslMode: SslMode): ServerConfig["certificate"] {
+  if ((optional(env, CERTIFICATE) ?? optional(env, KEY)) === undefined) return undefined;
+  const cert = required(env, CERTIFICATE, `set it to the PEM certificate of ${KEY}`);
+  const key = required(env, KEY, `set it to the PEM key of ${CERTIFICATE}`);
+  if (!isKeyPair(cert, key))
+    throw new ConfigError(KEY, `it is not the PEM key of ${CERTIFICATE}, or it has a passphrase`);
+  if (sslMode === "disable")
+    throw new ConfigError(CERTIFICATE, "it requires TLS, but the SSL mode is disable");
+  return { cert, key };
 }
 
 /** As in libpq, `system` requires a host name check, because anybody can get a certificate from a public CA. */

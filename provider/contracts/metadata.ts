@@ -24,6 +24,8 @@ export interface Succession {
   readonly lineage: string;
   /** The name of the latest one, if it is known. */
   readonly replaces?: string | undefined;
+  /** Comma-separated lineages that the access had if it was removed after a rename or a change of mode. */
+  readonly formerLineages?: string | undefined;
 }
 
 /** The value for {@link requestMetadata}. */

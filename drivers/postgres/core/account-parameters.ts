@@ -1,11 +1,12 @@
+import { loginModes } from "../../../provider/contracts/postgres-server";
 import { type Parameters, type Rules, checkParameters, oneOf } from "../../common/parameters";
 import { connectionLimit } from "./deployment-parameters";
 
-export type AccessMode = "readonly" | "readwrite" | "admin";
+export type AccessMode = (typeof loginModes)[number];
 
 /** The keys of a grant and of a revoke's context. */
 const RULES = {
-  mode: oneOf("readonly", "readwrite", "admin"),
+  mode: oneOf(...loginModes),
   onRevoke: oneOf("reassign", "refuse"),
   stableRole: oneOf("true", "false"),
   connectionLimit,
@@ -28,7 +29,7 @@ export function accountSettings(parameters: Parameters): AccountSettings {
   const mode = parameters.get("mode");
   const limit = parameters.get("connectionLimit");
   return {
-    mode: mode === "readonly" || mode === "admin" ? mode : "readwrite",
+    mode: loginModes.find((known) => known === mode) ?? "readwrite",
     keepsOwned: parameters.get("onRevoke") === "refuse",
     hasStableRole: parameters.get("stableRole") === "true",
     connectionLimit: limit === undefined ? undefined : Number(limit),

@@ -9,6 +9,7 @@ import { administratorOf, joinRoles, requireOtherRole } from "./administrator";
 import { findRole, holdingsOf, loginsOf, type FoundRole, type Login } from "./catalog";
 import { changing } from "./changes";
 import type { Deployments } from "./deployments";
+import { findRoleKey } from "./former-roles";
 import { dropIdleHeirs, ensureHeir } from "./heirs";
 import { disableLogin, enableLogin, terminateSessions } from "./login";
 import { checkRoleName, requireNameInDatabase } from "./names";
@@ -18,7 +19,7 @@ import { reassignOwned, reassignToRest, releaseElsewhere, releaseHere, type Role
 import { formatRecord, requireSame, type AccountRecord } from "./record";
 import { carryRestrictions, restrictHeir } from "./restrictions";
 import { retryWhileInUse } from "./retries";
-import { newPassword, scramVerifier } from "./scram";
+import { newPassword } from "./scram";
 import type { Server } from "./server";
 import { toDriverError } from "./server-error";
 import type { Session } from "./session";
@@ -69,7 +70,7 @@ export class Accounts {
       await this.deployments.requireReady(session, deployment);
       const found = await findRole(session, this.driver, account);
       const lineage = (found?.record ?? succession)?.lineage;
-      const record: AccountRecord = {
+      const requested: AccountRecord = {
         kind: "account",
         driver: this.driver,
         deployment,
@@ -79,10 +80,15 @@ export class Accounts {
         leaving: false,
         lineage: lineage === account ? undefined : lineage,
       };
-      const exists = this.#isGranted(found, record);
-      const old = exists ? undefined : succession && (await findPredecessor(session, record, succession));
+      const exists = this.#isGranted(found, requested);
+      const old = exists ? undefined : succession && (await findPredecessor(session, requested, succession));
+      const roleKey =
+        exists || old !== undefined
+          ? (old ?? found)?.record?.roleKey
+          : await findRoleKey(this.server, session, requested, succession);
+      const record = { ...requested, roleKey };
       const password = newPassword();
-      const verifier = await scramVerifier(password);
+      const verifier = await this.server.passwordValue(password);
       const write = async () => {
         await requireNameInDatabase(session, "name", account, deployment);
         const copied = await this.server.connected(deployment, (inside) =>
@@ -181,9 +187,10 @@ export class Accounts {
   async #remove(
     session: Session,
     role: FoundRole,
-    { deployment, account, parameters }: AccountRecord,
+    login: AccountRecord,
     requireFree: RoleRemoval["requireFree"],
   ): Promise<void> {
+    const { deployment, account, parameters } = login;
     const record = { kind: "heir", driver: this.driver, deployment, of: account } as const;
     const removal = { oldOwner: role, record, requireFree };
     const isAdmin = accountSettings(parameters).mode === "admin";
@@ -200,7 +207,7 @@ export class Accounts {
           await releaseHere(inside, session, removal, async () => {
             if (home === undefined) await reassignToRest(inside, removal);
             else if (isAdmin) await this.#reassignToAdmins(inside, role, deployment);
-            else await this.#reassignToHeir(inside, removal);
+            else await this.#reassignToHeir(inside, removal, login);
           });
           await inside.query(sql`DROP ROLE ${identifier(role.name)}`);
           if (keepsName) await leavePlaceholder(inside, { ...record, of: role.name });
@@ -215,13 +222,18 @@ export class Accounts {
     await reassignOwned(inside, role, this.deployments.rolesOf(deployment).admin, []);
   }
 
-  /** The heir gets read access only. Administrators can alter and drop its objects. */
-  async #reassignToHeir(inside: Session, { oldOwner, record }: RoleRemoval): Promise<void> {
+  /** The heir gets read access only, and never more than the login. Administrators can alter and drop its objects. */
+  async #reassignToHeir(
+    inside: Session,
+    { oldOwner, record }: RoleRemoval,
+    login: AccountRecord,
+  ): Promise<void> {
     const { admin, reader } = this.deployments.rolesOf(record.deployment);
     const heir = await ensureHeir(inside, "heir", record, oldOwner);
     await reassignOwned(inside, oldOwner, heir, [oldOwner.name, admin]);
     await restrictHeir(inside, oldOwner.name, heir);
-    await inside.query(sql`GRANT ${identifier(reader)} TO ${identifier(heir)}`);
+    const rights = accountSettings(login.parameters).mode === "connect" ? stableRoles(login).access : reader;
+    if (rights !== undefined) await inside.query(sql`GRANT ${identifier(rights)} TO ${identifier(heir)}`);
     await inside.query(grantMembership(await administratorOf(inside), { of: heir, member: admin }));
   }
 }

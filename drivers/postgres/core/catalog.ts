@@ -1,6 +1,7 @@
 import {
   type AccountRecord,
   type DeploymentRecord,
+  type HeirRecord,
   parseAccountRecord,
   parseDeploymentRecord,
   parseHeirRecord,
@@ -105,6 +106,38 @@ export async function loginsOf(session: Session, driver: string, deployment: str
 /** The sorted role names of a deployment's accounts. */
 export async function accountsOf(session: Session, driver: string, deployment: string): Promise<string[]> {
   return (await loginsOf(session, driver, deployment)).map(({ name }) => name).sort();
+}
+
+/** The stable role of an access. */
+export interface AccessRole {
+  readonly name: string;
+  readonly record: HeirRecord;
+  readonly hasLogin: boolean;
+  /** A row policy names it, or it is a member of a role that one may name. */
+  readonly mayBeRestricted: boolean;
+}
+
+export async function accessRolesOf(
+  session: Session,
+  driver: string,
+  deployment: string,
+): Promise<AccessRole[]> {
+  const roles = await session.query(
+    `SELECT rolname::text AS name, shobj_description(oid, 'pg_authid') AS record,
+      EXISTS (SELECT FROM pg_auth_members
+        WHERE roleid = r.oid AND shobj_description(member, 'pg_authid') LIKE '{"kind":"account"%') AS "hasLogin",
+      EXISTS (SELECT FROM pg_database d WHERE datname::text = $1::text AND (
+        EXISTS (SELECT FROM pg_shdepend WHERE dbid = d.oid AND refobjid = r.oid AND deptype = 'r')
+        OR EXISTS (SELECT FROM pg_auth_members WHERE member = r.oid))) AS "mayBeRestricted"
+      FROM pg_roles r WHERE rolname LIKE 'deployment-access-%' ORDER BY 1`,
+    [deployment],
+  );
+  return roles.flatMap((role) => {
+    const record = parseHeirRecord(textIn(role, "record"));
+    if (record?.driver !== driver || record.deployment !== deployment) return [];
+    const [hasLogin, mayBeRestricted] = [role["hasLogin"] === true, role["mayBeRestricted"] === true];
+    return { name: textIn(role, "name"), record, hasLogin, mayBeRestricted };
+  });
 }
 
 /** Lists up to three user objects. Extension members only count if a non-superuser owns them. */

@@ -1,7 +1,10 @@
 import { OwnerGuard } from "../../common/calls/owner-guard";
+import { DriverError } from "../../common/driver-error";
+import { addAdminOptions, adminOptionRepair } from "./administrator";
 import { findDeployment, findRole } from "./catalog";
 import { deploymentRoles } from "./role-names";
 import type { Server } from "./server";
+import { kindOf, reasonOf } from "./server-error";
 import type { Session } from "./session";
 
 /** The objects that a call changes. */
@@ -35,6 +38,21 @@ export function changing<T>(
         return role?.record?.owner;
       });
     }
-    return task(session);
+    return server.crashes.run([change.verb, ...keys].join(), session, async () => {
+      server.hasAdminOptions ||= await addAdminOptions(session);
+      return task(session).catch((error: unknown) => explainUpgrade(session, error));
+    });
   });
+}
+
+/** Runs only after a denial, because the administrators of some hosted servers need no admin option. */
+async function explainUpgrade(session: Session, error: unknown): Promise<never> {
+  const repair = kindOf(error) === "permission-denied" ? await adminOptionRepair(session) : undefined;
+  if (repair === undefined) throw error;
+  throw new DriverError(
+    "permission-denied",
+    `${reasonOf(error)}; the administrator lacks the admin option on roles that it created before an upgrade from ` +
+      `PostgreSQL 15. Have a superuser run \`${repair}\``,
+    { cause: error },
+  );
 }

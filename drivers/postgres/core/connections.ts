@@ -3,10 +3,13 @@ import { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConnectionOptions, checkServerIdentity } from "node:tls";
 import { Client } from "pg";
+import { errorText } from "../../../provider/util/error-text";
 import { isUntrustedCertificate } from "../../../provider/util/tls-trust";
 import { MisconfiguredError, StoreWrites } from "../../common/calls/misconfiguration";
 import type { Log } from "../../common/log";
 import type { ServerConfig } from "../config";
+import { scramVerifier } from "./scram";
+import { sqlStateOf } from "./server-error";
 import { Session } from "./session";
 
 const CONNECT_TIMEOUT_MS = 10_000;
@@ -44,6 +47,9 @@ const OPTIONS = [
 /** `pg` would otherwise read these from libpq variables. */
 const NOT_FROM_ENVIRONMENT = { sslnegotiation: "postgres", replication: "false" } as const;
 
+const NO_PASSWORD =
+  "the server asks for a password despite the client certificate; set PGPASSWORD, or use the method cert in pg_hba.conf";
+
 /** Connections to a PostgreSQL server, as its administrator. */
 export class Connections {
   constructor(
@@ -55,10 +61,16 @@ export class Connections {
     return this.config.maintenanceDatabase;
   }
 
+  /** The value of `PASSWORD` in a statement. */
+  passwordValue(password: string): Promise<string> {
+    return this.config.sendsPlainPasswords === true ? Promise.resolve(password) : scramVerifier(password);
+  }
+
   /** Runs a task with a connection to a database. */
   async connected<T>(database: string, task: (session: Session) => Promise<T>): Promise<T> {
     const { forwarding } = this.config;
     const socket = forwarding === undefined ? new Socket() : new ForwardedSocket(forwarding.socket);
+    const tls = tlsOptions(this.config);
     const client = new Client({
       ...NOT_FROM_ENVIRONMENT,
       stream: () => socket,
@@ -66,9 +78,9 @@ export class Connections {
       port: this.config.port,
       user: this.config.user,
       // A function, so that `pg` never falls back to a password file.
-      password: () => this.config.password,
+      password: () => this.config.password ?? Promise.reject(new MisconfiguredError(NO_PASSWORD)),
       database,
-      ssl: tlsOptions(this.config),
+      ssl: tls && { ...tls, ...this.config.certificate },
       application_name: "deployment-driver-postgres",
       options: OPTIONS,
       connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
@@ -125,6 +137,15 @@ function explainTls(error: unknown): never {
   if (error instanceof Error && code === "ERR_TLS_CERT_ALTNAME_INVALID")
     throw fault(
       `the server's certificate is for another host (${error.message}); use one of its names in PGHOST`,
+    );
+  // The server sends an alert in the handshake, or an error after it.
+  const isCertificateRejected =
+    /^ERR_SSL_.*ALERT_.*(CERTIFICATE|UNKNOWN_CA)/.test(code) ||
+    (sqlStateOf(error) === "28000" && errorText(error).includes("certificate"));
+  if (isCertificateRejected)
+    throw fault(
+      `the server did not accept a client certificate (${errorText(error).trim()}); set POSTGRES_DRIVER_CERTIFICATE and ` +
+        "POSTGRES_DRIVER_PRIVATE_KEY to a valid one from the server's CA, whose common name is the administrator",
     );
   if (code === "CERT_HAS_EXPIRED")
     throw fault("the server's certificate has expired; renew it, or its authority in PGSSLROOTCERT");

@@ -19,6 +19,7 @@ import { changing } from "./changes";
 import { deploymentSettings, withParameters, type DeploymentSettings } from "./deployment-parameters";
 import { installExtensions, requireExtensions, type Extension } from "./extensions";
 import { dropIdleHeirs, type RoleRef } from "./heirs";
+import { terminateSessionsIn } from "./login";
 import { checkDatabaseName, requireNameInEncoding } from "./names";
 import { describePrepared, preparedIn, rollBackPrepared } from "./prepared";
 import { databasePrivileges, schemaPrivileges } from "./privileges";
@@ -29,7 +30,7 @@ import { allOf, deploymentRoles, type DeploymentRoles } from "./role-names";
 import type { Server } from "./server";
 import { kindOf, reasonOf, sqlStateOf, toDriverError } from "./server-error";
 import type { Session } from "./session";
-import { setConnectionLimit, type Settings } from "./settings";
+import { permittedKeys, setConnectionLimit, type Settings } from "./settings";
 import { identifier, identifiers, literal, sql } from "./sql";
 
 export type DeploymentStatus =
@@ -134,9 +135,10 @@ export class Deployments {
   }
 
   async updateSettings(id: string, wanted: Parameters, keys: readonly string[]): Promise<void> {
-    await changing(this.server, this.driver, { verb: "update", deployment: id }, async (session) =>
-      this.settings.write(session, await this.requireReady(session, id), wanted, keys),
-    );
+    await changing(this.server, this.driver, { verb: "update", deployment: id }, async (session) => {
+      const record = await this.requireReady(session, id);
+      await this.settings.write(session, record, wanted, await permittedKeys(session, record, wanted, keys));
+    });
   }
 
   /** @throws DriverError `not-found` if the driver has no deployment of that id. */
@@ -377,10 +379,7 @@ export class Deployments {
       if (kindOf(error) !== "permission-denied") throw error;
       // FORCE terminates nothing unless this role may signal every backend, including autovacuum workers.
       // A plain DROP stops those workers itself, so only the other sessions need to be terminated here.
-      await session.query(
-        `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = $1 AND usesysid IS NOT NULL`,
-        [name],
-      );
+      await terminateSessionsIn(session, name);
       await this.server.unblock(session, session.query(sql`DROP DATABASE IF EXISTS ${identifier(name)}`));
     }
   }

@@ -1,6 +1,7 @@
 import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
 import { joinRoles } from "./administrator";
+import { accessRolesOf } from "./catalog";
 import { type HeirRecord, formatRecord, parseHeirRecord } from "./record";
 import { heirName } from "./role-names";
 import type { Server } from "./server";
@@ -47,7 +48,10 @@ export async function ensureRole(session: Session, name: string, record: HeirRec
   return name;
 }
 
-/** Drops the heirs that no object refers to and that no account is a member of. */
+/**
+ * Drops the heirs that no object refers to and that no account is a member of. While one access is restricted, the
+ * stable roles of all are kept, so that each access that returns can be told from the restricted one.
+ */
 export async function dropIdleHeirs(
   server: Server,
   session: Session,
@@ -61,7 +65,9 @@ export async function dropIdleHeirs(
       AND NOT EXISTS (SELECT FROM pg_auth_members
         WHERE roleid = r.oid AND shobj_description(member, 'pg_authid') LIKE '{"kind":"account"%')`,
   );
-  for (const role of roles) {
+  const stable = roles.length === 0 ? [] : await accessRolesOf(session, driver, deployment);
+  const kept = stable.some(({ mayBeRestricted }) => mayBeRestricted) ? stable.map(({ name }) => name) : [];
+  for (const role of roles.filter((row) => !kept.includes(textIn(row, "name")))) {
     const record = parseHeirRecord(textIn(role, "record"));
     if (record?.driver !== driver || record.deployment !== deployment) continue;
     const drop = session.query(sql`DROP ROLE IF EXISTS ${identifier(textIn(role, "name"))}`);

@@ -1,11 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { DriverError } from "../../common/driver-error";
+import { quote } from "../../common/text";
 import type { FoundRole } from "./catalog";
 import { preparedBy, rollBackPrepared } from "./prepared";
 import { formatRecord, type AccountRecord } from "./record";
 import { retryWhileAborted } from "./retries";
 import type { Server } from "./server";
-import type { Session } from "./session";
+import { kindOf } from "./server-error";
+import { textIn, type Session } from "./session";
 import { identifier, literal, sql } from "./sql";
 
 /**
@@ -60,5 +62,33 @@ export async function terminateSessions(session: Session, roleOid: string): Prom
       throw new DriverError("aborted", `${open} sessions of the account have not terminated; retry later`);
     }
     await sleep(POLL_MS);
+  }
+}
+
+/** Signals the sessions in a database. @throws DriverError `failed-precondition` naming the roles that it may not signal. */
+export async function terminateSessionsIn(session: Session, database: string): Promise<void> {
+  const sessions = "FROM pg_stat_activity a JOIN pg_roles r ON r.oid = a.usesysid WHERE datname = $1";
+  try {
+    await session.query(`SELECT pg_terminate_backend(pid) ${sessions}`, [database]);
+  } catch (error) {
+    if (kindOf(error) !== "permission-denied") throw error;
+    const blockers = await session.query(
+      `SELECT DISTINCT rolname::text AS name, rolsuper ${sessions}
+        AND (rolsuper OR NOT (pg_has_role(r.oid, 'USAGE') OR pg_has_role('pg_signal_backend', 'USAGE'))) ORDER BY 1`,
+      [database],
+    );
+    // They have disconnected meanwhile.
+    if (blockers.length === 0)
+      throw new DriverError("aborted", "it was in use; retry the call", { cause: error });
+    const roles = blockers.map((row) => `role ${quote(textIn(row, "name"))}`).join(" and ");
+    const right = blockers.some((row) => row["rolsuper"] === true)
+      ? ""
+      : ", or grant pg_signal_backend to the administrator";
+    throw new DriverError(
+      "failed-precondition",
+      `the administrator may not terminate the sessions of ${roles} in it; close them${right}. ` +
+        "If they are PgBouncer's, set its auth_dbname",
+      { cause: error },
+    );
   }
 }

@@ -72,6 +72,8 @@ export function accountPrivileges(
 ): readonly string[] {
   const role = identifier(account);
   switch (mode) {
+    case "connect":
+      return [sql`GRANT CONNECT ON DATABASE ${identifier(database)} TO ${role}`];
     case "readonly":
       return [sql`GRANT ${identifier(roles.reader)} TO ${role}`];
     case "readwrite":

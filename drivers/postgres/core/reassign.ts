@@ -1,5 +1,6 @@
 import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
+import { administratorOf } from "./administrator";
 import { databasesOf, findDeployment, holdingsOf } from "./catalog";
 import { ensureHeir, type RoleRef } from "./heirs";
 import type { HeirRecord } from "./record";
@@ -29,7 +30,8 @@ export async function releaseElsewhere(
   const { oldOwner } = removal;
   for (const database of await databasesOf(session, oldOwner.oid)) {
     await removal.requireFree(session);
-    await session.query(sql`ALTER DATABASE ${identifier(database)} OWNER TO CURRENT_USER`);
+    const { name } = await administratorOf(session);
+    await session.query(sql`ALTER DATABASE ${identifier(database)} OWNER TO ${identifier(name)}`);
   }
   for (const { database } of await holdingsOf(session, oldOwner.oid)) {
     if (database === home || database === undefined) continue;

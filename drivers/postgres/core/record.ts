@@ -38,6 +38,8 @@ export interface AccountRecord {
   readonly leaving: boolean;
   /** The first account of the same access, if that was another one. */
   readonly lineage?: string | undefined;
+  /** The earlier lineage whose stable roles the account has taken over. */
+  readonly roleKey?: string | undefined;
 }
 
 /** Stored on a role that inherits a dropped role's objects, or that outlives a login. */
@@ -47,6 +49,8 @@ export interface HeirRecord {
   readonly deployment: string;
   /** The dropped role. */
   readonly of: string;
+  /** The later lineage that has taken this stable role over. */
+  readonly takenBy?: string | undefined;
 }
 
 export function formatRecord(record: DeploymentRecord | AccountRecord | HeirRecord): string {
@@ -75,11 +79,13 @@ export function parseAccountRecord(comment: string): AccountRecord | undefined {
   if (found?.["kind"] !== "account" || typeof found["account"] !== "string") return undefined;
   const common = parseCommon(found);
   const lineage = typeof found["lineage"] === "string" && { lineage: found["lineage"] };
+  const roleKey = typeof found["roleKey"] === "string" && { roleKey: found["roleKey"] };
   return (
     common && {
       kind: "account",
       ...common,
       ...lineage,
+      ...roleKey,
       account: found["account"],
       leaving: found["leaving"] === true,
     }
@@ -89,10 +95,16 @@ export function parseAccountRecord(comment: string): AccountRecord | undefined {
 export function parseHeirRecord(comment: string): HeirRecord | undefined {
   const found = tryParseRecord(comment);
   if (found?.["kind"] !== "heir") return undefined;
-  const { driver, deployment, of } = found;
+  const { driver, deployment, of, takenBy } = found;
   if (typeof driver !== "string" || typeof deployment !== "string" || typeof of !== "string")
     return undefined;
-  return { kind: "heir", driver: driver.toLowerCase(), deployment, of };
+  return {
+    kind: "heir",
+    driver: driver.toLowerCase(),
+    deployment,
+    of,
+    ...(typeof takenBy === "string" && { takenBy }),
+  };
 }
 
 /**

@@ -92,11 +92,11 @@ async function findObstacle(inside: Session, { name, record }: Login): Promise<s
       (SELECT min(datname::text) FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
         WHERE refobjid = r.oid AND deptype = 'r' AND datname <> current_database()) AS database
       FROM pg_roles r WHERE rolname = $1`,
-    [name, group],
+    [name, group ?? null],
   );
   const [policy, database] = [textIn(row, "policy"), textIn(row, "database")];
   // A lost database is recreated empty, with new roles that the old login has never had.
-  if (row["member"] !== true && row["recreated"] !== true)
+  if (group !== undefined && row["member"] !== true && row["recreated"] !== true)
     return `it no longer inherits from the role ${identifier(group).text}; restore that, and restrict it with policies`;
   if (policy !== "")
     return `the condition of policy ${policy} contains its name; name it in the policy's TO clause instead`;

@@ -27,8 +27,8 @@ export function allOf({ admin, writer, reader, owner }: DeploymentRoles): readon
   return [admin, writer, reader, owner];
 }
 
-export function groupOf({ admin, writer, reader }: DeploymentRoles, mode: AccessMode): string {
-  return { admin, readwrite: writer, readonly: reader }[mode];
+export function groupOf({ admin, writer, reader }: DeploymentRoles, mode: AccessMode): string | undefined {
+  return { admin, readwrite: writer, readonly: reader, connect: undefined }[mode];
 }
 
 /** @param key - the OID of a dropped role, whose name can be reused, or the lineage of a stable role. */

@@ -38,6 +38,7 @@ export function kindOf(error: unknown): ErrorKind {
     const state = error.code ?? "";
     // PostgreSQL reports concurrent catalog updates as internal errors.
     if (state === "XX000" && /concurrently (updated|deleted)/.test(error.message)) return "aborted";
+    if (wantsPlainPassword(error)) return "failed-precondition";
     return KIND_BY_STATE.get(state) ?? KIND_BY_STATE.get(state.slice(0, 2)) ?? "internal";
   }
   return isConnectionFailure(error) ? "unavailable" : "internal";
@@ -49,9 +50,20 @@ export function sqlStateOf(error: unknown): string | undefined {
 
 /** @param attempt - for example `create deployment "orders"`. */
 export function toDriverError(error: unknown, attempt: string): DriverError {
-  const advice =
-    sqlStateOf(error) === "42501" ? "; the driver's role lacks administrator rights for this" : "";
-  return new DriverError(kindOf(error), `cannot ${attempt}: ${reasonOf(error)}${advice}`, { cause: error });
+  return new DriverError(kindOf(error), `cannot ${attempt}: ${reasonOf(error)}${adviceFor(error)}`, {
+    cause: error,
+  });
+}
+
+function adviceFor(error: unknown): string {
+  if (wantsPlainPassword(error))
+    return "; to send new passwords over TLS instead of their hashes, set POSTGRES_DRIVER_SEND_PLAIN_PASSWORDS=true";
+  return sqlStateOf(error) === "42501" ? "; the driver's role lacks administrator rights for this" : "";
+}
+
+/** Neon reports this as an internal error: "Neon only supports being given plaintext passwords". */
+function wantsPlainPassword(error: unknown): boolean {
+  return error instanceof DatabaseError && /plain ?text password/i.test(error.message);
 }
 
 /** Network and TLS errors have a code. The client's own errors, such as timeouts, have none. */

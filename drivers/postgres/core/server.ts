@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { KeyedLock, Semaphore } from "../../../provider/util/locks";
 import { Connections, waitBriefly } from "./connections";
+import { CrashGuard } from "./crashes";
 import { type Prepared, toPrepared, rollBackPrepared } from "./prepared";
 import type { Session } from "./session";
 
@@ -12,6 +13,9 @@ const BLOCKER_POLL_MS = 500;
 
 /** A PostgreSQL server, with locks that serialize calls across driver processes. */
 export class Server extends Connections {
+  readonly crashes = new CrashGuard();
+  /** True once a change has found that the administrator needs no further admin options. */
+  hasAdminOptions = false;
   readonly #lock = new KeyedLock();
   readonly #semaphore = new Semaphore(MAX_CONCURRENT_CALLS);
 

@@ -1,4 +1,8 @@
+import { warnCaller } from "../../common/calls/call-warnings";
+import { OwnerGuard } from "../../common/calls/owner-guard";
+import { DriverError } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
+import { quote } from "../../common/text";
 import { deploymentSettings, withParameters } from "./deployment-parameters";
 import { installedExtensions, installExtensions, requireExtensions } from "./extensions";
 import { writeDeploymentRecord, type DeploymentRecord } from "./record";
@@ -62,6 +66,32 @@ export class Settings {
       await inside.transaction(() => installExtensions(inside, missing, admin));
     });
   }
+}
+
+/**
+ * The keys that the caller may write. It leaves the limit of another stack's database in place, and can only raise it.
+ *
+ * @throws DriverError `already-exists` for a lower limit, unless the caller has confirmed it.
+ */
+export async function permittedKeys(
+  session: Session,
+  { deployment, owner = "", origin }: DeploymentRecord,
+  wanted: Parameters,
+  keys: readonly string[],
+): Promise<readonly string[]> {
+  if (owner === "" || !keys.includes("connectionLimit") || !OwnerGuard.current().protects(owner)) return keys;
+  const [{ connectionLimit }, current] = [deploymentSettings(wanted), await limitOf(session, deployment)];
+  const limit = current === Infinity ? "unlimited" : current;
+  if (connectionLimit === undefined) {
+    if (current !== Infinity) warnCaller(`belongs to another stack, so its connectionLimit stays ${limit}`);
+    return keys.filter((key) => key !== "connectionLimit");
+  }
+  if (connectionLimit >= current) return keys;
+  throw new DriverError(
+    "already-exists",
+    `its owner is ${quote(owner)}${origin === undefined ? "" : ` (${origin})`}, and lowering "connectionLimit" from ` +
+      `${limit} to ${connectionLimit} can lock its applications out`,
+  );
 }
 
 export async function setConnectionLimit(

@@ -4,10 +4,10 @@ import { accountSettings } from "./account-parameters";
 import { administratorOf } from "./administrator";
 import { ensureRole } from "./heirs";
 import { accountPrivileges, grantMembership, runAs } from "./privileges";
-import { parseHeirRecord, type AccountRecord, type HeirRecord } from "./record";
+import { formatRecord, parseHeirRecord, type AccountRecord, type HeirRecord } from "./record";
 import { deploymentRoles, heirName } from "./role-names";
 import { textIn, type Session } from "./session";
-import { identifier, identifiers, sql } from "./sql";
+import { identifier, identifiers, literal, sql } from "./sql";
 
 /** The roles of an account with the parameter `stableRole`. */
 interface StableRoles {
@@ -21,7 +21,8 @@ export function stableRoles(record: AccountRecord): StableRoles {
   const { mode, hasStableRole } = accountSettings(record.parameters);
   if (!hasStableRole) return {};
   if (mode === "admin") return { access: deploymentRoles(record.driver, record.deployment).admin };
-  const name = (part: "access" | "session") => heirName(part, record, record.lineage ?? record.account);
+  const name = (part: "access" | "session") =>
+    heirName(part, record, record.roleKey ?? record.lineage ?? record.account);
   return { access: name("access"), ...(mode === "readwrite" && { session: name("session") }) };
 }
 
@@ -36,6 +37,10 @@ export async function grantRoles(inside: Session, record: AccountRecord): Promis
   ];
   if (access !== undefined) {
     await ensureRole(inside, access, recordOf(record));
+    if (record.roleKey !== undefined) {
+      const taken = { ...recordOf(record), of: record.roleKey, takenBy: record.lineage ?? account };
+      statements.push(sql`COMMENT ON ROLE ${identifier(access)} IS ${literal(formatRecord(taken))}`);
+    }
     statements.push(
       sql`GRANT ${identifier(access)} TO ${identifiers(session === undefined ? [account] : [account, session])}`,
     );

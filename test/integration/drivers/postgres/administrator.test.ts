@@ -9,7 +9,9 @@ import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/
 import { rejectionOf } from "../../../drivers/common/support/calls";
 import { lockNumber } from "../../../drivers/postgres/support/lock-number";
 import { PostgresAdmin, loginOf } from "../../../drivers/postgres/support/postgres-admin";
+import type { ProxyAction } from "../../../drivers/postgres/support/statement-proxy";
 import { CertificateAuthority } from "../../../support/certificate-authority";
+import { outcome } from "./core-fixture";
 import { coreAt, Fixture } from "./fixture";
 
 describe("the administrator of the PostgreSQL driver", function () {
@@ -191,6 +193,47 @@ describe("the administrator of the PostgreSQL driver", function () {
     } finally {
       await server.stop();
     }
+  });
+
+  it("names the role whose session blocks a delete", async () => {
+    const { deployments } = fixture.core(await makeRole("CREATEDB CREATEROLE"));
+    const [name, user = ""] = [admin.name(), (await makeRole(""))["PGUSER"]];
+    await deployments.create(name, new Map());
+    await admin.query(`GRANT CONNECT ON DATABASE "${name}" TO "${user}"`);
+    const session = await admin.connect({ database: name, user, password: "own" });
+    assert.match(
+      await outcome(deployments.delete(name)),
+      new RegExp(`^failed-precondition: .*role "${user}" in it; close`),
+    );
+    await session.end();
+    await deployments.delete(name);
+  });
+
+  it("names itself in a GRANT, and repeats a change after a lost connection, but not after a crash", async function () {
+    if (!fixture.server.local) this.skip();
+    const { deployments } = fixture.core(await makeRole("CREATEDB CREATEROLE"));
+    const [{ proxy }, name, grants] = [fixture, admin.name(), new Array<string>()];
+    const failAtGrant = (fault: () => ProxyAction) => {
+      proxy.actionFor = (statement) =>
+        statement.startsWith("GRANT") && grants.push(statement) ? fault() : "pass";
+    };
+    const create = () => outcome(deployments.create(name, new Map()));
+    failAtGrant(() => "lost before");
+    assert.match(await create(), /^unavailable/);
+    proxy.restore();
+    failAtGrant(async () => {
+      const [backend] = await admin.query(
+        "SELECT pid FROM pg_stat_activity WHERE xact_start IS NOT NULL AND application_name = 'deployment-driver-postgres' ORDER BY backend_start DESC",
+      );
+      process.kill(Number(backend?.["pid"]), "SIGKILL");
+    });
+    let result = await create();
+    for (; result.startsWith("unavailable") && grants.length < 3; result = await create()) await sleep(100);
+    assert.match(result, /^failed-precondition: the server crashed/);
+    assert.equal(grants.length, 2);
+    assert.doesNotMatch(grants.join(), /CURRENT_USER/);
+    proxy.actionFor = () => "pass";
+    assert.equal(await create(), "OK");
   });
 
   describe("on a server with TLS", () => {

@@ -144,6 +144,37 @@ for (const withDumps of [false, true]) {
       });
     }
 
+    it("gives the mode connect only what is granted to its role, also through its views", async () => {
+      const old = await grant({ mode: "connect", stableRole: "true" });
+      for (const statement of ["TABLE t", "CREATE TABLE own ()", "CREATE TEMP TABLE own ()"])
+        assert.equal(await admin.errorCodeOf(old, statement), "42501");
+      await admin.queryAs(
+        app,
+        `CREATE TABLE log (n int); GRANT INSERT ON log TO "${old.role}"; GRANT CREATE ON SCHEMA public TO "${old.role}"`,
+      );
+      await admin.queryAs(old, `CREATE VIEW v AS TABLE t; GRANT SELECT ON v TO "${old.role}"`);
+      const next = await rotate(old);
+      await admin.queryAs(next, "INSERT INTO log VALUES (1)");
+      for (const table of ["t", "log", "v"])
+        assert.equal(await admin.errorCodeOf(next, `TABLE ${table}`), "42501");
+      const reader = await rotate(next, { mode: "readonly" });
+      assert.equal(await rows(reader), 5);
+      const narrowed = await rotate(reader, { mode: "connect" });
+      assert.equal(await admin.errorCodeOf(narrowed, "TABLE t"), "42501");
+      await assertRemovable(narrowed, app);
+    });
+
+    it("keeps the role of a removed access that is restricted through a group", async () => {
+      const old = await grant({ mode: "readonly", stableRole: "true" });
+      await admin.queryAs({ ...manager, database }, `CREATE ROLE few ROLE "${old.role}"`);
+      await restrict("few");
+      await driver.accounts.revoke(database, old.user);
+      assert.match(await outcome(grant(old.parameters)), /^failed-precondition: .*policy "Few" on public.t/);
+      const restored = await grant(old.parameters, old);
+      assert.equal(await rows(restored), 2);
+      await assertRemovable(restored, app);
+    });
+
     it("stops at a restriction that it cannot copy, until the advice is followed", async () => {
       const { reader, admin: shared } = driver.deployments.rolesOf(database);
       for (const [restriction, message, remedy] of [
