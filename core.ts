@@ -41,7 +41,7 @@ export type {
   PostgresServerArgs,
   PostgresServiceArgs,
 } from "./provider/resources/driver/postgres-server";
-export type { S3SecretArgs, S3ServiceArgs } from "./provider/resources/driver/s3-service";
+export type { CaSecretArgs, S3SecretArgs, S3ServiceArgs } from "./provider/resources/driver/s3-service";
 export type { DriverPodArgs } from "./provider/resources/driver/driver-pod";
 export type { DriverTls } from "./provider/resources/driver/driver-tls";
 export type { S3StoreArgs } from "./provider/resources/driver/s3-store";

@@ -25,6 +25,8 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "integration/apps/clients/others",
     // They need Azurite or a node.
     ...within("integration", "drivers/third-party/azure apps/pods"),
+    // They need PgBouncer, or other PostgreSQL servers.
+    ...within("integration/drivers/postgres", "pgbouncer upgrade"),
     // Exhaustive fault matrices and conformance runs.
     ...within("integration/drivers", "postgres/conformance postgres/crashes s3/accounts s3/conformance"),
     ...within("integration/kubernetes/faults", "api-faults unavailable-server"),

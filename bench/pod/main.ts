@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
-import { serviceKind } from "../../provider/driver/service/target";
+import { serviceKind } from "../../provider/driver/service/endpoints";
 import { Cluster } from "../../test/support/kubernetes/cluster";
 import { FakeKubelet } from "../../test/support/fake-kubelet";
 import { startLocalStore } from "../../tools/local/store";

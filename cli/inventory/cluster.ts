@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { type Environment, optional } from "../../drivers/common/environment";
 import { ConnectFailure } from "../../provider/driver/connect/connect-failure";
 import { s3Environment } from "../../provider/driver/process/s3-environment";
-import { findRoute, readAdministrator } from "../../provider/driver/store-cluster";
+import { findRoute, readAdministrator, readCaBundle } from "../../provider/driver/store-cluster";
 import {
   clusterInputProblems,
   defaultRegion,
@@ -32,7 +32,10 @@ export const clusterFlags = {
 
 type Flags = Readonly<Partial<Record<keyof typeof clusterFlags, string>>>;
 
-export type ClusterInputs = Pick<S3Settings, "service" | "credentialsFromSecret" | "credentialsFromEnv">;
+export type ClusterInputs = Pick<
+  S3Settings,
+  "service" | "credentialsFromSecret" | "credentialsFromEnv" | "caFromSecret"
+>;
 
 const flagNames = {
   service: "--service",
@@ -126,9 +129,10 @@ export async function withClusterStore<T>(
     const names = driver ? undefined : flagNames;
     const route = await findRoute(pool, settings, names);
     const administrator = await readAdministrator(pool, settings, names);
+    const caBundle = await readCaBundle(pool, settings);
     const variables = {
       ...environment,
-      ...(driver && s3Environment(s3, administrator)),
+      ...(driver && s3Environment({ ...s3, ...(caBundle !== undefined && { caBundle }) }, administrator)),
       ...driver?.environment,
     };
     if (administrator !== undefined) {

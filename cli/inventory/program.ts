@@ -35,7 +35,7 @@ export function programSource(driver: object, buckets: readonly AdoptedBucket[])
 export function driverArguments(
   { config, driverName }: OpenStore,
   env: Environment,
-  { service, credentialsFromSecret, credentialsFromEnv }: ClusterInputs = {},
+  { service, credentialsFromSecret, credentialsFromEnv, caFromSecret }: ClusterInputs = {},
 ): object {
   const given = (input: keyof typeof s3Variables) => optional(env, s3Variables[input]);
   const caFile = given("caFile");
@@ -52,6 +52,8 @@ export function driverArguments(
     oidc: config.oidc,
     pathStyle: given("pathStyle") === undefined ? undefined : config.pathStyle,
     caFile: caFile && path.resolve(caFile),
+    caBundle: (caFile ?? caFromSecret) === undefined ? given("caBundle") : undefined,
+    caFromSecret,
     // Only Amazon S3 may omit the source of its credentials.
     ...(prefix === undefined
       ? { profile: given("profile") ?? (config.s3Endpoint && "default") }

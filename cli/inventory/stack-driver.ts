@@ -53,7 +53,7 @@ export function selectDriver(
 
 /** The inputs that a generated program may repeat. A stored kubeconfig is secret. */
 export function publicInputs({
-  s3: { service, credentialsFromSecret, credentialsFromEnv },
+  s3: { service, credentialsFromSecret, credentialsFromEnv, caFromSecret },
 }: StackDriver): ClusterInputs {
   return {
     ...(service && { service: { ...service, kubeconfig: undefined } }),
@@ -61,6 +61,7 @@ export function publicInputs({
       credentialsFromSecret: { ...credentialsFromSecret, kubeconfig: undefined },
     }),
     ...(credentialsFromEnv && { credentialsFromEnv }),
+    ...(caFromSecret && { caFromSecret: { ...caFromSecret, kubeconfig: undefined } }),
   };
 }
 

@@ -8,9 +8,9 @@ import { databaseLogin } from "./database-login";
 import { createScope, requireArguments } from "./scope";
 
 /** The rights of an {@link AppDatabaseAccess}. */
-export type DatabaseAccessMode = "ro" | "rw" | "admin";
+export type DatabaseAccessMode = "connect" | "ro" | "rw" | "admin";
 
-const driverModes = { ro: "readonly", rw: "readwrite", admin: "admin" } as const;
+const driverModes = { connect: "connect", ro: "readonly", rw: "readwrite", admin: "admin" } as const;
 
 /** Arguments of {@link AppDatabaseAccess}. */
 export interface AppDatabaseAccessArgs extends AppLoginArgs {
@@ -23,8 +23,8 @@ export interface AppDatabaseAccessArgs extends AppLoginArgs {
    */
   namespace?: pulumi.Input<string>;
   /**
-   * `ro` reads all present and future tables, `rw` also writes them, and `admin` also runs migrations. A change
-   * replaces the login.
+   * `ro` reads all present and future tables, `rw` also writes them, and `admin` also runs migrations. `connect` has
+   * only the rights that you grant to `roleName`. A change replaces the login.
    *
    * @default "rw"
    */

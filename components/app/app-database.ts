@@ -39,6 +39,7 @@ export interface AppDatabaseArgs extends AppLoginArgs, DatabaseSettings {
   deletionPolicy?: pulumi.Input<DeletionPolicy>;
   /**
    * Rejects a replacement that would delete the database. To allow one, first apply `false` in a separate update.
+   * Also rejects a `connectionLimit` that lowers the limit of another stack's database.
    *
    * @default true
    */

@@ -138,7 +138,8 @@ function readStoreConfig(env: Environment): StoreConfig {
       (s3Endpoint !== undefined && isAtAmazon(s3Endpoint) ? undefined : s3Endpoint),
     clientEndpoint: storeUrl(env, "S3_DRIVER_CLIENT_ENDPOINT") ?? s3Endpoint ?? amazonS3Url(region),
     pathStyle: pathStyle === "true",
-    certificateAuthorities: certificateAuthorities(env, "S3_DRIVER_CA_FILE"),
+    certificateAuthorities:
+      certificateAuthorities(env, "S3_DRIVER_CA_FILE") ?? optional(env, "S3_DRIVER_CA_BUNDLE"),
     credentials: readCredentials(env),
     ...readBackendConfig(env),
     ...readOidc(env),

@@ -20,7 +20,7 @@ import { verifyDriver, withRequiredIds } from "./call/guard";
 import { Progress } from "./progress";
 import { pauseBeforeRetry, sleep } from "./call/retry";
 import { storeScope } from "./call/store-scope";
-import { readAdministrator } from "./store-cluster";
+import { readAdministrator, readCaBundle } from "./store-cluster";
 import { openSession, type Session } from "./session";
 import { commandOf, describeDriver, type ConnectionSettings } from "./settings";
 import { withCode } from "../util/errors";
@@ -82,6 +82,12 @@ export class Connection implements Caller {
   async serviceEndpoint(): Promise<string | undefined> {
     const { s3, postgres } = this.#settings;
     return (s3 ?? postgres)?.service ? (await this.#connected()).route?.endpoint : undefined;
+  }
+
+  /** The store's CAs, if the program gives them as text or in a Secret. */
+  async caBundle(): Promise<string | undefined> {
+    const store = this.#settings.s3 ?? this.#settings.postgres;
+    return store?.caFromSecret ? (await this.#connected()).caBundle : (store?.caBundle ?? undefined);
   }
 
   async call<Request, Reply>(
@@ -206,7 +212,11 @@ export class Connection implements Caller {
       body,
     );
     if ("reply" in result) return result;
-    if (result.code === status.UNAUTHENTICATED && (await this.#hasOldCredentials(session))) {
+    // A certificate that is rejected or not trusted fails before any change.
+    if (
+      (result.code === status.UNAUTHENTICATED || result.noEffect === true) &&
+      (await this.#hasOldSecrets(session))
+    ) {
       this.#discard(session);
       return this.#attempt(method, body, target, retries);
     }
@@ -216,10 +226,11 @@ export class Connection implements Caller {
     return { failure: withRouteFailure(result, session), driver, sent: true };
   }
 
-  /** The same update can change the administrator's Secret after a refresh or another resource has read it. */
-  async #hasOldCredentials({ administrator }: Session): Promise<boolean> {
+  /** The same update can change the store's Secrets after a refresh or another resource has read them. */
+  async #hasOldSecrets({ administrator, caBundle }: Session): Promise<boolean> {
     const current = await readAdministrator(this.pool, this.#settings).catch(() => administrator);
-    return !sameValue(current, administrator);
+    const ca = await readCaBundle(this.pool, this.#settings).catch(() => caBundle);
+    return !sameValue(current, administrator) || ca !== caBundle;
   }
 
   #connected(

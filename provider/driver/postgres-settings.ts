@@ -1,5 +1,5 @@
 import { isRecord } from "../util/values";
-import { objectLocation, type SecretSettings, type ServiceSettings } from "./service/settings";
+import { objectLocation, type CaSecret, type SecretSettings, type ServiceSettings } from "./service/settings";
 
 /** The variable of `deployment-driver-postgres` for each setting. */
 export const postgresVariables = {
@@ -10,6 +10,9 @@ export const postgresVariables = {
   caBundle: "POSTGRES_DRIVER_CA_BUNDLE",
   user: "PGUSER",
   password: "PGPASSWORD",
+  clientCertificate: "POSTGRES_DRIVER_CERTIFICATE",
+  clientKey: "POSTGRES_DRIVER_PRIVATE_KEY",
+  sendPlainPasswords: "POSTGRES_DRIVER_SEND_PLAIN_PASSWORDS",
   clientHost: "POSTGRES_DRIVER_CLIENT_HOST",
   clientPort: "POSTGRES_DRIVER_CLIENT_PORT",
   clientSslMode: "POSTGRES_DRIVER_CLIENT_SSLMODE",
@@ -20,12 +23,19 @@ type Setting = keyof typeof postgresVariables;
 
 /** The resolved `PostgresServerArgs`. */
 export type PostgresSettings = Partial<
-  Record<Exclude<Setting, "port" | "clientPort" | "allowedExtensions"> | "credentialsFromEnv", string> & {
+  Record<
+    | Exclude<Setting, "port" | "clientPort" | "allowedExtensions" | "sendPlainPasswords">
+    | "credentialsFromEnv",
+    string
+  > & {
     port: number;
     clientPort: number;
     allowedExtensions: string[];
+    sendPlainPasswords: boolean;
+    caFromSecret: CaSecret;
     service: ServiceSettings;
-    credentialsFromSecret: SecretSettings & Partial<Record<"userKey" | "passwordKey", string>>;
+    credentialsFromSecret: SecretSettings &
+      Partial<Record<"userKey" | "passwordKey" | "clientCertificateKey" | "clientKeyKey", string>>;
   }
 >;
 
@@ -44,14 +54,30 @@ export function postgresLocation(settings: PostgresSettings | undefined): unknow
 }
 
 /** Replaces the driver's variables in a message with the `postgres` inputs. */
-export function withPostgresInputs(message: string, { service }: PostgresSettings): string {
+export function withPostgresInputs(
+  message: string,
+  { service, caFromSecret, caBundle, credentialsFromSecret, clientCertificate }: PostgresSettings,
+): string {
+  const substitutes: Readonly<Record<string, string>> = {
+    ...(service && { host: "service" }),
+    ...(caBundle && { caFile: "caBundle" }),
+    ...(caFromSecret && { caFile: "caFromSecret" }),
+    ...(credentialsFromSecret && { password: "credentialsFromSecret.passwordKey" }),
+    ...(credentialsFromSecret &&
+      !clientCertificate && {
+        clientCertificate: "credentialsFromSecret.clientCertificateKey",
+        clientKey: "credentialsFromSecret.clientKeyKey",
+      }),
+  };
   return message.replace(
     /\b(PG[A-Z]+|POSTGRES_DRIVER_\w+)(?:=([\w-]+))?/g,
     (text, variable, value?: string) => {
       const key = Object.entries(postgresVariables).find(([, name]) => name === variable)?.[0];
       if (key === undefined) return text;
-      const input = `postgres.${key === "host" && service ? "service" : key}`;
-      return value === undefined ? input : `${input} to "${value}"`;
+      const input = `postgres.${substitutes[key] ?? key}`;
+      return value === undefined
+        ? input
+        : `${input} to ${key === "sendPlainPasswords" ? value : `"${value}"`}`;
     },
   );
 }

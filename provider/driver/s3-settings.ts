@@ -8,6 +8,7 @@ import {
   secretKeyFormat,
   serviceFormats,
   serviceHost,
+  type CaSecret,
   type Port,
   type SecretSettings,
   type ServiceSettings,
@@ -33,6 +34,7 @@ export const s3Variables = {
   permissionsBoundary: "S3_DRIVER_IAM_PERMISSIONS_BOUNDARY",
   pathStyle: "S3_DRIVER_PATH_STYLE",
   caFile: "S3_DRIVER_CA_FILE",
+  caBundle: "S3_DRIVER_CA_BUNDLE",
 } as const;
 
 /** Each input below `s3` with its variable. */
@@ -42,9 +44,14 @@ export const s3Inputs: readonly (readonly [input: string, variable: string])[] =
 ];
 
 /** Replaces the driver's variables in a message with the `s3` inputs, because a Driver with `s3` ignores the variables. */
-export function withInputNames(message: string, { service, credentialsFromSecret }: S3Settings = {}): string {
+export function withInputNames(
+  message: string,
+  { service, credentialsFromSecret, caBundle, caFromSecret }: S3Settings = {},
+): string {
   const substitutes: Readonly<Record<string, string>> = {
     ...(service && { endpoint: "service", adminEndpoint: "service.adminPort" }),
+    ...(caBundle && { caFile: "caBundle" }),
+    ...(caFromSecret && { caFile: "caFromSecret" }),
     ...(credentialsFromSecret && { adminToken: "credentialsFromSecret.adminTokenKey" }),
   };
   return message.replace(
@@ -62,6 +69,7 @@ export type S3Settings = Partial<
   Record<Exclude<keyof typeof s3Variables, "pathStyle"> | "credentialsFromEnv", string> & {
     pathStyle: boolean;
     oidc: OidcSettings;
+    caFromSecret: CaSecret;
     service: S3Service;
     credentialsFromSecret: S3Secret;
   }

@@ -22,7 +22,7 @@ import { openRelay } from "./pod/relay";
 import type { PodSettings } from "./pod/settings";
 import { openTunnel } from "./pod/tunnel";
 import type { DriverOutput } from "./process/driver-output";
-import { findRoute, readAdministrator } from "./store-cluster";
+import { findRoute, readAdministrator, readCaBundle } from "./store-cluster";
 import type { ConnectionSettings } from "./settings";
 import { warnOfOpenSocket } from "./connect/socket-access";
 import type { DriverPool } from "./driver-pool";
@@ -44,7 +44,7 @@ export interface Session extends ClusterStore {
 
 /**
  * Finds or starts the driver, connects and identifies it, all within the connect timeout. A store's Service and
- * Secret each have that time too.
+ * Secrets each have that time too.
  *
  * @throws ConnectFailure
  */
@@ -52,6 +52,7 @@ export async function openSession(pool: DriverPool, settings: ConnectionSettings
   const store = {
     route: await findRoute(pool, settings),
     administrator: await readAdministrator(pool, settings),
+    caBundle: await readCaBundle(pool, settings),
   };
   const wait = new ConnectWait(pool.log, settings.connectTimeoutSeconds, pool.cancelled);
   const { pod } = settings;
@@ -105,8 +106,8 @@ async function connect(
     else if (endpoint.kind === "socket") {
       await warnOfOpenSocket(log, endpoint.path, identity?.name ?? endpoint.address);
     }
-    const { output, route, administrator } = driver;
-    return { channel, endpoint, identity, output, route, administrator };
+    const { output, route, administrator, caBundle } = driver;
+    return { channel, endpoint, identity, output, route, administrator, caBundle };
   } catch (error) {
     channel.close();
     throw error;

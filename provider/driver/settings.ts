@@ -68,6 +68,11 @@ export function commandOf({
   return s3 === undefined ? command : ["cosi-driver-s3"];
 }
 
+/** Releases up to 0.5.0 would not keep these settings secret, and would connect without the CA of a Secret. */
+export function hasNewerSettings({ s3, postgres }: Pick<DriverLocation, "s3" | "postgres">): boolean {
+  return Boolean((s3 ?? postgres)?.caFromSecret ?? postgres?.clientKey);
+}
+
 export function defaultContract({ postgres }: { readonly postgres?: unknown }): ContractName {
   return (postgres ?? null) === null ? "cosi.v1alpha1" : "deployment.v1alpha1";
 }
@@ -183,7 +188,7 @@ export function markCredentials<T>(
     );
   return {
     ...settings,
-    ...marked([...s3Credentials, "password"], mark),
-    ...marked(["service", "credentialsFromSecret"], markCluster),
+    ...marked([...s3Credentials, "password", "clientKey"], mark),
+    ...marked(["service", "credentialsFromSecret", "caFromSecret"], markCluster),
   };
 }

@@ -1,6 +1,7 @@
-// Resolves the `service` and `credentialsFromSecret` of `s3` and `postgres`.
+// Resolves the `service`, `credentialsFromSecret` and `caFromSecret` of `s3` and `postgres`.
 import type { Server } from "node:net";
 import * as path from "node:path";
+import { isKeyPair } from "../contracts/postgres-server";
 import { removeFolder } from "../util/process-group";
 import { digest, withoutNulls } from "../util/values";
 import type { ConnectFailure } from "./connect/connect-failure";
@@ -8,12 +9,12 @@ import { ConnectWait } from "./connect/connect-wait";
 import { createSocketPath } from "./connect/endpoint";
 import type { DriverPool } from "./driver-pool";
 import { connectCluster } from "./pod/cluster";
-import { postgresVariables } from "./postgres-settings";
+import { postgresVariables, type PostgresSettings } from "./postgres-settings";
 import type { Credentials } from "./process/credential-source";
-import { hasAdminApi, s3Variables, serviceUrl, type S3Service } from "./s3-settings";
+import { hasAdminApi, s3Variables, serviceUrl, type S3Service, type S3Settings } from "./s3-settings";
 import { ServiceForwarder } from "./service/forwarder";
-import { readSecretValues } from "./service/secret";
-import { serviceHost } from "./service/settings";
+import { StoreSecret } from "./service/secret";
+import { caBundleFormat, serviceHost } from "./service/settings";
 import { defaultTimeouts, type StoredSettings } from "./settings";
 
 type Settings = Pick<StoredSettings, "s3" | "postgres" | "clusterUid" | "connectTimeoutSeconds">;
@@ -160,22 +161,64 @@ export async function readAdministrator(
   if (!secret) return undefined;
   return waitOf(pool, settings).retry("the store's credentials", async () => {
     const client = await connectCluster(pool.clusters, serviceOf(settings) ?? secret, inputs.service);
-    return readSecretValues(client, secret, secretKeys(settings), inputs.secret);
+    const found = await StoreSecret.read(client, secret, inputs.secret);
+    return settings.postgres
+      ? postgresCredentials(found, settings.postgres)
+      : s3Credentials(found, settings.s3);
   });
 }
 
-/** The Secret's key for each credential. */
-function secretKeys({ s3 = {}, postgres }: Settings): Record<string, string> {
-  if (postgres) {
-    const { userKey, passwordKey } = postgres.credentialsFromSecret ?? {};
-    return { ...(postgres.user ? {} : { user: userKey ?? "username" }), password: passwordKey ?? "password" };
-  }
+/**
+ * Waits for the Secret and reads its certificates. Returns `undefined` without `caFromSecret`.
+ *
+ * @throws ConnectFailure
+ */
+export async function readCaBundle(pool: Pool, settings: Settings): Promise<string | undefined> {
+  const secret = (settings.s3 ?? settings.postgres)?.caFromSecret;
+  if (!secret) return undefined;
+  const inputs = driverInputs(settings);
+  return waitOf(pool, settings).retry("the store's CA", async () => {
+    const client = await connectCluster(pool.clusters, serviceOf(settings) ?? secret, inputs.service);
+    const found = await StoreSecret.read(
+      client,
+      secret,
+      `${settings.postgres ? "postgres" : "s3"}.caFromSecret`,
+    );
+    return found.value(secret.key ?? "ca.crt", "key", caBundleFormat);
+  });
+}
+
+function s3Credentials(secret: StoreSecret, s3: S3Settings = {}): Credentials {
   const { adminTokenKey, accessKeyIdKey, secretAccessKeyKey } = s3.credentialsFromSecret ?? {};
-  if (hasAdminApi(s3)) return { adminToken: adminTokenKey ?? "" };
+  if (hasAdminApi(s3)) return { adminToken: secret.value(adminTokenKey ?? "", "adminTokenKey") };
   return {
-    accessKeyId: accessKeyIdKey ?? s3Variables.accessKeyId,
-    secretAccessKey: secretAccessKeyKey ?? s3Variables.secretAccessKey,
+    accessKeyId: secret.value(accessKeyIdKey ?? s3Variables.accessKeyId, "accessKeyIdKey"),
+    secretAccessKey: secret.value(secretAccessKeyKey ?? s3Variables.secretAccessKey, "secretAccessKeyKey"),
   };
+}
+
+/** A Secret with a password may also hold the server's own certificate, so there the inputs must name the keys. */
+function postgresCredentials(secret: StoreSecret, postgres: PostgresSettings): Credentials {
+  const { userKey, passwordKey, clientCertificateKey, clientKeyKey } = postgres.credentialsFromSecret ?? {};
+  const hasPassword = Boolean(passwordKey) || secret.has("password");
+  const hasCertificate =
+    Boolean(clientCertificateKey ?? clientKeyKey) ||
+    (!hasPassword && !postgres.clientCertificate && secret.has("tls.crt"));
+  const credentials: Credentials = {};
+  if (!postgres.user) credentials.user = secret.value(userKey ?? "username", "userKey");
+  if (hasPassword || !(hasCertificate || postgres.clientCertificate))
+    credentials.password = secret.value(passwordKey ?? "password", "passwordKey");
+  if (!hasCertificate) return credentials;
+  const clientCertificate = secret.value(
+    clientCertificateKey ?? "tls.crt",
+    "clientCertificateKey",
+    caBundleFormat,
+  );
+  const clientKey = secret.value(clientKeyKey ?? "tls.key", "clientKeyKey", [
+    { test: (key) => isKeyPair(clientCertificate, key) },
+    "the certificate's PEM key without a passphrase",
+  ]);
+  return { ...credentials, clientCertificate, clientKey };
 }
 
 /** The Service, with the UID that its cluster must have. */

@@ -31,8 +31,9 @@ export class CertificateAuthority {
   /**
    * @param names The certificate's host names and addresses.
    * @param validFor Milliseconds from now. A negative value gives an expired certificate.
+   * @param subject The common name.
    */
-  issue(names: readonly string[], validFor = day): CertificateWithKey {
+  issue(names: readonly string[], validFor = day, subject = "holder"): CertificateWithKey {
     const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const entries = names.map((name) =>
       net.isIPv4(name)
@@ -41,7 +42,7 @@ export class CertificateAuthority {
     );
     const alternatives = sequence(oid("551d11"), octets(sequence(...entries)));
     return {
-      cert: this.#certificate("holder", publicKey, [alternatives], validFor),
+      cert: this.#certificate(subject, publicKey, [alternatives], validFor),
       key: privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
     };
   }

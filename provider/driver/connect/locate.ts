@@ -25,10 +25,11 @@ import { errorDetail } from "../../util/errors";
 /** In milliseconds. */
 const readyInterval = 1_000;
 
-/** The results of `service` and `credentialsFromSecret`. */
+/** The results of `service`, `credentialsFromSecret` and `caFromSecret`. */
 export interface ClusterStore {
   readonly route?: StoreRoute | undefined;
   readonly administrator?: Credentials | undefined;
+  readonly caBundle?: string | undefined;
 }
 
 /** A driver's endpoint, and its process if it is a child. */
@@ -48,16 +49,17 @@ export interface LocatedDriver extends ClusterStore {
 export async function locateDriver(
   pool: DriverPool,
   settings: ConnectionSettings,
-  { route, administrator }: ClusterStore = {},
+  { route, administrator, caBundle }: ClusterStore = {},
 ): Promise<LocatedDriver> {
   const { endpoint, s3, postgres } = settings;
   const command = commandOf(settings);
   const variable = endpointVariableOf(settings);
   if (endpoint !== undefined) return find(pool.log, endpoint, settings);
   if (command !== undefined) {
+    const ca = caBundle === undefined ? {} : { caBundle };
     const environment = {
-      ...(s3 === undefined ? {} : s3Environment(s3, administrator)),
-      ...(postgres === undefined ? {} : postgresEnvironment(postgres, administrator)),
+      ...(s3 === undefined ? {} : s3Environment({ ...s3, ...ca }, administrator)),
+      ...(postgres === undefined ? {} : postgresEnvironment({ ...postgres, ...ca }, administrator)),
       ...settings.environment,
       ...route?.variables(),
     };
@@ -81,6 +83,7 @@ export async function locateDriver(
       output: outputOf(mask, driver, settings),
       route: await pool.routes.get(driver),
       administrator,
+      caBundle,
     };
   }
   const inherited = effectiveEndpoint(settings);

@@ -15,7 +15,8 @@ export const credentialSuffixes = {
 
 type Credential = keyof typeof credentialSuffixes;
 
-export type Credentials = Partial<Record<Credential, string | undefined>>;
+/** Only a Secret supplies a client certificate. */
+export type Credentials = Partial<Record<Credential | "clientCertificate" | "clientKey", string | undefined>>;
 
 /** Where a Driver's `s3` or `postgres` takes its credentials from. */
 export interface CredentialSource {
@@ -61,7 +62,7 @@ export function credentialsAdvice(source: CredentialSource): string | undefined 
         : "also set the password with ALTER ROLE";
     return `Correct Secret ${secret.namespace}/${secret.name} or ${input}.credentialsFromSecret. If the Secret has changed, ${step}.`;
   }
-  if (prefix === undefined) return undefined;
+  if (prefix === undefined || required.length === 0) return undefined;
   const variables = variableNames(source, required);
   if (fromEnvironment(source) !== undefined) return `Correct ${variables}.`;
   const inputs = required.map((key) => `${input}.${key}`).join(" and ");

@@ -31,15 +31,22 @@ export function postgresEnvironment(
 
 /** The values to mask in the driver's output. */
 export function postgresSecrets(postgres: PostgresSettings, administrator?: Credentials): string[] {
-  const { password } = administrator ?? credentialsOf(postgresSource(postgres));
-  return password === undefined ? [] : [password];
+  const { password, clientKey = postgres.clientKey } =
+    administrator ?? credentialsOf(postgresSource(postgres));
+  return [password, clientKey].filter((value) => typeof value === "string");
 }
 
 export function postgresSource(postgres: PostgresSettings): CredentialSource {
-  const { user, password, credentialsFromEnv, credentialsFromSecret } = withoutNulls(postgres);
+  const { user, password, clientCertificate, credentialsFromEnv, credentialsFromSecret } =
+    withoutNulls(postgres);
+  const needsPassword = clientCertificate === undefined || password !== undefined;
   return {
     input: "postgres",
-    required: user === undefined ? ["user", "password"] : ["password"],
+    required: [
+      ...(user === undefined ? (["user"] as const) : []),
+      ...(needsPassword ? (["password"] as const) : []),
+    ],
+    optional: ["password"],
     inline: { password },
     prefix: password === undefined ? credentialsFromEnv : overridePrefix(postgresLocation(postgres), user),
     secret: credentialsFromSecret,

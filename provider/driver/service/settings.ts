@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { isRecord, isUnknown } from "../../util/values";
 import { clusterUidFormat, dnsLabel, type ClusterSettings } from "../pod/settings";
 
@@ -16,6 +17,11 @@ export interface ServiceSettings extends ClusterSettings {
 export interface SecretSettings extends Omit<ClusterSettings, "clusterUid"> {
   namespace: string;
   name: string;
+}
+
+/** The resolved `CaSecretArgs`. */
+export interface CaSecret extends SecretSettings {
+  key?: string | null | undefined;
 }
 
 /** The valid values of a setting, and their description. */
@@ -44,6 +50,23 @@ export const secretFormats: Readonly<Record<string, Format>> = {
   namespace: [dnsLabel, "a namespace name"],
   name: [dnsName, "the name of a Secret"],
 };
+
+/** The driver receives it in a variable, which Linux limits to 128 KiB. */
+const maxBundleLength = 100_000;
+
+export const caBundleFormat: Format = [
+  { test: isBundle },
+  "up to 100 KB of PEM certificates, without a private key",
+];
+
+function isBundle(pem: string): boolean {
+  try {
+    new X509Certificate(pem);
+    return pem.length <= maxBundleLength && !pem.includes("PRIVATE KEY");
+  } catch {
+    return false;
+  }
+}
 
 /** Validates the known values without quoting them. */
 export function formatProblems(

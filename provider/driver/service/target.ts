@@ -1,10 +1,9 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { podKind, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
+import { podKind } from "../../kubernetes/object";
 import { ConnectFailure } from "../connect/connect-failure";
 import { containersOf, describePods, permanent, readyPods, type Pod } from "../pod/cluster";
+import { findEndpoint, serviceKind, type Service } from "./endpoints";
 import type { Port } from "./settings";
-
-export const serviceKind: KubernetesKind = { apiVersion: "v1", kind: "Service", plural: "services" };
 
 /** One port of a Service. */
 export interface ServicePort {
@@ -25,21 +24,17 @@ export interface ServiceTarget {
   readonly port: number;
 }
 
-/** The fields of a Service that are read here. */
-type Service = KubernetesObject & {
-  readonly spec?: {
-    readonly clusterIP?: string;
-    readonly selector?: Readonly<Record<string, string>>;
-    readonly ports?: readonly { name?: string; protocol: string; port: number; targetPort: Port }[];
-  };
-};
-
 /**
- * Finds the newest ready Pod behind a port.
+ * Finds the newest ready Pod behind a port. Without a selector, the Service's endpoints decide.
  *
+ * @param isReferred The endpoint of another Service leads to this one.
  * @throws ConnectFailure with code UNAVAILABLE if a later attempt can succeed.
  */
-export async function findTarget(client: KubernetesClient, wanted: ServicePort): Promise<ServiceTarget> {
+export async function findTarget(
+  client: KubernetesClient,
+  wanted: ServicePort,
+  isReferred = false,
+): Promise<ServiceTarget> {
   const { namespace, name, inputs } = wanted;
   const subject = `Service ${namespace}/${name}`;
   const mismatch = (reason: string, hint: string) =>
@@ -60,12 +55,7 @@ export async function findTarget(client: KubernetesClient, wanted: ServicePort):
   const labelSelector = Object.entries(selector)
     .map((label) => label.join("="))
     .join();
-  if (labelSelector === "") {
-    throw mismatch(
-      `${subject} has no selector, and port forwarding reaches only Pods`,
-      `Set ${inputs.service} to a Service that selects the store's Pods, or use the store's address instead.`,
-    );
-  }
+  if (service.spec?.type === "ExternalName") throw leavesPods(wanted, "is an ExternalName");
   const port = /^\d+$/.test(String(wanted.port)) ? Number(wanted.port) : wanted.port;
   const tcp = ports.filter(({ protocol }) => protocol === "TCP");
   const listed = tcp.find((each) => each.port === port || each.name === port);
@@ -75,6 +65,29 @@ export async function findTarget(client: KubernetesClient, wanted: ServicePort):
       `${subject} has no TCP port ${port}${others && `, only ${others}`}`,
       `Correct ${inputs.port}.`,
     );
+  }
+
+  // The name of a headless Service resolves to its endpoints, so nothing translates the port.
+  const servicePort = clusterIP === "None" ? undefined : listed?.port;
+  if (labelSelector === "") {
+    const endpoint = await findEndpoint(client, wanted, listed && (listed.name ?? ""));
+    if (endpoint === undefined || (endpoint.namesPod && endpoint.pod === undefined)) {
+      throw new ConnectFailure("ServiceNotReady", `${subject} has no selector and no ready endpoint`, {
+        hint: "Check that the store has a leader. For a slow start, raise the Driver's connectTimeoutSeconds.",
+      });
+    }
+    if (endpoint.service !== undefined && !isReferred) {
+      const next = { ...wanted, name: endpoint.service.metadata.name, port: endpoint.port ?? port };
+      const target = await findTarget(client, next, true);
+      return { ...target, port: servicePort ?? target.port };
+    }
+    const { pod } = endpoint;
+    if (pod === undefined)
+      throw leavesPods(wanted, `leads to ${endpoint.address}, which is no Pod of its namespace`);
+    const podPort = endpoint.port ?? (typeof port === "number" ? port : namedPort(pod, port));
+    if (podPort === undefined)
+      throw mismatch(`the Pod of ${subject} has no port named ${port}`, `Correct ${inputs.port}.`);
+    return { pod: pod.metadata.name, podPort, port: servicePort ?? podPort };
   }
 
   const pods = (await client.list(podKind, { namespace, labelSelector })) as readonly Pod[];
@@ -91,13 +104,22 @@ export async function findTarget(client: KubernetesClient, wanted: ServicePort):
   for (const pod of ready) {
     const podPort = typeof targetPort === "number" ? targetPort : namedPort(pod, targetPort);
     if (podPort === undefined) continue;
-    // The name of a headless Service resolves to its Pods, so nothing translates the port.
-    const isTranslated = listed !== undefined && clusterIP !== "None";
-    return { pod: pod.metadata.name, podPort, port: isTranslated ? listed.port : podPort };
+    return { pod: pod.metadata.name, podPort, port: servicePort ?? podPort };
   }
   const reason = `no ready Pod of ${subject} has a port named ${targetPort}`;
   if (listed === undefined) throw mismatch(reason, `Correct ${inputs.port}.`);
   throw new ConnectFailure("ServiceNotReady", reason, { hint: "Correct the Service's targetPort." });
+}
+
+function leavesPods({ namespace, name, inputs }: ServicePort, fact: string): ConnectFailure {
+  return new ConnectFailure(
+    "ServiceMismatch",
+    `Service ${namespace}/${name} ${fact}, and port forwarding reaches only Pods`,
+    {
+      code: permanent,
+      hint: `Set ${inputs.service} to a Service of the store's Pods, or use the store's address instead.`,
+    },
+  );
 }
 
 function namedPort(pod: Pod, name: string): number | undefined {

@@ -30,6 +30,7 @@ import { usableSecrets, warnOfMissingValues } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./key-verifier";
 import { followPostgresAddress } from "./postgres-address";
+import { withSecretCa } from "./store-address";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { requiresRoles, serviceAccountParameters } from "./service-account";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
@@ -79,7 +80,14 @@ export async function grantAccess(
   const reply = await sendGrant(ctx, inputs, earlierAttempt, lifecycle);
   const { accountId, credentials } = reply;
   try {
-    const granted = followPostgresAddress(ctx, inputs, usableSecrets(ctx, inputs, reply));
+    const settings = await withSecretCa(ctx, inputs.driver);
+    const granted = followPostgresAddress(
+      ctx,
+      inputs,
+      usableSecrets(ctx, inputs, reply),
+      inputs.driver,
+      settings,
+    );
     warnOfMissingValues(ctx, inputs, granted, reply);
     const { name, driver } = inputs;
     warnOfLongId(ctx.log, { kind: "access", name, field: "account_id", id: accountId, driver });

@@ -5,6 +5,7 @@ import { findRoute, socketNames } from "../../driver/store-cluster";
 import { isAmazonEndpoint } from "../../driver/s3-settings";
 import { serviceHost } from "../../driver/service/settings";
 import type { RunContext } from "../../run/context";
+import { connect } from "../driver/driver-reference";
 import { CosiError, withCode, type ErrorCode } from "../../util/errors";
 import type { CheckedInputs } from "./inputs";
 import { probeBucket, type ProbeResult, type ProbeTarget } from "./s3-probe";
@@ -170,8 +171,12 @@ export class KeyVerifier {
   }
 
   /** For a store behind a Service, the route provides the scheme, the port and the socket. */
-  private async probeTarget(target: ProbeTarget): Promise<ProbeResult> {
+  private async probeTarget(given: ProbeTarget): Promise<ProbeResult> {
     try {
+      const target = {
+        ...given,
+        caBundle: given.caBundle ?? (await connect(this.ctx, this.access.driver).caBundle()),
+      };
       const route = await findRoute(this.ctx.connections, this.ctx.drivers.current(this.access.driver));
       if (route === undefined) return await probeBucket(target);
       const result = await route.during((folder) =>

@@ -208,7 +208,7 @@ export async function read(
     outputs.keyRejected = true;
     outputs.drift = [...(outputs.drift ?? []), "the store rejects the key"];
   }
-  if (isAddressOutdated(ctx, props))
+  if (await isAddressOutdated(ctx, props))
     outputs.drift = [...(outputs.drift ?? []), "the server's address, TLS mode or CA has changed"];
   return refreshed(id, outputs, [...inputKeys, "typedParameters"]);
 }

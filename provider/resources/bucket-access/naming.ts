@@ -1,6 +1,9 @@
+import { loginModes } from "../../contracts/postgres-server";
 import { keepNameFromUid } from "../../kubernetes/identity";
 import type { AccessRecord } from "../../run/access-records";
+import type { RunContext } from "../../run/context";
 import { isNew } from "../../run/steps";
+import { belowStack, splitUrn } from "../../util/type-token";
 import { isUnknown } from "../../util/values";
 import { generatedName, keepOwner } from "../shared-plan";
 import type { AccessInputs } from "./inputs";
@@ -46,6 +49,25 @@ export function nameAccount(
 /** The name of an account before its rotations. */
 export function firstNameOf({ name, rotation }: Partial<AccessInputs> = {}): string | undefined {
   return rotation?.firstName ?? name;
+}
+
+/** They are sent in a header, whose size is limited. */
+const maxFormerUrns = 12;
+
+/** The names that the first login of a database access had under its component's name or aliases, in any mode. */
+export function possibleFirstNames(ctx: RunContext, inputs: AccessInputs): string[] {
+  const { parent, parameters } = inputs;
+  if (parameters?.["stableRole"] !== "true") return [];
+  const urn = belowStack(parent ?? "");
+  const aliases = ctx.state.declared.get(urn)?.aliases ?? [];
+  const renamed = [...new Set(aliases)].slice(0, maxFormerUrns).map((alias) => ({
+    ...inputs,
+    logicalName: splitUrn(alias)[1],
+    parent: (parent ?? "").slice(0, -urn.length) + alias,
+  }));
+  return [inputs, ...renamed].flatMap((access) =>
+    loginModes.map((mode) => computeName({ ...access, parameters: { ...parameters, mode } }, undefined)),
+  );
 }
 
 /**

@@ -9,14 +9,16 @@ import {
   type PostgresLogin,
 } from "../../contracts/credentials/postgres";
 import type { GrantedCredentials } from "../../contracts/credentials/reader";
+import { storeScope } from "../../driver/call/store-scope";
 import { postgresSetting, postgresVariables } from "../../driver/postgres-settings";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
 import { nonEmpty, sameValue } from "../../util/values";
 import { adopted } from "./existing-account";
 import type { CheckedInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
-import type { DriverSettings } from "./store-address";
+import { withSecretCa, type DriverSettings } from "./store-address";
 
 /** `envFrom` also makes a variable of the CA, and Linux starts no process with a variable over 128 KiB. */
 const maxCaBytes = 131_000;
@@ -28,7 +30,7 @@ const clientRootCert = "POSTGRES_DRIVER_CLIENT_SSLROOTCERT";
  * room for a CA over 4 KB.
  *
  * @param before The Driver with which the credentials were stored.
- * @param after Without the address of its Service, the stored address is kept.
+ * @param after Without the address of its Service or the CA of its Secret, the stored one is kept.
  */
 export function followPostgresAddress(
   ctx: RunContext,
@@ -58,10 +60,19 @@ export function followPostgresAddress(
   return { entries: { postgres: loginVariables(login) } };
 }
 
-/** For a refresh, which also finds the changes in the shell's variables and files. */
-export function isAddressOutdated(ctx: RunContext, access: AccessOutputs): boolean {
-  const { granted } = access;
-  return granted !== null && !sameValue(followPostgresAddress(ctx, access, granted), granted);
+/** For a refresh, which also finds the changes in the shell's variables and files, and in the CA's Secret. */
+export async function isAddressOutdated(ctx: RunContext, access: AccessOutputs): Promise<boolean> {
+  const { granted, driver } = access;
+  if (granted === null) return false;
+  const keepStoredCa = (error: unknown) => {
+    if (!(error instanceof CosiError)) throw error;
+    ctx.log.warn("access", access.name, `its CA could not be checked, so it is unchanged. ${error.message}`);
+    return driver;
+  };
+  // The refresh has already reported a server that it cannot reach.
+  const isUnreachable = storeScope.getStore()?.presence === "unknown";
+  const current = isUnreachable ? driver : await withSecretCa(ctx, driver).catch(keepStoredCa);
+  return !sameValue(followPostgresAddress(ctx, access, granted, driver, current), granted);
 }
 
 /** True if the CA file that the program names no longer has the stored certificates. */
@@ -91,7 +102,8 @@ function typedClient(
   const caFile = setting("caFile") ?? "system";
   const caCertificates =
     caFile === "system"
-      ? certificatesIn(setting("caBundle"))
+      ? (certificatesIn(setting("caBundle")) ??
+        (driver.postgres?.caFromSecret ? stored.caCertificates : undefined))
       : (readCertificates(caFile) ?? stored.caCertificates);
   // `postgres` has no input for the path that a Driver with `command` gave its clients. It is kept while it works.
   const keepsRootCert =

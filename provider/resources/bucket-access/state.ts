@@ -16,7 +16,9 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
 import { canonical, containsUnknown, secretOutput, digest } from "../../util/values";
 import { select } from "../../util/select";
-import { stateFormat } from "../../pulumi/state-format";
+import { stateFormatFor } from "../../pulumi/state-format";
+import { isBundledPostgresDriver } from "../deployment/identity";
+import { hasNewerSettings } from "../../driver/settings";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { WaitingKey } from "../../keys/waiting-key";
 import type { OwnedObject } from "../../run/ownership";
@@ -203,7 +205,8 @@ export function outputsOf(given: CheckedInputs, account: GrantedAccount): Access
       kept === null ? null : checksumOf(secretData === null ? kept : { ...kept, secretData }, account),
     ...(driverDefined || inputs.objects !== undefined ? {} : { secretData: secretOutput(secretData) }),
     drift: null,
-    schemaVersion: stateFormat,
+    // Older releases could neither rotate nor revoke a login in this mode.
+    schemaVersion: stateFormatFor(hasNewerSettings(inputs.driver) || isConnectOnly(inputs)),
   };
 }
 
@@ -242,4 +245,8 @@ export function failedAccess(
 ): FailedResourceError {
   const outputs = outputsOf(inputs, account ?? { accountId: null, granted: null });
   return new FailedResourceError(message, inputs.name, { ...outputs }, { cause });
+}
+
+function isConnectOnly({ driver, parameters }: CheckedInputs): boolean {
+  return isBundledPostgresDriver(driver) && parameters?.["mode"] === "connect";
 }

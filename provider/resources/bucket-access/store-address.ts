@@ -14,9 +14,19 @@ export function storeSetting(
   return s3?.[name] ?? environment?.[s3Variables[name]];
 }
 
-/** Fills in the endpoint of a store behind a Service. */
-export async function withServiceEndpoint(ctx: RunContext, driver: DriverReference): Promise<DriverSettings> {
-  const endpoint = await connect(ctx, driver).serviceEndpoint();
+/** Fills in the CA of a server that has it in a Secret. */
+export async function withSecretCa(ctx: RunContext, driver: DriverReference): Promise<DriverSettings> {
+  const caBundle = driver.postgres?.caFromSecret ? await connect(ctx, driver).caBundle() : undefined;
+  return caBundle === undefined ? driver : { ...driver, postgres: { ...driver.postgres, caBundle } };
+}
+
+/** Also fills in the endpoint of a store behind a Service. */
+export async function withServiceEndpoint(
+  ctx: RunContext,
+  reference: DriverReference,
+): Promise<DriverSettings> {
+  const driver = await withSecretCa(ctx, reference);
+  const endpoint = await connect(ctx, reference).serviceEndpoint();
   if (endpoint === undefined) return driver;
   if (driver.postgres === undefined) return { ...driver, s3: { ...driver.s3, endpoint } };
   const { hostname: host, port } = new URL(endpoint);

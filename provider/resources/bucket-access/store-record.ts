@@ -2,11 +2,12 @@ import type { ExpectedStore, Succession } from "../../contracts/metadata";
 import { firstAccountOf } from "../../run/resource-id";
 import type { RunContext } from "../../run/context";
 import type { BucketRecordInput, Ownership } from "../../run/store-records";
-import { containsUnknown } from "../../util/values";
+import { containsUnknown, nonEmpty } from "../../util/values";
 import { ownershipOf, storeOf, StoreGuard } from "../driver/store-record";
 import { retainedAccount } from "./existing-account";
 import { storeSetting } from "./store-address";
 import type { AccessInputs } from "./inputs";
+import { possibleFirstNames } from "./naming";
 import { rotatedName } from "./rotation";
 import type { AccessOutputs } from "./state";
 
@@ -35,7 +36,8 @@ function successionOf(ctx: RunContext, access: AccessInputs): Succession | undef
   const previous = rotation?.generation
     ? rotatedName(rotation.firstName, rotation.generation - 1)
     : undefined;
-  return { lineage, replaces: ctx.accesses.of(access).replaced?.name ?? previous };
+  const formerLineages = nonEmpty(possibleFirstNames(ctx, access).join());
+  return { lineage, replaces: ctx.accesses.of(access).replaced?.name ?? previous, formerLineages };
 }
 
 /** Publishes the record of a bucket that the provider has not seen in this run. */

@@ -8,7 +8,8 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { maskSettings } from "./secret-settings";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
 import { containsUnknown, digest } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
+import { stateFormatFor } from "../../pulumi/state-format";
+import { hasNewerSettings } from "../../driver/settings";
 import type { BucketObjects } from "../../lifecycle/model";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { RevokeNotFound } from "../../keys/not-found";
@@ -218,7 +219,7 @@ export function outputsOf(inputs: CheckedInputs, created: CreateOutcome): Bucket
     ...accountOutputs(inputs, created),
     drift: null,
     lostClaim: null,
-    schemaVersion: stateFormat,
+    schemaVersion: stateFormatFor(hasNewerSettings(inputs.driver)),
   };
 }
 

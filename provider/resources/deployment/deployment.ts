@@ -72,6 +72,7 @@ export interface DeploymentArgs extends DatabaseSettings {
   nameAsId?: pulumi.Input<boolean>;
   /**
    * Rejects a replacement that would delete the deployment. To allow one, set it to `false` in an earlier update.
+   * Also rejects a `connectionLimit` that lowers the limit of another stack's database.
    *
    * @default true
    */

@@ -1,5 +1,6 @@
 // Changes a database's settings in place, and detects their drift. The create call carries those of a new database.
 import { status } from "@grpc/grpc-js";
+import type { CallTarget } from "../../contracts/contract";
 import { extensionClient } from "../../contracts/extension/client";
 import {
   databaseSettingNames,
@@ -20,6 +21,7 @@ import { select } from "../../util/select";
 import { isUnknown } from "../../util/values";
 import { missingBucket } from "../bucket/missing-bucket";
 import { isOwned, type BucketInputs, type BucketOutputs, type CheckedInputs } from "../bucket/state";
+import { withStackOwners } from "../bucket/stack-owners";
 import { targetOf } from "../bucket/target";
 import { connect } from "../driver/driver-reference";
 import { refreshLimitSeconds } from "../driver/store-presence";
@@ -90,11 +92,21 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
   const { bucketId: deploymentId } = outs;
   try {
     const parameters = Object.fromEntries(Object.entries(wanted).filter(([key]) => keys.includes(key)));
-    await client(ctx, inputs, deploymentId).updateDeploymentSettings({ deploymentId, keys, parameters });
+    const send = (stackOwners?: string[]) =>
+      client(ctx, inputs, deploymentId, { stackOwners }).updateDeploymentSettings({
+        deploymentId,
+        keys,
+        parameters,
+      });
+    const isAdoptedLimit = !isOwned(outs) && keys.includes("connectionLimit");
+    const reportLimit = isAdoptedLimit ? await limitReport(ctx, olds, inputs, deploymentId) : undefined;
+    await (isAdoptedLimit && inputs.protectData ? withStackOwners(ctx, inputs, deploymentId, send) : send());
+    reportLimit?.();
   } catch (error) {
     const isMissing = hasCode(error, status.NOT_FOUND) && error.errorCode !== "OtherOwner";
     const explained = isMissing && olds !== undefined ? missingBucket(olds) : explain(inputs, error);
-    if (hasCode(error, status.UNIMPLEMENTED) || (isMissing && olds === undefined)) throw explained;
+    if (hasCode(error, status.UNIMPLEMENTED, status.ALREADY_EXISTS) || (isMissing && olds === undefined))
+      throw explained;
     // The state takes the new values, so `dropOnDelete: false` holds even if the driver never received it.
     throw new FailedResourceError(
       errorText(explained),
@@ -108,6 +120,26 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
     ctx.log.warn("deployment", name, text);
   }
   return result;
+}
+
+/** Reads the limit of an adopted database before it is written. @returns A function that names the overwritten value. */
+async function limitReport(
+  ctx: RunContext,
+  olds: BucketOutputs | undefined,
+  inputs: CheckedInputs,
+  deploymentId: string,
+): Promise<(() => void) | undefined> {
+  const [before, wanted] = [olds ?? {}, inputs].map((from) => effectiveParameters(from)["connectionLimit"]);
+  if (wanted === undefined) return undefined;
+  const request = { deploymentId, keys: ["connectionLimit"] };
+  const stored = (await client(ctx, inputs, deploymentId).getDeploymentSettings(request)).parameters[
+    "connectionLimit"
+  ];
+  if (stored === wanted || (stored === before && before !== undefined)) return undefined;
+  const text = `connectionLimit of the adopted database was ${stored ?? "unlimited"}, and is now ${wanted}. Removing this resource does not restore it.`;
+  return () => {
+    ctx.log.warn("deployment", inputs.name, text);
+  };
 }
 
 /** The server's values are never copied into the state, where `onDelete` would let a destroy drop the tables. */
@@ -142,8 +174,13 @@ async function driftedKeys(ctx: RunContext, olds: BucketOutputs): Promise<string
   }
 }
 
-function client(ctx: RunContext, inputs: CheckedInputs, id: string, limit: { limitSeconds?: number } = {}) {
-  return extensionClient(connect(ctx, inputs.driver), { ...targetOf(ctx, inputs, id), ...limit });
+function client(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  id: string,
+  options: Pick<CallTarget, "limitSeconds" | "stackOwners"> = {},
+) {
+  return extensionClient(connect(ctx, inputs.driver), { ...targetOf(ctx, inputs, id), ...options });
 }
 
 /** The parameters that the resource declares as settings. */
@@ -170,6 +207,13 @@ function explain({ name, driver: { driverName } }: CheckedInputs, error: unknown
       "UnsupportedFeature",
       `Driver ${driverName} cannot set ${databaseSettingNames.join(", ")} of database ${name}. Revert the change, ` +
         "or use the deployment-driver-postgres of this release.",
+    );
+  }
+  if (hasCode(error, status.ALREADY_EXISTS)) {
+    return new CosiError(
+      "DataProtected",
+      `Driver ${driverName} ${error.details.reason}. No setting was applied. Declare the limit in the stack that owns ` +
+        "the database, or set protectData to false.",
     );
   }
   if (!hasCode(error, status.INVALID_ARGUMENT, status.OUT_OF_RANGE)) return error;

@@ -113,8 +113,8 @@ export interface DriverArgs {
    */
   identityMethod?: pulumi.Input<string>;
   /**
-   * Timeout for connecting to the driver and identifying it, in seconds. It also limits the waits for `service` and
-   * `credentialsFromSecret`.
+   * Timeout for connecting to the driver and identifying it, in seconds. It also limits the waits for `service`,
+   * `credentialsFromSecret` and `caFromSecret`.
    *
    * @default 30
    */

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { S3SecretArgs, S3ServiceArgs } from "./s3-service";
+import type { CaSecretArgs, S3SecretArgs, S3ServiceArgs } from "./s3-service";
 
 /**
  * A PostgreSQL server that the bundled `deployment-driver-postgres` manages.
@@ -47,6 +47,13 @@ export interface PostgresServerArgs {
    */
   caBundle?: pulumi.Input<string>;
   /**
+   * The Kubernetes Secret that holds the same. It is read in each run that connects to the server, and `pulumi up --refresh`
+   * passes a renewed CA on to the workloads. Cannot be combined with `caFile` or `caBundle`.
+   *
+   * @default none
+   */
+  caFromSecret?: pulumi.Input<CaSecretArgs>;
+  /**
    * The administrator, a role with `CREATEDB` and `CREATEROLE`.
    *
    * @default The user in `credentialsFromEnv` or `credentialsFromSecret`.
@@ -58,6 +65,25 @@ export interface PostgresServerArgs {
    * @default none
    */
   password?: pulumi.Input<string>;
+  /**
+   * The administrator's TLS certificate as PEM text. With it, a password is optional. Workloads never receive it.
+   *
+   * @default The certificate in `credentialsFromSecret`, if any.
+   */
+  clientCertificate?: pulumi.Input<string>;
+  /**
+   * The private key of `clientCertificate` as PEM text, without a passphrase. Always secret in the state.
+   *
+   * @default none
+   */
+  clientKey?: pulumi.Input<string>;
+  /**
+   * Sends the passwords of new logins instead of their hashes, as Neon requires. The server may then log them. Requires
+   * `verify-full`, or `verify-ca` with a private CA.
+   *
+   * @default false
+   */
+  sendPlainPasswords?: pulumi.Input<boolean>;
   /**
    * Prefix of the environment variables that hold the credentials: with `DB`, they are `DB_USER` and `DB_PASSWORD`. The
    * variables are read in each run and never stored.
@@ -121,4 +147,16 @@ export interface PostgresSecretArgs extends Pick<
    * @default "password"
    */
   passwordKey?: pulumi.Input<string>;
+  /**
+   * The key that holds the administrator's TLS certificate. With one, the password is optional.
+   *
+   * @default "tls.crt", if the Secret has no password or `clientKeyKey` is set
+   */
+  clientCertificateKey?: pulumi.Input<string>;
+  /**
+   * The key that holds the certificate's private key.
+   *
+   * @default "tls.key"
+   */
+  clientKeyKey?: pulumi.Input<string>;
 }

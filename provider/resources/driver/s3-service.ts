@@ -13,7 +13,7 @@ import type * as pulumi from "@pulumi/pulumi";
 export interface S3ServiceArgs {
   /** Namespace of the Service. */
   namespace: pulumi.Input<string>;
-  /** Name of the Service. Its newest ready Pod is used. */
+  /** Name of the Service. Its newest ready Pod is used, or without a selector the Pod of its endpoints. */
   name: pulumi.Input<string>;
   /** Number or name of the Service's port for the S3 API. */
   port: pulumi.Input<number | string>;
@@ -93,4 +93,14 @@ export interface S3SecretArgs {
    * @default The context that is configured with the default `kubeconfig`, then the current context.
    */
   context?: pulumi.Input<string>;
+}
+
+/** A Secret with the certificate authorities of a store. With `service`, it is in the Service's cluster. */
+export interface CaSecretArgs extends Pick<S3SecretArgs, "namespace" | "name" | "kubeconfig" | "context"> {
+  /**
+   * The key that holds the PEM certificates.
+   *
+   * @default "ca.crt"
+   */
+  key?: pulumi.Input<string>;
 }

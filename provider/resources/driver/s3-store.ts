@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { S3Backend } from "../../driver/s3-settings";
-import type { S3SecretArgs, S3ServiceArgs } from "./s3-service";
+import type { CaSecretArgs, S3SecretArgs, S3ServiceArgs } from "./s3-service";
 
 /**
  * An object store that the bundled `cosi-driver-s3` manages. Credentials are always secret in the state.
@@ -122,6 +122,19 @@ export interface S3StoreArgs {
    * @default The authorities that Node.js trusts.
    */
   caFile?: pulumi.Input<string>;
+  /**
+   * The same as PEM text of up to 100 KB, such as the output of another resource. Cannot be combined with `caFile`.
+   *
+   * @default none
+   */
+  caBundle?: pulumi.Input<string>;
+  /**
+   * The Kubernetes Secret that holds the same. It is read in each run that connects to the store. Cannot be combined with
+   * `caFile` or `caBundle`.
+   *
+   * @default none
+   */
+  caFromSecret?: pulumi.Input<CaSecretArgs>;
   /**
    * The cluster's issuer of ServiceAccount tokens, and the audience of the tokens that Pods present. It enables access
    * without keys on SeaweedFS, MinIO, Ceph 20 and Amazon S3 (untested). Register both at the store first.

@@ -1,7 +1,12 @@
-import { clusterOf, connectionSettingsOf, type ConnectionSettings } from "../../driver/settings";
+import {
+  clusterOf,
+  connectionSettingsOf,
+  hasNewerSettings,
+  type ConnectionSettings,
+} from "../../driver/settings";
 import type { DriverReference } from "../../driver/reference";
 import { secretSettings } from "./secret-settings";
-import { stateFormat } from "../../pulumi/state-format";
+import { stateFormatFor } from "../../pulumi/state-format";
 
 export interface DriverInputs extends ConnectionSettings {
   driverName?: string;
@@ -37,6 +42,6 @@ export function outputsOf(inputs: DriverInputs, driverName: string, seed: string
     driverName,
     demandedDriverName: inputs.driverName ?? null,
     seed,
-    schemaVersion: stateFormat,
+    schemaVersion: stateFormatFor(hasNewerSettings(inputs)),
   });
 }

@@ -8,7 +8,7 @@ import { withCode } from "../../util/errors";
 import { isRecord, withoutNulls } from "../../util/values";
 import { mapInput } from "./secret-settings";
 
-/** Gives `service`, or else `credentialsFromSecret`, the cluster of the Driver's Kubernetes provider. */
+/** Gives `service`, or else the Secrets, the cluster of the Driver's Kubernetes provider. */
 export function withProviderCluster(
   name: string,
   inputName: "s3" | "postgres",
@@ -35,14 +35,19 @@ export function withProviderCluster(
   };
   return mapInput(settings, (store) => {
     if (!isRecord(store)) return store;
-    const { service, credentialsFromSecret: secret } = withoutNulls(store);
+    const { service, ...others } = withoutNulls(store);
     // An output can resolve to no Service.
-    const secretFor = (known: unknown) =>
-      isRecord(known) ? secret : mapInput(secret, (input) => complete("credentialsFromSecret", input));
+    const secret = (key: string) =>
+      others[key] !== undefined && {
+        [key]: mapInput(service, (known) =>
+          isRecord(known) ? others[key] : mapInput(others[key], (input) => complete(key, input)),
+        ),
+      };
     return {
       ...store,
       ...(service === undefined ? {} : { service: mapInput(service, (input) => complete("service", input)) }),
-      ...(secret === undefined ? {} : { credentialsFromSecret: mapInput(service, secretFor) }),
+      ...secret("credentialsFromSecret"),
+      ...secret("caFromSecret"),
     };
   });
 }

@@ -1,7 +1,14 @@
-import { X509Certificate } from "node:crypto";
-import { clientSslModes, hostFormat, isHost, sslModes } from "../../contracts/postgres-server";
+import {
+  clientSslModes,
+  hostFormat,
+  isHost,
+  isKeyPair,
+  sslModes,
+  verifiesServer,
+} from "../../contracts/postgres-server";
 import { postgresVariables, type PostgresSettings } from "../../driver/postgres-settings";
 import {
+  caBundleFormat,
   formatProblems,
   secretFormats,
   secretKeyFormat,
@@ -12,9 +19,6 @@ import type { CheckFailures } from "../../pulumi/check-failures";
 import { isUnknown, withoutNulls } from "../../util/values";
 import type { DriverInputs } from "./state";
 import { combinationRules, rejectOtherSettings, variablePrefix } from "./validate-store";
-
-/** The driver receives it in a variable, which Linux limits to 128 KiB. */
-const maxBundleLength = 100_000;
 
 const host: Format = [{ test: isHost }, hostFormat];
 const port: Format = [
@@ -32,10 +36,7 @@ const formats = {
   port,
   sslMode: oneOf(sslModes),
   caFile: line,
-  caBundle: [
-    { test: isBundle },
-    "up to 100 KB of PEM certificates, without a private key. For a path or a larger bundle, use caFile",
-  ],
+  clientCertificate: caBundleFormat,
   user: line,
   password: line,
   credentialsFromEnv: [variablePrefix, "a variable prefix, such as DB for DB_PASSWORD"],
@@ -54,7 +55,13 @@ export function validatePostgres(failures: CheckFailures, inputs: DriverInputs):
       : "must be deployment.v1alpha1 when postgres is set: remove it",
   );
   const postgres = withoutNulls(inputs.postgres);
-  const secret = { ...secretFormats, userKey: secretKeyFormat, passwordKey: secretKeyFormat };
+  const secret = {
+    ...secretFormats,
+    userKey: secretKeyFormat,
+    passwordKey: secretKeyFormat,
+    clientCertificateKey: secretKeyFormat,
+    clientKeyKey: secretKeyFormat,
+  };
   const problems = [
     ...formatProblems("postgres", postgres, formats),
     ...formatProblems("postgres.service", postgres.service, serviceFormats),
@@ -67,34 +74,71 @@ export function validatePostgres(failures: CheckFailures, inputs: DriverInputs):
       : 'must be a list of extension names, such as ["vector", "postgis"]',
   );
   validateCombination(failures, postgres);
+  validateTls(failures, postgres);
 }
 
 function validateCombination(failures: CheckFailures, postgres: PostgresSettings): void {
-  type Key = keyof PostgresSettings | "credentialsFromSecret.userKey";
-  const { isSet, need, reject, checkService, checkSources } = combinationRules<Key>(
+  type Key =
+    | keyof PostgresSettings
+    | `credentialsFromSecret.${"userKey" | "clientCertificateKey" | "clientKeyKey"}`;
+  const { isSet, need, reject, checkService, checkSources, checkCa } = combinationRules<Key>(
     failures,
     "postgres",
     postgres,
   );
   checkService(["host", "port"]);
   if (postgres.service === undefined) need("host", "unless postgres.service is set");
-  if (isSet("caFile")) reject(["caBundle"], "cannot be combined with postgres.caFile");
+  checkCa();
+  if (isSet("clientKey")) need("clientCertificate", "with postgres.clientKey");
+  if (isSet("clientCertificate")) {
+    need("clientKey", "with postgres.clientCertificate");
+    reject(
+      ["credentialsFromSecret.clientCertificateKey", "credentialsFromSecret.clientKeyKey"],
+      "cannot be combined with postgres.clientCertificate",
+    );
+  }
   if (isSet("user")) reject(["credentialsFromSecret.userKey"], "cannot be combined with postgres.user");
   if (isSet("password")) need("user", "with postgres.password");
   const sources = ["password", "credentialsFromEnv", "credentialsFromSecret"] as const;
   checkSources(sources);
-  if (sources.every((key) => postgres[key] === undefined))
+  if (sources.some((key) => postgres[key] !== undefined)) return;
+  if (postgres.clientCertificate !== undefined) need("user", "with postgres.clientCertificate");
+  else
     failures.add(
       "postgres",
-      "has no credentials: set user and password, credentialsFromSecret or credentialsFromEnv",
+      "has no credentials: set user and password, credentialsFromSecret or credentialsFromEnv, or a clientCertificate",
     );
 }
 
-function isBundle(pem: string): boolean {
-  try {
-    new X509Certificate(pem);
-    return pem.length <= maxBundleLength && !pem.includes("PRIVATE KEY");
-  } catch {
-    return false;
+/** An unknown value is checked in the update. */
+function validateTls(failures: CheckFailures, postgres: PostgresSettings): void {
+  const {
+    host,
+    sslMode = "verify-full",
+    clientCertificate,
+    clientKey,
+    caFile,
+    caBundle,
+    caFromSecret,
+  } = postgres;
+  if (clientCertificate !== undefined && !isUnknown(clientCertificate)) {
+    failures.validate("postgres.clientKey", clientKey, (key) =>
+      isKeyPair(clientCertificate, key)
+        ? undefined
+        : "must be the PEM key of postgres.clientCertificate, without a passphrase",
+    );
   }
+  if (isUnknown(sslMode)) return;
+  if (sslMode === "disable")
+    failures.validate(
+      "postgres.clientCertificate",
+      clientCertificate,
+      () => "requires TLS, but postgres.sslMode is disable",
+    );
+  const hasOwnCa = (caFile ?? caBundle ?? caFromSecret ?? "system") !== "system";
+  failures.validate("postgres.sendPlainPasswords", postgres.sendPlainPasswords, (sends) =>
+    !sends || verifiesServer(host, sslMode, hasOwnCa)
+      ? undefined
+      : "requires verified TLS: set postgres.sslMode to verify-full, or to verify-ca with a private CA",
+  );
 }

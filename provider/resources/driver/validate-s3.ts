@@ -74,8 +74,13 @@ function validateValues(failures: CheckFailures, s3: S3Settings): void {
 
 function validateCombination(failures: CheckFailures, s3: S3Settings): void {
   type Key = keyof S3Settings | `service.${keyof S3Service}` | `credentialsFromSecret.${keyof S3Secret}`;
-  const { isSet, need, reject, checkService, checkSources } = combinationRules<Key>(failures, "s3", s3);
+  const { isSet, need, reject, checkService, checkSources, checkCa } = combinationRules<Key>(
+    failures,
+    "s3",
+    s3,
+  );
   checkService(["endpoint", "adminEndpoint"]);
+  checkCa();
 
   const garageKeys = [
     "adminEndpoint",

@@ -1,4 +1,10 @@
 // The rules that `s3` and `postgres` share. Messages quote no value, because any of them can be secret.
+import {
+  caBundleFormat,
+  formatProblems,
+  secretFormats,
+  secretKeyFormat,
+} from "../../driver/service/settings";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { isRecord, isUnknown } from "../../util/values";
 import type { DriverInputs } from "./state";
@@ -27,7 +33,13 @@ export function combinationRules<Key extends string>(
   input: string,
   settings: object,
 ) {
-  type Path = Key | "service" | `credentialsFromSecret.${"kubeconfig" | "context"}`;
+  type Path =
+    | Key
+    | "service"
+    | "caFile"
+    | "caBundle"
+    | "caFromSecret"
+    | `${"credentialsFromSecret" | "caFromSecret"}.${"kubeconfig" | "context"}`;
   const valueOf = (key: Path): unknown =>
     key.split(".").reduce<unknown>((value, part) => (isRecord(value) ? value[part] : value), settings) ??
     undefined;
@@ -42,7 +54,12 @@ export function combinationRules<Key extends string>(
     if (!isSet("service")) return;
     reject(addresses, `cannot be combined with ${input}.service`);
     reject(
-      ["credentialsFromSecret.kubeconfig", "credentialsFromSecret.context"],
+      [
+        "credentialsFromSecret.kubeconfig",
+        "credentialsFromSecret.context",
+        "caFromSecret.kubeconfig",
+        "caFromSecret.context",
+      ],
       `cannot be combined with ${input}.service, whose cluster has the Secret`,
     );
   };
@@ -51,5 +68,19 @@ export function combinationRules<Key extends string>(
     if (chosen.length > 1)
       failures.add(input, `has several credential sources (${chosen.join(", ")}): keep one`);
   };
-  return { isSet, need, reject, checkService, checkSources };
+  const checkCa = (): void => {
+    const [format, expected] = caBundleFormat;
+    const caBundle = [format, `${expected}. For a path or a larger bundle, use caFile`] as const;
+    const problems = [
+      ...formatProblems(input, settings, { caBundle }),
+      ...formatProblems(`${input}.caFromSecret`, valueOf("caFromSecret"), {
+        ...secretFormats,
+        key: secretKeyFormat,
+      }),
+    ];
+    for (const problem of problems) failures.add(problem.input, problem.reason);
+    const [first, ...others] = (["caFile", "caBundle", "caFromSecret"] as const).filter(isSet);
+    reject(others, `cannot be combined with ${input}.${first ?? ""}`);
+  };
+  return { isSet, need, reject, checkService, checkSources, checkCa };
 }

@@ -49,7 +49,7 @@ interface DriverCodes {
   ServiceMismatch: never;
   /** The user may not reach the store's Service or read its Secret. Bind the Role in `rbac/store-access.yaml` in the store's namespace. */
   StoreForbidden: never;
-  /** The Secret of a Driver's `credentialsFromSecret` does not exist or lacks a key. Correct the Secret or the input. */
+  /** The Secret of a Driver's `credentialsFromSecret` or `caFromSecret` does not exist or lacks a valid value. Correct the Secret or the input. */
   StoreSecretInvalid: never;
   /** A warning: a workload's Secret has a loopback address, which in a Pod is the Pod itself. Use `s3.service` for a store in the cluster, or set `s3.clientEndpoint`. */
   LoopbackEndpoint: never;
@@ -79,7 +79,7 @@ interface DriverCodes {
 
 /** Buckets */
 interface BucketCodes {
-  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, or expire, lock or publish the objects of another stack's bucket. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. The error also stops a deletion if [the state cannot be read](recovery.md#when-the-state-cannot-be-read). */
+  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. The error also stops a deletion if [the state cannot be read](recovery.md#when-the-state-cannot-be-read). */
   DataProtected: never;
   /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
   IncompleteReference: never;

@@ -1,4 +1,4 @@
-import { serviceKind } from "../../../provider/driver/service/target";
+import { serviceKind } from "../../../provider/driver/service/endpoints";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { FakeKubelet } from "../../support/fake-kubelet";
 import type { Cluster } from "./cluster";

@@ -72,7 +72,7 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
   it("apply to an adopted database, except for dropOnDelete", async () => {
     const name = await deploy();
     await stack.succeed([], destroy);
-    const adopting = { existingDeploymentId: name, databaseName: name };
+    const adopting = { existingDeploymentId: name, databaseName: name, protectData: false };
     assert.match(await up({ ...adopting, connectionLimit: 6, dropOnDelete: true }), /has no effect/);
     await up({ ...adopting, connectionLimit: 6, extensions: ["pgcrypto"], dropOnDelete: true });
     assert.deepEqual(await stack.settings(), { limit: 6, extensions: ["pgcrypto"] });
@@ -80,6 +80,34 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
     assert.deepEqual(await query(stack.postgres, sql), [
       { recorded: { connectionLimit: "6", extensions: "pgcrypto" } },
     ]);
+  });
+
+  it("do not lower or remove the limit of another stack's database, unless protectData is false", async () => {
+    const name = await deploy({ connectionLimit: 80 });
+    await stack.reset();
+    const adopting = { existingDeploymentId: name };
+    const limit = async () => (await stack.settings()).limit;
+    for (let round = 0; round < 2; round++) {
+      assertCode(
+        await failingUp({ ...adopting, connectionLimit: 5 }),
+        "DataProtected",
+        "from 80 to 5",
+        "protectData",
+      );
+      await up(adopting);
+      assert.equal(await limit(), 80);
+    }
+    assert.match(await up({ ...adopting, connectionLimit: 90 }), /was 80, and is now 90/);
+    assert.match(await up(adopting), /stays 90/);
+    assert.match(await up({ ...adopting, connectionLimit: 5, protectData: false }), /was 90, and is now 5/);
+    assert.equal(await limit(), 5);
+  });
+
+  it("lower the limit of a database that the same stack has adopted", async () => {
+    const name = await deploy({ connectionLimit: 80 });
+    await stack.succeed([]);
+    await up({ existingDeploymentId: name, connectionLimit: 5 });
+    assert.equal((await stack.settings()).limit, 5);
   });
 
   it("reject invalid values", async () => {

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { loadYaml } from "@kubernetes/client-node";
-import { serviceKind } from "../../../../provider/driver/service/target";
+import { endpointSliceKind, serviceKind } from "../../../../provider/driver/service/endpoints";
 import { podKind, secretKind } from "../../../../provider/kubernetes/object";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { openTransport } from "../../../../provider/kubernetes/transport";
@@ -72,6 +72,13 @@ describe("a store behind a Service, through a real API server and a fake kubelet
     cluster.client.create(serviceKind, {
       metadata: { namespace, name },
       spec: { selector: labels, ports: [{ name: "s3", port: 8080, targetPort: "api" }], ...spec },
+    });
+  const addSlice = (name: string, endpoint: object, port = 9000) =>
+    cluster.client.create(endpointSliceKind, {
+      metadata: { namespace, name, labels: { "kubernetes.io/service-name": name } },
+      addressType: "IPv4",
+      ports: [{ name: "s3", port }],
+      endpoints: [endpoint],
     });
   const addPod = (pod: Partial<FakePod> = {}) =>
     kubelet.addPod({
@@ -227,6 +234,34 @@ describe("a store behind a Service, through a real API server and a fake kubelet
       assert.equal(kubelet.forwards.at(-1), "second");
     });
 
+    it("follows the endpoints of a Service without a selector, also after a failover and through another Service", async () => {
+      for (const name of ["first", "second"]) await addPod({ name });
+      const clusterIP = fieldAt(await addService("leader", { selector: null }), "spec", "clusterIP");
+      await addSlice("leader", { addresses: ["192.0.2.1"], targetRef: { kind: "Pod", name: "first" } });
+      await addService("primary", { selector: null, clusterIP: "None" });
+      await addSlice("primary", { addresses: [clusterIP] }, 8080);
+      const driver = await createDriver(s3({ name: "primary" }));
+      const { access } = await provision(driver);
+      assert.deepEqual(
+        [access.outputs["endpoint"], kubelet.forwards.at(-1)],
+        [`http://primary.${namespace}.svc:8080`, "first"],
+      );
+
+      await cluster.client.patchStatus(
+        podKind,
+        { namespace, name: "second" },
+        { podIP: "192.0.2.2", podIPs: [{ ip: "192.0.2.2" }] },
+      );
+      const endpoints = [
+        { addresses: ["192.0.2.1"], targetRef: { kind: "Pod", name: "first" }, conditions: { ready: false } },
+        { addresses: ["192.0.2.2"] },
+      ];
+      await cluster.client.patch(endpointSliceKind, { namespace, name: "leader" }, { endpoints });
+      kubelet.cut();
+      await access.destroy();
+      assert.equal(kubelet.forwards.at(-1), "second");
+    });
+
     it("reads the Secret again when the store rejects its credentials", async () => {
       const setPassword = (value: string) =>
         cluster.client.patch(secretKind, { namespace, name: "root" }, { stringData: { password: value } });
@@ -267,6 +302,19 @@ describe("a store behind a Service, through a real API server and a fake kubelet
         async () => provision(await secure("cluster.local")),
       );
       assert.equal(access.outputs["endpoint"], `https://${host}:8080`);
+
+      const [caFromSecret, https] = [
+        { namespace, name: "ca" },
+        s3({ scheme: "https", clusterDomain: "cluster.local" }),
+      ];
+      // An operator creates the Secret while the Driver waits.
+      const secret = { metadata: caFromSecret, stringData: { "ca.crt": authority.cert } };
+      const [fromSecret] = await Promise.all([
+        createDriver({ ...https, caFromSecret }),
+        sleep(500).then(() => cluster.client.create(secretKind, secret)),
+      ]);
+      await provision(fromSecret);
+      await provision(await createDriver({ ...https, caBundle: authority.cert }));
     });
 
     it("hands out the Pod's port for a headless Service, unless clientEndpoint is set", async () => {
@@ -286,11 +334,14 @@ describe("a store behind a Service, through a real API server and a fake kubelet
         createDriver(s3(), shortTimeouts),
         errorWith("ServiceNotReady", "broken: CrashLoopBackOff"),
       );
-      await Promise.all([addPod(), addService("external", { selector: null })]);
+      await addPod();
+      for (const name of ["external", "leaderless"]) await addService(name, { selector: null });
+      await addSlice("external", { addresses: ["192.0.2.1"] });
       for (const [settings, code, text] of [
         [s3({ name: "typo" }), "ServiceNotReady", `Service ${namespace}/typo does not exist`],
         [s3({ port: 9000 }), "ServiceMismatch", "no TCP port 9000, only 8080 (s3). Correct s3.service.port"],
-        [s3({ name: "external" }), "ServiceMismatch", "has no selector"],
+        [s3({ name: "external" }), "ServiceMismatch", "192.0.2.1, which is no Pod"],
+        [s3({ name: "leaderless" }), "ServiceNotReady", "no ready endpoint"],
         [s3({ clusterUid: randomUUID() }), "WrongDriverCluster", "s3.service.clusterUid"],
         [s3({}, { name: "typo" }), "StoreSecretInvalid", `Secret ${namespace}/typo does not exist`],
         [
@@ -352,9 +403,21 @@ describe("a store behind a Service, through a real API server and a fake kubelet
       const { rules } = loadYaml<{ rules: { resources: string[]; verbs: [string] }[] }>(
         fs.readFileSync(path.join(__dirname, "../../../../rbac/store-access.yaml"), "utf8"),
       );
-      const settings = s3({ kubeconfig: asNobody(cluster) });
+      const clusterIP = fieldAt(
+        await cluster.client.get(serviceKind, { namespace, name: "store" }),
+        "spec",
+        "clusterIP",
+      );
+      await addService("primary", { selector: null, clusterIP: "None" });
+      await addSlice("primary", { addresses: [clusterIP] }, 8080);
+      let settings = s3({ kubeconfig: asNobody(cluster) });
       for (const [index, rule] of rules.entries()) {
         const [resource = ""] = rule.resources;
+        // A Service with a selector needs none of the remaining rules.
+        if (resource === "endpointslices") {
+          await createDriver(settings);
+          settings = s3({ kubeconfig: asNobody(cluster), name: "primary" });
+        }
         await assert.rejects(
           createDriver(settings),
           errorWith("StoreForbidden", `resource "${resource}"`, "rbac/store-access.yaml"),
@@ -380,11 +443,14 @@ describe("a store behind a Service, through a real API server and a fake kubelet
 
     async function isAllowed(target: string, verb: string): Promise<boolean> {
       const [resource, subresource] = target.split("/");
+      const group = resource === "endpointslices" ? "discovery.k8s.io" : "";
       const transport = await openTransport(ctx.log, cluster.kubeconfig, undefined);
       const review = await transport.send({
         method: "POST",
         path: "/apis/authorization.k8s.io/v1/subjectaccessreviews",
-        body: { spec: { user: "nobody", resourceAttributes: { namespace, resource, subresource, verb } } },
+        body: {
+          spec: { user: "nobody", resourceAttributes: { namespace, group, resource, subresource, verb } },
+        },
         about: { verb: "review access to", kind: serviceKind, reference: { namespace, name: "store" } },
       });
       return fieldAt(review, "status", "allowed") === true;

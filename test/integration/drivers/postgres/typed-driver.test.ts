@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import * as net from "node:net";
 import { Server } from "../../../../drivers/postgres/core/server";
-import { serviceKind } from "../../../../provider/driver/service/target";
+import { serviceKind } from "../../../../provider/driver/service/endpoints";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../../provider/kubernetes/object";
+import { decodeState } from "../../../../provider/pulumi/state-properties";
 import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
 import { environmentOf } from "../../../../tools/local/postgres-access";
 import { provideTool } from "../../../../tools/toolchain/toolchain";
@@ -35,10 +37,15 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
   before(async () => {
     cluster = await sharedCluster();
     namespace = await newNamespace(cluster);
-    server = await startLocalPostgres({ tls: authority.issue(["127.0.0.1", `db.${namespace}.svc`]) });
+    server = await startLocalPostgres({
+      tls: authority.issue(["127.0.0.1", `db.${namespace}.svc`]),
+      clientCertificates: { ca: authority.cert, user: "certified" },
+      settings: { log_statement: "ddl" },
+    });
     cleanups.unshift(() => server.stop());
     admin = new PostgresAdmin(server);
     await admin.query(`CREATE ROLE manager LOGIN PASSWORD '${manager.password}' CREATEDB CREATEROLE`);
+    await admin.query("CREATE ROLE certified LOGIN CREATEDB CREATEROLE");
     executor = await simulatedExecutor();
     cleanups.unshift(() => executor.stop());
   });
@@ -183,6 +190,81 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
     );
     assert.equal(await admin.errorCodeOf(login), undefined);
     assert.ok(!JSON.stringify(await stack.state()).includes(manager.password));
+    await destroy();
+  });
+
+  it("logs in with a client certificate, from its inputs or from a Secret, which no workload gets", async () => {
+    const { cert, key } = authority.issue(["certified"], undefined, "certified");
+    const [postgres, metadata] = [
+      { ...address(), user: "certified" },
+      { namespace, name: "certified" },
+    ];
+    const stranger = authority.issue(["stranger"]);
+    for (const wrong of [
+      { password: "unused" },
+      { clientCertificate: stranger.cert, clientKey: stranger.key },
+    ]) {
+      const output = await run({ postgres: { ...postgres, ...wrong } }, { fails: true });
+      assert.match(output, /set postgres.clientCertificate and postgres.clientKey/);
+      assert.doesNotMatch(output, /postgres.password/);
+    }
+    await run({ postgres: { ...postgres, clientCertificate: cert, clientKey: key } });
+    assert.ok((await stack.state()).some(({ outputs }) => decodeState(outputs)["schemaVersion"] === 2));
+    await cluster.client.create(secretKind, { metadata, stringData: { "tls.crt": cert, "tls.key": key } });
+    const credentialsFromSecret = { ...metadata, kubeconfig: cluster.target.kubeconfig };
+    await run({ postgres: { ...postgres, credentialsFromSecret } }, { trigger: 2 });
+    const { env, login } = await secret();
+    assert.equal(await admin.errorCodeOf(login), undefined);
+    assert.doesNotMatch(JSON.stringify(env), /PRIVATE KEY/);
+    assert.ok(!JSON.stringify(await stack.state()).includes(key.split("\n")[1] ?? ""));
+    await destroy();
+  });
+
+  it("reads the CA from a Secret, and passes a renewed one on with the same password", async () => {
+    const metadata = { namespace, name: "authority" };
+    const caFromSecret = { ...metadata, kubeconfig: cluster.target.kubeconfig };
+    const driver = {
+      postgres: { ...address(), ...manager, caBundle: undefined, caFromSecret },
+      connectTimeoutSeconds: 2,
+    };
+    const setCa = (pem: string) =>
+      cluster.client.patch(secretKind, metadata, { stringData: { "ca.crt": pem } });
+    await cluster.client.create(secretKind, {
+      metadata,
+      stringData: { "ca.crt": "hidden", "ca.key": "hidden" },
+    });
+    assert.match(
+      await run(driver, { fails: true }),
+      /StoreSecretInvalid.*not up to 100 KB of PEM.*postgres.caFromSecret/s,
+    );
+    // The driver's response has no room for this bundle.
+    await setCa(authority.cert.repeat(12));
+    await run(driver);
+    const before = await secret();
+    assert.equal(before.env["ca.crt"], authority.cert.repeat(12));
+    assert.equal(await run(driver, { refresh: true }), "");
+
+    const renewed = new CertificateAuthority("renewed").cert + authority.cert;
+    await setCa(renewed);
+    await run(driver, { refresh: true });
+    await setCa("hidden");
+    assert.match(await run(driver, { command: "refresh" }), /StoreSecretInvalid/);
+    await setCa(renewed);
+    const { env, login } = await secret();
+    assert.deepEqual([env["ca.crt"], login], [renewed, before.login]);
+    await destroy();
+  });
+
+  it("sends a password itself only with sendPlainPasswords", async () => {
+    for (const sendPlainPasswords of [false, true]) {
+      await run(
+        { postgres: { ...address(), ...manager, sendPlainPasswords } },
+        { trigger: Number(sendPlainPasswords) },
+      );
+      const { login } = await secret();
+      assert.equal(await admin.errorCodeOf(login), undefined);
+      assert.equal(readFileSync(server.log, "utf8").includes(login.password), sendPlainPasswords);
+    }
     await destroy();
   });
 

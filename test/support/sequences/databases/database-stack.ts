@@ -78,6 +78,10 @@ export class DatabaseStack {
     return output;
   }
 
+  state(): ReturnType<StackExecutor["state"]> {
+    return this.#stack.state();
+  }
+
   /** Returns a function that imports the present state. */
   backUp(): () => Promise<void> {
     return this.#stack.backUp();

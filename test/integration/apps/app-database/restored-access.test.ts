@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { decodeState } from "../../../../provider/pulumi/state-properties";
+import { queryAs } from "../../../support/drivers/postgres-query";
+import { appDatabase, DatabaseStack } from "../../../support/sequences/databases/database-stack";
+import type { Declaration } from "../../../support/sequences/executors/executor";
+
+describe("a reader with a row policy that is removed and restored, on PostgreSQL", function () {
+  this.timeout(180_000);
+  const stack = DatabaseStack.use();
+  const quick = { skipPreview: true };
+  const up = (...accesses: Declaration[]) => stack.succeed([appDatabase(), ...accesses], quick);
+
+  function access(name: string, args: object = {}, alias?: string): Declaration {
+    const common = { database: { $resource: "orders" }, accessMode: "ro", secretName: "reader" };
+    const options = alias === undefined ? {} : { aliases: [{ name: alias }] };
+    return { type: "AppDatabaseAccess", name, args: { ...common, ...args }, options };
+  }
+
+  async function observe() {
+    const secret = await stack.secret("reader");
+    return { role: secret["DATABASE_ROLE"], rows: (await queryAs(secret, "TABLE t")).length };
+  }
+
+  async function restrict() {
+    const { DATABASE_ROLE: role = "" } = await stack.secret("reader");
+    await queryAs(
+      await stack.secret(),
+      `CREATE TABLE t AS SELECT generate_series(1, 3) AS n; ALTER TABLE t ENABLE ROW LEVEL SECURITY;
+       CREATE POLICY everyone ON t USING (true); CREATE POLICY one ON t AS RESTRICTIVE TO "${role}" USING (n = 1)`,
+    );
+    return { role, rows: 1 };
+  }
+
+  it("has its role after a change of mode, beside an unrestricted reader, and keeps it in a rotation", async () => {
+    const other = access("other", { secretName: "other" });
+    await up(other, access("reports", { accessMode: "rw" }));
+    const restricted = await restrict();
+    await up(other, access("reports"));
+    await up();
+    await up(other);
+    await up(other, access("reports", { rotation: { trigger: 1 } }));
+    assert.deepEqual(await observe(), restricted);
+    await up(other, access("reports", { rotation: { trigger: 2 } }));
+    assert.deepEqual(await observe(), restricted);
+  });
+
+  it("has its role after a rename, and is rejected until it has the alias", async () => {
+    await up(access("reports"));
+    const restricted = await restrict();
+    await up(access("bi", {}, "reports"));
+    await up();
+    assert.match(
+      await stack.fail([appDatabase(), access("bi")], quick),
+      /policy one on public.t .* first login was "reports-.*aliases/,
+    );
+    await up(access("bi", {}, "reports"));
+    assert.deepEqual(await observe(), restricted);
+
+    // The server now knows the new name too.
+    await up();
+    await up(access("bi"));
+    assert.deepEqual(await observe(), restricted);
+  });
+
+  it("does not block another reader once its policy is dropped", async () => {
+    await up(access("reports"));
+    await restrict();
+    await up();
+    await queryAs(await stack.secret(), "DROP POLICY one ON t");
+    await up(access("exporter", { accessMode: "connect" }));
+    await assert.rejects(observe(), /permission denied/);
+    const newer = (await stack.state()).filter(({ outputs }) => decodeState(outputs)["schemaVersion"] === 2);
+    assert.deepEqual(
+      newer.map(({ urn }) => urn.split(":").slice(-3).join(":")),
+      ["DeploymentAccess::exporter"],
+    );
+  });
+});
