@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { accountService } from "../common/account-service";
 import { Calls } from "../common/calls/calls";
 import { StoreGuard } from "../common/calls/store-guard";
 import { deletionPolicyService } from "../common/deletion-policy-service";
@@ -34,6 +35,7 @@ runDriver(program, () => {
     socket: config.socket,
     services: [
       ...deploymentV1alpha1(driver, calls),
+      accountService(driver.checks, calls),
       deletionPolicyService(driver.deployments, calls),
       deploymentSettingsService(driver.deployments, calls),
     ],

@@ -1,3 +1,4 @@
+import { accountService } from "../common/account-service";
 import { Calls } from "../common/calls/calls";
 import { StoreGuard } from "../common/calls/store-guard";
 import { deletionPolicyService } from "../common/deletion-policy-service";
@@ -26,6 +27,7 @@ export function servicesOf(
     ...cosi202007(driver, calls),
     ...cosi202002(driver, calls),
     extensionService(driver, calls),
+    accountService(driver.checks, calls),
     deletionPolicyService(driver.buckets, calls),
   ];
   return { services, calls };

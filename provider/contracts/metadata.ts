@@ -15,7 +15,7 @@ export const noOwner = "none";
  */
 export const requestMetadata = "pulumi-cosi-request";
 
-/** Request header of a grant, with a {@link Succession} as JSON. Only `deployment-driver-postgres` uses it. */
+/** Request header of a grant, with a {@link Succession} as JSON. Only the bundled drivers use it. */
 export const successionMetadata = "pulumi-cosi-succession-bin";
 
 /** Relates an account to the earlier accounts of the same access. */
@@ -26,7 +26,12 @@ export interface Succession {
   readonly replaces?: string | undefined;
   /** Comma-separated lineages that the access had if it was removed after a rename or a change of mode. */
   readonly formerLineages?: string | undefined;
+  /** For the account's record, as {@link lineageIdFormat}. Unlike the first name, no other access has it. */
+  readonly lineageId?: string | undefined;
 }
+
+/** The random ID of a lineage, and how many of its accounts came before this one. */
+export const lineageIdFormat = /^([0-9a-f]{16})\.(\d{1,9})$/;
 
 /** The value for {@link requestMetadata}. */
 export function requestOf(...parts: readonly string[]): string {

@@ -79,6 +79,7 @@ export class Accounts {
         owner,
         leaving: false,
         lineage: lineage === account ? undefined : lineage,
+        lineageId: succession?.lineageId ?? found?.record?.lineageId,
       };
       const exists = this.#isGranted(found, requested);
       const old = exists ? undefined : succession && (await findPredecessor(session, requested, succession));

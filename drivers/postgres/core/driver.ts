@@ -1,6 +1,8 @@
+import type { AccountChecks } from "../../common/account-service";
 import type { StoreProbe } from "../../common/calls/store-guard";
 import type { Log } from "../../common/log";
 import type { ClientConfig, ServerConfig } from "../config";
+import { LoginChecks } from "./account-checks";
 import { Accounts } from "./accounts";
 import { Deployments } from "./deployments";
 import { Server } from "./server";
@@ -13,6 +15,7 @@ export interface Driver {
   readonly client: ClientConfig;
   readonly deployments: Deployments;
   readonly accounts: Accounts;
+  readonly checks: AccountChecks;
   readonly probe: StoreProbe;
 }
 
@@ -27,6 +30,7 @@ export function createDriver(name: string, config: ServerConfig, log: Log): Driv
     client: config.client,
     deployments,
     accounts: new Accounts(server, deployments, identity),
+    checks: new LoginChecks(server, config, log, identity),
     probe: storeProbe(server, config, identity),
   };
 }

@@ -38,6 +38,8 @@ export interface AccountRecord {
   readonly leaving: boolean;
   /** The first account of the same access, if that was another one. */
   readonly lineage?: string | undefined;
+  /** The `Succession.lineageId` of the last grant. */
+  readonly lineageId?: string | undefined;
   /** The earlier lineage whose stable roles the account has taken over. */
   readonly roleKey?: string | undefined;
 }
@@ -79,12 +81,14 @@ export function parseAccountRecord(comment: string): AccountRecord | undefined {
   if (found?.["kind"] !== "account" || typeof found["account"] !== "string") return undefined;
   const common = parseCommon(found);
   const lineage = typeof found["lineage"] === "string" && { lineage: found["lineage"] };
+  const lineageId = typeof found["lineageId"] === "string" && { lineageId: found["lineageId"] };
   const roleKey = typeof found["roleKey"] === "string" && { roleKey: found["roleKey"] };
   return (
     common && {
       kind: "account",
       ...common,
       ...lineage,
+      ...lineageId,
       ...roleKey,
       account: found["account"],
       leaving: found["leaving"] === true,

@@ -1,5 +1,4 @@
 import {
-  type AdditionalBucket,
   BucketSettings,
   type ExtensionServiceServer,
   ExtensionServiceService,
@@ -11,8 +10,8 @@ import { checkRequired } from "../../common/calls/fields";
 import { DriverError } from "../../common/driver-error";
 import type { Service } from "../../common/server/driver-server";
 import { quote } from "../../common/text";
+import { parseAdditionalBucket } from "../core/accounts";
 import type { Driver } from "../core/driver";
-import type { AccessMode } from "../core/parameters";
 
 /** The service `pulumicosi.extension.v1.ExtensionService`. */
 export function extensionService(driver: Driver, calls: Calls): Service {
@@ -71,7 +70,11 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       handle: async ({ bucketId, accountId, additionalBuckets }) => {
         checkRequired("bucket_id", bucketId);
         checkRequired("account_id", accountId);
-        await driver.accounts.setAdditionalBuckets(bucketId, accountId, additionalBuckets.map(parseBucket));
+        await driver.accounts.setAdditionalBuckets(
+          bucketId,
+          accountId,
+          additionalBuckets.map(parseAdditionalBucket),
+        );
         return {};
       },
     }),
@@ -86,14 +89,4 @@ function parseFields(fields: readonly string[]): SettingField[] {
     "invalid-argument",
     `fields: ${quote(unknown)} is not one of ${settingFields.join(", ")}`,
   );
-}
-
-function parseBucket({ bucketId: bucket, accessMode: mode = "" }: AdditionalBucket): {
-  bucket: string;
-  mode?: AccessMode;
-} {
-  checkRequired("additional_buckets.bucket_id", bucket);
-  if (mode === "") return { bucket };
-  if (mode === "rw" || mode === "ro" || mode === "wo") return { bucket, mode };
-  throw new DriverError("invalid-argument", `access_mode: ${quote(mode)} is not one of rw, ro, wo`);
 }

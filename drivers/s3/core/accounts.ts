@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AccessKey, Backend, Role, RoleStore, UserStore } from "./backend";
+import type { AdditionalBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import type { AccessKey, Backend, Permission, Role, RoleStore, UserStore } from "./backend";
 import type { Buckets } from "./buckets";
+import { checkRequired } from "../../common/calls/fields";
 import { DriverError } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import { quote } from "../../common/text";
@@ -17,7 +19,7 @@ import {
 } from "./parameters";
 import { rollBack } from "./roll-back";
 import { isRejection, kindOf, toDriverError } from "./store-error";
-import { type Tags, TAG, hasTags, originTag, ownerTag, requireOwner } from "./tags";
+import { type Tags, TAG, hasTags, lineageTag, originTag, ownerTag, requireOwner } from "./tags";
 import type { Trust } from "./trust";
 import { accountRoleName, accountUserName, isDriversUserName, isRoleName } from "./user-names";
 
@@ -68,10 +70,17 @@ export class Accounts {
    *
    * @param parameters - already validated.
    * @param owner - recorded if known.
+   * @param lineage - recorded if known. A repeated grant replaces it, because the key then belongs to that caller.
    * @throws DriverError `not-found` if the bucket does not exist; `already-exists` if the account has a different
    * bucket, parameters or owner.
    */
-  async grant(bucket: string, account: string, parameters: Parameters, owner?: string): Promise<Grant> {
+  async grant(
+    bucket: string,
+    account: string,
+    parameters: Parameters,
+    owner?: string,
+    lineage?: string,
+  ): Promise<Grant> {
     checkAccountName("name", account);
     requireSupported(parameters, this.backend.unsupported);
     requireConsistentRights(parameters);
@@ -81,7 +90,9 @@ export class Accounts {
     const accountId = accountUserName(this.driver, account);
     const record = this.#record(bucket, account, parameters);
     const key = await this.buckets.whileExists(bucket, () =>
-      this.lock.run(`user ${accountId}`, () => this.#grant(bucket, accountId, record, parameters, owner)),
+      this.lock.run(`user ${accountId}`, () =>
+        this.#grant(bucket, accountId, record, parameters, owner, lineage),
+      ),
     );
     return { accountId, key };
   }
@@ -96,6 +107,7 @@ export class Accounts {
     subject: string,
     parameters: Parameters,
     owner?: string,
+    lineage?: string,
   ): Promise<RoleGrant> {
     checkAccountName("name", account);
     requireSupported(parameters, this.backend.unsupported);
@@ -122,7 +134,7 @@ export class Accounts {
     const identity = { ...this.#record(bucket, account, parameters), [TAG.subject]: subject };
     const role = await this.buckets.whileExists(bucket, () =>
       this.lock.run(`user ${accountId}`, async () => {
-        const { record, isNew } = await this.#ensureRole(roles, accountId, identity, trust, owner);
+        const { record, isNew } = await this.#ensureRole(roles, accountId, identity, trust, owner, lineage);
         const allow = () => roles.setPermissions(accountId, [permissionOf(bucket, parameters)], record);
         if (!isNew) return updateExisting("the account", "set its permissions", toDriverError, allow);
         return allow().catch(async (error: unknown) => {
@@ -163,7 +175,7 @@ export class Accounts {
   async revoke(bucket: string, accountId: string, account?: string): Promise<void> {
     await this.buckets.inOrder(bucket, () =>
       this.lock.run(`user ${accountId}`, async () => {
-        const record = await this.#ownRecord(bucket, accountId, account);
+        const record = await this.ownRecord(bucket, accountId, account);
         const store = accountStore(this.backend, accountId);
         // The permissions of a role can outlive its record.
         if (record !== undefined || store === this.backend.roles) await store.remove(accountId);
@@ -179,34 +191,27 @@ export class Accounts {
    * @throws ForeignAccountError
    */
   async requireOf(bucket: string, accountId: string, account?: string): Promise<void> {
-    await this.#ownRecord(bucket, accountId, account);
+    await this.ownRecord(bucket, accountId, account);
   }
 
   /** Replaces the buckets that an account can access besides the bucket of its grant. Keeps its key. */
   async setAdditionalBuckets(
     bucket: string,
     accountId: string,
-    additional: readonly { bucket: string; mode?: AccessMode }[],
+    additional: readonly OtherBucket[],
   ): Promise<void> {
     const { buckets } = this.backend;
     await this.lock.run(`user ${accountId}`, async () => {
-      const record = await this.#ownRecord(bucket, accountId, undefined);
+      const record = await this.ownRecord(bucket, accountId);
       if (record === undefined) throw new DriverError("not-found", "the store has no such account");
-      const granted = permissionOf(bucket, parseAccessRecord(record[TAG.parameters] ?? ""));
-      const permissions = [granted];
-      for (const other of additional) {
-        if (permissions.some((known) => known.bucket === other.bucket)) {
+      const permissions = permissionsOf(bucket, record, additional);
+      for (const [index, other] of additional.entries()) {
+        if (permissions.findIndex((known) => known.bucket === other.bucket) <= index) {
           throw new DriverError("invalid-argument", `bucket ${quote(other.bucket)} is listed twice`);
         }
         if (!canBeBucket(other.bucket) || (await buckets.recordOf(other.bucket)) === undefined) {
           throw new DriverError("not-found", `the store has no bucket ${quote(other.bucket)}`);
         }
-        const permission = { ...granted, ...other };
-        // Retention would let the key lock objects in a bucket that it may only read.
-        permissions.push({
-          ...permission,
-          allowRetention: granted.allowRetention && permission.mode !== "ro",
-        });
       }
       await accountStore(this.backend, accountId).setPermissions(accountId, permissions, record);
     });
@@ -218,9 +223,10 @@ export class Accounts {
     record: Tags,
     parameters: Parameters,
     owner: string | undefined,
+    lineage: string | undefined,
   ): Promise<AccessKey> {
     const { users } = this.backend;
-    const account = await this.#ensureUser(user, record, owner);
+    const account = await this.#ensureUser(user, record, owner, lineage);
     const issueKey = () => users.issueKey(user, { ...permissionOf(bucket, parameters), ...account });
     if (!account.isNew) return updateExisting("the account", "issue its key", toDriverError, issueKey);
     try {
@@ -241,8 +247,9 @@ export class Accounts {
     user: string,
     wanted: Tags,
     owner: string | undefined,
+    lineage: string | undefined,
   ): Promise<{ record: Tags; isNew: boolean }> {
-    const record = { ...wanted, ...ownerTag(owner), ...originTag() };
+    const record = { ...wanted, ...ownerTag(owner), ...lineageTag(lineage), ...originTag() };
     let state = await this.#stateOf(user, wanted, owner);
     if (state === "untagged") {
       await sleep(TAGGING_MS);
@@ -259,7 +266,12 @@ export class Accounts {
     }
     if (typeof state === "object")
       return {
-        record: { ...wanted, ...ownerTag(state[TAG.owner]), ...originTag(state[TAG.origin] ?? "") },
+        record: {
+          ...wanted,
+          ...ownerTag(state[TAG.owner]),
+          ...lineageTag(lineage ?? state[TAG.lineage]),
+          ...originTag(state[TAG.origin] ?? ""),
+        },
         isNew: false,
       };
     throw new DriverError(
@@ -284,6 +296,7 @@ export class Accounts {
     identity: Tags,
     { issuer, audience }: Trust,
     owner: string | undefined,
+    lineage: string | undefined,
   ): Promise<{ record: Tags; isNew: boolean }> {
     const trusted = { [TAG.issuer]: issuer, [TAG.audience]: audience };
     const state = await this.#stateOf(role, identity, owner);
@@ -291,7 +304,14 @@ export class Accounts {
     if (stored !== undefined && hasTags(stored, trusted)) return { record: stored, isNew: false };
     // Updating the role would keep the sessions of the earlier issuer.
     if (stored !== undefined) await roles.remove(role);
-    const record = { ...identity, ...ownerTag(owner), ...originTag(), ...stored, ...trusted };
+    const record = {
+      ...identity,
+      ...ownerTag(owner),
+      ...lineageTag(lineage),
+      ...originTag(),
+      ...stored,
+      ...trusted,
+    };
     if (await roles.create(role, record)) return { record, isNew: stored === undefined };
     throw new DriverError("aborted", `another driver process has just created role "${role}"; try again`);
   }
@@ -333,7 +353,7 @@ export class Accounts {
   }
 
   /** Returns undefined if the account does not exist. Throws if the driver did not create it for this bucket. */
-  async #ownRecord(bucket: string, user: string, account: string | undefined): Promise<Tags | undefined> {
+  async ownRecord(bucket: string, user: string, account?: string): Promise<Tags | undefined> {
     const tags = await accountStore(this.backend, user).recordOf(user, isDriversUserName(user));
     if (tags === undefined) {
       return undefined;
@@ -353,6 +373,38 @@ export class Accounts {
     }
     return tags;
   }
+}
+
+/** A bucket besides that of the grant. It has the grant's mode by default. */
+interface OtherBucket {
+  readonly bucket: string;
+  readonly mode?: AccessMode;
+}
+
+export function parseAdditionalBucket({
+  bucketId: bucket,
+  accessMode: mode = "",
+}: AdditionalBucket): OtherBucket {
+  checkRequired("additional_buckets.bucket_id", bucket);
+  if (mode === "") return { bucket };
+  if (mode === "rw" || mode === "ro" || mode === "wo") return { bucket, mode };
+  throw new DriverError("invalid-argument", `access_mode: ${quote(mode)} is not one of rw, ro, wo`);
+}
+
+/** The permission of the recorded grant, then those on its additional buckets. */
+export function permissionsOf(
+  bucket: string,
+  record: Tags,
+  additional: readonly OtherBucket[],
+): [Permission, ...Permission[]] {
+  const granted = permissionOf(bucket, parseAccessRecord(record[TAG.parameters] ?? ""));
+  const others = additional.map((other) => ({
+    ...granted,
+    ...other,
+    // Retention would let the key lock objects in a bucket that it may only read.
+    allowRetention: granted.allowRetention && (other.mode ?? granted.mode) !== "ro",
+  }));
+  return [granted, ...others];
 }
 
 /** The name of an account shows whether it is a user or a role. */

@@ -3,6 +3,7 @@ import type { Capability } from "../../../provider/contracts/extension/fields";
 import type { StoreProduct } from "../../../provider/contracts/extension/store-warnings";
 import type { KeyRights } from "../../../provider/contracts/extension/key-rights";
 import type { OidcSettings } from "../../../provider/contracts/extension/roles";
+import type { Inspection } from "../../common/account-service";
 import type { Listing } from "./listing";
 import type { AccessMode } from "./parameters";
 import type { Accessors } from "./settings/accessors";
@@ -121,10 +122,22 @@ export interface UserStore {
   issueKey(user: string, access: Access): Promise<AccessKey>;
   /** Replaces the permissions of a user and keeps its key. */
   setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void>;
+  /** Compares a user with its permissions, and writes nothing. Returns undefined if it does not exist. */
+  inspect(user: string, permissions: readonly Permission[], key: AccessKey): Promise<UserState | undefined>;
+  /** Takes away the rights beyond the permissions, and gives none. */
+  narrow(user: string, permissions: readonly Permission[]): Promise<void>;
+  /** Creates a key and revokes all earlier keys. The user keeps its present rights. */
+  resetKey(user: string, permissions: readonly Permission[]): Promise<AccessKey>;
   /** Deletes a user with its keys and permissions. A missing user is no error. */
   remove(user: string): Promise<void>;
   /** Like {@link remove}, in fewer requests, for a user that never had access. */
   removeUnused(user: string): Promise<void>;
+}
+
+export interface UserState {
+  /** Undefined if only a request with the key can tell. */
+  readonly key: Inspection["key"] | undefined;
+  readonly rights: Inspection["rights"];
 }
 
 /** Roles, which the tokens of one ServiceAccount can assume. The record of a role holds its {@link Trust}. */

@@ -1,8 +1,10 @@
 import { ListBucketsCommand } from "@aws-sdk/client-s3";
 import { amazonStsUrl, isAtAmazon } from "../aws-partition";
 import type { StoreConfig, StoreCredentials } from "../config";
+import type { AccountChecks } from "../../common/account-service";
 import type { Ownership } from "../../common/calls/store-guard";
 import type { Log } from "../../common/log";
+import { StoreAccountChecks } from "./account-checks";
 import { Accounts, accountStore } from "./accounts";
 import { Buckets } from "./buckets";
 import { Emptyings } from "./emptyings";
@@ -32,6 +34,7 @@ export interface Driver {
     Accounts,
     "grant" | "grantRole" | "requireGrantable" | "revoke" | "requireOf" | "setAdditionalBuckets"
   >;
+  readonly checks: AccountChecks;
   readonly settings: Pick<Settings, "capabilities" | "get" | "update">;
   /** See `Backend.product`. */
   product(): Promise<string | undefined>;
@@ -77,10 +80,12 @@ export function createDriver(
     const connect = untilSuccess(async () => {
       const backend = guardedBackend(await selectBackend({ driver: name, config, store, lock, recent, log }));
       const buckets = new Buckets(backend, emptyings, lock, name, region, log);
+      const accounts = new Accounts(backend, buckets, lock, name);
       return {
         backend,
         buckets,
-        accounts: new Accounts(backend, buckets, lock, name),
+        accounts,
+        checks: new StoreAccountChecks(backend, store, accounts, lock, name),
         settings: new Settings(backend, buckets, name),
       };
     });
@@ -103,6 +108,12 @@ export function createDriver(
         revoke: async (...args) => (await connect()).accounts.revoke(...args),
         requireOf: async (...args) => (await connect()).accounts.requireOf(...args),
         setAdditionalBuckets: async (...args) => (await connect()).accounts.setAdditionalBuckets(...args),
+      },
+      checks: {
+        list: async (...args) => (await connect()).checks.list(...args),
+        inspect: async (...args) => (await connect()).checks.inspect(...args),
+        removeExtraRights: async (...args) => (await connect()).checks.removeExtraRights(...args),
+        resetKey: async (...args) => (await connect()).checks.resetKey(...args),
       },
       settings: {
         capabilities: async (...args) => (await connect()).settings.capabilities(...args),

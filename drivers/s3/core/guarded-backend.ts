@@ -56,6 +56,10 @@ export function guardedBackend(backend: Backend): Backend {
       for (const { bucket } of permissions) await requireBucket(bucket);
       await users.setPermissions(user, permissions, record);
     },
+    // Another owner's account must not be reported as the caller's.
+    inspect: (user, ...rest) => requireAccount(user).then(() => users.inspect(user, ...rest)),
+    narrow: (user, permissions) => requireAccount(user).then(() => users.narrow(user, permissions)),
+    resetKey: (user, permissions) => requireAccount(user).then(() => users.resetKey(user, permissions)),
     remove: (user) => requireAccount(user).then(() => users.remove(user)),
     removeUnused: (user) => requireAccount(user).then(() => users.removeUnused(user)),
   };

@@ -1,9 +1,11 @@
 import type { Tags } from "./tags";
 
-/** Enumerates a store for `pulumi-cosi inventory`. Sends only read requests. */
+/** Enumerates a store. Sends only read requests. */
 export interface Listing {
   buckets(): AsyncIterable<ListedPage>;
   users(): AsyncIterable<ListedPage>;
+  /** Like {@link users}, if the driver's own accounts can be listed at less cost. */
+  accounts?(): AsyncIterable<ListedPage>;
 }
 
 /** One response of a list request. */

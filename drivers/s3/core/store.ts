@@ -4,7 +4,7 @@ import { createHash, getFips } from "node:crypto";
 import { errorText } from "../../../provider/util/error-text";
 import { ConfigError } from "../../common/environment";
 import { iamRegion } from "../aws-partition";
-import type { StoreConfig } from "../config";
+import type { StoreConfig, StoreCredentials } from "../config";
 import type { Log } from "../../common/log";
 import { type Attempts, ONCE } from "./attempts";
 import { createRequestHandler } from "./request-handler";
@@ -19,6 +19,8 @@ export interface Store {
    * its result.
    */
   readonly once: { readonly s3: S3Client; readonly iam: IAMClient };
+  /** A client that signs with an account's key, and reaches the store as the others do. */
+  readonly withKey: (credentials: StoreCredentials) => S3Client;
 }
 
 /** Clients for the store of the configuration. No request is sent yet. */
@@ -32,9 +34,10 @@ export function connectStore(config: StoreConfig, log: Log): Store {
     ...(config.profile === undefined ? {} : { profile: config.profile }),
     requestHandler: createRequestHandler(config),
   };
-  const s3 = (attempts: Attempts) => {
+  const s3 = (attempts: Attempts, credentials?: StoreCredentials) => {
     const client = new S3Client({
       ...common,
+      ...(credentials && { credentials }),
       ...attempts,
       region: config.region,
       forcePathStyle: config.pathStyle,
@@ -70,7 +73,8 @@ export function connectStore(config: StoreConfig, log: Log): Store {
     return client;
   };
   const several = { maxAttempts: 3 };
-  return { s3: s3(several), iam: iam(several), once: { s3: s3(ONCE), iam: iam(ONCE) } };
+  const once = { s3: s3(ONCE), iam: iam(ONCE) };
+  return { s3: s3(several), iam: iam(several), once, withKey: (credentials) => s3(several, credentials) };
 }
 
 /**

@@ -1,4 +1,5 @@
 import { isReservedTag } from "../../../provider/contracts/extension/fields";
+import { lineageIdFormat } from "../../../provider/contracts/metadata";
 import { currentOrigin, originClause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
 
@@ -35,6 +36,8 @@ export const TAG = {
   bucket: "cosi-bucket",
   /** On users of accounts: the account's name. */
   account: "cosi-account",
+  /** On accounts: the `Succession.lineageId` of the grant, if the caller sent one. */
+  lineage: "cosi-lineage",
   /** On roles: the claims of the tokens that can assume it. */
   subject: "cosi-subject",
   issuer: "cosi-issuer",
@@ -57,6 +60,11 @@ export function isUnclaimed(tags: Tags): boolean {
 /** The owner as a tag, where there is one. */
 export function ownerTag(owner: string | undefined): Tags {
   return owner === undefined ? {} : { [TAG.owner]: owner };
+}
+
+/** The lineage as a tag, where there is one. A malformed one must not reach a policy. */
+export function lineageTag(lineage = ""): Tags {
+  return lineageIdFormat.test(lineage) ? { [TAG.lineage]: lineage } : {};
 }
 
 /** The origin as a tag, where there is one. @param origin - by default, that of the running call. */

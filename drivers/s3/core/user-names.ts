@@ -24,6 +24,11 @@ export function accountRoleName(driver: string, account: string): string {
   return plainUserName(hashedName(driver, account, "-role"));
 }
 
+/** True for the name of an account's user or role. */
+export function isAccountName(name: string): boolean {
+  return /^cosi-.+-[0-9a-f]{20}(-role)?$/s.test(name);
+}
+
 /** True for a role name that any instance of this driver could have generated. */
 export function isRoleName(name: string): boolean {
   return /^cosi-.+-[0-9a-f]{20}-role$/.test(name);

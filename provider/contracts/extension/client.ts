@@ -1,10 +1,14 @@
 import {
+  AccountServiceService as accountService,
   DeletionPolicyServiceService as policyService,
   DeploymentSettingsServiceService as deploymentService,
   ExtensionServiceService as service,
   type GetBucketSettingsRequest,
   type GetDeploymentSettingsRequest,
+  type InspectAccountRequest,
+  type ListAccountsRequest,
   type RecordDeletionPolicyRequest,
+  type RepairAccountRequest,
   type TakeBucketOwnershipRequest,
   type UpdateBucketAccessRequest,
   type UpdateBucketSettingsRequest,
@@ -29,6 +33,9 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     takeBucketOwnership: (request: TakeBucketOwnershipRequest) => call(service.takeBucketOwnership, request),
     recordDeletionPolicy: (request: RecordDeletionPolicyRequest) =>
       call(policyService.recordDeletionPolicy, request),
+    listAccounts: (request: ListAccountsRequest) => call(accountService.listAccounts, request),
+    inspectAccount: (request: InspectAccountRequest) => call(accountService.inspectAccount, request),
+    repairAccount: (request: RepairAccountRequest) => call(accountService.repairAccount, request),
     updateBucketAccess: (request: UpdateBucketAccessRequest) => call(service.updateBucketAccess, request),
   };
 }

@@ -33,6 +33,27 @@ export async function putTenantPolicy(
   }
 }
 
+/** The documents of the policies of a user in a tenant, by name. */
+export async function tenantPolicies(api: CephApi, uid: string): Promise<Map<string, string>> {
+  const attributes = list(
+    member(member(await api.call("GET", "metadata/user", { key: uid }), "data"), "attrs"),
+  );
+  const value = member(
+    attributes.find((attribute) => member(attribute, "key") === ATTRIBUTE),
+    "val",
+  );
+  const bytes = Buffer.from(typeof value === "string" ? value : "", "base64");
+  let offset = 4;
+  const next = () => {
+    const start = offset + 4;
+    offset = start + bytes.readUInt32LE(offset);
+    return bytes.toString("utf8", start, offset);
+  };
+  const policies = new Map<string, string>();
+  while (offset < bytes.length) policies.set(next(), next());
+  return policies;
+}
+
 /** Ceph's encoding of a map with one entry: the count, then each string after its length. */
 function encodeMap(key: string, value: string): Buffer {
   const size = (count: number) => {

@@ -1,15 +1,16 @@
-import { PutUserPolicyCommand } from "@aws-sdk/client-iam";
-import type { Access, AccessKey, Permission, UserStore } from "../../core/backend";
+import { GetUserPolicyCommand, ListUserPoliciesCommand, PutUserPolicyCommand } from "@aws-sdk/client-iam";
+import type { Access, AccessKey, Permission, UserState, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
 import { rejectionReason, unlessGone, unlessTaken } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { type Statement, bucketArn } from "../access-policy";
 import { list, member, stringMember } from "../admin-api";
+import { comparePolicy, narrowedPolicy, statementsIn } from "../policy-comparison";
 import { decodeRecord, encodeRecord } from "../record-text";
 import type { CephApi } from "./api";
 import { cephPolicy } from "./policy";
-import { putTenantPolicy } from "./tenant-policy";
+import { putTenantPolicy, tenantPolicies } from "./tenant-policy";
 
 const POLICY_NAME = "cosi-access";
 
@@ -46,37 +47,81 @@ export class CephUsers implements UserStore {
 
   async issueKey(user: string, access: Access): Promise<AccessKey> {
     const uid = await this.#uid(user);
-    const earlier = access.isNew ? [] : list(member(await this.api.call("GET", "user", { uid }), "keys"));
-    for (const key of earlier) {
-      await this.api.call("DELETE", "user", { key: "", uid, "access-key": stringMember(key, "access_key") });
-    }
-    const [key] = list(await this.api.call("PUT", "user", { key: "", uid, "generate-key": "true" }));
+    const info = access.isNew ? undefined : await this.api.call("GET", "user", { uid });
+    if (
+      info !== undefined &&
+      decodeRecord(stringMember(info, "display_name"))[TAG.lineage] !== access.record[TAG.lineage]
+    )
+      await this.setRecord(user, access.record);
+    const key = await this.#replaceKeys(uid, info);
     // Changing a user's keys erases its policies, so the policy comes last.
-    await this.#putPolicy(uid, [access]);
-    return { id: stringMember(key, "access_key"), secret: stringMember(key, "secret_key") };
+    await this.#putPolicy(uid, cephPolicy([access], []));
+    return key;
   }
 
   async setPermissions(user: string, permissions: readonly Permission[]): Promise<void> {
-    // The user still owns the objects that it wrote to a bucket that is no longer listed.
-    await this.#putPolicy(await this.#uid(user), permissions, {
-      Effect: "Deny",
-      Action: ["s3:GetObject*", "s3:PutObject*", "s3:DeleteObject*"],
-      NotResource: permissions.flatMap(({ bucket }) => [
-        bucketArn(bucket, "aws"),
-        `${bucketArn(bucket, "aws")}/*`,
-      ]),
-    });
+    await this.#putPolicy(await this.#uid(user), cephPolicy(permissions, [otherBucketsDenied(permissions)]));
   }
 
-  async #putPolicy(uid: string, permissions: readonly Permission[], ...more: Statement[]): Promise<void> {
-    const PolicyDocument = cephPolicy(permissions, more);
+  async inspect(user: string, permissions: readonly Permission[]): Promise<UserState | undefined> {
+    const { uid } = (await this.#find(user)) ?? {};
+    if (uid === undefined) return undefined;
+    const isSuspended = Boolean(member(await this.api.call("GET", "user", { uid }), "suspended"));
+    const actual = statementsIn((await this.#policiesOf(uid)).get(POLICY_NAME));
+    const written = cephPolicy(permissions, []);
+    const rights = comparePolicy(actual, written, [otherBucketsDenied(permissions)]);
+    return { key: isSuspended ? "disabled" : undefined, rights };
+  }
+
+  async narrow(user: string, permissions: readonly Permission[]): Promise<void> {
+    const { uid = await this.#uid(user) } = (await this.#find(user)) ?? {};
+    const actual = statementsIn((await this.#policiesOf(uid)).get(POLICY_NAME));
+    await this.#putPolicy(uid, narrowedPolicy(actual, cephPolicy(permissions, [])));
+  }
+
+  /** A user without any policy lost it with the change that ended its key. Only the new key gets it back. */
+  async resetKey(user: string, permissions: readonly Permission[]): Promise<AccessKey> {
+    const { uid = await this.#uid(user) } = (await this.#find(user)) ?? {};
+    const policies = await this.#policiesOf(uid);
+    if (policies.size === 0)
+      policies.set(POLICY_NAME, cephPolicy(permissions, [otherBucketsDenied(permissions)]));
+    const key = await this.#replaceKeys(uid, await this.api.call("GET", "user", { uid }));
+    for (const [name, document] of policies) await this.#putPolicy(uid, document, name);
+    return key;
+  }
+
+  /** @param info - absent for a user that has no keys yet. */
+  async #replaceKeys(uid: string, info: unknown): Promise<AccessKey> {
+    for (const key of info === undefined ? [] : list(member(info, "keys"))) {
+      await this.api.call("DELETE", "user", { key: "", uid, "access-key": stringMember(key, "access_key") });
+    }
+    const [key] = list(await this.api.call("PUT", "user", { key: "", uid, "generate-key": "true" }));
+    return { id: stringMember(key, "access_key"), secret: stringMember(key, "secret_key") };
+  }
+
+  /** The documents of a user's policies, by name. */
+  async #policiesOf(UserName: string): Promise<Map<string, string>> {
+    const { iam } = this.store;
     try {
-      await this.store.iam.send(
-        new PutUserPolicyCommand({ UserName: uid, PolicyName: POLICY_NAME, PolicyDocument }),
-      );
+      const { PolicyNames = [] } =
+        (await unlessGone(iam.send(new ListUserPoliciesCommand({ UserName })))) ?? {};
+      const policies = PolicyNames.map(async (PolicyName) => {
+        const { PolicyDocument = "" } = await iam.send(new GetUserPolicyCommand({ UserName, PolicyName }));
+        return [PolicyName, PolicyDocument] as const;
+      });
+      return new Map(await Promise.all(policies));
     } catch (error) {
-      if (!uid.includes("$") || rejectionReason(error)?.includes("UserName") !== true) throw error;
-      await putTenantPolicy(this.api, uid, POLICY_NAME, PolicyDocument);
+      if (!rejectsTenant(UserName, error)) throw error;
+      return tenantPolicies(this.api, UserName);
+    }
+  }
+
+  async #putPolicy(uid: string, PolicyDocument: string, PolicyName = POLICY_NAME): Promise<void> {
+    try {
+      await this.store.iam.send(new PutUserPolicyCommand({ UserName: uid, PolicyName, PolicyDocument }));
+    } catch (error) {
+      if (!rejectsTenant(uid, error)) throw error;
+      await putTenantPolicy(this.api, uid, PolicyName, PolicyDocument);
     }
   }
 
@@ -107,4 +152,20 @@ export class CephUsers implements UserStore {
     const info = await unlessGone(this.api.call("GET", "user", { uid }));
     return info === undefined ? undefined : decodeRecord(stringMember(info, "display_name"));
   }
+}
+
+/** The user still owns the objects that it wrote to a bucket that is no longer listed. */
+function otherBucketsDenied(permissions: readonly Permission[]): Statement {
+  return {
+    Effect: "Deny",
+    Action: ["s3:GetObject*", "s3:PutObject*", "s3:DeleteObject*"],
+    NotResource: permissions.flatMap(({ bucket }) => [
+      bucketArn(bucket, "aws"),
+      `${bucketArn(bucket, "aws")}/*`,
+    ]),
+  };
+}
+
+function rejectsTenant(uid: string, error: unknown): boolean {
+  return uid.includes("$") && rejectionReason(error)?.includes("UserName") === true;
 }

@@ -72,14 +72,16 @@ export class GarageApi {
   }
 
   async accessKey(id: string): Promise<AccessKey> {
-    return toAccessKey(await this.#get("GetKeyInfo", { id, showSecretKey: "true" }));
+    return toAccessKey(await this.keyInfo(id, true));
+  }
+
+  keyInfo(id: string, showsSecret = false): Promise<unknown> {
+    return this.#get("GetKeyInfo", { id, ...(showsSecret && { showSecretKey: "true" }) });
   }
 
   /** The ids of the buckets that a key can access. */
   async bucketIds(id: string): Promise<string[]> {
-    return list(member(await this.#get("GetKeyInfo", { id }), "buckets")).map((bucket) =>
-      stringMember(bucket, "id"),
-    );
+    return list(member(await this.keyInfo(id), "buckets")).map((bucket) => stringMember(bucket, "id"));
   }
 
   async deleteKeys(keys: readonly GarageKey[]): Promise<void> {

@@ -3,11 +3,12 @@ import { tryParseRecord } from "../../../../provider/util/values";
 import { DriverError } from "../../../common/driver-error";
 import type { Backend, UserStore } from "../../core/backend";
 import { TAG } from "../../core/tags";
-import { type AdminApi, member } from "../admin-api";
+import { type AdminApi, list, member } from "../admin-api";
 import type { BackendContext } from "../context";
 import { GarageApi } from "./api";
 import { GarageBuckets } from "./buckets";
 import { garageListing } from "./listing";
+import { compareRights, createsBuckets, excessOf } from "./rights";
 
 const MISSING_RIGHTS: Record<RightsParameter, string> = {
   prefix: "a Garage key always covers a whole bucket",
@@ -120,6 +121,47 @@ function garageUsers(api: GarageApi): UserStore {
           await api.post("AllowBucketKey", {}, { bucketId, accessKeyId, permissions: allowed });
         }
       }
+    },
+    // Garage cannot change a secret, and the driver has no S3 key with which it could confirm a rejection.
+    async inspect(user, permissions, { id, secret }) {
+      const keys = await ownKeys(user);
+      const own = keys.find((key) => key.id === id) ?? keys[0];
+      if (own === undefined) return undefined;
+      const info = await api.keyInfo(own.id, true);
+      const state = member(info, "secretAccessKey") === secret ? "works" : "dead";
+      return {
+        key: member(info, "expired") === true ? "disabled" : state,
+        rights: compareRights(info, permissions),
+      };
+    },
+    async narrow(user, permissions) {
+      for (const { id: accessKeyId } of await ownKeys(user)) {
+        const info = await api.keyInfo(accessKeyId);
+        for (const { bucketId, rights } of excessOf(info, permissions)) {
+          const denied = Object.fromEntries(rights.map((right) => [right, true]));
+          await api.post("DenyBucketKey", {}, { bucketId, accessKeyId, permissions: denied });
+        }
+        if (createsBuckets(info))
+          await api.post("UpdateKey", { id: accessKeyId }, { deny: { createBucket: true } });
+      }
+    },
+    async resetKey(user) {
+      const earlier = await ownKeys(user);
+      const infos = await Promise.all(earlier.map(({ id }) => api.keyInfo(id)));
+      // An interrupted reset leaves a later key that may lack its rights.
+      const [info] = infos.sort((one, other) =>
+        String(member(one, "created")).localeCompare(String(member(other, "created"))),
+      );
+      if (earlier[0] === undefined) throw new DriverError("not-found", "the store has no such key");
+      const key = await api.createKey(user, earlier[0].record);
+      const expiration = member(info, "expiration");
+      if (typeof expiration === "string") await api.post("UpdateKey", { id: key.id }, { expiration });
+      for (const bucket of list(member(info, "buckets"))) {
+        const [bucketId, permissions] = [member(bucket, "id"), member(bucket, "permissions")];
+        await api.post("AllowBucketKey", {}, { bucketId, accessKeyId: key.id, permissions });
+      }
+      await api.deleteKeys(earlier);
+      return key;
     },
     remove: async (user) => api.deleteKeys(await ownKeys(user)),
     removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),

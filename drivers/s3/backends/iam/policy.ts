@@ -70,6 +70,16 @@ export async function putUserPolicy(
   }
 }
 
+/** What {@link putUserPolicy} writes, and the KMS rights, which it writes only if they fit. */
+export function userPolicy(store: StoreLocation, permissions: readonly Permission[]): [string, Statement[]] {
+  if (!isAmazonIam(store.iamEndpoint)) return [accessPolicy(permissions, "aws"), []];
+  const partition = policyPartition(store);
+  return [
+    accessPolicy(permissions, partition, { readsByWildcard: true }),
+    [kmsStatement(permissions, partition)],
+  ];
+}
+
 function requireCoarse(permissions: readonly Permission[]): void {
   const reject = (key: string, reason: string) =>
     invalidSetting(key, `${reason}; upgrade it, or remove the parameter`);

@@ -123,8 +123,9 @@ export class IamRoles implements RoleStore {
   }
 }
 
-/** The origin is only for people, so it must not make a grant fail. */
+/** A role works without its origin and its lineage, so they must not make a grant fail. */
 function descriptionOf(record: Tags): string {
-  const complete = encodeRecord(record);
-  return complete.length <= DESCRIPTION_LIMIT ? complete : encodeRecord(withoutTag(record, TAG.origin));
+  const shorter = withoutTag(record, TAG.origin);
+  const fitting = [record, shorter].map(encodeRecord).find(({ length }) => length <= DESCRIPTION_LIMIT);
+  return fitting ?? encodeRecord(withoutTag(shorter, TAG.lineage));
 }

@@ -1,4 +1,5 @@
 import {
+  type AccessKeyMetadata,
   CreateAccessKeyCommand,
   CreateUserCommand,
   DeleteAccessKeyCommand,
@@ -14,7 +15,7 @@ import {
 } from "@aws-sdk/client-iam";
 import { DriverError } from "../../../common/driver-error";
 import type { StoreConfig } from "../../config";
-import type { Access, AccessKey, Permission, UserStore } from "../../core/backend";
+import type { Access, AccessKey, Permission, UserState, UserStore } from "../../core/backend";
 import type { RecentWrites } from "../../core/recent-writes";
 import { rollBack } from "../../core/roll-back";
 import type { Store } from "../../core/store";
@@ -29,8 +30,9 @@ import {
 } from "../../core/store-error";
 import { type Tags, fromTagEntries, toTagEntries } from "../../core/tags";
 import { policyDocument, recordStatement } from "../access-policy";
+import { comparePolicy, narrowedPolicy, statementsIn } from "../policy-comparison";
 import { decodeRecord } from "../record-text";
-import { putUserPolicy } from "./policy";
+import { putUserPolicy, userPolicy } from "./policy";
 
 const POLICY_NAME = "cosi-access";
 
@@ -92,11 +94,9 @@ export class IamUsers implements UserStore {
 
   async issueKey(user: string, { record, isNew, ...permission }: Access): Promise<AccessKey> {
     await this.setPermissions(user, [permission], record, isNew);
+    if (!isNew) return this.resetKey(user);
     await this.#revokeKeys(user);
-    const key = await this.#createKey(user);
-    // A key whose response was lost may not have been listed yet.
-    if (!isNew) await this.#revokeKeys(user, key.id);
-    return key;
+    return this.#createKey(user);
   }
 
   async setPermissions(
@@ -109,6 +109,41 @@ export class IamUsers implements UserStore {
     if (!isNew && this.#hasTags) await this.setRecord(user, record);
     const add = this.#hasTags ? [] : [recordStatement(record)];
     await putUserPolicy(this.config, permissions, add, (policy) => this.putPolicy(user, POLICY_NAME, policy));
+  }
+
+  async inspect(
+    user: string,
+    permissions: readonly Permission[],
+    { id }: AccessKey,
+  ): Promise<UserState | undefined> {
+    const keys = await this.#unlessGone(user, () => this.#keys(user));
+    if (keys === undefined) return undefined;
+    const isInactive = keys.some(({ AccessKeyId, Status }) => AccessKeyId === id && Status === "Inactive");
+    const key = isInactive ? "disabled" : undefined;
+    // SeaweedFS 4.18 has no user tags.
+    if (!this.#hasTags)
+      return {
+        key,
+        rights: { reason: "this store does not return a policy as it was written", isPermanent: true },
+      };
+    const actual = statementsIn(await this.policyOf(user, POLICY_NAME));
+    return { key, rights: comparePolicy(actual, ...userPolicy(this.config, permissions)) };
+  }
+
+  async narrow(user: string, permissions: readonly Permission[]): Promise<void> {
+    const actual = statementsIn(await this.policyOf(user, POLICY_NAME));
+    const [written, tolerated] = userPolicy(this.config, permissions);
+    const policy = narrowedPolicy(actual, written, tolerated);
+    if (statementsIn(policy).length === 0) await this.deletePolicy(user, POLICY_NAME);
+    else await this.putPolicy(user, POLICY_NAME, policy);
+  }
+
+  async resetKey(user: string): Promise<AccessKey> {
+    await this.#revokeKeys(user);
+    const key = await this.#createKey(user);
+    // A key whose response was lost may not have been listed yet.
+    await this.#revokeKeys(user, key.id);
+    return key;
   }
 
   /**
@@ -257,11 +292,14 @@ export class IamUsers implements UserStore {
   }
 
   async #keyIds(user: string): Promise<string[]> {
-    const ids: string[] = [];
-    for await (const page of paginateListAccessKeys({ client: this.store.iam }, { UserName: user })) {
-      ids.push(...(page.AccessKeyMetadata ?? []).flatMap(({ AccessKeyId: id }) => id ?? []));
-    }
-    return ids;
+    return (await this.#keys(user)).flatMap(({ AccessKeyId: id }) => id ?? []);
+  }
+
+  async #keys(user: string): Promise<AccessKeyMetadata[]> {
+    const keys: AccessKeyMetadata[] = [];
+    for await (const page of paginateListAccessKeys({ client: this.store.iam }, { UserName: user }))
+      keys.push(...(page.AccessKeyMetadata ?? []));
+    return keys;
   }
 
   async #deleteKeys(user: string, ids: readonly string[]): Promise<void> {

@@ -1,14 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { GetBucketLocationCommand } from "@aws-sdk/client-s3";
 import { DriverError } from "../../../common/driver-error";
-import type { Access, AccessKey, Backend, Permission, UserStore } from "../../core/backend";
+import type { Access, AccessKey, Backend, Permission, UserState, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
 import { isUnsupported, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { ATTRIBUTE_ACTIONS, policyDocument, recordStatement } from "../access-policy";
-import { member } from "../admin-api";
+import { list, member } from "../admin-api";
 import type { BackendContext } from "../context";
+import { type StoredStatement, comparePolicy, narrowedPolicy, statementsIn } from "../policy-comparison";
 import { FOREIGN, decodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
@@ -92,8 +93,7 @@ class MinioUsers implements UserStore {
   }
 
   async exists(user: string): Promise<boolean> {
-    const info = await unlessGone(this.api.call("GET", "user-info", { accessKey: plainUserName(user) }));
-    return info !== undefined;
+    return (await this.#infoOf(user)) !== undefined;
   }
 
   async create(user: string, record: Tags): Promise<boolean> {
@@ -133,11 +133,61 @@ class MinioUsers implements UserStore {
   async issueKey(user: string, access: Access): Promise<AccessKey> {
     const name = plainUserName(user);
     await this.setPermissions(user, [access], access.record);
-    const secret = randomBytes(20).toString("hex");
-    const body = await this.#encrypted({ secretKey: secret, status: "enabled" });
-    await this.api.call("PUT", "add-user", { accessKey: name }, body).catch(explainLdap);
+    const key = await this.#putUser(name, "enabled");
     await this.#assignPolicy(name);
+    return key;
+  }
+
+  async inspect(user: string, permissions: readonly Permission[]): Promise<UserState | undefined> {
+    const info = await this.#infoOf(user);
+    if (info === undefined) return undefined;
+    const key = member(info, "status") === "disabled" ? "disabled" : undefined;
+    const rights = comparePolicy(await this.#attachedTo(info), minioPolicy(permissions, []));
+    const groups = list(member(info, "memberOf") ?? []).join(", ");
+    if (groups === "" || rights.extra.length + rights.lost.length > 0) return { key, rights };
+    return {
+      key,
+      rights: { reason: `the policies of its groups are not compared: ${groups}`, isPermanent: true },
+    };
+  }
+
+  /** The user's own policy becomes its only one, and takes over the restrictions of the others. */
+  async narrow(user: string, permissions: readonly Permission[]): Promise<void> {
+    const name = plainUserName(user);
+    const record = decodeRecord(JSON.stringify(await this.#policyOf(user)));
+    const actual = [{ ...recordStatement(record) }, ...(await this.#attachedTo(await this.#infoOf(user)))];
+    const policy = narrowedPolicy(actual, minioPolicy(permissions, [], [CHANGE_OWN_SECRET]));
+    await this.api.call("PUT", "add-canned-policy", { name }, policy);
+    await this.#assignPolicy(name);
+  }
+
+  async resetKey(user: string): Promise<AccessKey> {
+    const status = member(await this.#infoOf(user), "status");
+    if (typeof status !== "string") throw new DriverError("not-found", "the store has no such user");
+    return this.#putUser(plainUserName(user), status);
+  }
+
+  /** An existing user keeps its policies. */
+  async #putUser(name: string, status: string): Promise<AccessKey> {
+    const secret = randomBytes(20).toString("hex");
+    const body = await this.#encrypted({ secretKey: secret, status });
+    await this.api.call("PUT", "add-user", { accessKey: name }, body).catch(explainLdap);
     return { id: name, secret };
+  }
+
+  #infoOf(user: string): Promise<unknown> {
+    return unlessGone(this.api.call("GET", "user-info", { accessKey: plainUserName(user) }));
+  }
+
+  /** The statements of all policies that a user has. */
+  async #attachedTo(info: unknown): Promise<StoredStatement[]> {
+    const policies = policyNamesIn(info).map(async (name) => {
+      const reply = await unlessGone(this.api.call("GET", "info-canned-policy", { name, v: "2" }));
+      // Older releases return the policy itself.
+      const policy = member(reply, "Policy") ?? member(reply, "policy") ?? reply;
+      return statementsIn(typeof policy === "string" ? policy : JSON.stringify(policy));
+    });
+    return (await Promise.all(policies)).flat();
   }
 
   async remove(user: string): Promise<void> {
@@ -161,8 +211,7 @@ class MinioUsers implements UserStore {
     } catch (error) {
       if (!isUnknownRoute(error)) throw error;
     }
-    const names = member(await this.api.call("GET", "user-info", { accessKey: user }), "policyName");
-    const attached = typeof names === "string" ? names.split(",").filter(Boolean) : [];
+    const attached = policyNamesIn(await this.api.call("GET", "user-info", { accessKey: user }));
     const changes = {
       // MinIO rejects a change that has no effect.
       attach: attached.includes(user) ? [] : [user],
@@ -183,6 +232,11 @@ class MinioUsers implements UserStore {
   #policyOf(user: string): Promise<unknown> {
     return unlessGone(this.api.call("GET", "info-canned-policy", { name: plainUserName(user), v: "2" }));
   }
+}
+
+function policyNamesIn(info: unknown): string[] {
+  const names = member(info, "policyName");
+  return typeof names === "string" ? names.split(",").filter(Boolean) : [];
 }
 
 /** With this code, `add-user` is rejected for every administrator. */

@@ -11,16 +11,22 @@ import { decryptBody } from "./encryption";
 export function minioListing({ s3 }: Store, api: MinioApi): Listing {
   const get = (name: string, decode?: (body: Buffer) => Promise<string>) =>
     api.call("GET", name, {}, undefined, decode).then(members);
+  const accounts = async () =>
+    (await get("list-canned-policies"))
+      .filter(([name]) => isDriversUserName(name))
+      .map(([name, policy]) => ({ name, record: decodeRecord(JSON.stringify(policy)) }));
   return {
     buckets: () => listS3Buckets(s3),
     async *users() {
       const { secretAccessKey } = await s3.config.credentials();
       const users = await get("list-users", (body) => decryptBody(secretAccessKey, body));
       const records = new Map(users.map(([name]) => [name, FOREIGN]));
-      for (const [name, policy] of await get("list-canned-policies")) {
-        if (isDriversUserName(name)) records.set(name, decodeRecord(JSON.stringify(policy)));
-      }
+      for (const { name, record } of await accounts()) records.set(name, record);
       yield { entries: [...records].map(([name, record]) => ({ name, record })) };
+    },
+    // The list of users takes a second to decrypt.
+    async *accounts() {
+      yield { entries: await accounts() };
     },
   };
 }

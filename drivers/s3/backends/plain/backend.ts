@@ -71,6 +71,9 @@ const noUsers: UserStore = {
   setRecord: rejectAccount,
   issueKey: rejectAccount,
   setPermissions: rejectAccount,
+  inspect: rejectAccount,
+  narrow: rejectAccount,
+  resetKey: rejectAccount,
   remove: rejectAccount,
   removeUnused: rejectAccount,
 };

@@ -47,14 +47,22 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
       rpc: "DriverGrantBucketAccess",
       attempt: ({ bucketId, name }) => `grant account ${quote(name)} access to bucket ${quote(bucketId)}`,
       subject: ({ bucketId, name }) => ({ bucket: quote(bucketId), account: quote(name) }),
-      handle: async ({ bucketId, name, authenticationType, parameters }, owner) => {
+      handle: async ({ bucketId, name, authenticationType, parameters }, owner, _id, succession) => {
+        const lineage = succession?.lineageId;
         checkRequired("bucket_id", bucketId);
         checkRequired("name", name);
         checkMapSize("parameters", parameters);
         if (authenticationType === AuthenticationType.IAM) {
           const others = withoutServiceAccount(parameters);
           checkParameters("parameters", others);
-          const grant = await driver.accounts.grantRole(bucketId, name, subjectOf(parameters), others, owner);
+          const grant = await driver.accounts.grantRole(
+            bucketId,
+            name,
+            subjectOf(parameters),
+            others,
+            owner,
+            lineage,
+          );
           return {
             accountId: grant.accountId,
             credentials: new Map([["s3", roleCredentials(driver, grant)]]),
@@ -62,7 +70,7 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
         }
         checkAuthenticationType(authenticationType);
         checkParameters("parameters", parameters);
-        const { accountId, key } = await driver.accounts.grant(bucketId, name, parameters, owner);
+        const { accountId, key } = await driver.accounts.grant(bucketId, name, parameters, owner, lineage);
         return { accountId, credentials: new Map([["s3", s3Credentials(driver, key)]]) };
       },
     }),

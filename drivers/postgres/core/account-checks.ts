@@ -1,0 +1,185 @@
+import {
+  type AccountChecks,
+  type Inspection,
+  type KnownAccount,
+  missingAccount,
+} from "../../common/account-service";
+import { OwnerGuard } from "../../common/calls/owner-guard";
+import { DriverError } from "../../common/driver-error";
+import type { Log } from "../../common/log";
+import { quote } from "../../common/text";
+import type { ServerConfig } from "../config";
+import { accountSettings } from "./account-parameters";
+import { findRole, type Login } from "./catalog";
+import { changing } from "./changes";
+import { Connections } from "./connections";
+import { parseAccountRecord } from "./record";
+import { allOf, deploymentRoles, groupOf } from "./role-names";
+import { newPassword } from "./scram";
+import type { Server } from "./server";
+import { reasonOf, sqlStateOf } from "./server-error";
+import { type Session, textIn } from "./session";
+import { identifier, literal, sql } from "./sql";
+import { stableRoles } from "./stable-roles";
+
+/** The server checks the password before the connection limit, the privilege to connect and the database. */
+const AFTER_AUTHENTICATION = ["53300", "42501", "3D000"];
+
+/** Lists, inspects and repairs logins. Only their memberships in the deployment's roles count as their rights. */
+export class LoginChecks implements AccountChecks {
+  constructor(
+    private readonly server: Server,
+    private readonly config: ServerConfig,
+    private readonly log: Log,
+    private readonly driver: string,
+  ) {}
+
+  async list(accountIds: readonly string[]): ReturnType<AccountChecks["list"]> {
+    const rows = await this.server.locked([], (session) =>
+      session.query(
+        `SELECT shobj_description(oid, 'pg_authid') AS record FROM pg_roles
+          WHERE shobj_description(oid, 'pg_authid') LIKE '{"kind":"account"%'`,
+      ),
+    );
+    const accounts = rows
+      .flatMap((row) => parseAccountRecord(textIn(row, "record")) ?? [])
+      .filter(({ driver }) => driver === this.driver)
+      .filter(({ account }) => accountIds.length === 0 || accountIds.includes(account))
+      .map(({ account, deployment, owner = "", lineageId = "" }) => ({
+        accountId: account,
+        name: account,
+        bucketId: deployment,
+        owner,
+        lineage: lineageId,
+      }));
+    return { accounts, incomplete: "" };
+  }
+
+  inspect(account: KnownAccount, { secret }: { secret: string }): Promise<Inspection> {
+    return this.server.locked([], async (session) => {
+      const login = await this.#find(session, account);
+      if (login === undefined) return missingAccount;
+      const roles = deploymentRoles(this.driver, login.record.deployment);
+      const group = groupOf(roles, accountSettings(login.record.parameters).mode);
+      // An expired password is rejected like a wrong one.
+      const [row = {}] = await session.query(
+        `SELECT NOT rolcanlogin OR rolvaliduntil < now() AS disabled,
+          (SELECT pg_has_role(r.oid, g.oid, 'USAGE') FROM pg_roles g WHERE g.rolname = $2) AS member
+          FROM pg_roles r WHERE rolname = $1`,
+        [login.name, group ?? ""],
+      );
+      const extra = (await extraMemberships(session, login)).map(
+        ({ role }) => `membership in ${quote(role)}`,
+      );
+      const lost = group === undefined || row["member"] === true ? [] : [`no membership in ${quote(group)}`];
+      const key = row["disabled"] === true ? "disabled" : await this.#tryLogin(login, secret);
+      return { key, rights: { extra: [...new Set(extra)], lost } };
+    });
+  }
+
+  removeExtraRights(account: KnownAccount): Promise<void> {
+    return this.#change(account, async (session, login) => {
+      for (const { statement, isAllowed } of await extraMemberships(session, login))
+        if (isAllowed) await session.query(statement);
+      const [left] = await extraMemberships(session, login);
+      if (left === undefined) return;
+      throw new DriverError(
+        "failed-precondition",
+        `the administrator may not revoke what another role has granted; have a superuser run \`${left.statement}\``,
+      );
+    });
+  }
+
+  /** The role stays, with its sessions, settings and row policies. */
+  resetKey(account: KnownAccount): Promise<{ id: string; secret: string }> {
+    return this.#change(account, async (session, { name }) => {
+      const secret = newPassword();
+      const value = literal(await this.server.passwordValue(secret));
+      await this.server.unblock(
+        session,
+        session.query(sql`ALTER ROLE ${identifier(name)} PASSWORD ${value}`),
+      );
+      return { id: name, secret };
+    });
+  }
+
+  #change<T>(account: KnownAccount, change: (session: Session, login: Login) => Promise<T>): Promise<T> {
+    const { bucketId: deployment, accountId } = account;
+    return changing(
+      this.server,
+      this.driver,
+      { verb: "revoke", deployment, account: accountId },
+      async (session) => {
+        const login = await this.#find(session, account);
+        if (login === undefined) throw new DriverError("not-found", "the server has no such login");
+        return change(session, login);
+      },
+    );
+  }
+
+  /** @throws DriverError unless the role is as the driver created it for this caller and deployment. */
+  async #find(session: Session, { bucketId, accountId }: KnownAccount): Promise<Login | undefined> {
+    const role = await findRole(session, this.driver, accountId);
+    if (role === undefined) return undefined;
+    const { name, record } = role;
+    if (record?.driver !== this.driver || record.account !== accountId || record.deployment !== bucketId)
+      throw new DriverError(
+        "failed-precondition",
+        "the role was not created by this driver for this database",
+      );
+    if (name !== accountId)
+      throw new DriverError("failed-precondition", `the role was renamed to ${quote(name)}; rename it back`);
+    await OwnerGuard.current().require("account", accountId, () => Promise.resolve(record.owner));
+    return { name, record };
+  }
+
+  /** Logs in at the address at which the administrator has just succeeded, and sends no statement. */
+  async #tryLogin({ name, record }: Login, password: string): Promise<Inspection["key"]> {
+    const asked = { forPassword: false };
+    const { certificate: _certificate, ...config } = this.config;
+    const asLogin = {
+      ...config,
+      user: name,
+      get password() {
+        asked.forPassword = true;
+        return password;
+      },
+    };
+    try {
+      await new Connections(asLogin, this.log).connected(record.deployment, () => Promise.resolve());
+    } catch (error) {
+      const state = sqlStateOf(error instanceof DriverError ? error.cause : error) ?? "";
+      if (state === "28P01") return "dead";
+      // With 28000, pg_hba.conf does not admit the login from here.
+      if (!AFTER_AUTHENTICATION.includes(state))
+        return { reason: reasonOf(error), isPermanent: state === "28000" };
+    }
+    return asked.forPassword
+      ? "works"
+      : { reason: "the server does not ask this host for a password", isPermanent: true };
+  }
+}
+
+/** The memberships of a login, or of the role that it runs as, in deployment roles above its mode. */
+async function extraMemberships(session: Session, { name, record }: Login) {
+  const roles = deploymentRoles(record.driver, record.deployment);
+  const ascending = [roles.reader, roles.writer, roles.admin];
+  const group = groupOf(roles, accountSettings(record.parameters).mode);
+  const included = ascending.slice(0, ascending.indexOf(group ?? "") + 1);
+  // Before version 16, a membership has no grantor that a REVOKE must name.
+  const rows = await session.query(
+    `SELECT g.rolname::text AS role, r.rolname::text AS member, coalesce(o.rolname, current_user)::text AS grantor,
+      current_setting('server_version_num')::int < 160000 OR pg_has_role(o.oid, 'USAGE') AS allowed
+      FROM pg_auth_members m JOIN pg_roles g ON g.oid = m.roleid JOIN pg_roles r ON r.oid = m.member
+      LEFT JOIN pg_roles o ON o.oid = m.grantor WHERE r.rolname = ANY ($1::name[]) AND g.rolname = ANY ($2::name[])`,
+    [[name, stableRoles(record).session ?? name], allOf(roles).filter((role) => !included.includes(role))],
+  );
+  return rows.map((row) => {
+    const named = (column: string) => identifier(textIn(row, column));
+    return {
+      role: textIn(row, "role"),
+      statement: sql`REVOKE ${named("role")} FROM ${named("member")} GRANTED BY ${named("grantor")}`,
+      isAllowed: row["allowed"] === true,
+    };
+  });
+}

@@ -1,0 +1,48 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { ListBucketsCommand, ListObjectsV2Command, type S3Client } from "@aws-sdk/client-s3";
+import type { Inspection } from "../../common/account-service";
+import type { AccessKey, Permission } from "./backend";
+import type { Store } from "./store";
+import { kindOf, reasonOf } from "./store-error";
+
+const REJECTED = ["InvalidAccessKeyId", "SignatureDoesNotMatch"];
+
+/** A new key may be rejected for some seconds. SeaweedFS also misses one while it reloads its users. */
+const PAUSES_MS = { usual: [500], eventuallyConsistent: [1000, 2000, 4000, 4000] };
+
+/** Tries a key with one request that lists at most one object. */
+export async function probeKey(
+  store: Store,
+  key: AccessKey,
+  { bucket, prefix, mode }: Permission,
+  isEventuallyConsistent: boolean,
+): Promise<Inspection["key"]> {
+  const list = (s3: S3Client) =>
+    s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: prefix || undefined, MaxKeys: 1 }));
+  const client = store.withKey({ accessKeyId: key.id, secretAccessKey: key.secret });
+  const isRejection = (error: unknown) => error instanceof Error && REJECTED.includes(error.name);
+  let error = await failureOf(list(client));
+  for (const pause of PAUSES_MS[isEventuallyConsistent ? "eventuallyConsistent" : "usual"]) {
+    if (isRejection(error)) error = await sleep(pause).then(() => failureOf(list(client)));
+  }
+  // A store authenticates a request before it looks for the bucket or at the policy.
+  if (error === undefined || kindOf(error) === "not-found") return "works";
+  if (kindOf(error) === "permission-denied")
+    return mode === "wo"
+      ? "works"
+      : { reason: "the store denies it a listing of the bucket", isPermanent: true };
+  if (!isRejection(error)) return { reason: reasonOf(error), isPermanent: false };
+  // A proxy that rewrites requests breaks every signature. A read-only administrator may not list objects.
+  const own = await failureOf(
+    list(store.s3).catch(() => store.s3.send(new ListBucketsCommand({ MaxBuckets: 1 }))),
+  );
+  if (own === undefined) return "dead";
+  return { reason: `the store rejects the administrator too: ${reasonOf(own)}`, isPermanent: false };
+}
+
+function failureOf(request: Promise<unknown>): Promise<unknown> {
+  return request.then(
+    () => undefined,
+    (error: unknown) => error,
+  );
+}
