@@ -15,7 +15,7 @@ export interface StoreScope {
   readonly ownersAreComplete: boolean;
   /** Where the resource is declared. A create or grant sends it. */
   readonly origin?: string | undefined;
-  /** The earlier logins of an access to a database. A grant sends them. */
+  /** The earlier accounts of an access. A grant sends them. */
   readonly succession?: Succession | undefined;
   /** The identity that the last successful call reported. */
   reported?: string;

@@ -54,6 +54,14 @@ export interface GrantedAccount extends IssuedCredentials {
   grantedAt?: string | null;
   /** Absent until the renewal of an expiring token is attempted. */
   renewal?: Renewal;
+  /** The identity of its store. Absent if the driver reports none. */
+  __store?: string;
+  /** As `Succession.lineageId`. Absent for other drivers, and in the state of release 0.5.0. */
+  __lineageId?: string;
+  /** The last change of its additional buckets failed, so the store may have either list. */
+  __unconfirmedBuckets?: true;
+  /** The store rejected a new secret as it did the old one, so the next would fail too. */
+  __repairFailed?: true;
 }
 
 export interface Renewal {

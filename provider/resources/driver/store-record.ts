@@ -16,7 +16,7 @@ import {
 } from "../../driver/call/store-scope";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import { CosiError, withCode } from "../../util/errors";
-import { isRecord, sameValue, secretOutput } from "../../util/values";
+import { isRecord, readString, sameValue, secretOutput, tryParseRecord } from "../../util/values";
 import { withGoneStore } from "./gone-store";
 import { askStore, kindOf, tryStore } from "./store-presence";
 import type { DriverReference } from "../../driver/reference";
@@ -56,6 +56,7 @@ export interface StoredResource extends OwnedResource, RecordOutputs {
   readonly objectsUnreachable?: boolean;
   readonly drift?: readonly string[] | null;
   readonly issued?: IssuedCredential | readonly IssuedCredential[] | null;
+  readonly retiredAccounts?: readonly { readonly accountId: string }[];
 }
 
 /** The store and the owners that the calls of one operation expect. An absent ownership is not checked. */
@@ -114,7 +115,7 @@ export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredReso
   ): Promise<pulumi.dynamic.ReadResult<Outputs>> {
     // An import has no state, and the operation rejects it.
     if (olds === undefined || !("driver" in olds)) return operation();
-    const scope = scopeOf(this.expect(olds, undefined));
+    const scope = this.scopeOf(olds);
     const isLost = await refreshPresence(this.ctx, olds, scope, this.#findable(olds));
     const result = await storeScope.run(scope, operation);
     const { props } = result;
@@ -124,6 +125,11 @@ export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredReso
     const record = recordOutputs(olds, undefined, isInPlace ? scope.reported : undefined);
     const drift = isLost ? { drift: [...(props.drift ?? []), notInStore] } : {};
     return { ...result, props: { ...props, ...record, ...drift } };
+  }
+
+  /** The scope for calls that only read, outside an operation of Pulumi. */
+  scopeOf(olds: Outputs): StoreScope {
+    return scopeOf(this.expect(olds, undefined));
   }
 
   async delete(olds: Outputs, operation: () => Promise<void>): Promise<void> {
@@ -309,7 +315,12 @@ export async function servesStoreOf(
   }
 }
 
-/** Names the bucket or key that an accepted store lacks, because no later run can reach it. */
+/** The address in a store's identity. */
+export function addressOfStore(identity: string): string {
+  return readString(tryParseRecord(identity)?.["address"]);
+}
+
+/** Names the bucket or the keys that stay in the former store, because no later run can reach them. */
 function warnOfLeftBehind(
   ctx: RunContext,
   olds: StoredResource | undefined,
@@ -317,9 +328,12 @@ function warnOfLeftBehind(
 ): void {
   if (olds === undefined || formerStore === undefined || expected?.bucketId === undefined) return;
   const { accountId, bucketId } = expected;
+  const accounts = [accountId ?? "", ...(olds.retiredAccounts ?? []).map((key) => key.accountId)];
+  // The new grant has masked its access key ID or user name, which is often the account's ID too.
+  for (const account of accounts) ctx.log.secrets.forget(account);
   const text =
     accountId === undefined
       ? `The accepted store has no record that this stack created ${bucketId}. The original may remain in the store at ${formerStore}.`
-      : `The accepted store does not have account ${accountId}. Its credentials may still be valid in the store at ${formerStore}. Delete the account there.`;
+      : `This access has moved, and the keys of account ${accounts.join(" and account ")} may still be valid in the store at ${formerStore}. Delete the ${accounts.length > 1 ? "accounts" : "account"} there.`;
   ctx.log.warn(kindOf(olds), olds.name, withCode("WrongStore", text));
 }

@@ -25,6 +25,9 @@ export const fakeProvider = {
   rolePolicy: "pods",
 };
 
+/** Stands in for the signature of a user's request, with its key as JSON. */
+export const keyHeader = "x-fake-key";
+
 /** The error code for each document that a bucket does not have, or the document that MinIO returns instead. */
 const unset: Readonly<Record<string, string>> = {
   lifecycle: "NoSuchLifecycleConfiguration",
@@ -61,7 +64,7 @@ export class FakeMinio {
   readonly #deploymentId = randomUUID();
   #content = {
     buckets: new Map<string, Bucket>(),
-    users: new Map<string, { secretKey: string; policyName?: string }>(),
+    users: new Map<string, { secretKey: string; status: string; policyName?: string }>(),
     policies: new Map<string, { Statement: Statement[] }>(),
   };
 
@@ -89,8 +92,10 @@ export class FakeMinio {
     };
   }
 
-  /** Answers a request of the administrator. */
+  /** Answers a request of the administrator, unless it has the header {@link keyHeader}. */
   answer({ method, url, headers, body }: StoreRequest): StoreReply {
+    const login = headers[keyHeader];
+    if (typeof login === "string") return this.answerUser(JSON.parse(login) as Login, method, url);
     const [path = "", search] = url.split("?");
     const query = new URLSearchParams(search);
     const [, route] = /^\/minio\/admin\/v3\/(.*)/.exec(path) ?? [];
@@ -126,7 +131,7 @@ export class FakeMinio {
    */
   answerUser({ accessKeyId, secretAccessKey, sessionToken }: Login, method: string, url: string): StoreReply {
     const user = this.#content.users.get(accessKeyId);
-    if (sessionToken === undefined && user?.secretKey !== secretAccessKey)
+    if (sessionToken === undefined && (user?.secretKey !== secretAccessKey || user.status !== "enabled"))
       return s3Error(403, "InvalidAccessKeyId");
     const policy = sessionToken === undefined ? user?.policyName : fakeProvider.rolePolicy;
     const claims =
@@ -177,9 +182,13 @@ export class FakeMinio {
         policies.delete(name);
         return ok();
       case "user-info":
-        return user ? ok(JSON.stringify({ policyName: user.policyName, status: "enabled" })) : noUser;
+        return user ? ok(JSON.stringify({ policyName: user.policyName, status: user.status })) : noUser;
       case "add-user":
-        users.set(name, { ...user, ...(JSON.parse(body) as { secretKey: string }) });
+        users.set(name, { ...user, ...(JSON.parse(body) as { secretKey: string; status: string }) });
+        return ok();
+      case "set-user-status":
+        if (user === undefined) return noUser;
+        user.status = query.get("status") ?? "";
         return ok();
       case "set-user-or-group-policy":
         if (user === undefined) return noUser;

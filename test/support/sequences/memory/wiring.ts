@@ -1,6 +1,7 @@
 // Connects the built providers and the built S3 driver to the fakes in this process. Only their transports are replaced.
 import { Readable } from "node:stream";
 import type * as timersModule from "node:timers/promises";
+import type { ListObjectsV2Command, S3Client } from "@aws-sdk/client-s3";
 import type { Service } from "../../../../drivers/common/server/driver-server";
 import type * as config from "../../../../drivers/s3/config";
 import type * as services from "../../../../drivers/s3/services";
@@ -20,6 +21,7 @@ import { built, load } from "./built";
 import type { FakeApiServer } from "./fake-api-server";
 import { FakeChannel } from "./fake-channel";
 import { FakeDatabaseDriver } from "./fake-database-driver";
+import { keyHeader } from "./fake-minio";
 
 const { readConfig } = built("drivers/s3/config") as typeof config;
 const { servicesOf } = built("drivers/s3/services") as typeof services;
@@ -159,7 +161,18 @@ function redirected(clients: store.Store, proxy: StoreProxy): store.Store {
     Object.assign(settings, { requestHandler: { handle }, signer, cacheMiddleware: true });
     for (const name of unusedMiddleware) middlewareStack.remove(name);
   }
-  return clients;
+  const sendAs = (key: object, command: ListObjectsV2Command) => {
+    command.middlewareStack.add(
+      (next) => (args) => {
+        (args.request as SdkRequest).headers[keyHeader] = JSON.stringify(key);
+        return next(args);
+      },
+      { step: "build" },
+    );
+    // With options, the client does not use its cached middleware.
+    return clients.once.s3.send(command, {});
+  };
+  return { ...clients, withKey: (key) => ({ send: sendAs.bind(undefined, key) }) as unknown as S3Client };
 }
 
 const unusedMiddleware = [

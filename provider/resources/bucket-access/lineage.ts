@@ -1,0 +1,110 @@
+// The lineage of an access, and what the rest of the stack's state says about its accounts.
+import { randomBytes } from "node:crypto";
+import { nextLineageId, type KnownLineage, type StackFacts } from "../../keys/lineage";
+import { fieldAt, listAt, stringAt } from "../../kubernetes/fields";
+import type { RunContext } from "../../run/context";
+import { firstAccountOf, identifyAccess } from "../../run/resource-id";
+import { isOwnDynamicType } from "../../util/type-token";
+import { canonical, sha256 } from "../../util/values";
+import { isBundledS3Driver } from "../driver/capabilities";
+import { ownersOf } from "../driver/store-record";
+import type { GrantedAccount } from "./account";
+import { retainedAccount } from "./existing-account";
+import type { AccessInputs } from "./inputs";
+import { rotatedName } from "./rotation";
+import type { AccessHistory, AccessOutputs } from "./state";
+
+/** The inputs of a create or an update, which copies them to its outputs. */
+export type LineageInputs = AccessInputs & Pick<GrantedAccount, "__lineageId">;
+
+/** Release 0.5.0 stored no ID. One that follows from its state is the same for every copy of that state. */
+export function lineageIdOf({ __lineageId, name, bucketId, grantedAt = null }: AccessOutputs): string {
+  return __lineageId ?? `${sha256(canonical(["lineage", name, bucketId, grantedAt]), 16)}.0`;
+}
+
+/** Adds the lineage to the inputs of an update, which stores it. */
+export function withStoredLineage(olds: AccessOutputs, news: AccessInputs): LineageInputs {
+  return (olds.__lineageId ?? olds.__store) === undefined
+    ? news
+    : { ...news, __lineageId: lineageIdOf(olds) };
+}
+
+/**
+ * Adds the lineage to the inputs of a create. It is random, because a new access can have the name, the owner and the
+ * bucket that a renamed one began with. A killed create has no state, and its repeated grant replaces the recorded ID.
+ */
+export async function withNewLineage(
+  ctx: RunContext,
+  inputs: AccessInputs,
+  { plan }: AccessHistory,
+): Promise<LineageInputs> {
+  const { driver, bucketId } = inputs;
+  const hasRecords = ctx.bucketRecords.get(driver, bucketId)?.store !== undefined;
+  if (!hasRecords && !isBundledS3Driver(driver) && driver.postgres === undefined) return inputs;
+  const olds = plan?.olds;
+  const next = olds && !(await mayStayValid(ctx, olds)) ? nextLineageId(lineageIdOf(olds)) : undefined;
+  return { ...inputs, __lineageId: next ?? `${randomBytes(8).toString("hex")}.0` };
+}
+
+/** An account that is left on purpose ends its lineage, so that no later comparison takes it for a forgotten key. */
+async function mayStayValid(ctx: RunContext, olds: AccessOutputs): Promise<boolean> {
+  const { driver, bucketId, accountId } = olds;
+  if (retainedAccount(olds) !== undefined) return true;
+  if (ctx.accounts.isInUse({ driver, ids: [[bucketId, accountId ?? ""]] }, identifyAccess(olds).id))
+    return true;
+  // A component revokes a replaced key whatever its options are. Only the state shows those of a core resource.
+  if (olds.objects !== undefined || ctx.accesses.of(olds).secret !== undefined) return false;
+  return stackFactsOf(ctx, olds, await ctx.state.unconfirmedResources())?.retains ?? true;
+}
+
+export function knownLineageOf(access: AccessOutputs): KnownLineage {
+  const { bucketId, retiredAccounts = [] } = access;
+  const firstNames = [firstAccountOf(access), access.rotation?.firstName ?? access.name];
+  // A change of rights gives a generated name another hash.
+  const stemOf = (name: string) => /^(.+)-[0-9a-f]{16}(?:-r\d+-[0-9a-f]{6})?$/.exec(name)?.[1] ?? name;
+  return {
+    lineageId: lineageIdOf(access),
+    bucketId,
+    owners: [...ownersOf(access), ...retiredAccounts.flatMap(({ owners = [] }) => owners)],
+    tracked: [access, ...retiredAccounts].flatMap(({ name, accountId }) => [name, accountId ?? name]),
+    mayHaveHad(name) {
+      const generation = Number(/-r(\d+)-[0-9a-f]{6}$/.exec(name)?.[1] ?? 0);
+      return firstNames.some(
+        (first = "") => rotatedName(first, generation) === name || stemOf(first) === stemOf(name),
+      );
+    },
+  };
+}
+
+/** Returns `undefined` unless the entries are those of the access's stack. Their secrets may be encrypted. */
+export function stackFactsOf(
+  ctx: RunContext,
+  { name, accountId, driver, objects }: AccessOutputs,
+  entries: readonly unknown[] | undefined,
+): StackFacts | undefined {
+  if (entries === undefined) return undefined;
+  const output = (entry: unknown, ...path: string[]) => stringAt(entry, "outputs", ...path);
+  const own = entries.filter((entry) =>
+    accountId === null ? output(entry, "name") === name : output(entry, "accountId") === accountId,
+  );
+  const hasSeed = (entry: unknown) =>
+    [output(entry, "seed"), output(entry, "driver", "seed")].includes(driver.seed);
+  const hasNoStack = !ctx.state.exists && entries.length === 0;
+  if (!hasNoStack && (own.length === 0 || !entries.some(hasSeed))) return undefined;
+
+  const accounts = entries
+    .filter((entry) => stringAt(entry, "type")?.endsWith("Access"))
+    .flatMap((entry) => [fieldAt(entry, "outputs"), ...listAt(entry, "outputs", "retiredAccounts")]);
+  const parents = own.map((entry) => fieldAt(entry, "parent"));
+  const isOwnSecret = (entry: unknown) => {
+    const type = stringAt(entry, "type") ?? "";
+    return isOwnDynamicType(type) && type.endsWith(":Secret") && parents.includes(fieldAt(entry, "parent"));
+  };
+  return {
+    tracked: new Set(
+      accounts.flatMap((account) => ["name", "accountId"].flatMap((key) => stringAt(account, key) ?? [])),
+    ),
+    retains: own.some((entry) => fieldAt(entry, "retainOnDelete") === true),
+    hasSecret: Boolean(objects?.secretName) || entries.some(isOwnSecret),
+  };
+}

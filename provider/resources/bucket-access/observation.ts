@@ -1,0 +1,160 @@
+// What the store has of an access, for a refresh and for `pulumi-cosi status`. Nothing here writes or warns.
+import { status } from "@grpc/grpc-js";
+import { extensionClient } from "../../contracts/extension/client";
+import { hasCode } from "../../driver/call/outcome";
+import { storeScope } from "../../driver/call/store-scope";
+import {
+  compareLineage,
+  isUnchecked,
+  type ListedAccount,
+  type Unknown,
+  type UntrackedAccount,
+} from "../../keys/lineage";
+import type { RunContext } from "../../run/context";
+import { identifyAccess } from "../../run/resource-id";
+import { CosiError } from "../../util/errors";
+import { connect, driverNameOf } from "../driver/driver-reference";
+import { tryStore } from "../driver/store-presence";
+import { retainedAccount } from "./existing-account";
+import { maskGranted } from "./granted-secrets";
+import { knownLineageOf, stackFactsOf } from "./lineage";
+import type { AccessOutputs } from "./state";
+import { accessGuard } from "./store-record";
+
+export interface AccountObservation {
+  /** `missing`: the store lacks the account. A role works if it exists. */
+  readonly key: "works" | "dead" | "missing" | "disabled" | Unknown;
+  /** How they differ from those that the driver wrote. */
+  readonly rights: { readonly extra: readonly string[]; readonly lost: readonly string[] } | Unknown;
+}
+
+export interface AccessObservation extends AccountObservation {
+  readonly untracked: readonly UntrackedAccount[] | Unknown;
+}
+
+const keyStates = ["works", "dead", "missing", "disabled"] as const;
+
+/** A check that takes longer is unknown, so that it cannot hold up a run. */
+const checkLimitSeconds = 30;
+
+/** A connection belongs to one run and one store. */
+const listings = new WeakMap<object, Promise<readonly ListedAccount[] | Unknown>>();
+
+/** @param entries The resources of the exported state. By default, they are read if the store has an unknown account. */
+export async function observeAccess(
+  ctx: RunContext,
+  access: AccessOutputs,
+  entries?: readonly unknown[],
+): Promise<AccessObservation> {
+  const unknown = (why: Unknown) => ({ key: why, rights: why, untracked: why });
+  const obstacle = whyNotCompared(access);
+  if (obstacle !== undefined) return unknown(obstacle);
+  if (access.granted === null) return unknown(failed("its last grant failed"));
+  maskGranted(ctx, access);
+  const scope = storeScope.getStore() ?? accessGuard(ctx).scopeOf(access);
+  const failure = scope.presence === undefined ? await tryStore(ctx, access, scope, "account") : undefined;
+  if (failure !== undefined) return unknown(failed(failure.detail));
+  if (scope.formerStore !== undefined || (scope.presence !== "present" && scope.presence !== "missing"))
+    return unknown(failed("nothing proves that the driver reaches the store of this account"));
+  return storeScope.run(scope, async () => ({
+    ...(scope.presence === "missing"
+      ? { key: "missing", rights: { extra: [], lost: [] } }
+      : await inspectAccount(ctx, access)),
+    untracked: await findUntracked(ctx, access, entries),
+  }));
+}
+
+/** Call it in the store scope of the access. */
+export async function inspectAccount(ctx: RunContext, access: AccessOutputs): Promise<AccountObservation> {
+  const { bucketId, accountId, granted, additionalBuckets = [] } = access;
+  const { accessKeyID, accessSecretKey, PGUSER, PGPASSWORD } =
+    (granted && ("entries" in granted ? granted.entries["postgres"] : granted.secrets)) ?? {};
+  const key = { keyId: accessKeyID ?? PGUSER ?? "", secret: accessSecretKey ?? PGPASSWORD ?? "" };
+  const request = { bucketId, accountId: accountId ?? "", additionalBuckets, ...key };
+  const reply =
+    whyNotCompared(access) ?? (await accountClient(ctx, access).inspectAccount(request).catch(toUnknown));
+  if (isUnchecked(reply)) return { key: reply, rights: reply };
+  const unconfirmed = access.__unconfirmedBuckets && failed("the last change of its buckets failed");
+  return {
+    key:
+      keyStates.find((state) => state === reply.key) ??
+      reply.keyUnchecked ??
+      failed("the driver returned an unknown result"),
+    rights: unconfirmed ?? reply.rightsUnchecked ?? { extra: reply.extraRights, lost: reply.lostRights },
+  };
+}
+
+/** Call it in the store scope of the access. */
+export async function findUntracked(
+  ctx: RunContext,
+  access: AccessOutputs,
+  entries?: readonly unknown[],
+): Promise<readonly UntrackedAccount[] | Unknown> {
+  const listed = whyNotCompared(access) ?? (await listOnce(ctx, access));
+  if (isUnchecked(listed)) return listed;
+  const known = knownLineageOf(access);
+  const candidates = compareLineage(known, listed, undefined);
+  if (candidates.length === 0) return [];
+  const stack = stackFactsOf(ctx, access, entries ?? (await ctx.state.unconfirmedResources()));
+  const entry = identifyAccess(access).id;
+  const accountIds = compareLineage(known, candidates, stack)
+    .filter(
+      ({ bucketId, accountId }) =>
+        !ctx.accounts.isInUse({ driver: access.driver, ids: [[bucketId, accountId]] }, entry),
+    )
+    .map(({ accountId }) => accountId);
+  if (accountIds.length === 0) return [];
+  // This run may have revoked some since the listing.
+  const current = await accountClient(ctx, access).listAccounts({ accountIds }).catch(toUnknown);
+  return isUnchecked(current) ? current : compareLineage(known, current.accounts, stack);
+}
+
+/** The calls of the account service for an access. */
+export function accountClient(ctx: RunContext, access: AccessOutputs, limitSeconds = checkLimitSeconds) {
+  const { driver, bucketId: bucket, logicalName } = access;
+  const target = {
+    bucket,
+    subject: `access ${logicalName}`,
+    driverName: driverNameOf(ctx, driver),
+    limitSeconds,
+  };
+  return extensionClient(connect(ctx, driver), target);
+}
+
+function listOnce(ctx: RunContext, access: AccessOutputs): Promise<readonly ListedAccount[] | Unknown> {
+  const connection = connect(ctx, access.driver);
+  const listed =
+    listings.get(connection) ??
+    accountClient(ctx, access)
+      .listAccounts({ accountIds: [] })
+      .then(
+        ({ accounts, incomplete }) => (incomplete === "" ? accounts : failed(incomplete)),
+        (error: unknown) => {
+          // The next access may belong to the store that responds.
+          if (error instanceof CosiError && error.errorCode === "WrongStore") listings.delete(connection);
+          return toUnknown(error);
+        },
+      );
+  listings.set(connection, listed);
+  return listed;
+}
+
+function whyNotCompared(access: AccessOutputs): Unknown | undefined {
+  const never = (reason: string) => ({ reason, isPermanent: true });
+  if (retainedAccount(access) !== undefined) return never("the account is adopted");
+  // The 2020 models are frozen.
+  if (access.__store === undefined || access.driver.contract === "cosi-2020-07")
+    return never("its driver does not report accounts, or its state records no store");
+  return undefined;
+}
+
+function toUnknown(error: unknown): Unknown {
+  if (!(error instanceof CosiError)) throw error;
+  return hasCode(error, status.UNIMPLEMENTED)
+    ? { reason: "this version of the driver does not report accounts", isPermanent: true }
+    : failed(error.detail);
+}
+
+function failed(reason: string): Unknown {
+  return { reason, isPermanent: false };
+}
