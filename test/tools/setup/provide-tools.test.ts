@@ -21,6 +21,7 @@ describe("the tools installed before the tests", () => {
         "ceph-20",
         "containerd",
         "package-managers",
+        "pgbouncer",
         "python-packages",
         "python-clients",
         "go-packages",

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import fc from "fast-check";
 import { decodeState } from "../../../../provider/pulumi/state-properties";
 import { queryAs } from "../../../support/drivers/postgres-query";
 import { appDatabase, DatabaseStack } from "../../../support/sequences/databases/database-stack";
+import { readerSequences, runReaderSequence } from "../../../support/sequences/databases/reader-sequence";
 import type { Declaration } from "../../../support/sequences/executors/executor";
 
 describe("a reader with a row policy that is removed and restored, on PostgreSQL", function () {
@@ -21,15 +23,7 @@ describe("a reader with a row policy that is removed and restored, on PostgreSQL
     return { role: secret["DATABASE_ROLE"], rows: (await queryAs(secret, "TABLE t")).length };
   }
 
-  async function restrict() {
-    const { DATABASE_ROLE: role = "" } = await stack.secret("reader");
-    await queryAs(
-      await stack.secret(),
-      `CREATE TABLE t AS SELECT generate_series(1, 3) AS n; ALTER TABLE t ENABLE ROW LEVEL SECURITY;
-       CREATE POLICY everyone ON t USING (true); CREATE POLICY one ON t AS RESTRICTIVE TO "${role}" USING (n = 1)`,
-    );
-    return { role, rows: 1 };
-  }
+  const restrict = async () => ({ role: await stack.restrict("reader"), rows: 1 });
 
   it("has its role after a change of mode, beside an unrestricted reader, and keeps it in a rotation", async () => {
     const other = access("other", { secretName: "other" });
@@ -74,5 +68,15 @@ describe("a reader with a row policy that is removed and restored, on PostgreSQL
       newer.map(({ urn }) => urn.split(":").slice(-3).join(":")),
       ["DeploymentAccess::exporter"],
     );
+  });
+
+  describe("in generated sequences", () => {
+    const numRuns = Number(process.env["PULUMI_COSI_TEST_DATABASE_SEQUENCES"] ?? 3);
+    for (const [index, sequence] of fc.sample(fc.noBias(readerSequences), { seed: 1, numRuns }).entries()) {
+      const steps = sequence.map(
+        ({ edit, isRemovedAndRestored }) => `${edit}${isRemovedAndRestored ? ", restore" : ""}`,
+      );
+      it(`${index}: ${steps.join("; ")}`, () => runReaderSequence(stack, sequence));
+    }
   });
 });

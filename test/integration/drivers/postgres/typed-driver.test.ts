@@ -276,8 +276,23 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
     const plugin = await PluginProcess.start(engine);
     cleanups.unshift(() => plugin.kill());
     const urn = (type: string) => `urn:pulumi:dev::shop::cosi:index:${type}::orders`;
+    const metadata = { namespace, name: "plugin-ca" };
+    await cluster.client.create(secretKind, { metadata, stringData: { pem: authority.cert } });
+    const caFromSecret = { ...metadata, key: "pem", kubeconfig: cluster.target.kubeconfig };
+    const { cert: clientCertificate, key: clientKey } = authority.issue(
+      ["certified"],
+      undefined,
+      "certified",
+    );
     const { outputs } = await plugin.checkAndCreate(urn("Driver"), {
-      postgres: { ...address(), ...manager },
+      postgres: {
+        host: server.host,
+        port: server.port,
+        user: "certified",
+        clientCertificate,
+        clientKey,
+        caFromSecret,
+      },
     });
     await plugin.checkAndCreate(urn("Deployment"), { driver: outputs["reference"], name: "from-plugin" });
     assert.deepEqual(await contents.databases(), ["from-plugin"]);

@@ -100,6 +100,17 @@ export class DatabaseStack {
     return String(secret["PGDATABASE"]);
   }
 
+  /** Lets the role of an access see one of three rows in table `t`. @returns That role. */
+  async restrict(secretName: string): Promise<string> {
+    const { DATABASE_ROLE: role = "" } = await this.secret(secretName);
+    await queryAs(
+      await this.secret(),
+      `CREATE TABLE t AS SELECT generate_series(1, 3) AS n; ALTER TABLE t ENABLE ROW LEVEL SECURITY;
+       CREATE POLICY everyone ON t USING (true); CREATE POLICY one ON t AS RESTRICTIVE TO "${role}" USING (n = 1)`,
+    );
+    return role;
+  }
+
   /** The settings that the application sees. Fails unless it also sees the row of {@link fill}. */
   async settings(): Promise<{ limit: number; extensions: string[] }> {
     const [row] = await queryAs(
