@@ -66,7 +66,8 @@ export async function gatherRevokeFacts(
       const pods = await listSecretUsers(client, one);
       usage.push({ name: one.name, pods, overwrittenAt: one === found ? overwrittenAt : undefined });
     }
-    const holders = rules.holdersOf(situation, usage, Date.now());
+    const hasLeftPods = live !== undefined && rules.hasLeftPods(situation, live);
+    const holders = rules.holdersOf({ ...situation, hasLeftPods }, usage, Date.now());
     const mayCatchUp = rules.mayCatchUp(situation, waited, Date.now() - (overwrittenAt ?? 0));
     return { secret: found, secrets, overwrittenAt, holders, mayCatchUp };
   });
@@ -78,8 +79,8 @@ function situationOf(ctx: RunContext, old: OldKey): Situation {
     ...old,
     replaced: record.replaced,
     declaredSecret: record.secret,
-    deletedSecret: ctx.accesses.deletedSecretOf(old.account),
-    overwrittenAt: record.key(old.key.name).overwrittenAt,
+    removedSecrets: ctx.accesses.removedSecretsOf(old.account),
+    isUnfinished: record.earlierUpdate === "unfinished",
   };
 }
 

@@ -1,6 +1,6 @@
 // Pure rules for what the Secret and the Pods say about a key. Times are in milliseconds since the epoch.
 import { KubernetesError } from "../kubernetes/kubernetes-error";
-import { checksumAnnotation } from "../kubernetes/names";
+import { checksumAnnotation, leftBehindAnnotation } from "../kubernetes/names";
 import type { KubernetesObject } from "../kubernetes/object";
 import { isOwnedByUid, resourceAnnotation } from "../kubernetes/ownership";
 import { rollingKinds } from "../kubernetes/workloads";
@@ -9,7 +9,7 @@ import type { CosiError } from "../util/errors";
 import { belowStack } from "../util/type-token";
 import type { Holders, RevokeFacts } from "./decision";
 import { isRunning, type SecretUser } from "./secret-users";
-import type { Entry, Situation } from "./situation";
+import { storedOverwriteOf, type Entry, type Situation } from "./situation";
 import type { WaitingKey } from "./waiting-key";
 
 /** The kubelet updates a mounted Secret within about 90 seconds. */
@@ -64,6 +64,12 @@ export function hasNewerKey({ method, account, key, successor }: Situation, { va
   );
 }
 
+/** True if the delete that followed the grant of the newest account has found Pods that nothing moved. */
+export function hasLeftPods({ successor, replaced }: Situation, { object }: LiveSecret): boolean {
+  const marked = object.metadata.annotations?.[leftBehindAnnotation];
+  return marked !== undefined && [successor?.name, replaced?.account.name].includes(marked);
+}
+
 /** The Pods that hold the key. A `create` gets a prediction: the holders that will remain after the update. */
 export function holdersOf(
   situation: Situation,
@@ -72,7 +78,7 @@ export function holdersOf(
 ): Holders<SecretUser> {
   const holders: Record<keyof Holders, SecretUser[]> = { leaving: [], upcoming: [], staying: [] };
   for (const { name, overwrittenAt = Infinity, pods } of secrets) {
-    const until = Math.min(overwrittenAt, timeOf(situation.key.overwrittenAt, situation.overwrittenAt));
+    const until = Math.min(overwrittenAt, timeOf(storedOverwriteOf(situation)));
     for (const pod of pods.filter((one) => mayHold(one, situation.key, until))) {
       const group = isOverdue(pod, now) ? "staying" : groupOf(pod, situation, name, until);
       if (group !== undefined) holders[group].push(pod);
@@ -108,10 +114,11 @@ function mayHaveStarted(
 /** What moves a Pod to the new key. `undefined` if it has that key, or in a prediction will have it. */
 function groupOf(
   { annotations, workload, readAt, terminatesAt }: SecretUser,
-  { method, account, key, successor, declaredSecret, isDeclared = false }: Situation,
+  situation: Situation,
   secretName: string,
   until: number,
 ): keyof Holders | undefined {
+  const { method, account, key, successor, declaredSecret, isDeclared, waitedMs = Infinity } = situation;
   if (terminatesAt !== undefined) return method === "create" ? undefined : "leaving";
   if (workload.obstacle !== undefined) return "staying";
   const checksums = [key, ...account.waitingKeys, account.credentials?.key].map((one) => one?.checksum);
@@ -120,22 +127,26 @@ function groupOf(
     Object.values(annotations).some((value) => checksums.includes(value));
   const isRestarted =
     declaredSecret?.restartWorkloads === true && rollingKinds.some(({ kind }) => kind === workload.kind);
+  const expectsRollout = (isAnnotated || isRestarted) && situation.hasLeftPods !== true;
   // During a `create` the Secret still has the old key, and a running rollout gives it to its new Pods. So only a
   // rollout that this update starts moves the Pod.
-  if (method === "create") return isAnnotated || isRestarted ? undefined : "staying";
+  if (method === "create") return expectsRollout ? undefined : "staying";
   // If a rollout of ours is stuck, this update may bring the fix, so it goes on. After a `trigger` the key may have
   // leaked and the update must not succeed while it is valid, so it waits.
   const mayBeRepaired = method === "update" && key.cause !== "trigger" && (isAnnotated || isRestarted);
   if (workload.isReplacingPod) return mayBeRepaired ? "upcoming" : "leaving";
-  if (!isAnnotated) return "staying";
-  // If an access is deleted before its replacement, its workloads roll out only after the new grant, so their Pods
-  // stay. If it is removed, Pulumi has already updated or deleted them, so their Pods leave.
-  if (successor === undefined) return isDeclared ? "staying" : "leaving";
   // A write that keeps the key, such as a new label, advances the Secret's time, and the Pods of a finished rollout
   // then look old. So a Pod that started after the key was replaced has the new one.
-  const replacedAt = key === account.credentials?.key ? successor.credentials?.key.grantedAt : key.since;
-  if (Number.isFinite(until) && readAt > timeOf(replacedAt)) return undefined;
-  return method === "update" ? "upcoming" : "leaving";
+  const replacedAt = key === account.credentials?.key ? successor?.credentials?.key.grantedAt : key.since;
+  if (isAnnotated && successor !== undefined && Number.isFinite(until) && readAt > timeOf(replacedAt))
+    return undefined;
+  if (!expectsRollout) return "staying";
+  // Once an update has finished, the annotations that it has not changed are those of another stack or of a copy.
+  if (method === "update") return situation.isUnfinished === true ? "upcoming" : "staying";
+  // If an access is deleted before its replacement, its workloads roll out only after the new grant.
+  if (!isAnnotated || (successor === undefined && isDeclared === true)) return "staying";
+  // Pulumi has updated its workloads by now, but an operator may still have to pass the annotations on.
+  return waitedMs < catchUpMs ? "leaving" : "staying";
 }
 
 /** The holders of a key that a grant may reissue, and that the Secret has had `since` then. Nothing moves them first. */

@@ -21,11 +21,14 @@ import {
   type KeyEvidence,
   type RevokeDecision,
 } from "./decision";
+import { markLeftBehind } from "./replaced-entries";
 import { waitVariable } from "./situation";
+import type { WaitingKey } from "./waiting-key";
 
 const pollMs = 1000;
 const maxNamedWorkloads = 20;
 const revokeNow = `To revoke it now, run \`pulumi up\` with ${waitVariable}=0.`;
+const lateAdvice = " If they still use it then, that update keeps it as a waiting key and succeeds.";
 
 /** Proves that the decision allows a revoke. The functions that send one require it. */
 const permit = Symbol("revoke");
@@ -49,6 +52,7 @@ export async function revokeKey(
   const [decision, facts] = await settle(ctx, account.label, () => gatherRevokeFacts(ctx, old, observed));
   ctx.log.secrets.forget(key.accountId);
   if (decision.action === "reject") {
+    if (decision.reason === "staying") await markLeftBehind(ctx, old, facts);
     const [code, reason] = explain(decision.reason, facts, successor?.name);
     throw new RejectedError(
       code,
@@ -56,13 +60,29 @@ export async function revokeKey(
     );
   }
   if (decision.action === "keep" && decision.reason !== "overlap") {
-    const text = `The old account ${key.accountId} stays valid, ${explain(decision.reason, facts)[1]}`;
-    ctx.log.warn("access", account.label, withCode("OldKeyValid", text));
+    const isLast = successor?.rotation?.overlapHours === 0;
+    const deadline = isLast ? " The next update revokes it, because rotation.overlapHours is 0." : "";
+    warnOfValidKey(ctx, account.label, key, `, ${explain(decision.reason, facts)[1]}${deadline}`);
   }
   if (decision.action !== "revoke") return decision;
   warnOfHolders(ctx, account.label, facts);
   await send(permit);
+  const wasWaiting = facts.listed === true || account.waitingKeys.includes(key);
+  // After a wait, `settle` has reported it.
+  if (wasWaiting && !facts.hasWaited)
+    ctx.log.info(`The old account ${key.accountId} of access ${account.label} is revoked.`);
   return decision;
+}
+
+/** Warns once per key and run. @param detail Continues the sentence. */
+export function warnOfValidKey(
+  ctx: RunContext,
+  access: string,
+  { name, accountId }: WaitingKey,
+  detail: string,
+): void {
+  const text = withCode("OldKeyValid", `The old account ${accountId} stays valid${detail}`);
+  ctx.log.warn("access", access, text, `OldKeyValid ${access} ${name}`);
 }
 
 /** Revokes a key if the evidence allows it. A caller that cannot keep a valid key must say so with `losesRecord`. */
@@ -142,7 +162,7 @@ async function settle(
   ctx: RunContext,
   access: string,
   gather: () => Promise<GatheredFacts>,
-): Promise<[Settled, GatheredFacts]> {
+): Promise<[Settled, GatheredFacts & { readonly hasWaited: boolean }]> {
   const start = Date.now();
   const progress = new Progress(ctx.log);
   for (let isFirst = true; ; isFirst = false) {
@@ -151,7 +171,7 @@ async function settle(
     const elapsed = Date.now() - start;
     if (decision.action === "revoke" && !isFirst)
       ctx.log.info(`Revoking the old key of access ${access} after ${wholeSeconds(elapsed)}.`);
-    if (decision.action !== "wait") return [decision, facts];
+    if (decision.action !== "wait") return [decision, { ...facts, hasWaited: !isFirst }];
     const [what, detail] = {
       leaving: ["Pods to exit", workloadsOf(facts, "leaving")],
       catchUp: ["Pods to restart or reload the Secret", workloadsOf(facts, "staying")],
@@ -205,7 +225,11 @@ function explain(
         "OldKeyHeld",
         `because these workloads still use it: ${workloadsOf(facts, reason)}. Restart them or let them finish, ` +
           `then run \`pulumi up\` again. ${revokeNow}` +
-          (facts.listed === true ? ' If they reload the Secret, set rotation.whenInUse to "revoke".' : ""),
+          (facts.listed === true
+            ? ' If they reload the Secret, set rotation.whenInUse to "revoke".'
+            : successor === ""
+              ? ""
+              : lateAdvice),
       ];
     case "reissue":
       return [

@@ -24,13 +24,15 @@ export interface Situation {
   readonly isForced?: boolean;
   /** The entry that this update replaces. `account` is another one if a failed update has left it behind. */
   readonly replaced?: { readonly account: Entry; readonly losesBucket?: boolean } | undefined;
-  /** The Secret of an app component, as the program declares it or as this run has deleted it. */
+  /** The Secret of an app component, as the program declares it or as a removal has deleted it. */
   readonly declaredSecret?: WorkloadSecret | undefined;
-  readonly deletedSecret?: WorkloadSecret | undefined;
+  readonly removedSecrets?: readonly WorkloadSecret[];
+  /** The update that replaced the key has not reached its end, so its rollouts may still be to come. */
+  readonly isUnfinished?: boolean;
+  /** That update has failed for Pods that nothing moved, even if they seemed to have a rollout. */
+  readonly hasLeftPods?: boolean;
   /** How long the call has waited for Pods. Absent at its limit. */
   readonly waitedMs?: number | undefined;
-  /** When the key left the Secret, if the `create` of this run saw that. */
-  readonly overwrittenAt?: number | undefined;
 }
 
 export function situationFacts(situation: Situation, now: number): Omit<RevokeFacts, "holders"> {
@@ -50,6 +52,16 @@ export function situationFacts(situation: Situation, now: number): Omit<RevokeFa
 /** A `create` or an `update` can still list any key. By the time of a `delete`, the successor's list is stored. */
 function listingOf({ method, key, successor }: Situation): WaitingKey | undefined {
   return method === "delete" ? successor?.waitingKeys.find(({ name }) => name === key.name) : key;
+}
+
+/** When the key left the Secret, if an entry has stored that. The Secret shows it only until it gets the next key. */
+export function storedOverwriteOf({ key, successor }: Situation): string | undefined {
+  const copies = [
+    key,
+    ...(successor?.waitingKeys ?? []),
+    ...(successor?.notes?.unlisted ?? []).map((old) => old.key),
+  ];
+  return copies.find(({ name, overwrittenAt }) => name === key.name && overwrittenAt)?.overwrittenAt;
 }
 
 /** A retry must find the same cause (DATA-016), so this compares the stored entries. */
@@ -90,13 +102,13 @@ export function limitsOf(rotation: RotationSchedule | undefined, waitedMs: numbe
 
 /** The Secret that gets the new key, then the others from which Pods may have read the old one. */
 export function secretsOf(situation: Situation): WorkloadSecret[] {
-  const { account, key, successor, declaredSecret: secret, deletedSecret } = situation;
+  const { account, key, successor, declaredSecret: secret, removedSecrets = [] } = situation;
   const formerSecret =
     secret?.formerName === undefined
       ? undefined
       : { namespace: secret.formerNamespace ?? secret.namespace, name: secret.formerName };
   const known = [secret, ...(successor?.secrets ?? []), formerSecret, ...account.secrets];
-  if (successor === undefined) known.unshift(deletedSecret);
+  if (successor === undefined) known.unshift(...removedSecrets);
   // A waiting key stores its Secrets without their cluster, so they count only if another Secret names the cluster.
   const { secrets = [] } = listingOf(situation) ?? key;
   return known.some(Boolean) ? [...known, ...secrets].filter((one) => one !== undefined) : [];

@@ -27,8 +27,10 @@ export interface WaitingKey {
   readonly grantedAt?: string | null;
   /** The Secrets that had it, which may have been renamed since. */
   readonly secrets?: readonly { readonly namespace: string; readonly name: string }[];
-  /** By this time on the API server's clock, the Secret had a newer key. */
+  /** By this time the Secret had a newer key. */
   readonly overwrittenAt?: string;
+  /** It was listed only for Pods. If they left sooner than expected, the same update has revoked it. */
+  readonly mayBeRevoked?: boolean;
 }
 
 const hourInMilliseconds = 3_600_000;

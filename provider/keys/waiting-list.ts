@@ -1,13 +1,13 @@
 // Keeps the list of waiting keys, in both modes. Pulumi drops a replaced state entry at the end of the update, so the
 // new entry lists the keys that stay valid, and its later updates and its delete revoke them.
-import type { Account } from "../run/access-records";
+import type { Account, KeyNotes, UnlistedKey } from "../run/access-records";
 import type { RunContext } from "../run/context";
+import { noted, restored, notesOf, withOverwrite, type ReplacedKey } from "./key-notes";
 import { gatherRevokeFacts, type Observations, type OldKey } from "./facts";
-import { withCode } from "../util/errors";
 import { decideRevoke } from "./decision";
 import { pick } from "../util/select";
 import { overlapEnd, type WaitingKey } from "./waiting-key";
-import { revokeKey, workloadsOf, type RevokePermit } from "./revoke";
+import { revokeKey, warnOfValidKey, workloadsOf, type RevokePermit } from "./revoke";
 import type { DeleteStep } from "../run/steps";
 
 /** How a mode revokes a waiting key. */
@@ -16,25 +16,44 @@ export interface Revoker<Key extends WaitingKey> {
   send(permit: RevokePermit, key: Key): Promise<void>;
 }
 
+/** What a state entry stores about its old keys. */
+export interface KeyList<Key extends WaitingKey> {
+  readonly waitingKeys: readonly Key[];
+  readonly notes: KeyNotes<Key> | undefined;
+}
+
 /** Says what happens to each waiting key. @returns True if an update has to decide about one. */
-export function announceWaitingKeys(ctx: RunContext, account: Account): boolean {
+export async function announceWaitingKeys(ctx: RunContext, account: Account): Promise<boolean> {
   const { label, rotation, credentials, waitingKeys } = account;
   // After a failed grant the Secret still has the listed key, so even an overlap of 0 does not end it.
   const isCancelled = rotation?.overlapHours === 0 && credentials !== undefined;
-  const ends = waitingKeys.map((key) => {
-    // Many stores use the access key ID as the account's ID. The Secret has masked it, so unmask it for the warning.
-    ctx.log.secrets.forget(key.accountId);
-    const end = overlapEnd(key, rotation);
-    const until = Number.isFinite(end) ? new Date(end).toISOString() : "its overlap ends";
-    const condition = isCancelled ? "" : ", unless it is kept for Pods that still use it";
-    const text =
-      Date.now() < end
-        ? `stays valid until ${until}. The first update after that revokes it${condition}.`
-        : `is still valid. This update revokes it${condition}.`;
-    ctx.log.warn("access", label, withCode("OldKeyValid", `The old account ${key.accountId} ${text}`));
-    return end;
-  });
-  return ends.some((end) => Date.now() >= end);
+  const due = waitingKeys.filter((key) => !announceOverlap(ctx, account, key));
+  // The last update may have revoked the key after it stored the list, so this does not call it valid.
+  for (const { accountId } of due) {
+    const condition = isCancelled ? "" : ", unless Pods still use it";
+    ctx.log.info(`This update revokes the old account ${accountId} of access ${label}${condition}.`);
+  }
+  return (await findLateKeys(ctx, account)) || due.length > 0;
+}
+
+/** @returns False if the key's overlap has ended. */
+function announceOverlap(
+  ctx: RunContext,
+  { label, rotation }: Account,
+  key: WaitingKey,
+  workloads = "",
+): boolean {
+  // Many stores use the access key ID as the account's ID. The Secret has masked it, so unmask it for the message.
+  ctx.log.secrets.forget(key.accountId);
+  const end = overlapEnd(key, rotation);
+  if (Date.now() >= end) return false;
+  const until = Number.isFinite(end) ? new Date(end).toISOString() : "its overlap ends";
+  const doubt = key.mayBeRevoked === true ? ", unless an earlier update has revoked it" : "";
+  const text =
+    ` until ${until}${doubt}. The first update after that revokes it, unless it is kept for Pods that still use it.` +
+    (workloads === "" ? "" : ` Restart the workloads that use it before its overlap ends: ${workloads}.`);
+  warnOfValidKey(ctx, label, key, text);
+  return true;
 }
 
 /**
@@ -46,44 +65,75 @@ export function announceWaitingKeys(ctx: RunContext, account: Account): boolean 
 export async function inheritWaitingKeys<Key extends WaitingKey>(
   ctx: RunContext,
   successor: Account<Key>,
-): Promise<{ keys: Key[]; announce: (listed: readonly Key[]) => void }> {
-  const { record, rotation, label } = successor;
-  if (record.replaced === undefined) return { keys: [], announce: () => undefined };
+): Promise<KeyList<Key> & { announce: (listed: readonly Key[]) => void }> {
+  const { replaced, earlierUpdate } = successor.record;
   // A record belongs to one mode, so its accounts have the same type of key.
-  const account = record.replaced.account as Account<Key>;
-  const own = record.replaced.adopted ? undefined : account.credentials?.key;
+  const account = (replaced?.account ?? successor) as Account<Key>;
+  const own = replaced?.adopted === false ? account.credentials?.key : undefined;
+  const undeleted = earlierUpdate === undefined ? [] : (account.notes?.unlisted ?? []);
   const holders = new Map<Key, string>();
-  const call = { method: "create", account, successor } as const;
-  for (const key of own === undefined ? account.waitingKeys : [...account.waitingKeys, own]) {
-    const facts = await gatherRevokeFacts(ctx, { ...call, key, startedAt: Date.now() });
-    const { secrets = [], overwrittenAt } = facts;
-    if (overwrittenAt !== undefined) record.recordKey(key.name, { overwrittenAt });
-    // If the Pods cannot be read, the delete may find some. It can still revoke a listed key, so assume that one stays.
-    const assumed =
-      facts.holders === "unknown" ? { leaving: [], upcoming: [], staying: [{}] } : facts.holders;
-    if (decideRevoke({ ...facts, holders: assumed }).action !== "keep") continue;
-    const listed: Key = {
-      secrets: secrets.map((secret) => pick(secret, ["namespace", "name"])),
-      ...(overwrittenAt !== undefined && { overwrittenAt: new Date(overwrittenAt).toISOString() }),
-      ...withOverlap(key, successor),
-      cause: facts.cause === "trigger" ? "trigger" : "routine",
-    };
-    holders.set(listed, workloadsOf(facts));
+  const unlisted: UnlistedKey<Key>[] = [];
+  const secrets = [...(account.notes?.secrets ?? [])];
+  const keys = [...account.waitingKeys, ...(own === undefined ? [] : [own])];
+  for (const old of [
+    ...undeleted.map((one) => restored(account, one)),
+    ...keys.map((key) => ({ account, key })),
+  ]) {
+    const { listed, facts } = await predict(ctx, old, successor);
+    if (facts.secret !== undefined) secrets.push(facts.secret);
+    if (listed !== undefined) holders.set(listed, workloadsOf(facts));
+    else if (facts.secret !== undefined) unlisted.push(noted(old, successor, facts));
   }
-  const announce = (listed: readonly Key[]) => {
-    const waitingKeys = listed.filter((key) => Date.now() < overlapEnd(key, rotation));
-    announceWaitingKeys(ctx, { ...successor, waitingKeys });
-    for (const key of rotation?.overlapHours === 0 ? listed : waitingKeys) {
-      const workloads = holders.get(key) ?? "";
-      if (workloads === "") continue;
-      const deadline = waitingKeys.includes(key)
-        ? "its overlap ends"
-        : "the next update, which revokes it because rotation.overlapHours is 0";
-      const text = `Restart the workloads that use the old account ${key.accountId} before ${deadline}: ${workloads}.`;
-      ctx.log.warn("access", label, withCode("OldKeyValid", text));
-    }
+  return {
+    waitingKeys: [...holders.keys()],
+    notes: notesOf(successor, secrets, unlisted),
+    announce(listed) {
+      for (const key of listed) announceOverlap(ctx, successor, key, holders.get(key));
+    },
   };
-  return { keys: [...holders.keys()], announce };
+}
+
+/**
+ * The delete of a replaced entry fails if it finds Pods that the prediction missed, because no entry lists their key.
+ *
+ * @returns True if the retry has to list such a key.
+ */
+async function findLateKeys(ctx: RunContext, account: Account): Promise<boolean> {
+  const { record, notes } = account;
+  if (record.earlierUpdate !== "unfinished") return false;
+  const lateKeys: WaitingKey[] = [];
+  for (const old of notes?.unlisted ?? []) {
+    const { listed } = await predict(ctx, restored(account, old), account);
+    if (listed !== undefined) lateKeys.push(listed);
+  }
+  record.expect({ lateKeys });
+  return lateKeys.length > 0;
+}
+
+/** @returns The key as the successor lists it, if the delete of its entry will keep it. */
+async function predict<Key extends WaitingKey>(
+  ctx: RunContext,
+  { account, key, isFromNotes = false }: ReplacedKey<Key>,
+  successor: Account<Key>,
+) {
+  const facts = await observe(ctx, account, successor, key);
+  const isInOverlap = facts.overlap === "running";
+  // If the Pods cannot be read, the delete may find some. It can still revoke a listed key, so assume that one stays.
+  const assumed = facts.holders === "unknown" ? { leaving: [], upcoming: [], staying: [{}] } : facts.holders;
+  // An earlier delete may have revoked an unlisted key, so only Pods that are seen to hold it keep it.
+  const expected = isFromNotes ? { overlap: isInOverlap ? undefined : facts.overlap } : { holders: assumed };
+  if (decideRevoke({ ...facts, ...expected }).action !== "keep") return { facts };
+  const listed: Key = {
+    secrets: (facts.secrets ?? []).map((secret) => pick(secret, ["namespace", "name"])),
+    ...withOverwrite(withOverlap(key, successor), facts),
+    cause: facts.cause === "trigger" ? "trigger" : "routine",
+    ...(!isInOverlap && { mayBeRevoked: true }),
+  };
+  return { listed, facts };
+}
+
+function observe(ctx: RunContext, account: Account, successor: Account, key: WaitingKey) {
+  return gatherRevokeFacts(ctx, { method: "create", account, successor, key, startedAt: Date.now() });
 }
 
 /** Revokes the waiting keys of an updated account that need not stay. @returns The others. */
@@ -91,7 +141,9 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
   ctx: RunContext,
   account: Account<Key>,
   revoker: Revoker<Key>,
-): Promise<Key[]> {
+): Promise<KeyList<Key>> {
+  const { record, notes } = account;
+  const isFinished = record.earlierUpdate === undefined;
   // After a failed grant there is no new key yet, so every key stays and its overlap starts again.
   const remaining =
     account.credentials === undefined
@@ -101,7 +153,17 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
           { method: "update", account, successor: account, startedAt: Date.now() },
           revoker,
         );
-  return remaining.map((key) => withOverlap(key, account));
+  const waitingKeys = [...record.lateKeys] as Key[];
+  for (const key of remaining) {
+    // During an unfinished update, Pods can still read the key from a former Secret.
+    const isDated = key.overwrittenAt !== undefined || !isFinished;
+    const dated = isDated ? key : withOverwrite(key, await observe(ctx, account, account, key));
+    waitingKeys.push(withOverlap(dated, account));
+  }
+  const unlisted = notes?.unlisted.filter(
+    ({ key }) => !record.lateKeys.some(({ name }) => name === key.name),
+  );
+  return { waitingKeys, notes: notesOf(account, notes?.secrets ?? [], isFinished ? [] : (unlisted ?? [])) };
 }
 
 /** A call from Pulumi, before one of the account's keys is chosen. */

@@ -29,6 +29,8 @@ export interface ListOptions {
 export interface WriteOptions {
   /** Runs authorization, admission and quota checks without persisting. @default false */
   dryRun?: boolean;
+  /** Only for a patch. @default "pulumi-cosi" */
+  fieldManager?: string;
 }
 
 /** The server returns 409 if the object does not match. */
@@ -365,7 +367,7 @@ export class KubernetesClient {
     reference: ObjectReference,
     subresource: "" | "/status",
     body: unknown,
-    { dryRun = false }: WriteOptions = {},
+    { dryRun = false, fieldManager }: WriteOptions = {},
   ): Promise<KubernetesObject> {
     const path = objectPath(kind, reference);
     // A failed write may still have been applied.
@@ -373,7 +375,7 @@ export class KubernetesClient {
     const response = await this.#transport.send({
       method: "PATCH",
       path: `${path}${subresource}`,
-      query: writeQuery(dryRun),
+      query: writeQuery(dryRun, fieldManager),
       contentType: mergePatch,
       body,
       about: { verb, kind, reference },
@@ -401,8 +403,8 @@ async function readClusterUid(client: KubernetesClient): Promise<string | null> 
   }
 }
 
-function writeQuery(dryRun: boolean): Record<string, string> {
-  return { fieldManager: "pulumi-cosi", ...(dryRun ? { dryRun: "All" } : {}) };
+function writeQuery(dryRun: boolean, fieldManager = "pulumi-cosi"): Record<string, string> {
+  return { fieldManager, ...(dryRun ? { dryRun: "All" } : {}) };
 }
 
 function listPath({ apiVersion, plural }: KubernetesKind, namespace: string | null = null): string {

@@ -35,6 +35,9 @@ export function labelValue(text: string): string {
 /** When this package last changed the data of a Secret that has no `managedFields` to show it. */
 export const writtenAtAnnotation = "pulumi-cosi/written-at";
 
+/** The account whose key some Pods of a Secret did not pick up. */
+export const leftBehindAnnotation = "pulumi-cosi/pods-behind";
+
 /** The key in `podAnnotations`. It differs between Secrets, so that a Pod can merge the annotations of several. */
 export function checksumAnnotation(secretName: string): string {
   const name = secretName.length > maximumNameLength ? computedName("", secretName, null) : secretName;

@@ -54,6 +54,24 @@ export interface Account<Key extends WaitingKey = WaitingKey> {
       }
     | undefined;
   readonly waitingKeys: readonly Key[];
+  readonly notes?: KeyNotes<Key> | undefined;
+}
+
+/** What a later run needs to find the holders of an entry's keys, stored as the secret output `__keyNotes`. */
+export interface KeyNotes<Key extends WaitingKey = WaitingKey> {
+  /** The Secret of an app component under each name that it has had. A removal deletes the Secret's own entry first. */
+  readonly secrets: readonly WorkloadSecret[];
+  /** The replaced keys that the deletes of their own entries are expected to revoke. */
+  readonly unlisted: readonly UnlistedKey<Key>[];
+}
+
+/** A replaced key, with the values of its entry that decide its cause against any later successor. */
+export interface UnlistedKey<Key extends WaitingKey = WaitingKey> extends Pick<Account, "name" | "buckets"> {
+  readonly key: Key;
+  readonly wasWaiting: boolean;
+  readonly rotation: Pick<RotationSchedule, "trigger">;
+  /** The seed of its Driver, if the entry with these notes is in another store. */
+  readonly formerDriver: string | null;
 }
 
 /** An account that stays valid until its replacement is in use. */
@@ -90,7 +108,7 @@ export interface KeyPlan {
 export type AccessRecord = Readonly<Access>;
 
 class Access {
-  /** The Secret in the program. An AppBucket's access does not store it, so that moving it never touches the key. */
+  /** The Secret in the program. It is no input of an AppBucket's access, so that moving it never touches the key. */
   secret: WorkloadSecret | undefined;
   /** Where a grant finds the class, because the checked inputs may hold an older copy. */
   currentClass: CurrentClass | undefined;
@@ -106,6 +124,10 @@ class Access {
   current: Account | undefined;
   /** Must pass before anything of a replaced account is deleted. `diff` cannot make calls itself. */
   precondition: (() => Promise<unknown>) | undefined;
+  /** Absent if the updates that replaced its earlier accounts have finished. */
+  earlierUpdate: "unfinished" | "unknown" | undefined;
+  /** The unlisted keys of an unfinished update that have turned out to be held, and that this one lists. */
+  lateKeys: readonly WaitingKey[] = [];
   readonly #keys = new Map<string, KeyRecord>();
 
   /** Records the results of `check`. */
@@ -114,7 +136,11 @@ class Access {
   }
 
   /** Records the results of `diff`. */
-  expect(facts: Partial<Pick<Access, "plan" | "hasStaleBucketList" | "replaced" | "precondition">>): void {
+  expect(
+    facts: Partial<
+      Pick<Access, "plan" | "hasStaleBucketList" | "replaced" | "precondition" | "earlierUpdate" | "lateKeys">
+    >,
+  ): void {
     Object.assign(this, facts);
   }
 
@@ -138,8 +164,6 @@ class Access {
 
 /** What this run has learned about one key of an access. */
 interface KeyRecord {
-  /** When it left the Secret. The Secret shows that only until it gets the next key. */
-  readonly overwrittenAt?: number;
   /** This run has revoked it, as a state entry or as a waiting key. */
   readonly revokedAs?: "entry" | "waiting";
 }
@@ -221,6 +245,17 @@ export class AccessRecords {
 
   secretOf(component = ""): ComponentSecret {
     return this.#secrets.get(belowStack(component)) ?? {};
+  }
+
+  /**
+   * The Secrets of an access that has left the program. If an earlier run has deleted one, or nothing connects it to
+   * this entry, only the entry's notes name it. The delete of a restored Secret has checked its Pods itself.
+   */
+  removedSecretsOf(account: Account): readonly WorkloadSecret[] {
+    const deleted = this.deletedSecretOf(account);
+    if (deleted !== undefined) return [deleted];
+    const isKnown = (account.record.secret ?? this.secretOf(account.component).cluster) !== undefined;
+    return isKnown ? [] : (account.notes?.secrets ?? []);
   }
 
   /** After an alias, a Secret and its access can store different URNs. The key then identifies the Secret. */

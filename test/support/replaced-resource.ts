@@ -1,6 +1,6 @@
 import { FailedResourceError } from "../../provider/pulumi/failed";
 import { Lifecycle, printed, wire, type Properties } from "./lifecycle";
-import { beginRun } from "./run";
+import { beginRun, ctx } from "./run";
 
 /** The state of one resource, with the replaced entries that a failed update leaves. Calls the provider as the engine does. */
 export class ReplacedResource {
@@ -14,6 +14,8 @@ export class ReplacedResource {
 
   /** Checks and diffs, as a preview does. */
   async plan(program: Properties) {
+    const replaced = this.pendingDeletes.map((outputs) => ({ id: outputs["name"], delete: true, outputs }));
+    if (replaced.length > 0) ctx.state.resources = () => Promise.resolve(replaced);
     const { inputs, failures } = await this.#provider.check(this.outputs, program);
     if (failures.length > 0) throw new Error(failures.join("\n"));
     return this.#provider.diff(this.outputs, inputs);

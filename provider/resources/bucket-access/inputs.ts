@@ -4,6 +4,7 @@ import type { CredentialEntries } from "../../contracts/credentials/reader";
 import type { DriverReference } from "../../driver/reference";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../keys/not-found";
+import type { ReplacingInputs } from "../../keys/replaced-entries";
 import type { Rotation } from "./rotation";
 import { secretOptionNames, type SecretOptions } from "./secret-data";
 import type { Options } from "../../run/steps";
@@ -29,7 +30,7 @@ export interface AdditionalBucketInput {
 
 /** The methods find the `Options` in their history, not here. */
 export interface AccessInputs
-  extends SecretOptions, Pick<Options, "nameIsSecret" | "workloadSecret" | "__liveClass"> {
+  extends SecretOptions, ReplacingInputs, Pick<Options, "nameIsSecret" | "workloadSecret" | "__liveClass"> {
   driver: DriverReference;
   logicalName: string;
   parent?: string;

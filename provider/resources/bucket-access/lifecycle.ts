@@ -210,7 +210,7 @@ export async function read(
   }
   if (await isAddressOutdated(ctx, props))
     outputs.drift = [...(outputs.drift ?? []), "the server's address, TLS mode or CA has changed"];
-  return refreshed(id, outputs, [...inputKeys, "typedParameters"]);
+  return refreshed(id, outputs, [...inputKeys, "typedParameters", "__replaces"]);
 }
 
 /** True if the key has to be reissued. An inconclusive probe keeps the previous finding. */

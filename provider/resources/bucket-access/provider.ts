@@ -1,3 +1,4 @@
+import { withReplacedEntries } from "../../keys/replaced-entries";
 import { announceWaitingKeys } from "../../keys/waiting-list";
 import { hosted } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
@@ -23,8 +24,8 @@ import { inheritingKeys, revokingDueKeys, withSecretTerms } from "./waiting-keys
 export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.Deployment") {
   const store = accessGuard(ctx);
   return withSteps<AccessInputs, AccessOutputs>(ctx, identifyAccess, {
-    check(olds, news, history) {
-      const result = check(ctx, olds, news, history, target);
+    async check(olds, news, history) {
+      const result = await withReplacedEntries(ctx, history, check(ctx, olds, news, history, target));
       publishHiddenBucket(ctx, news, history.options.bucketRecord);
       return target === "cosi.Bucket" ? checkS3Request(ctx, "access", olds, result, history.options) : result;
     },
@@ -33,8 +34,8 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
       const result = await diff(ctx, withCheckedTerms(olds, news), news, step);
       if (step.reason !== "program") return result;
       announceToSecret(ctx.accesses.at(step.history), olds, news, result);
-      if (olds.retiredAccounts === undefined || result.replaces?.length) return result;
-      const isKeyDue = announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
+      if ((olds.retiredAccounts ?? olds.__replaces) === undefined || result.replaces?.length) return result;
+      const isKeyDue = await announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
       return isKeyDue ? { ...result, changes: true } : result;
     },
 

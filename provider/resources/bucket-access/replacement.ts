@@ -64,6 +64,7 @@ export function accountOf(
       terms: access.__waitingTerms?.[old.name] ?? key.terms,
       ...old,
     })),
+    notes: access.__keyNotes,
   };
 }
 

@@ -21,6 +21,7 @@ import { isBundledPostgresDriver } from "../deployment/identity";
 import { hasNewerSettings } from "../../driver/settings";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { WaitingKey } from "../../keys/waiting-key";
+import type { KeyNotes } from "../../run/access-records";
 import type { OwnedObject } from "../../run/ownership";
 import { keyPrefixOf } from "./enforced-rights";
 import { adopted, maskExisting } from "./existing-account";
@@ -74,6 +75,7 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<Pr
    * secret, and `review` and `inventory` could not read it.
    */
   __waitingTerms?: Readonly<Record<string, WaitingAccount["terms"]>>;
+  __keyNotes?: KeyNotes<WaitingAccount>;
   /** Absent for deployments, for the children of components, and in older states. */
   secretData?: Record<string, string> | null;
   schemaVersion: number;

@@ -1,7 +1,7 @@
 // The waiting keys of an access in direct mode.
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../../driver/call/outcome";
-import { inheritWaitingKeys, updateWaitingKeys, type Revoker } from "../../keys/waiting-list";
+import { inheritWaitingKeys, updateWaitingKeys, type KeyList, type Revoker } from "../../keys/waiting-list";
 import { withProperties } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
 import { firstAccountOf } from "../../run/resource-id";
@@ -26,21 +26,25 @@ export async function inheritingKeys<Result extends { outs?: AccessOutputs }>(
 ): Promise<Result> {
   const account = accountOf(ctx, inputs);
   account.record.use(account);
-  const { keys, announce } = await inheritWaitingKeys(ctx, account);
+  const { waitingKeys: keys, notes, announce } = await inheritWaitingKeys(ctx, account);
   const replaced = account.record.replaced?.account;
   requireKnownBuckets(inputs, keys, replaced?.buckets ?? []);
-  const created = await create().catch(listing(keys));
-  if (created.outs === undefined || keys.length === 0) return created;
+  const created = await create().catch(listing({ waitingKeys: keys, notes }));
+  if (created.outs === undefined) return created;
   // Some drivers return the same account or key again.
   const { accountId, granted } = plain(created.outs) as AccessOutputs;
   const isSameKey = isSameLogin(replaced?.credentials?.login ?? [], loginOf(granted));
-  const others = keys.filter(
-    (old) => old.accountId !== accountId && !(isSameKey && old.name === replaced?.name),
-  );
+  const isOther = (old: WaitingAccount) =>
+    old.accountId !== accountId && !(isSameKey && old.name === replaced?.name);
+  const others = keys.filter(isOther);
   announce(others);
   // The delete of the old entry takes the buckets away, after the rollout.
-  const narrowed = others.map((key) => limitedTo(key, account.buckets));
-  return { ...created, outs: list(account.record, created.outs, narrowed) };
+  const waitingKeys = others.map((key) => limitedTo(key, account.buckets));
+  const stored = {
+    waitingKeys,
+    notes: notes && { ...notes, unlisted: notes.unlisted.filter(({ key }) => isOther(key)) },
+  };
+  return { ...created, outs: list(account.record, created.outs, stored) };
 }
 
 /** Revokes the waiting keys that need not stay, then runs an update, whose outputs list the others. */
@@ -53,17 +57,17 @@ export async function revokingDueKeys(
   // The driver may have moved, so use its new settings.
   const stored = { ...olds, driver: news.driver };
   const account = { ...accountOf(ctx, olds), rotation: news.rotation };
-  const kept = await updateWaitingKeys(ctx, account, revokerOf(ctx, stored));
+  const { waitingKeys: kept, notes } = await updateWaitingKeys(ctx, account, revokerOf(ctx, stored));
   requireKnownBuckets(news, kept, account.buckets);
-  const remaining = await narrowWaitingKeys(ctx, stored, kept, bucketsOf(news));
+  const remaining = { waitingKeys: await narrowWaitingKeys(ctx, stored, kept, bucketsOf(news)), notes };
   const { outs } = await update().catch(listing(remaining));
   return outs === undefined ? {} : { outs: list(account.record, outs, remaining) };
 }
 
 /** Also tells the deletes of this run which keys are listed. */
-function list(record: AccessRecord, outputs: AccessOutputs, waitingKeys: WaitingAccount[]): AccessOutputs {
-  record.use(record.current && { ...record.current, waitingKeys });
-  return withList(outputs, waitingKeys);
+function list(record: AccessRecord, outputs: AccessOutputs, keys: KeyList<WaitingAccount>): AccessOutputs {
+  record.use(record.current && { ...record.current, ...keys });
+  return withList(outputs, keys);
 }
 
 /** @param stored The state entry that lists the keys. */
@@ -140,15 +144,19 @@ function accessOf(ctx: RunContext, stored: AccessOutputs, { name, accountId, ter
 }
 
 /** Keeps the list in the state of a failed resource. */
-function listing(keys: readonly WaitingAccount[]): (error: unknown) => never {
+function listing(keys: KeyList<WaitingAccount>): (error: unknown) => never {
   return (error) => {
     throw withProperties(error, (properties) => withList(properties, keys));
   };
 }
 
-function withList<Outputs extends object>(outputs: Outputs, keys: readonly WaitingAccount[]): Outputs {
-  if (keys.length === 0) return outputs;
-  const parts = keys.map(({ terms, ...key }) => ({ key, terms }));
+function withList<Outputs extends object>(
+  given: Outputs,
+  { waitingKeys, notes }: KeyList<WaitingAccount>,
+): Outputs {
+  const outputs = { ...given, ...(notes && { __keyNotes: secretOutput(notes) }) };
+  if (waitingKeys.length === 0) return outputs;
+  const parts = waitingKeys.map(({ terms, ...key }) => ({ key, terms }));
   return {
     ...outputs,
     retiredAccounts: parts.map(({ key }) => key),
@@ -157,8 +165,9 @@ function withList<Outputs extends object>(outputs: Outputs, keys: readonly Waiti
 }
 
 /** A refresh keeps the stored form, so that it reports no change. */
-export function withSecretTerms(outputs: AccessOutputs): AccessOutputs {
-  const { retiredAccounts, __waitingTerms } = outputs;
+export function withSecretTerms(given: AccessOutputs): AccessOutputs {
+  const { retiredAccounts, __waitingTerms, __keyNotes: notes } = given;
+  const outputs = withList(given, { waitingKeys: [], notes });
   if (retiredAccounts === undefined) return outputs;
   return {
     ...outputs,

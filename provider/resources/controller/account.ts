@@ -40,5 +40,6 @@ export function accountOf(
     ],
     credentials: access.ready === true ? { login, areIn, key } : undefined,
     waitingKeys: waitingKeysOf(access),
+    notes: access.__keyNotes,
   };
 }

@@ -16,12 +16,14 @@ import { stateFormat } from "../../pulumi/state-format";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
+import { withReplacedEntries } from "../../keys/replaced-entries";
 import { revokeByEvidence, revokeKey, type RevokePermit } from "../../keys/revoke";
 import {
   deleteCall,
   inheritWaitingKeys,
   revokeWaitingKeys,
   updateWaitingKeys,
+  type KeyList,
   type Revoker,
 } from "../../keys/waiting-list";
 import { gatherFacts } from "../../deletion/facts";
@@ -62,9 +64,9 @@ export function controlledProvider(
   const requireRights = (inputs: ControlledInputs, history: ControlledHistory) =>
     requireRightsToRestart(ctx, recordOf(ctx, model, inputs, history));
   const operations = withSteps<ControlledInputs, ControlledOutputs>(ctx, identifyControlled, {
-    check: (olds, news, history) => check(ctx, model, olds, news, history),
-    diff(_id, olds, news, step) {
-      const result = diff(ctx, model, olds, news, step);
+    check: (olds, news, history) => withReplacedEntries(ctx, history, check(ctx, model, olds, news, history)),
+    async diff(_id, olds, news, step) {
+      const result = await diff(ctx, model, olds, news, step);
       if (step.reason === "program" && model.bucket === undefined)
         announceToSecret(ctx.accesses.at(step.history), olds, news, result);
       return result;
@@ -98,7 +100,7 @@ class Lifecycle {
   ): Promise<pulumi.dynamic.CreateResult<ControlledOutputs>> {
     const desired = desiredObject(inputs, generation);
     const account = this.#use({ ...inputs, objectName: desired.metadata.name });
-    const { keys, announce } = await inheritWaitingKeys(this.ctx, account);
+    const { announce, ...keys } = await inheritWaitingKeys(this.ctx, account);
     const observer = await this.#observer({ ...inputs, objectName: desired.metadata.name });
     const existing = await this.#resumeOrAdopt(observer.client, inputs, desired);
     const { object, source } =
@@ -107,7 +109,7 @@ class Lifecycle {
         : { object: existing, source: undefined };
     const isResumed = existing !== undefined && inputs.adopt !== true;
     const id = object.metadata.uid ?? "";
-    announce(keys);
+    announce(keys.waitingKeys);
     const state = {
       ...inputs,
       ...identity(object),
@@ -154,7 +156,9 @@ class Lifecycle {
     const keys = await updateWaitingKeys(this.ctx, account, this.#revoker(observer, olds));
     const [, outputs] = split(
       olds,
-      (key) => key === "retiredAccounts" || inputKeys.some((input) => input === key),
+      (key) =>
+        ["retiredAccounts", "__keyNotes", "__replaces"].includes(key) ||
+        inputKeys.some((input) => input === key),
     );
     const { schemaVersion, generation, ready } = olds;
     return this.#finish(
@@ -196,7 +200,7 @@ class Lifecycle {
     const current = await withEditedClass(observer, this.model.source(object), state);
     const outputs = { ...current, ...observed, uid, lost: false, drift };
     this.#warnOfLostRetain(state, outputs);
-    return refreshed(uid, withSecrets(outputs), inputKeys);
+    return refreshed(uid, withSecrets(outputs), [...inputKeys, "__replaces"]);
   }
 
   async delete(state: ControlledOutputs, deletion: ControlledDelete): Promise<void> {
@@ -568,8 +572,14 @@ class Lifecycle {
   }
 }
 
-function listed(retiredAccounts: readonly WaitingObject[]): Pick<ControlledOutputs, "retiredAccounts"> {
-  return retiredAccounts.length === 0 ? {} : { retiredAccounts };
+function listed({
+  waitingKeys,
+  notes,
+}: KeyList<WaitingObject>): Pick<ControlledOutputs, "retiredAccounts" | "__keyNotes"> {
+  return {
+    ...(waitingKeys.length > 0 && { retiredAccounts: waitingKeys }),
+    ...(notes && { __keyNotes: notes }),
+  };
 }
 
 function identity({ metadata: { uid = "", name, annotations } }: KubernetesObject) {
@@ -577,10 +587,11 @@ function identity({ metadata: { uid = "", name, annotations } }: KubernetesObjec
 }
 
 function withSecrets(outputs: ControlledOutputs): ControlledOutputs {
-  const { kubernetes, credentials, endpoint } = outputs;
+  const { kubernetes, credentials, endpoint, __keyNotes: notes } = outputs;
   return {
     ...outputs,
     kubernetes: targetOutput(kubernetes),
+    ...(notes && { __keyNotes: secretOutput(notes) }),
     ...(credentials && { credentials: secretOutput(credentials) }),
     ...(endpoint === undefined ? {} : { endpoint: addressOutput(endpoint) }),
   };

@@ -124,13 +124,13 @@ function warnOfExpiry(ctx: RunContext, access: ControlledOutputs): void {
   ctx.log.warn("BucketAccess", pathOf(access), withCode("TokenExpiring", text));
 }
 
-export function diff(
+export async function diff(
   ctx: RunContext,
   model: ControlledKind,
   olds: ControlledOutputs,
   news: ControlledInputs,
   { reason }: DiffStep,
-): pulumi.dynamic.DiffResult {
+): Promise<pulumi.dynamic.DiffResult> {
   // Before the engine deletes a claim, it diffs the accesses with these inputs unknown.
   if (isUnknown(news.claimUid) && isUnknown(news.spec)) {
     const claim = { ...olds, name: stringAt(olds.spec, "bucketClaimName") ?? "" };
@@ -170,7 +170,7 @@ export function diff(
       if (olds.deletionPolicy === "Delete" && news.classPolicy === "Retain")
         ctx.log.warn(model.kind.kind, pathOf(olds), retainIncomplete(olds.objectBucketName ?? ""));
     }
-    const isKeyDue = isDeclared && announceWaitingKeys(ctx, { ...account, rotation: news.rotation });
+    const isKeyDue = isDeclared && (await announceWaitingKeys(ctx, { ...account, rotation: news.rotation }));
     // The class's policy matters only if the state must stop promising Retain.
     const losesRetain = isDeclared && olds.deletionPolicy === "Retain" && news.classPolicy === "Delete";
     return diffResult(

@@ -1,10 +1,12 @@
 import type { Credentials } from "../../contracts/credentials/credentials";
 import type { KubernetesTarget } from "../../kubernetes/target";
+import type { ReplacingInputs } from "../../keys/replaced-entries";
+import type { KeyNotes } from "../../run/access-records";
 import type { RotationSchedule, WaitingKey } from "../../keys/waiting-key";
 import type { DeleteStep, History, Options } from "../../run/steps";
 
 /** Inputs of a claim or access that the cluster's controller provisions. */
-export interface ControlledInputs extends Pick<Options, "workloadSecret"> {
+export interface ControlledInputs extends ReplacingInputs, Pick<Options, "workloadSecret"> {
   mode: "controller";
   kubernetes: KubernetesTarget | null;
   /** `<organization>/<project>/<stack>`. */
@@ -101,6 +103,7 @@ export interface ControlledOutputs extends ControlledInputs, Provisioned {
   editedClass?: string;
   /** The waiting keys, oldest first. Absent if there are none. */
   retiredAccounts?: readonly WaitingObject[];
+  __keyNotes?: KeyNotes<WaitingObject>;
   drift?: string[];
 }
 

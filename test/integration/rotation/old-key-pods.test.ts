@@ -48,6 +48,11 @@ describe("the Pods that use an old key [DATA-015]", function () {
   /** An update up to the rollout. */
   async function writeKey(rotation: object, name = "photos"): Promise<string[]> {
     const lines = await access.upUntilRollout(program(rotation));
+    await writeSecret(name);
+    return lines;
+  }
+
+  async function writeSecret(name = "photos"): Promise<void> {
     const data = { AWS_ACCESS_KEY_ID: currentKey() };
     const inputs = { kubernetes: api.target, stack: "o/shop/dev", resource, namespace, name, data };
     if (written !== undefined) await secret.check(written, inputs);
@@ -55,7 +60,6 @@ describe("the Pods that use an old key [DATA-015]", function () {
       written?.["name"] === name
         ? await secret.update(written, inputs)
         : (await secret.create(inputs)).outputs;
-    return lines;
   }
 
   const envFrom: object = { envFrom: [{ secretRef: { name: "photos" } }] };
@@ -304,7 +308,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
       });
     }
 
-    for (const when of ["before"]) {
+    for (const when of ["before", "after"]) {
       it(`keep the key until they restart, if managedFields are cleared ${when} the rotation`, async () => {
         const clear = () =>
           api.client.patch(secretKind, { namespace, name: "photos" }, { metadata: { managedFields: [{}] } });
@@ -415,15 +419,79 @@ describe("the Pods that use an old key [DATA-015]", function () {
       });
     }
 
-    it("fail the update if they started after the grant predicted none", async () => {
-      changeRights();
-      await access.upUntilRollout(program(unchanged));
+    const annotated = controlledBy("ReplicaSet");
+    for (const [title, startEarly, startLate] of [
+      ["start after the grant", undefined, startDeployment],
+      ["have podAnnotations that another stack deploys", () => startDeployment(annotated), undefined],
+    ] as const) {
+      it(`fail one update if they ${title}, and then keep a waiting key`, async () => {
+        const early = await startEarly?.();
+        changeRights();
+        await access.upUntilRollout(program(unchanged));
+        const web = early ?? (await startLate?.());
+        // The retry of an update that failed before its last step already sees a new Pod.
+        if (early === undefined) await writeSecret();
+        const failing = early === undefined ? access.deleteReplaced() : update(unchanged);
+        await assert.rejects(failing, errorWith("OldKeyHeld", "Restart them", "keeps it as a waiting key"));
+        await access.refresh();
+        for (let run = 0; run < 2; run++) {
+          assert.match(await update(unchanged), /^[^\n]*OldKeyValid.*Deployment \S+\/web[^\n]*$/);
+          assertKept();
+        }
+        assert.deepEqual(access.pendingDeletes, []);
+        await web?.exit();
+        await update(unchanged);
+        assertRevoked();
+        assert.equal(await previewsChange(unchanged), false);
+      });
+    }
+
+    for (const overlapHours of [undefined, 1]) {
+      it(`lose a leaked key ${overlapHours ? "after its overlap" : "at once"} if another stack deploys their podAnnotations`, async () => {
+        await startDeployment(annotated);
+        const rotation = { trigger: 2, waitSeconds: 0, overlapHours };
+        let output = await update(rotation);
+        if (overlapHours !== undefined) {
+          assertKept();
+          afterHours(2);
+          output = await update(rotation);
+        }
+        assert.match(output, /OldKeyInUse.*Deployment/);
+        assertRevoked();
+      });
+    }
+
+    it("get one warning for a waiting key in each update, and one line when it is revoked", async () => {
       const web = await startDeployment();
-      await assert.rejects(update(unchanged), errorWith("OldKeyHeld", "Restart them"));
-      assertKept();
+      changeRights();
+      const linesOf = async (rotation: object) => {
+        const lines: string[] = [];
+        beginRun();
+        ctx.log.redirect((line) => lines.push(line));
+        await access.register(program(rotation));
+        await writeSecret();
+        await access.deleteReplaced();
+        return lines.map(
+          (line) => /stays valid( until|, because)|This update revokes|is revoked/.exec(line)?.[0] ?? line,
+        );
+      };
+      const rotation = { ...unchanged, overlapHours: 1 };
+      for (let run = 0; run < 2; run++) assert.deepEqual(await linesOf(rotation), ["stays valid until"]);
+      afterHours(2);
+      assert.deepEqual(await linesOf(rotation), ["This update revokes", "stays valid, because"]);
       await web.exit();
-      await update(unchanged);
+      assert.deepEqual(await linesOf(rotation), ["This update revokes", "is revoked"]);
       assertRevoked();
+    });
+
+    it("hear nothing of a key that was revoked after it was listed, as under Reloader", async () => {
+      const web = await startDeployment();
+      changeRights();
+      await writeKey(unchanged);
+      await web.exit();
+      await access.deleteReplaced();
+      assertRevoked();
+      assert.equal(await update(unchanged), "");
     });
 
     it("stop an older state from reissuing their key", async () => {
@@ -440,6 +508,18 @@ describe("the Pods that use an old key [DATA-015]", function () {
       await update(unchanged);
       assert.deepEqual(driver.rpcs(), []);
     });
+  });
+
+  it("waits again when a removal is repeated after its Secret was deleted", async () => {
+    const web = await startDeployment();
+    await web.beginRollout();
+    await secret.delete(written ?? {});
+    beginRun();
+    const { done } = await waitingRevoke(() => new Lifecycle(bucketAccessProvider).delete(access.outputs));
+    assert.deepEqual(driver.liveKeys(), [first]);
+    await web.exit();
+    await done;
+    assert.deepEqual(driver.liveKeys(), []);
   });
 
   it("keeps the key and fails if the API server does not respond", async () => {

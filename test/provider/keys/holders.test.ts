@@ -92,17 +92,27 @@ describe("the Pods that hold a key [DATA-015]", () => {
     ],
     ["started after the stored time of the write", pod(startedAt(rotatedAt)), false, stored],
     [
-      "started after the write that the create saw",
+      "started after the time in the successor's list",
       pod(startedAt(rotatedAt)),
       false,
-      { ...deleting, overwrittenAt: rotatedAt },
+      { ...deleting, successor: { ...next, waitingKeys: [stored.key] } },
     ],
     [
-      "started before the stored time, which takes precedence",
-      pod(),
-      true,
-      { ...stored, overwrittenAt: grantedAt },
+      "started after the time in the successor's notes, in a retry",
+      pod(startedAt(rotatedAt)),
+      false,
+      {
+        ...deleting,
+        successor: {
+          ...next,
+          notes: {
+            secrets: [],
+            unlisted: [{ ...old, key: stored.key, wasWaiting: false, rotation: {}, formerDriver: null }],
+          },
+        },
+      },
     ],
+    ["started before the stored time", pod(), true, stored],
   ];
   for (const [title, user, holds, situation = deleting] of rows) {
     it(`${holds ? "include" : "exclude"} one that ${title}`, () => {
@@ -126,6 +136,7 @@ describe("the Pods that hold a key [DATA-015]", () => {
 
 describe("what moves a holder to the new key [DATA-015]", () => {
   const restarts = { declaredSecret: { namespace: "shop", name: "creds", restartWorkloads: true } };
+  const early = { isUnfinished: true, waitedMs: 119_999 };
   const afterTrigger = { ...updating, key: { ...updating.key, cause: "trigger" as const } };
   const situations = [
     creating,
@@ -157,6 +168,24 @@ describe("what moves a holder to the new key [DATA-015]", () => {
     ["someone else's rollout", pod(rolling), "staying leaving leaving leaving leaving leaving"],
     ["podAnnotations", pod(annotated), "- upcoming upcoming leaving leaving staying"],
     [
+      "podAnnotations that a finished update has not changed, or for two minutes",
+      pod(annotated),
+      "- staying staying staying staying staying",
+      { isUnfinished: false, waitedMs: 120_000 },
+    ],
+    [
+      "podAnnotations that are unchanged at the limit of the wait",
+      pod(annotated),
+      "- upcoming upcoming staying staying staying",
+      { waitedMs: undefined },
+    ],
+    [
+      "podAnnotations or restartWorkloads that have failed to move it",
+      pod(annotated),
+      "staying staying staying staying staying staying",
+      { ...restarts, hasLeftPods: true },
+    ],
+    [
       "the key's checksum",
       pod({ annotations: { own: "sum-old" } }),
       "- upcoming upcoming leaving leaving staying",
@@ -167,7 +196,7 @@ describe("what moves a holder to the new key [DATA-015]", () => {
       "staying staying staying staying staying staying",
     ],
     ["podAnnotations in a rollout", pod(annotated, rolling), "- upcoming leaving leaving leaving leaving"],
-    ["restartWorkloads without a rollout", pod(), "- staying staying staying staying staying", restarts],
+    ["restartWorkloads without a rollout", pod(), "- upcoming upcoming staying staying staying", restarts],
     ["restartWorkloads in a rollout", pod(rolling), "- upcoming leaving leaving leaving leaving", restarts],
     [
       "restartWorkloads and an unsupported kind",
@@ -178,7 +207,9 @@ describe("what moves a holder to the new key [DATA-015]", () => {
   ];
   for (const [title, user, expected, fields] of rows) {
     it(`is found in each call for ${title}`, () => {
-      const groups = situations.map((situation) => groupOf({ ...situation, ...fields }, user, writtenAt));
+      const groups = situations.map((situation) =>
+        groupOf({ ...situation, ...early, ...fields }, user, writtenAt),
+      );
       assert.equal(groups.join(" "), expected);
     });
   }
@@ -186,6 +217,7 @@ describe("what moves a holder to the new key [DATA-015]", () => {
   it("is our rollout if the Pod has the checksum of any of the entry's keys", () => {
     const situation = {
       ...updating,
+      ...early,
       account: { ...updating.account, waitingKeys: [updating.key, key("other")] },
     };
     for (const own of ["sum-new", "sum-other"])
@@ -195,14 +227,14 @@ describe("what moves a holder to the new key [DATA-015]", () => {
   it("is nothing if our rollout has finished and a later write kept the key", () => {
     const user = pod(annotated, startedAt(rotatedAt + 1000));
     assert.deepEqual([groupOf(updating, user, now), groupOf(deleting, user, now)], ["-", "-"]);
-    assert.equal(groupOf(deleting, pod(annotated, startedAt(rotatedAt)), now), "leaving");
-    assert.equal(groupOf(deleting, user), "leaving");
+    assert.equal(groupOf(deleting, pod(annotated, startedAt(rotatedAt)), now), "staying");
+    assert.equal(groupOf(deleting, user), "staying");
   });
 
   it("is timed by the successor's grant for an own key, and by the listing for a waiting key", () => {
     const user = pod(annotated, startedAt(rotatedAt + 1000));
     const successor = entry("new", {}, { grantedAt: iso(rotatedAt + 2000) });
-    assert.equal(groupOf({ ...deleting, successor }, user, now), "leaving");
+    assert.equal(groupOf({ ...deleting, successor }, user, now), "staying");
     assert.equal(groupOf({ ...updating, successor }, user, now), "-");
   });
 });

@@ -149,12 +149,12 @@ describe("the Secrets from which Pods may have read a key", () => {
   const secret = (name: string) => ({ namespace: "shop", name });
   const having = (name: string) => ({ secrets: [secret(name)] });
   const renamed = { ...secret("declared"), formerName: "former" };
-  const deletedSecret = secret("deleted");
+  const removedSecrets = [secret("deleted")];
   const rows: [string, Situation, string][] = [
     ["an access without a Secret", replacedBy({}), ""],
     [
       "a renamed Secret",
-      replacedBy(having("next"), having("own"), { declaredSecret: renamed, deletedSecret }),
+      replacedBy(having("next"), having("own"), { declaredSecret: renamed, removedSecrets }),
       "shop/declared shop/next shop/former shop/own",
     ],
     [
@@ -164,7 +164,7 @@ describe("the Secrets from which Pods may have read a key", () => {
     ],
     [
       "a removal",
-      ownKey("delete", entry("old", having("own")), undefined, { deletedSecret }),
+      ownKey("delete", entry("old", having("own")), undefined, { removedSecrets }),
       "shop/deleted shop/own",
     ],
     [

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { status } from "@grpc/grpc-js";
 import { holdsSecret } from "../../../../provider/util/values";
-import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
+import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { bucketAccessProvider, deploymentAccessProvider } from "../../../support/providers";
 import { ReplacedResource } from "../../../support/replaced-resource";
-import { beginRun, closeConnections } from "../../../support/run";
+import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 
@@ -29,8 +29,9 @@ describe("rotation.overlapHours [DATA-015]", () => {
   };
   async function preview(inputs: Properties) {
     beginRun();
-    let changes: boolean | undefined;
-    const lines = await printed(async () => ({ changes } = await access.plan(inputs)));
+    const lines: string[] = [];
+    ctx.log.redirect((line) => lines.push(line));
+    const { changes } = await access.plan(inputs);
     return { changes, text: lines.join() };
   }
 
@@ -61,7 +62,10 @@ describe("rotation.overlapHours [DATA-015]", () => {
     afterHours(1);
     const due = await preview(program(2, 6, { revokeNotFound: "ignore" }));
     assert.equal(due.changes, true);
-    assert.match(due.text, /This update revokes it/);
+    assert.match(
+      due.text,
+      /^This update revokes the old account \S+ of access photos, unless Pods still use it\.$/,
+    );
     await access.up(program(2, 6));
     assert.deepEqual(driver.liveKeys(), [currentKey()]);
     assert.deepEqual(await preview(program(2, 6)), { changes: false, text: "" });

@@ -68,7 +68,10 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
     );
     const wrongSteps = checkSteps(ctx.steps, () => deployment.call);
     // As without checkpoints, an export has none of this run's steps.
-    const exported = invocation.exportFails === true ? undefined : stack.state;
+    const exported =
+      invocation.exportFails === true
+        ? undefined
+        : stack.state.map((entry) => ({ ...entry, delete: entry.isPendingDelete }));
     ctx.state.resources = () => Promise.resolve(exported);
     let running: ProgramRun | undefined;
     const restoreListeners = onUnhandledRejection((error) => {
