@@ -22,6 +22,38 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; start-pods of=a kind=annotated stalls; change-trigger of=a; up-once; remove slot=a; up`,
     "failed 1, succeeded 0",
   ),
+  "wait for the Pods of a renamed access that is destroyed after a failed rotation": staging(
+    `${app}; rename slot=a alias; up; start-pods of=a kind=annotated stalls; change-trigger of=a; up-once; destroy`,
+    "succeeded 0, failed 1",
+  ),
+  "wait for them also after --replace and a failed revert": staging(
+    `add slot=a unprotected app bucket=logs delete=emptying; up; start-pods of=a kind=plain; rename slot=a alias; up
+    up-replace slot=a skip-preview; start-pods of=a kind=annotated stalls; change-trigger of=a; up-failing-rollout`,
+    "succeeded 0, succeeded 1, failed 2, failed 1",
+  ),
+  "wait for the Pods when a removal is repeated after its Secret was deleted": staging(
+    `${app}; start-pods of=a kind=annotated; remove slot=a; up-failing-step at=1 of=access on=delete then=retry`,
+    "failed 1, succeeded 0",
+  ),
+  "blame no Pod for a waiting key that it never had, in the retry of a second change of rights": staging(
+    `${app}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up; restart-pods
+    change-mode slot=a mode=wo; up-failing-rollout retry`,
+    "succeeded 1, failed 2, succeeded 1",
+  ),
+  "keep a key in the retry of a rotation, for a Pod that started before the Secret was written": staging(
+    `${app}; change-mode slot=a mode=ro; up-failing-step at=1 of=secret then=edit; start-pods of=a kind=job
+    up; restart-pods; up`,
+    "failed 0, succeeded 1, succeeded 0",
+  ),
+  "keep a held key when a failed move is reverted": staging(
+    `declare-drivers; ${app}; start-pods of=a kind=plain; change-driver slot=a to=next copy; up-without-store store=second`,
+    "failed 0, succeeded 1",
+  ),
+  "announce the gap of a claim's access that was renamed": staging(
+    `add-claim slot=a access=rw unprotected bucket=photos delete=emptying; up; start-pods of=a kind=plain
+    rename-access slot=a alias; up; change-bucket slot=a bucket=logs; up`,
+    "succeeded 0, succeeded 0",
+  ),
   "fail while a rollout stalls, and finish once it moves": staging(
     `${app}; start-pods of=a kind=reloader stalls; change-trigger of=a; up-once; up-once; repair-pods; up`,
     "failed 1, failed 1, succeeded 0",

@@ -31,6 +31,8 @@ export interface KeyRecord {
   readonly grantedTo: AccessSpec;
   /** The start of the first update that can have replaced it. */
   replacedAfter?: number | undefined;
+  /** The start of the last run that added it to the waiting keys. */
+  listedAt?: number;
   triggerChanged?: boolean;
   bucketChanged?: boolean;
   accessRemoved?: boolean;
@@ -46,6 +48,9 @@ export interface KeyEvents {
   readonly ended: readonly (OldKey & Ending)[];
   /** Still valid, but no longer in a Secret. */
   readonly kept: readonly OldKey[];
+  /** The keys of any stack that are valid, but in no Secret. */
+  readonly replaced: readonly Login[];
+  readonly validBefore: readonly string[];
   /** Without those that an imported state cannot know. */
   readonly validAccounts: readonly string[];
 }
@@ -70,7 +75,7 @@ export class KeyHistory {
   readonly #records = new Map<Login, KeyRecord>();
   /** `undefined` after the import of a state that lacks the account, and in a store that is gone. */
   readonly #stackOf = new Map<Login, StackModel | undefined>();
-  #start = { startedAt: 0, holdersBefore: [] as Holder[] };
+  #start = { startedAt: 0, holdersBefore: [] as Holder[], validBefore: [] as string[] };
 
   constructor(readonly timeline: Timeline) {}
 
@@ -80,7 +85,11 @@ export class KeyHistory {
     timeline.advance(20 * 60_000);
     timeline.endings.length = 0;
     timeline.server.failsPodLists = failsPodLists;
-    this.#start = { startedAt: Date.now(), holdersBefore: timeline.holders };
+    this.#start = {
+      startedAt: Date.now(),
+      holdersBefore: timeline.holders,
+      validBefore: timeline.valid.map(accountOf),
+    };
   }
 
   endRun(run: Pick<Run, "stack" | "command" | "result" | "stateAfter">): KeyEvents {
@@ -116,6 +125,7 @@ export class KeyHistory {
         timeline.endings.filter(({ login }) => login === key.login).map((ending) => ({ ...key, ...ending })),
       ),
       kept: keys.filter(({ login }) => valid.includes(login) && !timeline.isPublished(login)),
+      replaced: timeline.valid.filter((login) => !timeline.isPublished(login)),
       validAccounts: valid.map(accountOf),
     };
   }
@@ -134,6 +144,9 @@ export class KeyHistory {
     const { place, grantedTo } = record;
     const access = accessAt(stack.program, place);
     record.replacedAfter ??= this.#start.startedAt;
+    const isListed = (state: readonly StateResource[]) =>
+      waitingAccounts(state).includes(accountOf(record.login));
+    if (!isListed(stack.state) && isListed(stateAfter)) record.listedAt = this.#start.startedAt;
     if (command.command === "destroy" || access === undefined || !continues(access, grantedTo)) {
       record.accessRemoved = true;
       return;
@@ -146,7 +159,7 @@ export class KeyHistory {
       access.rotations > 0 && earlier.some(({ rotations }) => rotations !== access.rotations);
     // An absent input does not end the overlap of a key that already waits.
     const { shortestOverlapHours: shortest = Infinity } = record;
-    const isWaiting = waitingAccounts(stack.state).includes(accountOf(record.login)) && !stack.hasImported;
+    const isWaiting = isListed(stack.state) && !stack.hasImported;
     record.shortestOverlapHours = Math.min(
       shortest,
       access.rotation?.overlapHours ?? (isWaiting ? shortest : 0),

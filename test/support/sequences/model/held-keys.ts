@@ -2,7 +2,8 @@
 import type { Holder } from "../holders/fake-application";
 import type { KeyEvents, OldKey } from "../holders/key-history";
 import { accountOf, type Ending } from "../holders/timeline";
-import { accessAt, bucketIn, logicalName, type AccessSpec, type RotationSpec } from "./program";
+import { namesWithGap } from "./gaps";
+import { accessAt, bucketIn, type RotationSpec } from "./program";
 import {
   isConclusive,
   isFullUpdate,
@@ -48,6 +49,18 @@ export const keyInvariants: Readonly<Record<string, (run: Run) => Iterable<strin
     }
   },
 
+  *"a key that a run calls valid is valid, and has one warning"({ keys, command, result, stack }) {
+    if (keys === undefined) return;
+    const warnings = [...result.output.matchAll(/\[OldKeyValid\] The old account (\S+) stays valid(.*)/g)];
+    for (const [, account = "", detail = ""] of warnings) {
+      if (warnings.filter(([, other]) => other === account).length > (command.skipPreview ? 1 : 2))
+        yield `${account} has several warnings`;
+      // An older state lists keys that were revoked since.
+      if (keys.validBefore.includes(account) || stack.hasImported) continue;
+      if (!detail.includes("unless an earlier update has revoked it")) yield `${account} is revoked`;
+    }
+  },
+
   *"nothing is left behind in a store that responds"({ command, result, after }) {
     for (const address of after.accounts) {
       const [store, account] = partsOf(address);
@@ -73,24 +86,18 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   // After an import, a claim revokes the account whose key the state lacks, and then grants it again.
   const isGrantedAgain =
     run.stack.hasImported && run.after.accounts.has(`${run.stack.program.store}/${accountOf(key.login)}`);
-  if ((key.isReissued || isGrantedAgain) && !run.result.output.includes("[AccessInterrupted]")) {
+  const isDeletedFirst = namesWithGap(run, key.place).length > 0;
+  if ((key.isReissued || isGrantedAgain) && !isDeletedFirst) {
     if (holders.length > 0 && whenInUse !== "revoke") return `under ${names(holders)}`;
     return objectionToSilence(run, holders);
   }
   const leaving = holders.filter(({ isLeaving }) => isLeaving);
-  const isDeletedFirst = run.result.output.includes(
-    `access ${accessAt(run.stack.program, key.place)?.name ?? ""}: [AccessInterrupted]`,
-  );
   if (key.accessRemoved || isDeletedFirst) {
     if (run.command.unreachable === "cluster") return undefined;
     const stored = [
       key.grantedTo,
       ...programsOf(run).flatMap((program) => accessAt(program, key.place) ?? []),
     ];
-    // A known limit: an earlier run deleted the Secret, and with it the record of its cluster.
-    const hasSecret = ({ name }: AccessSpec) =>
-      run.stack.state.some(({ urn }) => urn.endsWith(`:Secret::${logicalName(name)}`));
-    if (!stored.some(hasSecret)) return undefined;
     const limit = Math.min(...stored.map(({ rotation }) => rotation?.waitSeconds ?? defaultWaitSeconds));
     return leaving.length > 0 && at < startedAt + limit * 1000
       ? `without waiting for ${names(leaving)}`
@@ -118,9 +125,12 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | 
   const holding = (holders: readonly Holder[]) => holders.filter(({ login }) => login === key.login);
   const staying = holding(events.holdersAfter).filter(({ isLeaving }) => !isLeaving);
   const isJustReplaced = key.lastPublished >= events.startedAt && run.stack.inForce.length === 1;
-  // An older state has an earlier or no start of the overlap, and lacks the later changes of the trigger.
-  if (run.stack.hasImported) return undefined;
-  if (events.startedAt < key.lastPublished + (overlapHours ?? key.longestOverlapHours) * hourMs)
+  // An imported state can have an earlier secret of its current account, which is no waiting key.
+  if (run.stack.hasImported && !waitingAccounts(run.stateAfter).includes(accountOf(key.login)))
+    return undefined;
+  // A state from before a rotation repeats it, and so starts its overlap again.
+  const since = Math.max(key.lastPublished, run.stack.hasImported ? (key.listedAt ?? 0) : 0);
+  if (events.startedAt < since + (overlapHours ?? key.longestOverlapHours) * hourMs)
     return isJustReplaced ? objectionToSilence(run, staying) : undefined;
   // After a failed grant, the state lists the key that the Secret still has. The retry treats it as the first run would.
   const wasInSecret = key.lastPublished >= events.startedAt;
@@ -129,8 +139,11 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | 
   const isLeaked = (accessAt(run.stack.program, key.place)?.rotations ?? 0) > key.grantedTo.rotations;
   // A known limit: a waiting key is checked before the update can start or repair a rollout.
   const { restartWorkloads = false } = accessAt(run.stack.program, key.place) ?? {};
+  const isUnfinished = run.stack.state.some(({ isComplete }) => !isComplete);
   const awaitsRollout = holding(events.holdersBefore).some(({ kind, isLeaving }) =>
-    isLeaving ? !isLeaked && (kind === "annotated" || restartWorkloads) : kind === "annotated",
+    isLeaving
+      ? !isLeaked && (kind === "annotated" || restartWorkloads)
+      : isUnfinished && (kind === "annotated" || restartWorkloads),
   );
   if (awaitsRollout && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
   if (whenInUse === undefined ? isLeaked : whenInUse === "revoke") return "although it had to be revoked";
@@ -142,11 +155,16 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | 
   return objectionToSilence(run, staying);
 }
 
-/** True if the table lets the run fail: it has reached the limit, or has met holders that it could not predict. */
-export function mayFailForHolders({ keys, command, stack }: Run): boolean {
+/** True if the table lets the run fail for Pods. Those that nothing moves get a waiting key, also in a retry. */
+export function mayFailForHolders({ keys, command, stack, result: { output } }: Run): boolean {
   if (keys === undefined || command.command !== "up") return false;
-  const isOrdinary = stack.inForce.length === 1 && !stack.hasImported && command.replace === undefined;
-  return keys.holdersAfter.some(({ isLeaving }) => isLeaving || !isOrdinary);
+  const named = keys.holdersAfter.filter(({ application }) =>
+    new RegExp(`error: .*${application}`).test(output),
+  );
+  if (output.includes("granting the same account again"))
+    return named.length > 0 && (stack.hasImported || command.replace !== undefined);
+  const isReverted = output.includes("[RevertedKeyInUse]") && (stack.inForce.length > 1 || stack.hasImported);
+  return named.some(({ login, isLeaving }) => keys.replaced.includes(login) && (isLeaving || isReverted));
 }
 
 function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {

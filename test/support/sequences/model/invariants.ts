@@ -15,6 +15,7 @@ import {
   withReverseAliases,
   type Program,
 } from "./program";
+import { allNamesWithGap, announcedGaps } from "./gaps";
 import { hasReasonToFail } from "./rejections";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import {
@@ -164,10 +165,13 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     const isRolling =
       stack.program.hasAllDrivers && stack.inForce.length === 1 && !programsOf(run).some(hasClaims);
     if (isRolling && result.output.includes("[AccessInterrupted]")) yield "a move revokes a key first";
+    const interrupted = allNamesWithGap(run);
+    for (const name of announcedGaps(run))
+      if (!interrupted.includes(name)) yield `the key of ${name} is revoked before the next one is granted`;
     // A forced replacement reissues the key of the same account.
-    if (result.output.includes("[AccessInterrupted]") || command.role !== undefined) return;
+    if (command.role !== undefined) return;
     for (const { key, access, place } of keyLocations.filter((each) => each.place !== "outputs")) {
-      if (key.isReissued) continue;
+      if (key.isReissued || interrupted.includes(access)) continue;
       // Only a workload that has Pods can keep a waiting key valid.
       if (place === "workload" && waitingAccounts(stack.state).includes(key.accessKeyId)) continue;
       const earlier = before.rights.get(key);

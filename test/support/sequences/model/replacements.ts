@@ -31,7 +31,7 @@ export function isForced(run: Run, bucket: BucketSpec): boolean {
     );
 }
 
-function mayBeReplaced(run: Run, bucket: BucketSpec): boolean {
+export function mayBeReplaced(run: Run, bucket: BucketSpec): boolean {
   const earlier = run.stack.inForce
     .flatMap(({ buckets }) => buckets)
     .filter((each) => continues(bucket, each));
