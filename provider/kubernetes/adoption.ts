@@ -1,5 +1,5 @@
 // The record on a Secret that a component shares with others. It lists the entries that the component manages.
-import { isRecord, mapValues } from "../util/values";
+import { isRecord, mapValues, sha256 } from "../util/values";
 import { RejectedError } from "./kubernetes-error";
 import { describe, secretKind, type KubernetesObject } from "./object";
 
@@ -39,6 +39,14 @@ export function adoptionOf(secret: KubernetesObject): Adoption | undefined {
     `${describe(secretKind, secret.metadata)} has an invalid annotation ${adoptedAnnotation}, so its managed keys are ` +
       "unknown. Remove all its pulumi-cosi/ annotations, and run `pulumi up --refresh` with adoptSecret.",
   );
+}
+
+export function backupOf({ metadata: { namespace = "", name } }: KubernetesObject) {
+  const suffix = "-before-adoption";
+  return {
+    namespace,
+    name: (name.length + suffix.length > 253 ? sha256(name) : name) + suffix,
+  };
 }
 
 function parse({ metadata }: KubernetesObject): Adoption | undefined {

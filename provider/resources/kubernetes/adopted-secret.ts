@@ -8,6 +8,7 @@
 import {
   adoptedAnnotation,
   adoptionOf,
+  backupOf,
   isAdopted,
   type Adoption,
   type Entries,
@@ -247,14 +248,6 @@ function earlierValues(declared: Entries | null | undefined, earlier: Entries): 
 /** The values stay encoded, because they may be binary. */
 function dataOf(secret: KubernetesObject | undefined): Entries {
   return isRecord(secret?.["data"]) ? secret["data"] : {};
-}
-
-export function backupOf({ metadata: { namespace = "", name } }: KubernetesObject) {
-  const suffix = "-before-adoption";
-  return {
-    namespace,
-    name: (name.length + suffix.length > 253 ? sha256(name) : name) + suffix,
-  };
 }
 
 /** Ignores the backup of a deleted Secret of the same name, which the garbage collector has not removed yet. */

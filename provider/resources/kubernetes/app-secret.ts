@@ -1,7 +1,7 @@
 // The Secret of an AppBucket. It has no owning object, so annotations prove that it belongs to the stack.
 import { setTimeout as pause } from "node:timers/promises";
 import { rememberCredentials } from "../../contracts/credentials/masking";
-import { isAdopted } from "../../kubernetes/adoption";
+import { backupOf, isAdopted } from "../../kubernetes/adoption";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { hasNewIdentifier, replacedProviderAdvice } from "../../kubernetes/cluster-move";
 import {
@@ -30,7 +30,6 @@ import { select } from "../../util/select";
 import { sameValue, secretOutput } from "../../util/values";
 import { requireNoAdministratorEntry } from "./administrator-secret";
 import {
-  backupOf,
   currentRecord,
   editedKeys,
   endAdoption,

@@ -32,6 +32,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
   let first: string;
   /** Other inputs of the access. */
   let edits: Properties;
+  let secretEdits: Properties;
 
   const program = (rotation: object, kubernetes: object = api.target) => ({
     driver: driverReference(driver.fake.endpoint),
@@ -54,7 +55,15 @@ describe("the Pods that use an old key [DATA-015]", function () {
 
   async function writeSecret(name = "photos"): Promise<void> {
     const data = { AWS_ACCESS_KEY_ID: currentKey() };
-    const inputs = { kubernetes: api.target, stack: "o/shop/dev", resource, namespace, name, data };
+    const inputs = {
+      kubernetes: api.target,
+      stack: "o/shop/dev",
+      resource,
+      namespace,
+      name,
+      data,
+      ...secretEdits,
+    };
     if (written !== undefined) await secret.check(written, inputs);
     written =
       written?.["name"] === name
@@ -159,7 +168,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
     driver = await new StoringDriver().start();
     access = new ReplacedResource(bucketAccessProvider);
     written = undefined;
-    edits = {};
+    [edits, secretEdits] = [{}, {}];
     await writeKey({ trigger: 1 });
     first = currentKey();
   });
@@ -234,6 +243,50 @@ describe("the Pods that use an old key [DATA-015]", function () {
       (hasStarted ? assertKept : assertRevoked)();
     });
   }
+
+  it("takes a Pod that reads only other values of an adopted Secret for no holder", async () => {
+    const variables = (...keys: string[]) => ({
+      env: keys.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name: "shared", key } } })),
+    });
+    const volume = (...keys: string[]) => ({ items: keys.map((key) => ({ key, path: key })) });
+    const [ours, other] = ["AWS_ACCESS_KEY_ID", "SESSION_KEY"];
+    const holders = {
+      all: { container: { envFrom: [{ secretRef: { name: "shared" } }] } },
+      both: { container: variables(other, ours) },
+      dropped: { container: variables("FORMER_NAME") },
+      file: {
+        container: {},
+        spec: { volumes: [{ name: "v", secret: { secretName: "shared", ...volume(ours) } }] },
+      },
+    };
+    const others = {
+      variable: { container: variables(other) },
+      projected: {
+        container: {},
+        spec: {
+          volumes: [
+            { name: "v", projected: { sources: [{ secret: { name: "shared", ...volume(other) } }] } },
+          ],
+        },
+      },
+    };
+    await api.client.create(secretKind, {
+      metadata: { namespace, name: "shared" },
+      stringData: { [other]: "s" },
+    });
+    for (const [name, pod] of Object.entries({ ...holders, ...others })) await startPod(name, pod);
+    secretEdits = { adoptSecret: true };
+    edits = { workloadSecret: { kubernetes: api.target, namespace, name: "shared" } };
+    await writeSecret("shared");
+    const namedIn = (output: string) =>
+      [...output.matchAll(/Pod test-[\d-]+\/(\w+)/g)].map(([, name]) => name);
+    changeRights();
+    assert.deepEqual(namedIn(await update({ trigger: 1 }, "shared")), Object.keys(holders));
+    beginRun();
+    await secret.delete(written ?? {});
+    const removal = await printed(() => new Lifecycle(bucketAccessProvider).delete(access.outputs));
+    assert.deepEqual(namedIn(removal.join()), Object.keys(holders));
+  });
 
   describe("in a rollout that someone else started", () => {
     const rotation = { trigger: 2, waitSeconds: 0 };

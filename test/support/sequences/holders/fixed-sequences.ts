@@ -49,6 +49,11 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `declare-drivers; ${app}; start-pods of=a kind=plain; change-driver slot=a to=next copy; up-without-store store=second`,
     "failed 0, succeeded 1",
   ),
+  "wait for the Pods of a swapped access whose imported entry has an older key than its Secret": staging(
+    `add slot=a app bucket=logs; set-rotation of=a days=1; toggle-restart of=a; up; start-pods of=a kind=plain
+    wait hours=25; up; wait hours=25; import-state age=1; rename slot=a; up; restart-pods; import-state age=1`,
+    "succeeded 0, failed 0, failed 0, failed 0, succeeded 0, succeeded 0",
+  ),
   "announce the gap of a claim's access that was renamed": staging(
     `add-claim slot=a access=rw unprotected bucket=photos delete=emptying; up; start-pods of=a kind=plain
     rename-access slot=a alias; up; change-bucket slot=a bucket=logs; up`,
