@@ -9,6 +9,7 @@ import { inventoryCommand } from "./inventory/command";
 import { printable } from "./printable";
 import { reviewCommand } from "./review/command";
 import { InterruptedError } from "./run-pulumi";
+import { statusCommand } from "./status/command";
 import { UsageError } from "./usage-error";
 
 const commands: readonly Command[] = [
@@ -17,6 +18,7 @@ const commands: readonly Command[] = [
   importClaims,
   inventoryCommand,
   reviewCommand,
+  statusCommand,
 ];
 
 function usage(): string {

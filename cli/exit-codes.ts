@@ -7,10 +7,10 @@ export const exitCodes = {
   leftOut: 1,
   /** `inventory`: the store did not list everything. */
   incomplete: 1,
-  /** `review`: a finding matches `--fail-on`. */
+  /** `review`: a finding matches `--fail-on`. `status`: an access has a finding. */
   found: 1,
   usage: 2,
-  /** The input is unreadable, the output is unwritable or the driver is unusable. */
+  /** The input is unreadable, the output is unwritable, the driver is unusable or a check could not run. */
   cannotRun: 3,
   /** 128 + SIGINT, as in a shell. */
   interrupted: 130,

@@ -43,6 +43,8 @@ const consumers = {
       "resources/bucket/validate-settings",
     ),
   ],
+  // Observes accesses with the providers' own functions.
+  "cli/status": ["provider"],
   // Components declare resources. They use no Kubernetes or driver client, and no run state.
   components: [
     "components",

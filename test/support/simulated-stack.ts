@@ -48,6 +48,8 @@ export function useSimulatedStack(backend: Backend) {
     cluster: () => cluster,
     store: () => store,
     secrets: () => cluster.secrets(),
+    state: () => stack.state(),
+    backUp: () => stack.backUp(),
     up: update("succeeded"),
     failingUp: update("failed"),
   };

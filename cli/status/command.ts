@@ -1,0 +1,154 @@
+import { typeName } from "../../provider/models/descriptors";
+import { RunContext } from "../../provider/run/context";
+import { CosiError } from "../../provider/util/errors";
+import type { Command, Terminal } from "../command";
+import { exitCodes } from "../exit-codes";
+import {
+  exportState,
+  readClusterConfig,
+  readStateFile,
+  resourcesIn,
+  stackArguments,
+  type ExportedResource,
+} from "../exported-state";
+import { InputError, limitsText, maxStackMiB } from "../input";
+import { oneLine, printable } from "../printable";
+import { json } from "../project-folder";
+import { nameOfUrn, typeOfUrn } from "../review/resources";
+import { InterruptedError } from "../run-pulumi";
+import { UsageError, parseFlags } from "../usage-error";
+import { renderDetails, renderTable } from "./render";
+import type { AccessStatus } from "./report";
+import { hasEncryptedSchedule, statusOf } from "./stack-status";
+import { storedAccesses, type StoredAccess } from "./stored-access";
+import { listed } from "./text";
+
+const help = `Usage: pulumi-cosi status [name] [options]
+
+Show each access of a stack: the age of its key, its next rotation, the workloads that use it, and
+whether the store and the cluster agree with the state. It takes no lock, changes nothing and prints
+no secrets. Run it in the project's folder, with the credentials of pulumi refresh or read-only ones.
+
+Examples:
+  pulumi-cosi status                All accesses of the current stack
+  pulumi-cosi status photos         One access, with its rights, its keys and their holders
+  pulumi-cosi status --offline      Ages and schedules, without a store or a cluster
+
+Options:
+  --stack <name>   The stack (default: the current one)
+  --state <file>   Output of pulumi stack export, or - for standard input. Without --offline,
+                   it must have been exported with --show-secrets
+  --offline        Read only the state
+  --json           Print JSON
+  -h, --help       Show this help
+
+${limitsText(maxStackMiB)}
+Exit codes: 0 no finding, 1 a finding, 2 invalid arguments, 3 the command or one of its checks failed.
+`;
+
+const flags = {
+  stack: { type: "string", short: "s" },
+  state: { type: "string" },
+  offline: { type: "boolean", default: false },
+  json: { type: "boolean", default: false },
+  help: { type: "boolean", short: "h", default: false },
+} as const;
+
+interface Source {
+  readonly stack?: string | undefined;
+  readonly state?: string | undefined;
+  readonly offline: boolean;
+}
+
+/** `pulumi-cosi status`. */
+export const statusCommand: Command = {
+  name: "status",
+  summary: "Show each key's age, next rotation and workloads, and check that it works",
+  run: async (args, terminal) => {
+    const { values, positionals } = parseFlags({ args, options: flags, allowPositionals: true });
+    if (values.help) {
+      terminal.out(help);
+      return exitCodes.ok;
+    }
+    const [name, extra] = positionals;
+    if (extra !== undefined)
+      throw new UsageError(`Unexpected argument ${JSON.stringify(extra)}. Pass one name.`);
+    if (values.stack !== undefined && values.state !== undefined)
+      throw new UsageError("Pass either --stack or --state.");
+
+    const view = { now: Date.now(), offline: values.offline };
+    const [{ resources, accesses: all }, ctx] = await Promise.all([
+      readState(values, terminal),
+      contextFor(values, terminal),
+    ]);
+    const accesses = name === undefined ? all : named(all, name);
+    const result = await statusOf(resources, { ctx, now: view.now, accesses }).finally(() =>
+      ctx?.connections.close(),
+    );
+    if (terminal.interrupt.aborted) throw new InterruptedError("The checks were interrupted");
+
+    if (values.json) terminal.out(json({ offline: values.offline, accesses: result }));
+    else if (name === undefined) terminal.out(renderTable(result, view));
+    else terminal.out(result.map((access) => renderDetails(access, view)).join("\n"));
+    return exitCodeOf(result);
+  },
+};
+
+/** A failed check outranks a finding, because it may hide others. */
+export function exitCodeOf(accesses: readonly AccessStatus[]): number {
+  if (accesses.some(({ unchecked }) => unchecked.some(({ failed }) => failed))) return exitCodes.cannotRun;
+  return accesses.some(({ findings }) => findings.length > 0) ? exitCodes.found : exitCodes.ok;
+}
+
+async function readState({ stack, state, offline }: Source, terminal: Terminal) {
+  if (state !== undefined) return parseState(...(await readStateFile(state, terminal)));
+  const exported = async (...args: string[]) =>
+    parseState(await exportState([...stackArguments(stack), ...args], terminal), "the output of pulumi");
+  // Decrypting needs the stack's passphrase or key.
+  const encrypted = offline ? await exported() : undefined;
+  return encrypted?.accesses.some(hasEncryptedSchedule) === false ? encrypted : exported("--show-secrets");
+}
+
+function parseState(
+  text: string,
+  source: string,
+): { resources: ExportedResource[]; accesses: StoredAccess[] } {
+  const { resources } = resourcesIn(text, source);
+  try {
+    return { resources, accesses: storedAccesses(resources) };
+  } catch (error) {
+    if (error instanceof CosiError) throw new InputError(error.message);
+    // The parser's message can quote a secret.
+    throw error instanceof SyntaxError
+      ? new InputError(`${source} has a damaged resource. Export the state again.`)
+      : error;
+  }
+}
+
+async function contextFor(
+  { stack, state, offline }: Source,
+  terminal: Terminal,
+): Promise<RunContext | undefined> {
+  if (offline) return undefined;
+  const ctx = new RunContext();
+  ctx.log.redirect((line) => {
+    terminal.err(`${printable(line)}\n`);
+  });
+  terminal.interrupt.addEventListener("abort", () => {
+    ctx.connections.cancel();
+  });
+  if (state === undefined) ctx.clusters.useStackConfig(await readClusterConfig(stack, terminal));
+  return ctx;
+}
+
+/** @param name A name, `<type>/<name>` or a URN. @throws UsageError */
+function named(accesses: readonly StoredAccess[], name: string): StoredAccess[] {
+  const matches = accesses.filter(({ entry: { declaredAs: urn } }) =>
+    [nameOfUrn(urn), `${typeName(typeOfUrn(urn))}/${nameOfUrn(urn)}`, urn].includes(name),
+  );
+  if (matches.length > 0) return matches;
+  const known = listed([...new Set(accesses.map(({ entry }) => nameOfUrn(entry.declaredAs)))], 20) || "none";
+  throw new UsageError(
+    printable(oneLine(`The stack has no access ${JSON.stringify(name)}. It has: ${known}.`)),
+  );
+}

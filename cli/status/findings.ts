@@ -1,0 +1,133 @@
+// Decides what needs attention, and what the user should do about it.
+import { describeUntracked, isUnchecked } from "../../provider/keys/lineage";
+import { typeName } from "../../provider/models/descriptors";
+import type { Observation } from "./observer";
+import type { AccessStatus, Finding, KeyStatus } from "./report";
+import type { StoredAccess } from "./stored-access";
+import { count, dayOf, listed, timeOf } from "./text";
+
+type Described = Omit<AccessStatus, "findings" | "unchecked">;
+
+/** The most urgent come first. */
+export function findingsOf(
+  status: Described,
+  access: StoredAccess,
+  observed: Observation | undefined,
+  now: number,
+): Finding[] {
+  return [
+    ...(observed ? [...ofBuckets(status, access, observed), ...ofKey(access, observed)] : []),
+    ...ofSecret(status, access, observed),
+    ...(observed ? [...ofUntracked(observed), ...ofRights(observed)] : []),
+    ...ofUpdate(access),
+    ...ofSchedule(status, now),
+    ...ofOldKeys(status.keys, now),
+  ];
+}
+
+function ofBuckets(
+  { rights }: Described,
+  { source, entry }: StoredAccess,
+  { missingBuckets }: Observation,
+): Finding[] {
+  if (isUnchecked(missingBuckets) || missingBuckets.length === 0) return [];
+  const noun = typeName(entry.type).startsWith("Deployment") ? "database" : "bucket";
+  const names = [rights, ...rights.additionalBuckets]
+    .filter((_, index) => missingBuckets.includes(index))
+    .map(({ bucket }) => bucket);
+  const what =
+    source === "controller"
+      ? `The claim of bucket ${rights.bucket} is not in the cluster.`
+      : `The ${noun} ${listed(names)} is not in the store.`;
+  const message = `${what} Restore it. Otherwise run \`pulumi up --refresh\`, which says how to start with an empty one.`;
+  return [{ code: "missing-bucket", summary: `${noun} missing`, message }];
+}
+
+function ofKey({ source }: StoredAccess, { key }: Observation): Finding[] {
+  if (key === "works" || isUnchecked(key)) return [];
+  const messages = {
+    dead: "The store rejects the key. Run `pulumi up --refresh` to give the account a new secret.",
+    missing: `${source === "controller" ? "The BucketAccess is not in the cluster" : "The account is not in the store"}. Run \`pulumi up --refresh\` to get a new key.`,
+    disabled:
+      "The account is disabled, perhaps to stop a leak. If that was a mistake, enable it in the store. Otherwise change rotation.trigger and run `pulumi up`.",
+  };
+  return [
+    { code: "dead-key", summary: key === "disabled" ? "key disabled" : "key dead", message: messages[key] },
+  ];
+}
+
+function ofSecret(
+  { secret: name }: Described,
+  { secret, lacksSecret }: StoredAccess,
+  observed: Observation | undefined,
+): Finding[] {
+  const content = observed?.secret?.content;
+  const missing = { code: "missing-secret", summary: "Secret missing" } as const;
+  if (lacksSecret)
+    return [{ ...missing, message: "The state has no Secret for this key. Run `pulumi up` to write it." }];
+  const advice = secret?.isControllers
+    ? "The controller wrote it. Restore it, or replace the resource."
+    : "Run `pulumi up --refresh` to write it again.";
+  if (content === "missing")
+    return [{ ...missing, message: `Secret ${name ?? ""} does not exist. ${advice}` }];
+  if (content !== "otherKey") return [];
+  const message = `Secret ${name ?? ""} does not have the key of the state. Run \`pulumi up --refresh\`.`;
+  return [{ code: "changed-secret", summary: "Secret changed", message }];
+}
+
+function ofUntracked({ untracked }: Observation): Finding[] {
+  // The program has asked to leave a retained account.
+  const accounts = isUnchecked(untracked) ? [] : untracked.filter(({ standing }) => standing !== "retained");
+  const summary = count(accounts.length, "untracked key");
+  return accounts.map((account) => ({ code: "untracked-key", summary, message: describeUntracked(account) }));
+}
+
+function ofRights({ rights }: Observation): Finding[] {
+  if (isUnchecked(rights)) return [];
+  const { extra, lost } = rights;
+  const messages = [
+    extra.length > 0 &&
+      `The account has gained rights: ${listed(extra)}. Run \`pulumi up --refresh\` to remove them.`,
+    lost.length > 0 &&
+      `The account has lost rights, perhaps to stop a leak: ${listed(lost)}. To restore them with a new key, change rotation.trigger and run \`pulumi up\`.`,
+  ];
+  return messages.flatMap((message) =>
+    message ? [{ code: "changed-rights", summary: "rights changed", message }] : [],
+  );
+}
+
+function ofUpdate({ entry, leftOvers }: StoredAccess): Finding[] {
+  if (!entry.hasFailed && !entry.isLeftOver && leftOvers.length === 0) return [];
+  const detail = entry.hasFailed ? "" : ", so the key that it replaced may still be valid";
+  const message = `An update of this access did not finish${detail}. Run \`pulumi up\`.`;
+  return [{ code: "incomplete", summary: "update incomplete", message }];
+}
+
+function ofSchedule({ rotatesAt }: Described, now: number): Finding[] {
+  if (rotatesAt === null || now < Date.parse(rotatesAt)) return [];
+  const message = `The rotation has been due since ${timeOf(rotatesAt)}. Run \`pulumi up\`.`;
+  return [{ code: "overdue", summary: "overdue", message }];
+}
+
+function ofOldKeys(keys: readonly KeyStatus[], now: number): Finding[] {
+  const due = keys.filter(
+    ({ role, overlapEndsAt }) => role === "waiting" && !(now < Date.parse(overlapEndsAt ?? "")),
+  );
+  const isUsed = ({ holders }: KeyStatus) => holders !== null && holders.length > 0;
+  return due.map((key) => {
+    const alike = due.filter((other) => isUsed(other) === isUsed(key)).length;
+    const summary = `${count(alike, "old key")} ${isUsed(key) ? "in use" : "to revoke"}`;
+    return { code: "old-key", summary, message: oldKeyMessage(key) };
+  });
+}
+
+function oldKeyMessage({ replacedAt, holders }: KeyStatus): string {
+  const key = `key from before ${dayOf(replacedAt)}`;
+  if (holders === null)
+    return `The ${key} is still valid. Run \`pulumi up\`, which revokes it once no Pod uses it.`;
+  if (holders.length === 0)
+    return `The ${key} is still valid, and no Pod uses it. Run \`pulumi up\` to revoke it.`;
+  const names = listed(holders.map(({ workload, namespace }) => workload.replace(" ", ` ${namespace}/`)));
+  const [verb, pronoun] = holders.length === 1 ? ["uses", "it"] : ["use", "them"];
+  return `${names} still ${verb} the ${key}. Restart ${pronoun}, then run \`pulumi up\`.`;
+}

@@ -1,0 +1,166 @@
+// The requests of `status`. All of them only read.
+import type { StoreScope } from "../../provider/driver/call/store-scope";
+import { isUnchecked, type Unknown } from "../../provider/keys/lineage";
+import { observeSecret, type SecretObservation } from "../../provider/keys/observed-secret";
+import type { KubernetesTarget } from "../../provider/kubernetes/target";
+import { objectBucketClaimKind } from "../../provider/models/objectbucket/kinds";
+import { bucketAccessKind, bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { observeAccess, type AccessObservation } from "../../provider/resources/bucket-access/observation";
+import { accountOf } from "../../provider/resources/bucket-access/replacement";
+import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
+import { accountOf as controlledAccountOf } from "../../provider/resources/controller/account";
+import type { ControlledOutputs } from "../../provider/resources/controller/state";
+import { tryStore } from "../../provider/resources/driver/store-presence";
+import { ownersOf, storeOf, type StoredResource } from "../../provider/resources/driver/store-record";
+import type { Account, WorkloadSecret } from "../../provider/run/access-records";
+import type { RunContext } from "../../provider/run/context";
+import { CosiError } from "../../provider/util/errors";
+import { readRecord, readString } from "../../provider/util/values";
+import type { ExportedResource } from "../exported-state";
+import { isDataType } from "../review/resources";
+import { containsHidden, hiddenOrValue, readable } from "../review/values";
+import type { Entry, StoredAccess, StoredSecret } from "./stored-access";
+import { WorkloadIndex } from "./workload-index";
+
+/** What the store and the cluster have for one access. */
+export interface Observation extends AccessObservation {
+  /** Indices in the access's buckets, of which the main one is the first. */
+  readonly missingBuckets: readonly number[] | Unknown;
+  /** Absent if the access has no Secret. */
+  readonly secret?: SecretObservation & {
+    /** The name under which `holders` lists the current key. */
+    readonly currentKey: string;
+    /** The workloads whose Pod template names the Secret. */
+    readonly declaredUsers: readonly string[] | Unknown;
+  };
+}
+
+const encrypted: Unknown = {
+  reason:
+    "the state's secrets are encrypted. Omit --state, pipe in `pulumi stack export --show-secrets`, or pass --offline.",
+  isPermanent: false,
+};
+
+export class Observer {
+  readonly #workloads: WorkloadIndex;
+
+  /** @param resources The whole state, in which another entry may have an account of the lineage. */
+  constructor(
+    private readonly ctx: RunContext,
+    private readonly resources: readonly ExportedResource[],
+  ) {
+    this.#workloads = new WorkloadIndex(ctx);
+  }
+
+  async observe(access: StoredAccess): Promise<Observation> {
+    const { entry, secret } = access;
+    if (containsHidden([entry.outputs, secret?.entry.outputs]))
+      return { ...storeUnknown(encrypted), missingBuckets: encrypted };
+    const [store, inCluster] = await Promise.all([
+      access.source === "controller" ? this.#inController(access) : this.#inStore(access),
+      secret && this.#inCluster(this.#accountOf(access), locationOf(secret)),
+    ]);
+    return { ...store, ...(inCluster && { secret: inCluster }) };
+  }
+
+  async #inStore(access: StoredAccess): Promise<Observation> {
+    const outputs = typed<AccessOutputs>(access.entry);
+    if (access.source === "bucket") {
+      const reason = "the contract cosi-2020-02 has no call that reads an account.";
+      return {
+        ...storeUnknown({ reason, isPermanent: true }),
+        missingBuckets: await this.#missingBuckets(access),
+      };
+    }
+    const observed = await observeAccess(this.ctx, outputs, this.resources);
+    return { ...observed, missingBuckets: await this.#missingBuckets(access) };
+  }
+
+  /** Asks on behalf of the account, whose record identifies the store even if the bucket is gone. */
+  async #missingBuckets({ entry, bucket }: StoredAccess): Promise<Observation["missingBuckets"]> {
+    const { bucketId, additionalBuckets = [], driver, objects } = typed<AccessOutputs>(entry);
+    const subject = [entry, bucket ?? entry]
+      .map(typed<StoredResource>)
+      .find((one) => storeOf(one) !== undefined);
+    const store = subject && storeOf(subject);
+    const unsupported = { reason: "the driver does not report whether a bucket exists.", isPermanent: true };
+    // A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created.
+    if (!subject || !store || (driver.contract === "cosi-2020-07" && objects !== undefined))
+      return unsupported;
+    const missing: number[] = [];
+    for (const [index, id] of [bucketId, ...additionalBuckets.map((other) => other.bucketId)].entries()) {
+      const owners = { owners: ownersOf(subject), buckets: [], account: false };
+      const scope: StoreScope = { expected: { ...store, bucketId: id }, owners, ownersAreComplete: true };
+      const failure = await tryStore(this.ctx, subject, scope, "bucket");
+      if (failure !== undefined) return failed(failure);
+      if (scope.presence === undefined) return unsupported;
+      if (scope.presence === "missing") missing.push(index);
+    }
+    return missing;
+  }
+
+  /** Only the controller can reach the store, so its objects stand for the account and the bucket. */
+  async #inController({ entry }: StoredAccess): Promise<Observation> {
+    const { kubernetes, namespace, objectName, uid, claimUid, spec } = typed<ControlledOutputs>(entry);
+    const store = storeUnknown({
+      reason: "in controller mode, only the controller can ask the store.",
+      isPermanent: true,
+    });
+    try {
+      const client = await this.ctx.clusters.connect(kubernetes ?? {});
+      const [claim, object] = isDataType(entry.type)
+        ? [await client.get(objectBucketClaimKind, { namespace, name: objectName }), undefined]
+        : await Promise.all([
+            client.get(bucketClaimKind, { namespace, name: readString(spec["bucketClaimName"]) }),
+            client.get(bucketAccessKind, { namespace, name: objectName }),
+          ]);
+      const isRevoked = claimUid !== undefined && object?.metadata.uid !== uid;
+      return {
+        ...store,
+        ...(isRevoked && { key: "missing" }),
+        missingBuckets: claim === undefined ? [0] : [],
+      };
+    } catch (error) {
+      if (!(error instanceof CosiError)) throw error;
+      return { ...store, missingBuckets: failed(error) };
+    }
+  }
+
+  async #inCluster(account: Account, secret: WorkloadSecret): Promise<Observation["secret"]> {
+    const observed = await observeSecret(this.ctx, account, secret);
+    const declaredUsers = isUnchecked(observed.holders) ? [] : await this.#workloads.usersOf(secret);
+    return { ...observed, currentKey: account.name, declaredUsers };
+  }
+
+  #accountOf({ source, entry }: StoredAccess): Account {
+    if (source === "driver") return accountOf(this.ctx, typed<AccessOutputs>(entry));
+    if (source === "controller") return controlledAccountOf(this.ctx, typed<ControlledOutputs>(entry));
+    const { name, accountId, credentials } = entry.outputs;
+    const granted = { protocol: "S3", secrets: readRecord(credentials) };
+    return accountOf(
+      this.ctx,
+      typed<AccessOutputs>({ outputs: { ...entry.outputs, accountId: accountId ?? name, granted } }),
+    );
+  }
+}
+
+/** The providers have written the outputs, so they have the providers' types. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters
+function typed<Outputs>({ outputs }: Pick<Entry, "outputs">): Outputs {
+  return outputs as Outputs;
+}
+
+function locationOf({ entry: { outputs }, paths }: StoredSecret): WorkloadSecret {
+  const [target, namespace, name] = paths.map((path) => hiddenOrValue(outputs, path));
+  // An app component's Secret records its cluster itself.
+  const kubernetes: KubernetesTarget = { clusterUid: readable(outputs["clusterUid"]), ...readRecord(target) };
+  return { kubernetes, namespace: readString(namespace), name: readString(name) };
+}
+
+function storeUnknown(unknown: Unknown): AccessObservation {
+  return { key: unknown, rights: unknown, untracked: unknown };
+}
+
+function failed({ detail }: CosiError): Unknown {
+  return { reason: detail, isPermanent: false };
+}

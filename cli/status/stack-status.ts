@@ -1,0 +1,114 @@
+import { keyTimesOf } from "../../provider/keys/key-times";
+import { isUnchecked } from "../../provider/keys/lineage";
+import { typeName } from "../../provider/models/descriptors";
+import type { RunContext } from "../../provider/run/context";
+import { Semaphore } from "../../provider/util/locks";
+import type { ExportedResource } from "../exported-state";
+import { nameOfUrn, typeOfUrn } from "../review/resources";
+import { hiddenOrValue, isHidden } from "../review/values";
+import { findingsOf } from "./findings";
+import { holdersOf, keysOf } from "./keys";
+import { Observer, type Observation } from "./observer";
+import type { AccessStatus, Unchecked } from "./report";
+import { declaredRights, shownText, storedAccesses, type StoredAccess } from "./stored-access";
+
+const concurrentAccesses = 16;
+
+export interface StatusOptions {
+  /** Makes the requests. The caller closes its connections. Without it, only the state is read. */
+  readonly ctx?: RunContext | undefined;
+  /** In milliseconds since the epoch. */
+  readonly now: number;
+  /** @default all accesses of the state */
+  readonly accesses?: readonly StoredAccess[];
+}
+
+/**
+ * Compares the accesses of a state with the store and the cluster.
+ *
+ * @param resources As `pulumi stack export --show-secrets` prints them. Only `urn` and `outputs` are required.
+ */
+export function statusOf(
+  resources: readonly ExportedResource[],
+  { ctx, now, accesses = storedAccesses(resources) }: StatusOptions,
+): Promise<AccessStatus[]> {
+  const observer = ctx && new Observer(ctx, resources);
+  const slots = new Semaphore(concurrentAccesses);
+  const mask = (text: string) => ctx?.log.secrets.apply(text) ?? text;
+  return Promise.all(
+    accesses.map(async (access) => {
+      const observed = await slots.run(async () =>
+        ctx?.connections.cancelled.aborted === true ? undefined : observer?.observe(access),
+      );
+      return accessStatus(access, observed, now, mask);
+    }),
+  );
+}
+
+/** True if the state must be decrypted to tell when a key is due. */
+export function hasEncryptedSchedule({ entry }: StoredAccess): boolean {
+  return ["rotation.everyDays", "rotation.overlapHours", "retiredAccounts"].some((path) =>
+    isHidden(hiddenOrValue(entry.outputs, path)),
+  );
+}
+
+function accessStatus(
+  access: StoredAccess,
+  observed: Observation | undefined,
+  now: number,
+  mask: (text: string) => string,
+): AccessStatus {
+  const { entry, secret } = access;
+  const status = {
+    name: nameOfUrn(entry.declaredAs),
+    type: typeName(typeOfUrn(entry.declaredAs)),
+    urn: entry.declaredAs,
+    secret:
+      secret?.paths
+        .slice(1)
+        .map((path) => shownText(secret.entry.shown, path))
+        .join("/") ?? null,
+    rights: declaredRights(access),
+    ...keyTimesOf(entry.outputs),
+    usedBy: observed === undefined ? null : usersOf(access, observed),
+    keys: keysOf(access, observed),
+  };
+  return {
+    ...status,
+    findings: findingsOf(status, access, observed, now),
+    // The lines after the first describe the failed request.
+    unchecked: uncheckedOf(access, observed).map((one) => ({
+      ...one,
+      reason: mask(one.reason).replace(/\n.*/s, ""),
+    })),
+  };
+}
+
+function usersOf(access: StoredAccess, { secret }: Observation): string[] | null {
+  if (secret === undefined) return access.secret === undefined && !access.lacksSecret ? [] : null;
+  const { holders, declaredUsers } = secret;
+  if (isUnchecked(holders)) return null;
+  const declared = isUnchecked(declaredUsers) ? [] : declaredUsers;
+  const running = holdersOf([...holders.values()].flat())
+    .map(({ workload }) => workload)
+    // A CronJob names its Jobs after itself and the time.
+    .filter((workload) => !declared.includes(`Cron${workload.replace(/-\d+$/, "")}`));
+  return [...new Set([...declared, ...running])].sort();
+}
+
+function uncheckedOf(access: StoredAccess, observed: Observation | undefined): Unchecked[] {
+  const reason = "the schedule is encrypted. Omit --state, or pipe in `pulumi stack export --show-secrets`.";
+  const results: [Unchecked["check"], unknown][] = [
+    ["schedule", hasEncryptedSchedule(access) && { reason, isPermanent: false }],
+    ["key", observed?.key],
+    ["rights", observed?.rights],
+    ["other keys", observed?.untracked],
+    ["bucket", observed?.missingBuckets],
+    ["Secret", observed?.secret?.content],
+    ["Pods", observed?.secret?.holders],
+    ["idle workloads", observed?.secret?.declaredUsers],
+  ];
+  return results.flatMap(([check, result]) =>
+    isUnchecked(result) ? [{ check, reason: result.reason, failed: !result.isPermanent }] : [],
+  );
+}

@@ -1,0 +1,65 @@
+import { readFileSync } from "node:fs";
+import { load } from "js-yaml";
+import type { Terminal } from "../../../cli/command";
+import { runCommandLine } from "../../../cli/commands";
+import type { AccessStatus } from "../../../cli/status/report";
+import { stringAt } from "../../../provider/kubernetes/fields";
+import type { LocalStore } from "../../../tools/local/store-access";
+import { administratorOf, type AccessKey } from "../../../tools/local/stores/administrator";
+import { adminClient } from "../../../tools/local/stores/clients";
+import { Page } from "../docs/page";
+import type { TokenIssuer } from "../stores/token-issuer";
+
+/** Runs `pulumi-cosi status` in this process, on the resources of a state. */
+export async function runStatus(resources: readonly object[], ...args: string[]) {
+  const printed = { out: "", err: "" };
+  const terminal: Terminal = {
+    out: (text) => (printed.out += text),
+    err: (text) => (printed.err += text),
+    input: () => Promise.resolve(JSON.stringify({ deployment: { resources } })),
+    interactive: false,
+    environment: {},
+    interrupt: new AbortController().signal,
+  };
+  return { code: await runCommandLine(["status", "--state", "-", ...args], terminal), ...printed };
+}
+
+export function accessesIn({ out }: { readonly out: string }): AccessStatus[] {
+  return (JSON.parse(out) as { accesses: AccessStatus[] }).accesses;
+}
+
+/** The cells of the table's row for an access, by column. */
+export function rowOf({ out }: { readonly out: string }, name: string): Record<string, string | undefined> {
+  const [header = [], ...rows] = out.split("\n").map((line) => line.split(/ {2,}/));
+  const row = rows.find(([first]) => first === name) ?? [];
+  return Object.fromEntries(header.map((column, index) => [column, row[index]]));
+}
+
+/** Creates the read-only administrator of docs/status.md on MinIO. */
+export async function readOnlyAdministrator(store: LocalStore): Promise<AccessKey> {
+  const name = "status-reader";
+  const key = await administratorOf(store).createUser(name, name);
+  const [policy] = new Page("docs/status.md").blocks("json");
+  await adminClient(store, "minio")("PUT", "add-canned-policy", { name }, policy);
+  return key;
+}
+
+/** The kubeconfig of a new ServiceAccount without a role. */
+export async function kubeconfigOfAccount(
+  issuer: TokenIssuer,
+  namespace: string,
+  name: string,
+): Promise<string> {
+  const accounts = `/api/v1/namespaces/${namespace}/serviceaccounts`;
+  await issuer.send("POST", accounts, { metadata: { name } });
+  const token = stringAt(
+    await issuer.send("POST", `${accounts}/${name}/token`, { spec: {} }),
+    "status",
+    "token",
+  );
+  const config = load(readFileSync(issuer.plane.kubeconfig, "utf8")) as { users: { name: string }[] };
+  return JSON.stringify({
+    ...config,
+    users: config.users.map((user) => ({ name: user.name, user: { token } })),
+  });
+}
