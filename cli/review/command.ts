@@ -14,7 +14,8 @@ import { review } from "./review";
 const help = `Usage: pulumi-cosi review [options] [file | - | -- <pulumi arguments>]
 
 Summarize the data, credential and access changes in a preview as Markdown for a pull request.
-Needs no driver or cluster and prints no secrets.
+Needs no driver and prints no secrets. It needs the cluster only if the preview does, as for a
+helm.v4.Chart.
 
 Examples:
   pulumi-cosi review                    Run pulumi preview in this directory

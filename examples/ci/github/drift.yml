@@ -1,10 +1,10 @@
-# Nightly drift check at the commit of the last `pulumi up`. It needs read access to the cluster. Checking buckets and keys
-# also needs the driver, and `verifyCredentials` needs the store. A due rotation (`everyDays`) fails the check, so schedule
-# a `pulumi up` before it.
+# Checks the keys and the buckets' settings every night, at the commit of the last `pulumi up`. A check that cannot run
+# fails the job. The driver runs on the runner, with `credentialsFromEnv: "STORE"` and a read-only administrator.
 name: drift
 on:
   schedule:
-    - cron: "17 3 * * *"
+    # Shortly after a run of rotate.yml, because a due rotation fails the check.
+    - cron: "47 2 * * *"
   workflow_dispatch:
 permissions: {}
 # Separate from the `up` group: GitHub keeps one waiting run per group, so this could cancel a deployment.
@@ -14,6 +14,8 @@ jobs:
   drift:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
+    # Limit this environment to the default branch, and give it no required reviewers.
+    environment: prod-drift
     permissions:
       contents: read
     env:
@@ -21,35 +23,49 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0
           persist-credentials: false
       - uses: pulumi/actions@v6
       - name: Deployed
-        id: deployed
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
         run: |
           history=$(pulumi stack history --stack "$STACK" --json --page-size 50)
-          commit=$(jq -r 'map(select(.kind == "update"))[0].environment["git.head"] // ""' <<< "$history")
-          echo "commit=${commit:-$GITHUB_SHA}" >> "$GITHUB_OUTPUT"
-      - uses: actions/checkout@v5
-        with:
-          ref: ${{ steps.deployed.outputs.commit }}
-          persist-credentials: false
+          commit=$(jq -r 'map(select(.kind == "update"))[0].environment["git.head"] // "HEAD"' <<< "$history")
+          # The program runs with this environment's secrets, so it must have been merged.
+          if ! git merge-base --is-ancestor -- "$commit" HEAD; then
+            echo '::error::The last update did not deploy a commit of this branch. Deploy the branch first.'
+            exit 1
+          fi
+          git checkout --quiet --detach "$commit"
       - uses: actions/setup-node@v5
         with:
           node-version: 22
           cache: npm
       - name: Install
         run: npm ci
-      # For Kubernetes, uncomment this step and KUBECONFIG below, or set the stack's kubernetes:kubeconfig.
-      # - name: Kubeconfig
-      #   env:
-      #     TEXT: ${{ secrets.KUBECONFIG_READER }}
-      #   run: |
-      #     umask 077
-      #     printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+      # Without this secret, the stack's kubernetes:kubeconfig applies.
+      - name: Kubeconfig
+        env:
+          TEXT: ${{ secrets.KUBECONFIG }}
+        run: |
+          if [ -z "$TEXT" ]; then exit 0; fi
+          umask 077
+          printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+          echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
       - name: Drift
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
-          # KUBECONFIG: ${{ runner.temp }}/kubeconfig
-        run: pulumi preview --stack "$STACK" --refresh --diff --expect-no-changes
+          STORE_ACCESS_KEY_ID: ${{ secrets.STORE_ACCESS_KEY_ID }}
+          STORE_SECRET_ACCESS_KEY: ${{ secrets.STORE_SECRET_ACCESS_KEY }}
+        run: |
+          set -o pipefail
+          code=0
+          node_modules/.bin/pulumi-cosi status --stack "$STACK" || code=1
+          pulumi preview --stack "$STACK" --refresh --diff --expect-no-changes 2>&1 | tee "$RUNNER_TEMP/log" || code=1
+          # A refresh only warns of a bucket that it cannot read.
+          if grep -q 'could not be checked for drift' "$RUNNER_TEMP/log"; then
+            echo '::error::A resource could not be checked for drift. The warnings above say why.'
+            code=1
+          fi
+          exit "$code"

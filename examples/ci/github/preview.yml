@@ -1,4 +1,4 @@
-# Reviews each pull request and keeps one comment up to date. It needs no store or cluster credentials.
+# Reviews each pull request and keeps one comment up to date. It needs no store credentials.
 name: preview
 on: pull_request
 permissions: {}
@@ -32,6 +32,15 @@ jobs:
       - uses: pulumi/actions@v6
       - name: Install
         run: npm ci
+      # A helm.v4.Chart needs the API server even in a preview. Use an account that cannot read Secrets.
+      - name: Kubeconfig
+        env:
+          TEXT: ${{ secrets.KUBECONFIG_REVIEW }}
+        run: |
+          if [ -z "$TEXT" ]; then exit 0; fi
+          umask 077
+          printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+          echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
       - name: Review
         id: review
         env:

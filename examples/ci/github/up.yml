@@ -26,17 +26,26 @@ jobs:
       - uses: pulumi/actions@v6
       - name: Install
         run: npm ci
+      # A helm.v4.Chart needs the API server even in a preview. Use an account that cannot read Secrets.
+      - name: Kubeconfig
+        env:
+          TEXT: ${{ secrets.KUBECONFIG_REVIEW }}
+        run: |
+          if [ -z "$TEXT" ]; then exit 0; fi
+          umask 077
+          printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+          echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
       - name: Plan
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
         # To accept a disruption, add --allow with the workload or the account that the summary names.
         run: |
           node_modules/.bin/pulumi-cosi review --fail-on workload-disrupted \
-            -- --stack "$STACK" --save-plan plan.json >> "$GITHUB_STEP_SUMMARY"
+            -- --stack "$STACK" --save-plan "$RUNNER_TEMP/plan.json" >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v5
         with:
           name: plan
-          path: plan.json
+          path: ${{ runner.temp }}/plan.json
           retention-days: 1
   apply:
     needs: plan
@@ -57,22 +66,25 @@ jobs:
           node-version: 22
           cache: npm
       - uses: pulumi/actions@v6
+      # Outside the checkout, so that Pulumi records the update as that of a clean commit.
       - uses: actions/download-artifact@v6
         with:
           name: plan
+          path: ${{ runner.temp }}
       - name: Install
         run: npm ci
-      # For Kubernetes, uncomment this step and KUBECONFIG below, or set the stack's kubernetes:kubeconfig.
-      # - name: Kubeconfig
-      #   env:
-      #     TEXT: ${{ secrets.KUBECONFIG }}
-      #   run: |
-      #     umask 077
-      #     printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+      # Without this secret, the stack's kubernetes:kubeconfig applies.
+      - name: Kubeconfig
+        env:
+          TEXT: ${{ secrets.KUBECONFIG }}
+        run: |
+          if [ -z "$TEXT" ]; then exit 0; fi
+          umask 077
+          printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+          echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
       - name: Up
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
-          # KUBECONFIG: ${{ runner.temp }}/kubeconfig
           STORE_ACCESS_KEY_ID: ${{ secrets.STORE_ACCESS_KEY_ID }}
           STORE_SECRET_ACCESS_KEY: ${{ secrets.STORE_SECRET_ACCESS_KEY }}
-        run: pulumi up --stack "$STACK" --yes --skip-preview --plan plan.json
+        run: pulumi up --stack "$STACK" --yes --skip-preview --plan "$RUNNER_TEMP/plan.json"

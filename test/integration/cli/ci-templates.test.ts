@@ -28,7 +28,7 @@ describe("the workflow templates", function () {
   it("pass the linter, as do the project's own workflows, and the linter rejects an invalid workflow", async () => {
     const { path: actionlint } = await provideTool("actionlint");
     const files = workflowFiles();
-    assert.equal(files.length, 4);
+    assert.equal(files.length, 5);
     execFileSync(actionlint, [
       "-no-color",
       ...files,
@@ -93,6 +93,8 @@ describe("the workflow templates", function () {
         env: { ...env, ...quickProgram, PATH },
         values: {
           "secrets.PULUMI_ACCESS_TOKEN": "",
+          "secrets.KUBECONFIG": "",
+          "secrets.KUBECONFIG_REVIEW": "",
           "github.token": "t0ken",
           "github.event.pull_request.number": "7",
           "github.event.pull_request.head.repo.full_name": repository,
@@ -192,19 +194,6 @@ describe("the workflow templates", function () {
         output["Fork"] ?? "",
         /^::error::A pull request from a fork .* push its commits to a branch/,
       );
-    });
-
-    it("reports no nightly drift without a driver or its keys, or for a merge awaiting approval", async () => {
-      const program = fs.readFileSync(path.join(stack.folder, "index.ts"), "utf8");
-      stack.write(`${program}\nnew cosi.Bucket("next", { driver: store });\n`);
-      commit("A merge that waits");
-      const { failed, output } = await run("drift.yml");
-      assert.equal(failed, undefined, JSON.stringify(output));
-      assert.equal(fs.readFileSync(path.join(stack.folder, "index.ts"), "utf8"), program);
-
-      stack.write(program.replace(/^const access.*\n/gm, "").replace(/^export .*\n/gm, ""));
-      assert.equal((await run("drift.yml")).failed, "Drift");
-      stack.write(program);
     });
 
     it("connects to a driver with the runner's TLS certificate, and copies the key to no other file", async () => {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { load } from "js-yaml";
 import { namespaceKind } from "../../../provider/kubernetes/object";
 import { withoutNodes } from "../../../tools/demo/without-nodes";
 import { ApiServer } from "../../../tools/local/api-server";
@@ -10,7 +9,7 @@ import { adminClient } from "../../../tools/local/stores/clients";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { Stack } from "../../../tools/local/stack";
 import { CertificateAuthority } from "../../support/certificate-authority";
-import { linkCli } from "../../support/cli/ci-templates";
+import { gitLabScript, linkCli } from "../../support/cli/ci-templates";
 import { Page } from "../../support/docs/page";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { quickProgram } from "../../support/programs/program";
@@ -102,10 +101,8 @@ describe("the task pages, with the MinIO administrator of docs/stores.md", funct
       program.replace("https://minio.example.com", store.endpoint),
     );
     linkCli(stack.folder);
-    const [pipeline = ""] = new Page("docs/ci.md").blocks("yaml");
-    const jobs = load(pipeline) as Record<"review" | "plan" | "apply", { script: string[] }>;
-    const job = (name: keyof typeof jobs, variables = {}) =>
-      shell(jobs[name].script.join("\n"), { STACK: "test", ...variables });
+    const job = (name: "review" | "plan" | "apply", variables = {}) =>
+      shell(gitLabScript(name), { STACK: "test", ...variables });
 
     const plan = await job("plan");
     assert.equal(plan.code, 0, plan.text);

@@ -2,8 +2,15 @@ import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { load } from "js-yaml";
 
 const folder = path.join(__dirname, "..", "..", "..", "examples", "ci", "github");
+
+/** The script of a job of the GitLab template. */
+export function gitLabScript(job: "review" | "plan" | "apply" | "rotate"): string {
+  const text = fs.readFileSync(path.join(folder, "..", "gitlab", "gitlab-ci.yml"), "utf8");
+  return (load(text) as Record<typeof job, { script: string[] }>)[job].script.join("\n");
+}
 
 /** Paths of the workflow templates. */
 export function workflowFiles(): string[] {
@@ -84,11 +91,10 @@ export class WorkflowFile {
   }
 
   /**
-   * Runs all jobs sequentially in one folder. Third-party actions are skipped, except for a checkout of a
-   * specific commit. As on GitHub, a job skipped by its condition counts as passed.
+   * Runs all jobs sequentially in one folder. Third-party actions are skipped. As on GitHub, a job skipped by its condition counts as passed.
    */
   async run({ folder: checkout, env, values }: Runner): Promise<WorkflowResult> {
-    const files = path.join(checkout, ".runner");
+    const files = path.join(checkout, "..", "runner");
     fs.mkdirSync(files, { recursive: true });
     const file = (name: string): string => {
       const found = path.join(files, name);
@@ -102,8 +108,6 @@ export class WorkflowFile {
       fs.rmSync(path.join(files, "env"), { force: true });
       for (const step of job.steps) {
         if (!holds(step, known)) continue;
-        const ref = step.uses?.startsWith("actions/checkout@") === true ? step.with?.["ref"] : undefined;
-        if (typeof ref === "string") git(checkout, ["checkout", "--quiet", filled(ref, known)]);
         if (step.run === undefined) continue;
         const name = step.name ?? step.run;
         fs.rmSync(path.join(files, "output"), { force: true });
