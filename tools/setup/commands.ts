@@ -46,6 +46,9 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "bench:refresh":
       await provideTools(toolsOfBench(process.env));
       return runScript("bench/refresh/main.ts", args, root);
+    case "bench:status":
+      await provideTools([...toolsOfBench(process.env), "minio"]);
+      return runScript("bench/status/main.ts", args, root);
     case "bench:stores":
       return runScript("bench/stores/main.ts", args, root);
     default:

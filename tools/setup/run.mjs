@@ -26,6 +26,7 @@ const COMMANDS = [
   "bench:controller",
   "bench:pod",
   "bench:refresh",
+  "bench:status",
   "bench:stores",
 ];
 
