@@ -2,6 +2,7 @@ import { checksumAnnotation, objectNameProblem } from "../../provider/kubernetes
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { AppSecret, type AppSecretArgs } from "../../provider/resources/kubernetes/app-secret-resource";
+import { digest } from "../../provider/util/values";
 import type { ComponentResource } from "../kubernetes/component-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { stackName } from "../kubernetes/installation";
@@ -20,13 +21,18 @@ interface WrittenSecret {
   readonly secret: AppSecret;
 }
 
-/** Validates the name of a component's Secret, and returns the function that declares the Secret. */
+/**
+ * Validates the name of a component's Secret, and returns the function that declares the Secret.
+ *
+ * @param content The arguments that decide the data together with the key.
+ */
 export function appSecret(
   scope: AppScope,
   args: Pick<
     AppAccessArgs,
     "secretName" | "adoptSecret" | "secretLabels" | "secretAnnotations" | "clusterUid" | "restartWorkloads"
   >,
+  content: object,
 ): (
   target: DeepInput<KubernetesTarget>,
   data: SecretContent["data"],
@@ -58,6 +64,7 @@ export function appSecret(
         clusterUid: args.clusterUid,
         restartWorkloads: args.restartWorkloads,
         __checksum: checksumOf(data),
+        __argumentsChecksum: Object.keys(content).length === 0 ? undefined : derive([content], digest),
         ...ofDatabase,
       },
       {

@@ -42,8 +42,8 @@ export function databaseLogin(
   deployment: Deployment,
   parameters: { mode: pulumi.Input<string>; stableRole?: "true" },
 ) => DeclaredLogin {
-  const declareSecret = appSecret(scope, args);
   const given = select(args, ["caBundle", "secretMountPath", "secretKeys", "secretTemplates"]);
+  const declareSecret = appSecret(scope, args, given);
   const options = validateInput(scope, given as DeepInput<SecretOptions>, (known: SecretOptions) => {
     validateSecretOptions(known, reservedKeys, true, { mayHaveCa: true });
     return withoutNulls(known);

@@ -1,10 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
 import { unknownIfNull, valueWithoutDependencies, withValueOf } from "../../provider/pulumi/sdk-workarounds";
-import { parseStoreUrl } from "../../provider/resources/bucket-access/secret-data";
+import { parseStoreUrl, secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
 import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
 import { unknownNameAdvice } from "../../provider/resources/bucket-access/store-bucket-name";
 import type { AppSecret } from "../../provider/resources/kubernetes/app-secret-resource";
+import { select } from "../../provider/util/select";
 import { nonEmpty } from "../../provider/util/values";
 import { validateInput } from "../kubernetes/validation";
 import { extraKeys } from "../secrets/extra-keys";
@@ -17,7 +18,7 @@ import {
 import { tokenOutputs } from "../secrets/token-volume";
 import { appSecret } from "./app-secret";
 import type { WorkloadOutputs } from "./app-workload";
-import type { AppAccessArgs } from "./args";
+import type { AppAccessArgs, AppBucketArgs } from "./args";
 import type { AppScope } from "./scope";
 import type { Grant } from "./storage";
 import { derive } from "../../provider/pulumi/derive";
@@ -52,10 +53,13 @@ const targetAdvice = "If you changed serviceAccountName, run the update without 
  */
 export function workloadSecret(
   scope: AppScope,
-  args: AppAccessArgs,
+  args: AppAccessArgs & Pick<AppBucketArgs, "storeBucketName">,
   variables: readonly string[] = [],
 ): (grant: Grant, bucketName: pulumi.Output<string>) => WorkloadOutputs {
-  const declareSecret = appSecret(scope, args);
+  const declareSecret = appSecret(scope, args, {
+    ...select(args, [...secretOptionNames, "region", "storeBucketName"]),
+    ...(variables.length > 0 && { variables }),
+  });
   const keyless = args.serviceAccountName !== undefined;
   const customize = secretCustomizer(scope, args, {
     reservedKeys: [...standardKeys(args), ...variables],

@@ -2,17 +2,20 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { addressOutput } from "../contracts/credentials/masking";
 import type { DriverReference } from "../driver/reference";
-import { fieldAt, stringAt } from "../kubernetes/fields";
+import { defaultTimeouts } from "../driver/settings";
+import { fieldAt, listAt, stringAt } from "../kubernetes/fields";
 import { requireRestartRights } from "../keys/restart";
 import type { AccessRecord, KeyAddress } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { holdsSecret, sameValue } from "../util/values";
+import { containsUnknown, holdsSecret, sameValue } from "../util/values";
 import { sameReference } from "./driver/driver-reference";
 
 type KeyInputs = object & { readonly driver?: DriverReference };
 
-/** Together with the driver, these decide the endpoint and the region of a key. */
-const addressInputs = ["bucketName", "bucketId", "defaultRegion", "endpointOverride", "claimUid", "spec"];
+/** Together with the driver, these select the bucket of a key. */
+const targetInputs = ["bucketName", "bucketId", "claimUid", "spec"];
+/** These also decide its endpoint and its region. */
+const addressInputs = ["defaultRegion", "endpointOverride"];
 
 /** Call before a key changes. Some replacements delete first. A removed key has no declared Secret, and needs no rights. */
 export async function requireRightsToRestart(ctx: RunContext, { secret }: AccessRecord): Promise<void> {
@@ -20,22 +23,51 @@ export async function requireRightsToRestart(ctx: RunContext, { secret }: Access
     await requireRestartRights(await ctx.clusters.connect(secret.kubernetes ?? {}), secret);
 }
 
-/** Announces the result of an access's `diff` to the `check` of its Secret. */
+/**
+ * Announces the result of an access's `diff` to the `check` of its Secret. An unknown input announces nothing, so that
+ * an update confirms whatever its preview has predicted.
+ *
+ * @param isRenewed An update in place would change the credentials.
+ */
 export function announceToSecret(
   record: AccessRecord,
   olds: KeyInputs,
   news: KeyInputs,
-  { replaces = [], deleteBeforeReplace = false }: pulumi.dynamic.DiffResult,
+  { changes = false, replaces = [], deleteBeforeReplace = false }: pulumi.dynamic.DiffResult,
+  isRenewed = false,
 ): void {
   const isReplaced = replaces.length > 0;
-  if (!(isReplaced && deleteBeforeReplace) && keepsAddress(olds, news))
-    record.expect({ plan: { isReplaced, address: publicAddress(olds, news) } });
+  const isSame = (name: string) => sameValue(fieldAt(olds, name), fieldAt(news, name));
+  if ((isReplaced && deleteBeforeReplace) || !sameDriver(olds, news) || !targetInputs.every(isSame)) return;
+  const keepsKey =
+    changes && !isRenewed && hasUsableKey(olds) && isSame("existingAccount") && !containsUnknown(news);
+  const inPlace = keepsKey ? "kept" : undefined;
+  record.expect({
+    plan: {
+      change: isReplaced ? "replaced" : hasOtherBuckets(olds, news) ? "otherBuckets" : inPlace,
+      address: addressInputs.every(isSame) ? publicAddress(olds, news) : undefined,
+    },
+  });
 }
 
-/** False if an input is unknown, so that an update confirms whatever its preview has predicted. */
-function keepsAddress(olds: KeyInputs, news: KeyInputs): boolean {
-  if (olds.driver && news.driver && !sameReference(olds.driver, news.driver)) return false;
-  return addressInputs.every((name) => sameValue(fieldAt(olds, name), fieldAt(news, name)));
+/** The limits of its calls have no effect on a key. */
+function sameDriver({ driver: before }: KeyInputs, { driver: after }: KeyInputs): boolean {
+  if (before === undefined || after === undefined) return true;
+  const limits = { ...defaultTimeouts, maxConcurrentCalls: 1 };
+  return sameReference({ ...before, ...limits }, { ...after, ...limits });
+}
+
+/** After drift, the update may issue another key or read one. */
+function hasUsableKey(olds: KeyInputs): boolean {
+  return (fieldAt(olds, "credentials") ?? null) !== null && listAt(olds, "drift").length === 0;
+}
+
+/** A bucket that the update creates has an unknown name, so then only the length of the list can tell. */
+function hasOtherBuckets(olds: KeyInputs, news: KeyInputs): boolean {
+  const namesIn = (inputs: KeyInputs) =>
+    listAt(inputs, "additionalBuckets").map((bucket) => fieldAt(bucket, "bucketName"));
+  const [before, after] = [namesIn(olds), namesIn(news)];
+  return containsUnknown(after) ? before.length !== after.length : !sameValue(before, after);
 }
 
 function publicAddress(olds: KeyInputs, news: KeyInputs): KeyAddress | undefined {

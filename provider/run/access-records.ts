@@ -99,8 +99,9 @@ export interface KeyAddress {
 
 /** What an update does to a key that stays with its bucket or database. */
 export interface KeyPlan {
-  readonly isReplaced: boolean;
-  /** The address of the stored key, unless it is secret. */
+  /** `kept`: the access is updated in place, with the same key and buckets. Absent if it is unchanged, or in doubt. */
+  readonly change: "replaced" | "otherBuckets" | "kept" | undefined;
+  /** The address of the stored key, unless it changes or is secret. */
   readonly address: KeyAddress | undefined;
 }
 

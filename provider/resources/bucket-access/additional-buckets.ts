@@ -1,8 +1,9 @@
 import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
-import { CosiError } from "../../util/errors";
+import { CosiError, withCode } from "../../util/errors";
 import { isRecord, isUnknown, withoutNulls } from "../../util/values";
 import { recordedUnsupported } from "../driver/capabilities";
+import { isOtherDriver } from "../driver/driver-reference";
 import { adopted } from "./existing-account";
 import type { AccessInputs, AdditionalBucketInput } from "./inputs";
 import { accessModes, type AccessMode } from "../../contracts/contract";
@@ -70,6 +71,25 @@ export function requireModesWithinClass(inputs: AccessInputs): void {
         `Access ${inputs.logicalName}: additionalBuckets[${index}].accessMode ${problem}`,
       );
   }
+}
+
+/**
+ * An account cannot lose the bucket of its grant: its record names that bucket, and every revoke must. Another first
+ * bucket is therefore a move, which also ends the key for the buckets that stay.
+ */
+export function warnOfNewFirstBucket(ctx: RunContext, olds: AccessInputs, news: AccessInputs): void {
+  if (news.bucketName === olds.bucketName || isOtherDriver(olds.driver, news.driver)) return;
+  const namesIn = ({ bucketName, additionalBuckets }: AccessInputs) => [
+    bucketName,
+    ...(Array.isArray(additionalBuckets) ? additionalBuckets.map((bucket) => bucket.bucketName) : []),
+  ];
+  const staying = namesIn(olds).filter((name) => namesIn(news).includes(name));
+  if (staying.length === 0) return;
+  const text =
+    `A key cannot change its first bucket, ${olds.bucketName}, so this update replaces the key. The old key is ` +
+    `revoked without an overlap, and also stops working for ${staying.join(", ")}. Restart its workloads with ` +
+    "restartWorkloads or podAnnotations. For other consumers, declare a second access, move them to it, then remove this one.";
+  ctx.log.warn("access", olds.logicalName, withCode("FirstBucketChanged", text));
 }
 
 /** The preview of a bucket update has an unknown ID, but an unchanged name means the same bucket. */

@@ -11,12 +11,13 @@ import { isOtherDriver } from "../driver/driver-reference";
 import { storeOf } from "../driver/store-record";
 import { parametersChanged, sameInputs } from "../shared-plan";
 import { warnOfSharedAccount } from "./account";
+import { warnOfNewFirstBucket } from "./additional-buckets";
 import { adopted, retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs } from "./inputs";
 import { firstNameOf } from "./naming";
 import { isCaFileRenewed } from "./postgres-address";
-import { plansRenewal } from "./renewal";
+import { needsRenewal, plansRenewal } from "./renewal";
 import { accountOf, requireReplaceable } from "./replacement";
 import { isOtherServiceAccount } from "./service-account";
 import { ownedAccount, type AccessOutputs } from "./state";
@@ -43,6 +44,7 @@ export async function diff(
     // The keys of a released bucket keep working, so the access is replaced later, after its own check.
     const isReleased = ctx.records.ofDriver(olds.driver, olds.bucketName).replacement?.isReleased === true;
     if (!isDeclared && olds.objects === undefined && isReleased) return { changes: true, replaces: [] };
+    if (isDeclared) warnOfNewFirstBucket(ctx, olds, news);
     return planReplacement(ctx, record, olds, news, replaces);
   }
   // The Secret still belongs to the lost object when a new account is granted in this run.
@@ -75,6 +77,11 @@ export async function diff(
       !sameInputs(olds, news, inputKeys),
     replaces: [],
   };
+}
+
+/** True if an update in place gives the access another token or CA. */
+export function renewsCredentials(olds: AccessOutputs, news: AccessInputs): boolean {
+  return needsRenewal(olds, news) || isCaFileRenewed(olds);
 }
 
 /** Grants the new account first wherever it can exist beside the old one. */

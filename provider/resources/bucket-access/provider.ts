@@ -10,7 +10,7 @@ import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireSecretNamespace } from "../secret-target";
 import { withCheckedTerms, withGrantedTerms } from "./current-class";
-import { diff } from "./diff";
+import { diff, renewsCredentials } from "./diff";
 import type { AccessInputs } from "./inputs";
 import { create, read, update } from "./lifecycle";
 import { check } from "./plan";
@@ -31,12 +31,14 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
     },
 
     async diff(_id, olds, news, step) {
-      const result = await diff(ctx, withCheckedTerms(olds, news), news, step);
+      const result = { ...(await diff(ctx, withCheckedTerms(olds, news), news, step)) };
       if (step.reason !== "program") return result;
-      announceToSecret(ctx.accesses.at(step.history), olds, news, result);
-      if ((olds.retiredAccounts ?? olds.__replaces) === undefined || result.replaces?.length) return result;
-      const isKeyDue = await announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
-      return isKeyDue ? { ...result, changes: true } : result;
+      if ((olds.retiredAccounts ?? olds.__replaces) !== undefined && !result.replaces?.length) {
+        const isKeyDue = await announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
+        if (isKeyDue) result.changes = true;
+      }
+      announceToSecret(ctx.accesses.at(step.history), olds, news, result, renewsCredentials(olds, news));
+      return result;
     },
 
     async create(inputs, history) {

@@ -67,8 +67,8 @@ export function controlledProvider(
     check: (olds, news, history) => withReplacedEntries(ctx, history, check(ctx, model, olds, news, history)),
     async diff(_id, olds, news, step) {
       const result = await diff(ctx, model, olds, news, step);
-      if (step.reason === "program" && model.bucket === undefined)
-        announceToSecret(ctx.accesses.at(step.history), olds, news, result);
+      if (step.reason === "program")
+        announceToSecret(recordOf(ctx, model, news, step.history), olds, news, result);
       return result;
     },
     async create(inputs, history) {

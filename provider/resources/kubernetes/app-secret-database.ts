@@ -49,14 +49,14 @@ export function planDatabaseSecret<Inputs extends Secret>(
     if (!addsCa) return { ...inputs, data: tls.dataWithout };
   }
   delete inputs.priorData;
-  // Like the checksum, the volume and the role stay known in the preview of a rotation.
-  const onlyRotates =
-    isUnknown(tls.caFolder) && key?.isReplaced === true && tls.options === olds.__tlsOptions;
+  // Like the checksum, the volume and the role stay known in the preview of a change to the login.
+  const keepsOptions =
+    isUnknown(tls.caFolder) && key?.change !== undefined && tls.options === olds.__tlsOptions;
   return {
     ...inputs,
     __checksum: tls.checksum,
     __caFolder: tls.caFolder,
     __tlsOptions: tls.options,
-    ...(onlyRotates ? select(olds, databaseSecretKeys) : {}),
+    ...(keepsOptions ? select(olds, databaseSecretKeys) : {}),
   };
 }

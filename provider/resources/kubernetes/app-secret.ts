@@ -45,7 +45,13 @@ import {
   type SharedContent,
   type Written,
 } from "./adopted-secret";
-import { checksumKeys, planChecksum, writtenChecksum, type ChecksumInputs } from "./app-secret-checksum";
+import {
+  checksumKeys,
+  hasNextChecksum,
+  planChecksum,
+  writtenChecksum,
+  type ChecksumInputs,
+} from "./app-secret-checksum";
 import { isOwnSecret, withStoredAdoptSecret } from "./app-secret-owner";
 import { finishRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError, requireAdoptable } from "./foreign-secret";
@@ -168,6 +174,7 @@ export function createProvider(ctx: RunContext) {
       const replaces = identityChanges<AppSecretInputs>(olds, news, ["namespace", "name"]);
       const isChanged =
         (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
+        hasNextChecksum(olds, news) ||
         updatedKeys.some((key) => !sameValue(olds[key], news[key]));
       // A refresh may not have known of `adoptSecret`.
       const drift = olds.drift?.filter((line) => news.adoptSecret !== true || addedKeyIn(line) === undefined);

@@ -129,6 +129,8 @@ interface AccessCodes {
   RotationIncomplete: never;
   /** Warning: the change revokes a key before it grants the new one. To avoid the gap, move the workloads to a second access first. */
   AccessInterrupted: never;
+  /** Warning: an access with `additionalBuckets` gets another `bucket`. That is a move, so its old key is revoked without an overlap, also for the buckets that stay. Let the update restart its workloads, or move them to a second access first. */
+  FirstBucketChanged: never;
   /** Workloads still use an old key, so it was not revoked or reissued. Fix their rollout or restart them, then run `pulumi up`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
   OldKeyHeld: never;
   /** Warning: the named workloads started with a key that is now revoked. Restart them, and set `rotation.overlapHours` if they are Jobs. */

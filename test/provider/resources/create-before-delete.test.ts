@@ -135,6 +135,26 @@ describe("a replacement under a running application [DATA-015]", () => {
       });
     });
 
+    it("warns that another first bucket ends the key for the buckets that stay", async () => {
+      const covering = (...names: string[]) => {
+        const [first, ...additionalBuckets] = names.map((name) => ({ bucketName: name, bucketId: name }));
+        return key({ ...first, additionalBuckets });
+      };
+      beginRun();
+      const { inputs } = await new Lifecycle(bucketAccessProvider).check({}, covering("a", "b", "c"));
+      access.outputs = { ...inputs, accountId: "reader", granted: null };
+      const warnings = async (...names: string[]) => {
+        beginRun();
+        return (await printed(() => access.plan(covering(...names)))).join("\n");
+      };
+      assert.match(
+        await warnings("b", "c"),
+        /FirstBucketChanged.* first bucket, a, .*stops working for b, c\./,
+      );
+      assert.match(await warnings("d", "c"), /FirstBucketChanged.*stops working for c\./);
+      assert.deepEqual([await warnings("a", "c"), await warnings("d")], ["", ""]);
+    });
+
     it("gives its access a new key if --replace creates it again", async () => {
       await access.up(key());
       const first = currentKey();

@@ -21,10 +21,15 @@ describe("the checksum and the address that an app's Secret plans", () => {
   let program: Properties;
 
   /** Checks the Secret after an edit of its access. The key stands for its own hash. */
-  async function plan(edit: Properties, key: string, olds: Properties = released): Promise<Properties> {
+  async function plan(
+    edit: Properties,
+    key: string,
+    olds: Properties = released,
+    own: Properties = {},
+  ): Promise<Properties> {
     beginRun();
     await access.plan({ ...program, workloadSecret: location, ...edit });
-    return (await secret.check(olds, { ...released, data: { key }, __checksum: key })).inputs;
+    return (await secret.check(olds, { ...released, data: { key }, __checksum: key, ...own })).inputs;
   }
 
   before(async () => {
@@ -66,9 +71,79 @@ describe("the checksum and the address that an app's Secret plans", () => {
     assert.equal((await plan({}, "reissued", rotated))["__checksum"], "reissued");
   });
 
-  it("leave only the checksum unknown when the access is updated in place", async () => {
-    const { __checksum, __address } = await plan({ rotation: { everyDays: 30 } }, unknownValue);
-    assert.deepEqual([__checksum, typeof __address], [unknownValue, "object"]);
+  describe("when the access is updated in place", () => {
+    const overlap = { rotation: { overlapHours: 24 } };
+    const second = { bucketName: "b", bucketId: "b" };
+    let stored: Properties;
+
+    before(async () => {
+      stored = await plan({}, "first");
+    });
+
+    /** Plans with other stored outputs of the access. */
+    async function planFrom(outputs: Properties, edit: Properties, key: string): Promise<Properties> {
+      const original = access.outputs;
+      access.outputs = { ...original, ...outputs };
+      return plan(edit, key, stored).finally(() => (access.outputs = original));
+    }
+
+    const dueKey = { name: "old", accountId: "old", since: "2020-01-01T00:00:00Z", overlapHours: 1 };
+    const unchanged: Record<string, [outputs: Properties, edit: () => Properties]> = {
+      "an overlap is added": [{}, () => overlap],
+      "a schedule is added": [{}, () => ({ rotation: { everyDays: 30 } })],
+      "a waiting key is due": [{ retiredAccounts: [dueKey] }, () => ({})],
+      "the Driver gets another timeout": [
+        {},
+        () => ({ driver: { ...driverReference(driver.fake.endpoint), callTimeoutSeconds: 77 } }),
+      ],
+      "an additional bucket gets another mode": [
+        { additionalBuckets: [second] },
+        () => ({ additionalBuckets: [{ ...second, accessMode: "ro" }] }),
+      ],
+    };
+    for (const [title, [outputs, edit]] of Object.entries(unchanged)) {
+      it(`keep the checksum if ${title}`, async () => {
+        const preview = await planFrom(outputs, edit(), unknownValue);
+        assert.deepEqual([preview["__checksum"], typeof preview["__address"]], ["first", "object"]);
+        const update = await planFrom(outputs, edit(), "first");
+        assert.deepEqual(
+          [update["__checksum"], (await secret.diff(stored, update)).changes],
+          ["first", false],
+        );
+      });
+    }
+
+    it("change the checksum if the update finds another key after all", async () => {
+      assert.equal((await plan(overlap, "reissued", stored))["__checksum"], "reissued");
+    });
+
+    it("predict the new checksum if a bucket is added, also one that does not exist yet", async () => {
+      const added = (name: string) => ({ additionalBuckets: [{ bucketName: name, bucketId: name }] });
+      const preview = await plan(added(unknownValue), unknownValue, stored);
+      assert.match(String(preview["__checksum"]), /^[\da-f]{32}$/);
+      assert.equal((await plan(added("b"), "both", stored))["__checksum"], preview["__checksum"]);
+    });
+
+    it("apply the predicted checksum if the Secret's arguments change, even to the same data", async () => {
+      const edited = { __argumentsChecksum: "edited" };
+      const preview = await plan(overlap, unknownValue, stored, edited);
+      const update = await plan(overlap, "first", stored, edited);
+      assert.match(String(preview["__checksum"]), /^[\da-f]{32}$/);
+      assert.equal(update["__checksum"], preview["__checksum"]);
+      assert.equal((await secret.diff(stored, update)).changes, true);
+      assert.equal((await secret.diff(update, await plan({}, "first", update, edited))).changes, false);
+      assert.notEqual((await plan(rotation, "second", update, edited))["__checksum"], update["__checksum"]);
+    });
+
+    it("leave the checksum unknown if the key or the arguments may change", async () => {
+      for (const inputs of [
+        await planFrom({ drift: ["the store rejects the key"] }, {}, unknownValue),
+        await plan({ rotation: { overlapHours: unknownValue } }, unknownValue, stored),
+        await plan(overlap, unknownValue, stored, { __argumentsChecksum: unknownValue }),
+        await plan(overlap, unknownValue, released),
+      ])
+        assert.equal(inputs["__checksum"], unknownValue);
+    });
   });
 
   it("leave an address unknown if it may change or is secret", async () => {
