@@ -6,6 +6,7 @@ import { exportState } from "../exported-state";
 import { InputError, limitsText, maxStackMiB } from "../input";
 import { parseStackArguments, readStackSource } from "../stack-source";
 import { UsageError } from "../usage-error";
+import { accessDiagram } from "./access";
 import { collapseSimilar } from "./collapse";
 import { dependencyDiagram, orderDiagram, type Diagram } from "./diagram";
 import { renderMermaid } from "./mermaid";
@@ -28,6 +29,7 @@ Examples:
 Options:
   --format mermaid|svg   Output format (default: mermaid)
   --out <file>           Output file (default: standard output)
+  --access               Draw who may do what: Secrets, keys with their rights, and buckets
   --order                Draw only the destroy steps
   --all                  Do not collapse four or more similar resources into one
   -h, --help             Show this help
@@ -39,6 +41,7 @@ Exit codes: 0 success, 2 invalid arguments, 3 unreadable input or unwritable out
 const flags = {
   format: { type: "string", default: "mermaid" },
   out: { type: "string" },
+  access: { type: "boolean", default: false },
   order: { type: "boolean", default: false },
   all: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
@@ -47,7 +50,7 @@ const flags = {
 /** `pulumi-cosi graph`. */
 export const graphCommand: Command = {
   name: "graph",
-  summary: "Draw a stack's storage resources and their destroy order",
+  summary: "Draw a stack's storage resources, their destroy order or their keys",
   run: async (args, terminal) => {
     const { values, source } = parseStackArguments(args, flags);
     if (values.help) {
@@ -58,8 +61,11 @@ export const graphCommand: Command = {
     if (format !== "mermaid" && format !== "svg") {
       throw new UsageError(`Invalid --format ${JSON.stringify(format)}. Use one of: mermaid, svg.`);
     }
+    if (values.access && values.order)
+      throw new UsageError("--access and --order draw different pictures. Pass one of them.");
     const resources = readResources(...(await readStackSource(source, terminal, exportState)));
-    const diagram = buildDiagram(buildGraph(resources), values);
+    const diagram = values.access ? accessDiagram(resources) : buildDiagram(buildGraph(resources), values);
+    if (diagram.boxes.length === 0) throw new InputError("The stack has no buckets, databases or keys.");
     const text = format === "svg" ? renderSvg(diagram) : renderMermaid(diagram);
     if (out === undefined) terminal.out(text);
     else writeFile(out, text);

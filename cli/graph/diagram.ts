@@ -127,7 +127,7 @@ function stepLines(nodes: readonly Node[], limit: number): string[] {
 /** Longer names are cut in the middle, which is usually part of a UID. */
 const longest = 56;
 
-function shortened(text: string): string {
+export function shortened(text: string): string {
   const characters = Array.from(printable(text.replaceAll(/\s+/g, " ")));
   if (characters.length <= longest) return characters.join("");
   const half = Math.floor((longest - 1) / 2);

@@ -148,7 +148,7 @@ function changeOf({ change }: GraphResource, all: readonly GraphResource[]): Cha
 }
 
 /** The address of a resource's store, or the name of its driver if the Driver's inputs do not show one. */
-function storeName(state: PlannedState): string {
+export function storeName(state: PlannedState): string {
   const at = (path: string) => hiddenOrValue(knownProperties(state), `driver.${path}`);
   for (const input of ["s3", "postgres"]) {
     const [name, namespace] = ["name", "namespace"].map((key) => readable(at(`${input}.service.${key}`)));

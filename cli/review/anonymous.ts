@@ -55,6 +55,13 @@ export function moreAnonymousAccess(
   return { what, before: oldRights };
 }
 
+/** What anyone can do with a bucket, such as `read`, or `undefined` for nothing. */
+export function anonymousRights(type: string, { inputs }: PlannedState): string | undefined {
+  const { grants, hidden } = accessBy(type, effective(inputs));
+  if (grants.length > 0) return rightsBy(grants).join(", ");
+  return hidden.length > 0 ? "rights not shown" : undefined;
+}
+
 /** True if the step sends a create request with the new inputs. */
 export function sendsCreate(step: PlannedStep): boolean {
   const { type, op, before, after } = step;

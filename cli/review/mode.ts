@@ -17,10 +17,10 @@ const rightsOf: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The default of the bundled drivers. */
-const defaultMode = "rw";
+export const defaultMode = "rw";
 
 /** Parameters that the bundled drivers read as the access mode. */
-const modeKeys = ["accessMode", "mode"];
+export const modeKeys = ["accessMode", "mode"];
 
 export interface WiderMode {
   readonly what: string;
@@ -73,13 +73,13 @@ function widerBy(step: PlannedStep, { input, key, read }: ModeField): WiderMode 
   const [before, after] = [read(step.before), read(step.after)];
   if (before === null || after === null) {
     const mayChange = step.replaceReasons.includes(input) || (input === "parameters" && hasUnknownMode(step));
-    if (!mayChange || rights(after)?.length === 0) return undefined;
+    if (!mayChange || rightsOfMode(after)?.length === 0) return undefined;
     return {
       what: `the account may get more access (the preview does not show ${after === null ? "" : "the previous "}${key})`,
       why: `${input} changed`,
     };
   }
-  const [previous, next] = [rights(before), rights(after)];
+  const [previous, next] = [rightsOfMode(before), rightsOfMode(after)];
   if (
     before === after ||
     previous === undefined ||
@@ -94,7 +94,7 @@ function widerBy(step: PlannedStep, { input, key, read }: ModeField): WiderMode 
 }
 
 /** `undefined` for a hidden or driver-specific mode. */
-function rights(mode: Mode): readonly string[] | undefined {
+export function rightsOfMode(mode: Mode): readonly string[] | undefined {
   return mode === null ? undefined : rightsOf[mode ?? defaultMode];
 }
 
@@ -111,12 +111,13 @@ export function moreBuckets({ op, before, after }: PlannedStep): WiderMode[] {
     const old = previous.find(
       (entry) => name !== undefined && entry.name === name && (id === undefined || entry.id === id),
     );
-    const isCovered = rights(mode)?.every((right) => rights(old?.mode)?.includes(right) === true) === true;
+    const isCovered =
+      rightsOfMode(mode)?.every((right) => rightsOfMode(old?.mode)?.includes(right) === true) === true;
     if (old !== undefined && isCovered) return [];
     const bucket = name === undefined ? "buckets that the preview does not show" : `bucket ${id ?? name}`;
     return [
       {
-        what: `the account can ${rights(mode)?.join(" and ") ?? "access"} ${bucket}`,
+        what: `the account can ${rightsOfMode(mode)?.join(" and ") ?? "access"} ${bucket}`,
         why: "additionalBuckets changed",
       },
     ];
@@ -143,7 +144,11 @@ export function otherClass(step: PlannedStep): WiderMode[] {
     readable(hiddenOrValue(state?.inputs, path)),
   );
   if (next !== undefined && previous === next) return [];
+  const values = previous === undefined || next === undefined ? "" : ` (${previous} → ${next})`;
   return [
-    { what: `the account may get more access from class ${next ?? "(unknown)"}`, why: `${path} changed` },
+    {
+      what: `the account may get more access from class ${next ?? "(unknown)"}`,
+      why: `${path} changed${values}`,
+    },
   ];
 }

@@ -43,7 +43,7 @@ export function describeStep({ type, name }: PlannedStep): string {
 }
 
 /** What the driver calls the step's data. */
-export function dataKindOf({ type }: PlannedStep): "bucket" | "deployment" {
+export function dataKindOf({ type }: Pick<PlannedStep, "type">): "bucket" | "deployment" {
   return typeName(type).includes("Deployment") ? "deployment" : "bucket";
 }
 

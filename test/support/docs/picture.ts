@@ -17,9 +17,13 @@ const uid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
  * @param file Relative to `docs/images/`.
  * @param state The output of `pulumi stack export`.
  */
-export async function assertPicture(file: string, state: string): Promise<void> {
+export async function assertPicture(
+  file: string,
+  state: string,
+  flags: readonly string[] = [],
+): Promise<void> {
   const { code, out, err } = await graph(
-    ["-", "--format", "svg"],
+    ["-", "--format", "svg", ...flags],
     withEqualIds(state.replaceAll(localStore, "https://s3.dev.example.com")),
   );
   assert.equal(code, 0, err);

@@ -1,0 +1,165 @@
+// Draws who may do what: each Secret, the key in it, and the rights of that key on buckets and databases.
+import { resourceTypes } from "../../provider/models/descriptors";
+import { readList } from "../../provider/util/values";
+import { anonymousRights } from "../review/anonymous";
+import { waitingKeys } from "../review/old-keys";
+import { dataKindOf, grantsAtCreate, hasCredentials, isDataType } from "../review/resources";
+import { secretsIn, writtenSecret } from "../review/secrets";
+import { hiddenOrValue, readable } from "../review/values";
+import { shortened, type Arrow, type Box, type Diagram } from "./diagram";
+import { storeName } from "./nodes";
+import type { Change, GraphResource } from "./resources";
+import { limitsOf, rightsOf } from "./rights";
+
+/** A box that may be added several times. It names its own place, because frames would make the arrows cross. */
+interface Part extends Pick<Box, "lines" | "shape"> {
+  readonly key: string;
+  readonly change?: Change | undefined;
+}
+
+type Link = readonly [from: Part, label: string, to: Part];
+
+/** Buckets and keys have their names in the program, and Secrets those in the cluster. */
+export function accessDiagram(resources: readonly GraphResource[]): Diagram {
+  const sorted = resources.toSorted((one, other) => collator.compare(orderOf(one), orderOf(other)));
+  const stores = sorted.filter(({ type }) => isDataType(type));
+  const secrets = sorted.filter(isSecret);
+  const ofKeys = sorted.filter(isKey).flatMap((key): Link[] => {
+    const part = keyPart(key);
+    return [
+      ...secretsOf(key, secrets).map((secret): Link => [secret, "holds", part]),
+      ...targetsOf(key, stores).map(([rights, target]): Link => [part, rights, target]),
+    ];
+  });
+  const ofAnyone = stores.flatMap((store): Link[] => {
+    const rights = anonymousRights(store.type, store.state);
+    return rights === undefined ? [] : [[anyone, rights, storePart(store)]];
+  });
+  return diagramOf([...ofKeys, ...ofAnyone], stores.map(storePart));
+}
+
+const collator = new Intl.Collator("en", { numeric: true });
+
+const anyone: Part = { key: "anyone", lines: ["anyone", "without a key"], shape: "workload" };
+
+function orderOf({ name, urn }: GraphResource): string {
+  return `${name} ${urn}`;
+}
+
+function isKey({ type, state }: GraphResource): boolean {
+  return hasCredentials(type) || (isDataType(type) && grantsAtCreate(state));
+}
+
+function isSecret({ type, state }: GraphResource): boolean {
+  if (type === "kubernetes:core/v1:Secret") return true;
+  return resourceTypes.get(type)?.writesSecret !== undefined && writtenSecret(state) !== undefined;
+}
+
+function keyPart(key: GraphResource): Part {
+  const { urn, name, state, change, isPending } = key;
+  const account = ["namespace", "name"].map((field) =>
+    hiddenOrValue(state.inputs, `serviceAccount.${field}`),
+  );
+  const isRole = account[1] !== undefined;
+  const noun = dataKindOf(key) === "deployment" ? "login" : isRole ? "role" : "key";
+  const waiting = waitingKeys(state).length;
+  const lines = [
+    `${noun} ${name}`,
+    ...(isRole ? [`ServiceAccount ${account.map((part) => readable(part) ?? "(unknown)").join("/")}`] : []),
+    ...limitsOf(key),
+    ...(waiting === 0 ? [] : [`${waiting} old ${noun}${waiting === 1 ? "" : "s"} still valid`]),
+    ...(isPending ? ["pending deletion by the next up"] : []),
+  ];
+  return { key: `key ${urn}`, lines, shape: "object", change };
+}
+
+function storePart(store: GraphResource): Part {
+  const { urn, name, state, change, isKnown, isPending } = store;
+  const noun = dataKindOf(store) === "deployment" ? "database" : "bucket";
+  const lines = [
+    `${noun} ${name}`,
+    ...(isKnown ? [`at ${storeName(state)}`] : []),
+    ...(isPending ? ["pending deletion by the next up"] : []),
+  ];
+  return { key: urn, lines, shape: "store", change };
+}
+
+/** The Secrets that the stack writes from a key, or else the one that a controller writes. */
+function secretsOf(key: GraphResource, secrets: readonly GraphResource[]): Part[] {
+  const part = (id: string, name: string, namespace: string | undefined): Part => ({
+    key: `Secret ${id}`,
+    lines: [`Secret ${name}`, ...(namespace === undefined ? [] : [`namespace ${namespace}`])],
+    shape: "workload",
+  });
+  const written = secrets
+    .filter(({ dependsOn }) => dependsOn.includes(key.urn))
+    .map(({ urn, name: logicalName, state, change }) => {
+      const inMetadata = ["namespace", "name"].map((field) =>
+        hiddenOrValue(state.inputs, `metadata.${field}`),
+      );
+      const [namespace, name] = (writtenSecret(state) ?? inMetadata).map(readable);
+      return { ...part(urn, name ?? logicalName, namespace), change };
+    });
+  const referenced = written.length > 0 || key.isPending ? undefined : secretsIn([])(key.state);
+  const [namespace, name] = referenced?.split("/") ?? [];
+  return name === undefined ? written : [part(`${namespace}/${name}`, name, namespace)];
+}
+
+/** The buckets or the database of a key, each with the key's rights on it. */
+function targetsOf(key: GraphResource, stores: readonly GraphResource[]): [rights: string, target: Part][] {
+  if (isDataType(key.type)) return [[rightsOf(key), storePart(key)]];
+  const { inputs } = key.state;
+  const entries = [
+    { name: readable(inputs["bucketName"] ?? inputs["deploymentName"]), rights: rightsOf(key) },
+    ...readList(inputs["additionalBuckets"]).map((entry) => ({
+      name: readable(hiddenOrValue(entry, "bucketName")),
+      rights: rightsOf(key, hiddenOrValue(entry, "accessMode")),
+    })),
+  ];
+  // Two stores can have a bucket of one name, so only the key's dependencies count.
+  const used = stores.filter(({ urn }) => key.dependsOn.includes(urn));
+  const outside = (name: string): Part => {
+    const title = `${dataKindOf(key) === "deployment" ? "database" : "bucket"} ${name}`;
+    const lines = [title, `at ${storeName(key.state)}`, "outside this stack"];
+    return { key: lines.join(), lines, shape: "store" };
+  };
+  const named = entries.flatMap(({ name, rights }): [string, Part][] => {
+    const store = used.find((candidate) => namesOf(candidate).includes(name));
+    return name === undefined ? [] : [[rights, store ? storePart(store) : outside(name)]];
+  });
+  // A preview does not know the name of a new bucket, and in controller mode an access names only its claim.
+  const unnamed = [...new Set(entries.filter(({ name }) => name === undefined).map(({ rights }) => rights))];
+  if (unnamed.length === 0) return named;
+  const others = used.map(storePart).filter((part) => !named.some(([, known]) => known.key === part.key));
+  const claim = readable(hiddenOrValue(inputs, "spec.bucketClaimName")) ?? "(unknown)";
+  const rest = others.length === 0 ? [outside(claim)] : others;
+  return [...named, ...rest.map((part): [string, Part] => [unnamed.join(" or "), part])];
+}
+
+function namesOf({ state, before }: GraphResource): unknown[] {
+  return [state.id, before?.id, state.inputs["name"]].filter(Boolean);
+}
+
+/** @param others Drawn even if nothing links to them. */
+function diagramOf(links: readonly Link[], others: readonly Part[]): Diagram {
+  const boxes = new Map<string, Box>();
+  const idOf = ({ key, lines, shape, change }: Part): string => {
+    const box = boxes.get(key) ?? {
+      id: `n${boxes.size + 1}`,
+      lines: [...lines.map(shortened), ...(change === undefined ? [] : [change.toUpperCase()])],
+      shape,
+      change,
+      losesData: false,
+      frame: undefined,
+    };
+    boxes.set(key, box);
+    return box.id;
+  };
+  const arrows = links.map(([from, label, to]): Arrow => ({
+    from: idOf(from),
+    to: idOf(to),
+    label: shortened(label),
+  }));
+  for (const part of others) idOf(part);
+  return { title: "Keys and their rights", frames: [], boxes: [...boxes.values()], arrows };
+}
