@@ -11,11 +11,12 @@ const dataKinds = [
   { noun: "database", type: /Database$/, input: "existingDeploymentId" },
 ];
 
-/** Reports the buckets, databases and Secrets that another provider deletes while this package uses them. */
+/** Reports the buckets, databases, Secrets and namespaces that another provider deletes while this package uses them. */
 export function otherProviderFindings(steps: readonly PlannedStep[]): Finding[] {
   const users = steps.filter(({ op, type }) => op !== "delete" && resourceTypes.has(type));
   return steps.filter(isDeletedByOtherProvider).flatMap((step) => {
     if (step.type === "kubernetes:core/v1:Secret") return deletedSecret(step, users);
+    if (step.type === "kubernetes:core/v1:Namespace") return deletedNamespace(step);
     return step.type.startsWith("kubernetes:") ? [] : deletedData(step, users);
   });
 }
@@ -23,6 +24,21 @@ export function otherProviderFindings(steps: readonly PlannedStep[]): Finding[] 
 function isDeletedByOtherProvider({ op, type, before }: PlannedStep): boolean {
   const isDeleted = (op === "delete" || op === "replace") && before?.retainOnDelete === false;
   return isDeleted && !before.links.isComponent && !resourceTypes.has(type);
+}
+
+/** If the new provider reaches the same cluster, Pulumi deletes the namespace that it has just "created". */
+function deletedNamespace(step: PlannedStep): Finding[] {
+  if (!step.replaceReasons.includes("provider")) return [];
+  const name = readable(step.before?.id) ?? step.name;
+  return [
+    {
+      category: "data-loss",
+      ...subjectOf(step, undefined),
+      object: `Namespace/${name}`,
+      what: `namespace ${name} is deleted with everything in it, including Secrets and volume claims`,
+      why: "its kubernetes provider is replaced; if the cluster is the same, first apply a clusterIdentifier to the provider in a separate update",
+    },
+  ];
 }
 
 function deletedSecret(step: PlannedStep, users: readonly PlannedStep[]): Finding[] {

@@ -5,7 +5,11 @@ import { deployMinio } from "./minio";
 import { deployPostgres } from "./postgres";
 
 const config = new pulumi.Config();
-const provider = new k8s.Provider("cluster", { kubeconfig: config.require("kubeconfig") });
+// Without clusterIdentifier, a kubeconfig with a new address would delete the namespaces and their volume claims.
+const provider = new k8s.Provider("cluster", {
+  kubeconfig: config.require("kubeconfig"),
+  clusterIdentifier: "in-cluster",
+});
 
 const minio = deployMinio(config.require("minioImage"), config.requireSecret("rootPassword"), provider);
 

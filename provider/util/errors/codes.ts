@@ -177,6 +177,8 @@ interface KubernetesCodes {
   ClusterChanged: never;
   /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. Use only a provider, or set `kubeconfig`. For an existing component this is a warning. */
   AmbiguousCluster: never;
+  /** Warning: the previewed update replaces a component's Kubernetes provider, which deletes its namespace and the volume claims in it. If the cluster is the same, restore the provider's settings and [apply a `clusterIdentifier`](kubernetes.md#a-new-address-or-certificate-authority) first. */
+  ProviderReplaced: never;
   /** `install({ resourceName })`, or its default, changed in an existing stack, or `--replace` replaced the CustomResourceDefinitions resource. Restore the name, or set the `stackId` that the message gives. */
   InstallationRenamed: never;
   /** A controller, sidecar or operator would act on the same objects. Set `mode: "controller"` or stop it. */

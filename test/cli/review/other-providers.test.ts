@@ -43,6 +43,15 @@ describe("the removal of another provider's resource", () => {
     });
   }
 
+  it("loses a namespace if its provider is replaced, unless the namespace is retained", () => {
+    const replaced = (reason: string, before = {}) => ({
+      ...removed("kubernetes:core/v1:Namespace", "shop", before, "replace"),
+      replaceReasons: [reason],
+    });
+    assert.deepEqual(reported(replaced("provider")), ["data-loss Namespace/shop"]);
+    assert.deepEqual(reported(replaced("provider", { retainOnDelete: true }), replaced("metadata")), []);
+  });
+
   it("disrupts the workloads of a Secret that a component writes", () => {
     const type = "kubernetes:core/v1:Secret";
     const writing = (inputs: object = {}) =>
