@@ -1,10 +1,12 @@
 import { expiringToken } from "../../provider/contracts/credentials/expiry";
 import { bundledDriverName } from "../../provider/contracts/driver-name";
+import { rightsParameters } from "../../provider/contracts/extension/key-rights";
 import { isRecord, sameValue } from "../../provider/util/values";
 import { isControlled } from "./controller";
 import { deletedOrReplacedUrns, retainingOption, type RetainingOption } from "./deletion";
 import type { Category, Finding } from "./finding";
 import { holdersIn, type HoldersOf } from "./key-holders";
+import { modeKeys } from "./mode";
 import {
   causeOf,
   changesTarget,
@@ -307,5 +309,11 @@ function reasonWithParameters(step: PlannedStep): string {
     return reasonOf(step);
   const changed = Object.keys({ ...before, ...after }).filter((key) => !sameValue(before[key], after[key]));
   const isVisible = changed.length > 0 && !isHidden(before) && !isHidden(after);
-  return isVisible ? `${reasonOf(step)} (${changed.join(", ")})` : reasonOf(step);
+  // The other parameters are the driver's, and may be long or confidential.
+  const hasValues = (key: string) =>
+    [...modeKeys, ...rightsParameters].includes(key) && !isHidden(before[key]) && !isHidden(after[key]);
+  const described = changed.map((key) =>
+    hasValues(key) ? `${key} ${readable(before[key]) ?? "unset"} → ${readable(after[key]) ?? "unset"}` : key,
+  );
+  return isVisible ? `${reasonOf(step)} (${described.join(", ")})` : reasonOf(step);
 }

@@ -2,11 +2,12 @@ import { parseStrictJson } from "../../policy/resources/policy-document";
 import { isWiderPolicy } from "../../policy/resources/wider-policy";
 import { canonical, isRecord } from "../../provider/util/values";
 import { isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
+import { daysText } from "./expiry";
 import type { Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedStep } from "./preview";
 import { dataId, subjectOf } from "./resources";
-import { isHidden, isUnknown, knownProperties } from "./values";
+import { hiddenOrValue, isHidden, isUnknown, knownProperties } from "./values";
 
 /** A parameter that can delete data or widen access when it is applied to an existing bucket. */
 interface RiskyParameter {
@@ -16,6 +17,8 @@ interface RiskyParameter {
   readonly what: (bucket: string, value: string | undefined) => string;
   /** An empty string means unset. */
   readonly isRisky: (before: string, after: string) => boolean;
+  /** The old and the new value, if they are short enough to show. */
+  readonly change?: (before: string, after: string) => string | undefined;
 }
 
 /** Source of the names: Rook, object bucket claims, `additionalConfig`. */
@@ -25,6 +28,7 @@ const riskyParameters: readonly RiskyParameter[] = [
     category: "data-loss",
     what: (bucket) => `objects in ${bucket} may expire sooner`,
     isRisky: mayExpireMore,
+    change: expiryChange,
   },
   {
     key: "bucketOwner",
@@ -32,6 +36,7 @@ const riskyParameters: readonly RiskyParameter[] = [
     what: (bucket, user) =>
       `${user === undefined ? "a user" : `user ${JSON.stringify(user)}`} gets full control of ${bucket}`,
     isRisky: (before, after) => after !== "" && before !== after,
+    change: (before, after) => `${before || "unset"} → ${after}`,
   },
   {
     key: "bucketPolicy",
@@ -56,7 +61,7 @@ export function parameterFindings(steps: readonly PlannedStep[]): Finding[] {
   });
 }
 
-function findingOf(step: PlannedStep, { key, category, what, isRisky }: RiskyParameter): Finding[] {
+function findingOf(step: PlannedStep, { key, category, what, isRisky, change }: RiskyParameter): Finding[] {
   const before = step.before === undefined ? undefined : knownProperties(step.before)["parameters"];
   const after = step.after?.inputs["parameters"];
   const value = textIn(after, key);
@@ -67,13 +72,16 @@ function findingOf(step: PlannedStep, { key, category, what, isRisky }: RiskyPar
   if (value === undefined && isUnknown(after)) return [];
   const object = dataId(step);
   const field = isHidden(after) ? "parameters" : `parameters.${key}`;
+  const values =
+    value === undefined || textIn(before, key) === undefined ? undefined : change?.(previous, value);
+  const changed = values === undefined ? `${field} changed` : `${field} changed (${values})`;
   return [
     {
       category,
       ...subjectOf(step, step.before),
       object,
       what: what(`bucket ${object}`, value),
-      why: value === undefined ? `the preview does not show ${field}` : `${field} changed`,
+      why: value === undefined ? `the preview does not show ${field}` : changed,
     },
   ];
 }
@@ -103,6 +111,18 @@ export function mayExpireMore(before: string, after: string): boolean {
   if (rules === undefined) return before !== after;
   const known = new Set((rulesOf(before) ?? []).map(canonical));
   return rules.some((rule) => !isHarmless(rule) && !known.has(canonical(rule)));
+}
+
+/** Only for documents with at most one expiry each, in which the two numbers are the whole change. */
+function expiryChange(before: string, after: string): string | undefined {
+  const [olds, news] = [before, after].map((text) => rulesOf(text)?.filter((rule) => !isHarmless(rule)));
+  if (olds === undefined || olds.length > 1 || news?.length !== 1) return undefined;
+  const [previous, next] = [olds, news].map(([rule]) => hiddenOrValue(rule, "Expiration.Days"));
+  if (typeof next !== "number") return undefined;
+  if (olds.length === 0) return `expiry none → ${daysText(next)}`;
+  return typeof previous === "number" && previous > next
+    ? `expiry ${previous} → ${daysText(next)}`
+    : undefined;
 }
 
 function isHarmless(rule: unknown): boolean {

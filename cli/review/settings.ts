@@ -1,4 +1,3 @@
-import { expiryFields } from "../../policy/resources/deletion";
 import { toList } from "../../policy/resources/policy-document";
 import type { Properties } from "../../policy/resources/properties";
 import { isWiderPolicy } from "../../policy/resources/wider-policy";
@@ -8,8 +7,8 @@ import {
   notifiesMore,
   settingTable,
 } from "../../provider/contracts/extension/setting-table";
-import { isRecord } from "../../provider/util/values";
 import { moreAnonymousAccess } from "./anonymous";
+import { daysText, soonerExpiries } from "./expiry";
 import type { Category, Finding } from "./finding";
 import { findBucketUsers } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
@@ -22,6 +21,8 @@ interface RiskySetting {
   readonly what: (bucket: string) => string;
   /** The values are `undefined` if unset, and may be hidden. */
   readonly isRisky: (previous: unknown, next: unknown) => boolean;
+  /** The old and the new value, if they are short enough to show. Both are visible. */
+  readonly change?: (previous: unknown, next: unknown) => string;
 }
 
 /** Of the settings that publish objects, the others are reported as anonymous access. */
@@ -31,12 +32,14 @@ const riskySettings: Readonly<Record<RiskyField, RiskySetting>> = {
   lifecycleRules: {
     category: "data-loss",
     what: (bucket) => `objects in ${bucket} may expire sooner`,
-    isRisky: expiresSooner,
+    isRisky: (previous, next) => containsHidden(next) || soonerExpiries(previous, next).length > 0,
+    change: (previous, next) => soonerExpiries(previous, next).join(", "),
   },
   emptyOnDelete: {
     category: "protection-lowered",
     what: (bucket) => `deleting ${bucket} will also delete its objects`,
     isRisky: (previous, next) => previous !== true && mayBeTrue(next),
+    change: flagChange,
   },
   versioning: {
     category: "protection-lowered",
@@ -44,11 +47,13 @@ const riskySettings: Readonly<Record<RiskyField, RiskySetting>> = {
     // An undeclared setting may be enabled in the store.
     isRisky: (previous, next) =>
       next === undefined ? mayBeTrue(previous) : next !== true && previous !== false,
+    change: flagChange,
   },
   objectLock: {
     category: "protection-lowered",
     what: (bucket) => `new objects in ${bucket} may get a weaker retention lock`,
     isRisky: weakensLock,
+    change: (previous, next) => `${lockText(previous)} → ${lockText(next)}`,
   },
   notifications: {
     category: "access-widening",
@@ -80,7 +85,7 @@ export function settingsFindings(steps: readonly PlannedStep[]): Finding[] {
     const owner = earlier[0] ?? after;
     const object = dataId({ before: owner, name: step.name });
     return (Object.keys(riskySettings) as RiskyField[]).flatMap((key): Finding[] => {
-      const { category, what, isRisky } = riskySettings[key];
+      const { category, what, isRisky, change } = riskySettings[key];
       const path = `settings.${key}`;
       const declared = declaredValue(after?.inputs, key);
       // Only an update removes a setting, and only one that no other resource declares.
@@ -99,7 +104,7 @@ export function settingsFindings(steps: readonly PlannedStep[]): Finding[] {
           ...subjectOf(step, owner),
           object,
           what: what(`bucket ${object}`),
-          why: reasonFor(path, previous, next),
+          why: reasonFor(path, previous, next, change),
         },
       ];
     });
@@ -112,12 +117,22 @@ function declaredValue(properties: unknown, key: RiskyField): unknown {
   return hiddenOrValue(properties, `settings.${key}`) ?? (hasPolicy ? "" : undefined);
 }
 
-function reasonFor(path: string, previous: unknown, next: unknown): string {
+function reasonFor(path: string, previous: unknown, next: unknown, change: RiskySetting["change"]): string {
   if (containsHidden(next) || (previous !== unseen && containsHidden(previous)))
     return `the preview does not show ${path}`;
-  return previous === unseen
-    ? `${path} overwrites a value that the preview does not show`
-    : `${path} changed`;
+  if (previous === unseen) return `${path} overwrites a value that the preview does not show`;
+  return change === undefined ? `${path} changed` : `${path} changed (${change(previous, next)})`;
+}
+
+function flagChange(previous: unknown, next: unknown): string {
+  return [previous, next].map((value) => (typeof value === "boolean" ? String(value) : "unset")).join(" → ");
+}
+
+function lockText(lock: unknown): string {
+  const [mode, days] = [readable(hiddenOrValue(lock, "mode")), hiddenOrValue(lock, "days")];
+  return mode === undefined || typeof days !== "number"
+    ? "no default retention"
+    : `${mode} for ${daysText(days)}`;
 }
 
 /** `nameAsId` adopts an existing bucket of the requested name. */
@@ -151,52 +166,6 @@ function parameterValue(key: RiskyField, properties: Properties | undefined): un
   if (key !== "emptyOnDelete") return undefined;
   const value = hiddenOrValue(properties, "parameters.emptyOnDelete");
   return isHidden(value) ? value : value === "true";
-}
-
-/** True unless an old rule already expired the same objects at least as early as each new rule does. */
-function expiresSooner(previous: unknown, next: unknown): boolean {
-  if (containsHidden(next)) return true;
-  // A refresh sets `hasOtherFields` for a rule with conditions that the state does not show.
-  const oldRules = enabledRules(previous).filter(
-    (rule) => !containsHidden(rule) && rule["hasOtherFields"] !== true,
-  );
-  return enabledRules(next).some((rule) =>
-    expiryFields.some((field) => {
-      const days = rule[field];
-      const covers = (old: Properties): boolean =>
-        isWithin(rule, old) &&
-        Number(old[field] ?? Infinity) <= Number(days) &&
-        (field === "expirationDays" ||
-          Number(old["newerNoncurrentVersions"] ?? 0) <= Number(rule["newerNoncurrentVersions"] ?? 0));
-      return typeof days === "number" && !oldRules.some(covers);
-    }),
-  );
-}
-
-/** True if every object that matches a rule also matches the wider one. */
-function isWithin(rule: Properties, wider: Properties): boolean {
-  const [inner, outer] = [filterOf(rule), filterOf(wider)];
-  return (
-    inner.prefix.startsWith(outer.prefix) &&
-    Object.entries(outer.tags).every(([key, value]) => inner.tags[key] === value) &&
-    inner.above >= outer.above &&
-    inner.below <= outer.below
-  );
-}
-
-function filterOf({ prefix, tags, objectSizeGreaterThan, objectSizeLessThan }: Properties) {
-  return {
-    prefix: readable(prefix) ?? "",
-    tags: isRecord(tags) ? tags : {},
-    above: Number(objectSizeGreaterThan ?? -1),
-    below: Number(objectSizeLessThan ?? Infinity),
-  };
-}
-
-function enabledRules(rules: unknown): Properties[] {
-  return toList(rules)
-    .filter(isRecord)
-    .filter((rule) => rule["enabled"] !== false);
 }
 
 function weakensLock(previous: unknown, next: unknown): boolean {

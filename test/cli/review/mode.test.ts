@@ -29,7 +29,9 @@ for (const [language, typeOf] of Object.entries(languages)) {
         const findings = findingsOf({ ...replaced, replaceReasons: ["parameters"] });
         return findings.filter(({ category }) => category === "credential-minted").map(({ why }) => why);
       };
-      assert.deepEqual(reasons({ accessMode: "rw", prefix: "a/" }), ["parameters changed (prefix)"]);
+      assert.deepEqual(reasons({ accessMode: "rw", prefix: "a/" }), [
+        "parameters changed (prefix unset → a/)",
+      ]);
       assert.deepEqual(reasons(secretOfState), ["parameters changed"]);
     });
 

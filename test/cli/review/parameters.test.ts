@@ -30,7 +30,10 @@ for (const [language, typeOf] of Object.entries(languages)) {
       const [finding] = findingsOf(update({}, lifecycle(rules(expiring))));
       assert.equal(finding?.category, "data-loss");
       assert.equal(finding.what, "objects in bucket b may expire sooner");
-      assert.equal(finding.why, "parameters.bucketLifecycle changed");
+      assert.equal(finding.why, "parameters.bucketLifecycle changed (expiry none → 1 day)");
+      const later = lifecycle(rules({ ...rule, Expiration: { Days: 9 } }));
+      const [shortened] = findingsOf(update(later, lifecycle(rules(expiring))));
+      assert.equal(shortened?.why, "parameters.bucketLifecycle changed (expiry 9 → 1 day)");
       const told = [
         rules({ ...rule, Expiration: { Days: 1 } }, expiring),
         rules({ ...rule, NoncurrentVersionExpiration: { NoncurrentDays: 1 } }),

@@ -84,6 +84,21 @@ for (const [language, typeOf] of Object.entries(languages)) {
       });
     }
 
+    it("gives the old and the new value", () => {
+      for (const [previous, next, values] of [
+        [expiry(90), expiry(9), "expiry 90 → 9 days"],
+        [expiry(7, { prefix: "tmp/" }), expiry(7), "expiry none → 7 days"],
+        [expiry(30), expiry(1, { prefix: "tmp/" }), "expiry below tmp/ 30 → 1 day"],
+        [{}, versions(5), "expiry of old versions none → 1 day"],
+        [versions(5), versions(4), "old versions kept 5 → 4"],
+        [lock("COMPLIANCE", 30), lock("GOVERNANCE", 7), "COMPLIANCE for 30 days → GOVERNANCE for 7 days"],
+        [{ versioning: true }, { versioning: false }, "true → false"],
+      ] as const) {
+        const [finding] = findingsOf(step("update", bucket, "b", { settings: previous }, { settings: next }));
+        assert.ok(finding?.why.endsWith(` changed (${values})`), finding?.why);
+      }
+    });
+
     it("reports expiry on adopted and renamed buckets, but not on new ones", () => {
       const created = (inputs: object) =>
         step("create", bucket, "b", undefined, { settings: expiry(7), ...inputs });
