@@ -2,8 +2,8 @@
 import type { KeyRights } from "./key-rights";
 import { isForEveryone, statementsOf } from "./policy";
 
-/** The stores that have such limits. */
-export const storeProducts = ["MinIO", "RustFS", "Amazon S3"] as const;
+/** The stores that the driver recognizes. Messages name them, and some have such limits. */
+export const storeProducts = ["MinIO", "RustFS", "Amazon S3", "Ceph", "Garage"] as const;
 export type StoreProduct = (typeof storeProducts)[number];
 
 /** The DriverGetInfo trailer with the {@link StoreProduct}. */

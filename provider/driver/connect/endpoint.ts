@@ -96,9 +96,12 @@ function networkEndpoint(
 }
 
 function invalidEndpoint(address: string, rule: string, rules: EndpointRules): Error {
+  const advice = /^https?:\/\//i.test(address)
+    ? "For the URL of an S3 store, use s3: { endpoint } instead. For a driver, use"
+    : "Use";
   return new CosiError(
     "InvalidArgument",
-    `driver endpoint ${JSON.stringify(address)} ${rule}. Use ${endpointFormat(rules)}`,
+    `driver endpoint ${JSON.stringify(address)} ${rule}. ${advice} ${endpointFormat(rules)}`,
   );
 }
 

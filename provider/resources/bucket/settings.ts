@@ -44,6 +44,7 @@ import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
 import { withdrawnAccess } from "./withdrawn-access";
 import { select } from "../../util/select";
+import { storeAddress } from "./store-name";
 
 /** Adds the problems of the settings to the result of `check`. */
 export function checkSettings(
@@ -129,7 +130,12 @@ function checkValues(ctx: RunContext, olds: Partial<BucketInputs>, news: BucketI
   validateSettings(failures, settings);
   const inUse = requiredCapabilities(olds.settings);
   const added = requiredCapabilities(settings).filter((name) => !inUse.includes(name));
-  failures.validate("settings:", added, () => recordedUnsupported(ctx, driver, added), "UnsupportedFeature");
+  failures.validate(
+    "settings:",
+    added,
+    () => recordedUnsupported(ctx, driver, added, storeAddress(news)),
+    "UnsupportedFeature",
+  );
   return failures.result(news).failures ?? [];
 }
 
@@ -177,7 +183,13 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
   const declared = declaredFields(settings);
   const managed = new Set(olds && managedFields(olds));
   if (declared.length + managed.size === 0) return operation();
-  await requireCapabilities(ctx, driver, targetOf(ctx, inputs, name), requiredCapabilities(settings));
+  await requireCapabilities(
+    ctx,
+    driver,
+    targetOf(ctx, inputs, name),
+    requiredCapabilities(settings),
+    storeAddress(inputs),
+  );
 
   const incomplete = (outputs: object) => ({ ...outputs, __managedSettings: [...managed] });
   const result = await operation().catch((error: unknown) => {

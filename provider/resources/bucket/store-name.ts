@@ -1,7 +1,7 @@
 import { contractTerms } from "../../contracts/registry";
 import { storeScope } from "../../driver/call/store-scope";
 import type { DriverReference } from "../../driver/reference";
-import { isRecord } from "../../util/values";
+import { containsUnknown, isRecord } from "../../util/values";
 import { isBundledPostgresDriver } from "../deployment/identity";
 
 /** What users call the resource's data. Beside Kubernetes, "deployment" would read as a workload. */
@@ -23,6 +23,18 @@ export function describeStore({
   const scope = storeScope.getStore();
   const address = mayBeSecret ? undefined : addressOf(scope?.reported ?? scope?.expected?.identity);
   return address === undefined ? `driver ${driverName}` : `${address} (driver ${driverName})`;
+}
+
+/** Names a store by the Driver's `s3` address, unless that may be a secret. Works in a preview. */
+export function storeAddress({
+  driver,
+  plainEndpoint = false,
+}: Parameters<typeof describeStore>[0]): string | undefined {
+  const { service, endpoint = "" } = driver.s3 ?? {};
+  const host = service ? `${service.name}.${service.namespace}.svc` : URL.parse(endpoint)?.host;
+  return plainEndpoint && host !== undefined && !containsUnknown(service)
+    ? `the store at ${host}`
+    : undefined;
 }
 
 /** The bundled drivers report JSON with an `address`. The identity of any other driver is opaque. */

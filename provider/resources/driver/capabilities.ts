@@ -24,7 +24,7 @@ type Outputs = DriverOutputs & {
   __capabilities?: string;
   /** With `s3`: the capabilities that the recording release knew, and that the store lacks. */
   __unsupported?: string;
-  /** The kind of store, if previews warn of its limits. */
+  /** The kind of store, if the driver recognizes it. */
   __product?: string;
 };
 
@@ -83,14 +83,19 @@ export function servesExtension(ctx: RunContext, driver: DriverReference): boole
   return isBundledS3Driver(driver) || ctx.drivers.of(driver.seed).servesExtension === true;
 }
 
-/** Explains which capabilities the Driver's record lacks. Makes no call, and returns `undefined` without a record. */
+/**
+ * Explains which capabilities the Driver's record lacks. Makes no call, and returns `undefined` without a record.
+ *
+ * @param address Names a store that the driver does not recognize.
+ */
 export function recordedUnsupported(
   ctx: RunContext,
   driver: DriverReference,
   needed: readonly Feature[],
+  address?: string,
 ): string | undefined {
-  const recorded = ctx.drivers.of(driver.seed).capabilities;
-  const problem = recorded && describeUnsupported(driver, recorded, needed);
+  const { capabilities: recorded, product } = ctx.drivers.of(driver.seed);
+  const problem = recorded && describeUnsupported(driver, recorded, needed, product ?? address);
   return (
     problem &&
     `${problem} If the driver was upgraded or reconfigured, run pulumi up once with ${recheckVariable}=1.`
@@ -103,11 +108,14 @@ export async function requireCapabilities(
   driver: DriverReference,
   target: CallTarget,
   needed: readonly Feature[],
+  address?: string,
 ): Promise<void> {
   if (needed.length === 0) return;
-  const problem = describeUnsupported(driver, await reportedCapabilities(ctx, driver, target), needed);
-  if (problem !== undefined)
-    throw new CosiError("UnsupportedFeature", `Cannot configure ${target.subject}. ${problem}`);
+  const reported = await reportedCapabilities(ctx, driver, target);
+  if (describeUnsupported(driver, reported, needed) === undefined) return;
+  const identity = await connect(ctx, driver).identity();
+  const problem = describeUnsupported(driver, reported, needed, identity?.product ?? address) ?? "";
+  throw new CosiError("UnsupportedFeature", `Cannot configure ${target.subject}. ${problem}`);
 }
 
 /** Asks the driver for its capabilities, once per run. */
@@ -137,19 +145,24 @@ function describeUnsupported(
   { driverName }: DriverReference,
   supported: readonly string[],
   needed: readonly Feature[],
+  store = "this store",
 ): string | undefined {
   const missing = needed.filter(
     (name) => !supported.includes(name === "accessMode" ? "additionalBuckets" : name),
   );
   if (missing.length === 0) return undefined;
   const reason =
-    supported.length === 0 ? ", because it does not serve the pulumi-cosi extension" : " on this store";
+    supported.length === 0 ? ", because it does not serve the pulumi-cosi extension" : ` on ${store}`;
   const alternative =
     missing.includes("policy") && supported.includes("website")
       ? " To publish the bucket, use website instead of publicRead."
       : "";
+  const cors =
+    missing.includes("corsRules") && store === "MinIO"
+      ? " MinIO allows every origin, unless the server has MINIO_API_CORS_ALLOW_ORIGIN."
+      : "";
   const roles = missing.includes("roles")
     ? " Access for a ServiceAccount requires cosi-driver-s3 with s3.oidc or S3_DRIVER_OIDC_*, and SeaweedFS 4.53, MinIO, Ceph 20 or Amazon S3."
     : "";
-  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}${roles}`;
+  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}${cors}${roles}`;
 }

@@ -31,6 +31,7 @@ export function cephBackend(context: BackendContext, admin: AdminApi): Backend {
       encryption: cephEncryption(api),
       notifications: additiveNotifications,
     },
+    product: "Ceph",
     unsupported: {
       website: "websites are not supported on Ceph",
     },

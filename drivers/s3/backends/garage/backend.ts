@@ -27,6 +27,7 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
     intents: buckets,
     users: garageUsers(api),
     listing: garageListing(admin),
+    product: "Garage",
     unsupported: {
       versioning: "Garage has no versioning",
       newerNoncurrentVersions: "Garage has no versioning",

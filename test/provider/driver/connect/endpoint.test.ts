@@ -46,6 +46,10 @@ describe("parseEndpoint", () => {
     );
   });
 
+  it("suggests s3 for the URL of a store", () => {
+    assert.throws(() => parseEndpoint("http://minio:9000"), errorWith("InvalidArgument", "s3: { endpoint }"));
+  });
+
   for (const [address, rule] of [
     ["/run/x.sock", "is not a UNIX domain socket"],
     ["unix:x.sock", "is not a UNIX domain socket"],
