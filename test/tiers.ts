@@ -47,6 +47,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "integration/stores/settings-servers",
     // They run the Pulumi CLI or a package manager many times.
     "compat/integration/other-stacks",
+    "integration/apps/app-bucket/previews",
     ...within("integration", "cli packaging programs sequences/cli"),
     ...within("integration/deletion", "delete delete-non-empty forced-replacement late-retain"),
     ...within("integration/deletion", "policy-changes replace retained-buckets reverts"),

@@ -8,11 +8,13 @@ import { checkClusterConflict } from "./cluster-conflict";
 import { withProperties } from "./failed";
 import { hasHidden } from "./internal-properties";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
+import { warnOfDeletedNamespace } from "./replaced-provider";
 import { requireKnownFormat, withStoredFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
 import { readRecord, readString, withoutNulls } from "../util/values";
 import type { RunContext } from "../run/context";
 import { errorForHost } from "./sdk-workarounds";
+import { replacesOnChangesInput, showingChanges } from "./shown-changes";
 import { withUnreachableCluster } from "./unreachable-cluster";
 
 type ResourceProvider<Inputs, Outputs> = pulumi.dynamic.ResourceProvider<Inputs, Outputs>;
@@ -27,14 +29,18 @@ export type CompleteProvider<Inputs, Outputs> = Required<
  * Adapts a provider to Pulumi's host. Passes the stack's configuration to the cluster pool, decodes and encodes the
  * stored properties, treats `null` inputs as omitted, formats errors, and exits when the engine does. If the run
  * has a plugin, the calls run there.
+ *
+ * @param preservedInputs See {@link showingChanges}.
  */
 export function hosted<Inputs extends object, Outputs extends object>(
   ctx: RunContext,
   provider: CompleteProvider<Inputs, Outputs>,
+  preservedInputs?: readonly string[],
 ): CompleteProvider<Inputs, Outputs> {
   const own = inThisProcess(ctx, withUnreachableCluster(ctx, provider));
   const engine = hostEngineAddress();
-  return engine === undefined ? own : inPluginIfAny(ctx, (link ??= new PluginLink(engine)), own);
+  if (engine === undefined) return own;
+  return showingChanges(inPluginIfAny(ctx, (link ??= new PluginLink(engine)), own), preservedInputs);
 }
 
 /** All providers of a process must choose the same place. */
@@ -86,6 +92,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         const checked = withoutNulls(checkedInputs(news, before));
         const { aliased } = checked as { aliased?: Aliased };
         Reflect.deleteProperty(checked, "aliased");
+        Reflect.deleteProperty(checked, replacesOnChangesInput);
         if (aliased) ctx.state.name = aliased.stack;
         // The children of a component all report its URN.
         if (aliased && !ctx.state.declared.get(aliased.urn)?.namesNewData)
@@ -95,6 +102,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
           await rejectMissingAlias(ctx, aliased);
         }
         checkClusterConflict(ctx, before, checked);
+        await warnOfDeletedNamespace(ctx, before, checked);
         rejectSourceChange(before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);

@@ -6,7 +6,9 @@ import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
 import { programInputs } from "./program-inputs";
 import { checkInstallation } from "./project-installation";
+import { newProviderInput } from "./replaced-provider";
 import { registerWithoutTraces, requirePrivateFields, typeToken } from "./sdk-workarounds";
+import { replacesOnChangesInput } from "./shown-changes";
 import { completeMockedOutputs } from "./test-mocks";
 import { dynamicPrefix, isAppAccessType } from "../util/type-token";
 import { withCode } from "../util/errors";
@@ -69,7 +71,9 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         {
           ...inputs,
           ...conflictInput(opts?.parent, props),
+          ...newProviderInput(opts?.parent, props),
           ...previewOutputs(),
+          ...(opts?.replaceOnChanges?.length ? { [replacesOnChangesInput]: true } : {}),
           __provider: `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`,
         },
         withInheritedAliases(token, name, opts ?? {}),

@@ -5,7 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { isGrpcError } from "@pulumi/pulumi/errors";
 import { unknown } from "@pulumi/pulumi/output";
-import type { ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
+import { DiffResponse, PropertyDiff, type ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
 import { DependencyResource } from "@pulumi/pulumi/resource";
 import * as sdkResource from "@pulumi/pulumi/runtime/resource";
 import * as sdkSettings from "@pulumi/pulumi/runtime/settings";
@@ -196,6 +196,42 @@ export function errorForHost(thrown: unknown, secrets: SecretMask): Error {
     toString: { value: () => "pulumi-cosi" },
     ...(error instanceof FailedResourceError ? { reasons: { value: [message] } } : {}),
   }) as Error;
+}
+
+/** The changes of the result that the host is converting. */
+let pendingChanges: ReadonlyMap<string, PropertyDiff.Kind> | undefined;
+let addsDetailedDiffs = false;
+
+/**
+ * Adds the changed inputs to a dynamic provider's diff. The host has no field for them, but reads `changes` directly
+ * before it calls `setChanges` on its response. If it stops doing so, Pulumi prints all inputs.
+ */
+export function withDetailedDiff(
+  result: pulumi.dynamic.DiffResult,
+  kinds: ReadonlyMap<string, PropertyDiff.Kind>,
+): pulumi.dynamic.DiffResult {
+  if (!addsDetailedDiffs) addDetailedDiffs();
+  return {
+    ...result,
+    get changes() {
+      pendingChanges = kinds;
+      queueMicrotask(() => (pendingChanges = undefined));
+      return true;
+    },
+  };
+}
+
+function addDetailedDiffs(): void {
+  addsDetailedDiffs = true;
+  const setChanges = Reflect.get(DiffResponse.prototype, "setChanges");
+  DiffResponse.prototype.setChanges = function (this: DiffResponse, value) {
+    for (const [name, kind] of pendingChanges ?? [])
+      this.setHasdetaileddiff(true)
+        .getDetaileddiffMap()
+        .set(name, new PropertyDiff().setKind(kind).setInputdiff(true));
+    pendingChanges = undefined;
+    return setChanges.call(this, value);
+  };
 }
 
 // The rest serves the plugin's `Construct`. The SDK's own server resets the runtime for each call, which would not let

@@ -89,10 +89,14 @@ export class ProviderHost {
     olds: Properties,
     news: Properties,
   ): Promise<{ changes: boolean; replaces: string[] }> {
-    const request = new messages.DiffRequest().setId(id).setOlds(toStruct(olds)).setNews(toStruct(news));
-    const reply = await unary<messages.DiffResponse>((done) => this.client.diff(request, done));
+    const reply = await this.diffResponse(id, olds, news);
     const changes = reply.getChanges() === messages.DiffResponse.DiffChanges.DIFF_SOME;
     return { changes, replaces: reply.getReplacesList() };
+  }
+
+  diffResponse(id: string, olds: Properties, news: Properties): Promise<messages.DiffResponse> {
+    const request = new messages.DiffRequest().setId(id).setOlds(toStruct(olds)).setNews(toStruct(news));
+    return unary<messages.DiffResponse>((done) => this.client.diff(request, done));
   }
 
   async create(inputs: Properties): Promise<{ id: string; outputs: Properties }> {

@@ -9,6 +9,7 @@ import { identifyAccess } from "../../run/resource-id";
 import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireSecretNamespace } from "../secret-target";
+import { classInputs } from "./class-drift";
 import { withCheckedTerms, withGrantedTerms } from "./current-class";
 import { diff, renewsCredentials } from "./diff";
 import type { AccessInputs } from "./inputs";
@@ -70,7 +71,11 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
 
 export function createProvider(ctx: RunContext) {
   const names = { endpoint: "defaultEndpoint", region: "defaultRegion" };
-  return hosted(ctx, withTypeValidation("BucketAccess", accessOperations(ctx, "cosi.Bucket"), names));
+  return hosted(
+    ctx,
+    withTypeValidation("BucketAccess", accessOperations(ctx, "cosi.Bucket"), names),
+    classInputs,
+  );
 }
 
 export const provider = createProvider(processContext);

@@ -131,6 +131,35 @@ describe("Pulumi's host of dynamic providers", () => {
     assert.equal(host.errors, "");
   });
 
+  it("names the changed inputs in a diff, unless that would hide a change or cause a replacement", async () => {
+    await host.configure({});
+    const shown = async (given: Properties, edit: Properties) => {
+      const program = { ...given, __internal: "{}" };
+      const { inputs: stored } = await host.check({}, program);
+      const { inputs } = await host.check(stored, { ...program, ...edit });
+      const response = await host.diffResponse(
+        "id",
+        { ...stored, bucketId: "b1", accountId: "a", granted: null, schemaVersion: 1 },
+        inputs,
+      );
+      return response.getHasdetaileddiff() ? [...response.getDetaileddiffMap().keys()] : "all";
+    };
+    const [rotation, unprotected] = [{ rotation: { trigger: 1 } }, { protectData: false }];
+    const ofClass = accessInputs({
+      logicalName: "classed",
+      bucketAccessClassName: "keys",
+      parameters: { a: "1" },
+    });
+    assert.deepEqual(await shown(accessInputs(), rotation), ["name", "rotation"]);
+    assert.equal(await shown(ofClass, { ...rotation, parameters: { a: "2" } }), "all");
+    assert.deepEqual(await shown(bucketInputs(), unprotected), ["protectData"]);
+    assert.equal(await shown(bucketInputs({ logicalName: "replaced" }), { parameters: { a: "1" } }), "all");
+    assert.equal(
+      await shown(bucketInputs({ logicalName: "forced", __replacesOnChanges: true }), unprotected),
+      "all",
+    );
+  });
+
   it("reports failures of a check", async () => {
     await host.configure({});
     const { failures } = await host.check({}, bucketInputs({ name: "-x", deletionPolicy: "delete" }));
