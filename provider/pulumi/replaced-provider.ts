@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { fieldAt, stringAt } from "../kubernetes/fields";
 import type { RunContext } from "../run/context";
 import { withCode } from "../util/errors";
+import { isUnknown } from "../util/values";
 import { kubernetesProviderOf } from "./provider-cluster";
 import { valueWithoutDependencies } from "./sdk-workarounds";
 
@@ -18,7 +19,7 @@ export function newProviderInput(parent: pulumi.Resource | undefined, props: pul
   const provider = writesObject && pulumi.runtime.isDryRun() ? kubernetesProviderOf({ parent }) : undefined;
   if (provider === undefined) return {};
   const parts = Promise.all([provider.id, provider.urn].map(valueWithoutDependencies));
-  return { [input]: parts.then(([id, urn]) => (id === undefined ? urn : undefined)) };
+  return { [input]: parts.then(([id, urn]) => (id === undefined || isUnknown(id) ? urn : undefined)) };
 }
 
 /** Removes the input from `news`, and warns if that provider manages the namespace of an existing resource. */

@@ -39,7 +39,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as cosi from "pulumi-cosi";
 const opts = { provider: new k8s.Provider("cluster", { kubeconfig: ${JSON.stringify(kubeconfig)}, ${provider} }) };
 const namespace = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" } }, opts).metadata.name;
-const driver = new cosi.Driver("store", { s3: { endpoint: "${endpoint}" } });
+const driver = new cosi.Driver("store", { s3: { endpoint: "${endpoint}", credentialsFromEnv: "STORE" } });
 const settings = { lifecycleRules: [{ id: "old", expirationDays: ${days} }] };
 const photos = new cosi.AppBucket("photos", { namespace, driver, deletionPolicy: "Delete", settings, ${photos} }, opts);
 const archive = new cosi.Bucket("archive", { driver });
@@ -63,7 +63,7 @@ new k8s.helm.v4.Chart("web", { namespace, chart: "./chart", values, skipAwait: t
     cluster = await Cluster.start({ controllerManager: false });
     cleanup.unshift(() => cluster.stop());
     ({ endpoint } = store);
-    const key = { AWS_ACCESS_KEY_ID: store.accessKeyId, AWS_SECRET_ACCESS_KEY: store.secretAccessKey };
+    const key = { STORE_ACCESS_KEY_ID: store.accessKeyId, STORE_SECRET_ACCESS_KEY: store.secretAccessKey };
     const variables = { ...cluster.variables, ...key, ...quickProgram, PULUMI_EXPERIMENTAL: "true" };
     stack = await Stack.create({ source: "" }, variables);
     cleanup.unshift(() => stack.remove());
@@ -114,7 +114,8 @@ new k8s.helm.v4.Chart("web", { namespace, chart: "./chart", values, skipAwait: t
   it("warn that a new address deletes the namespace, unless the warning's advice is followed", async () => {
     const kubeconfig = path.join(stack.folder, "renamed");
     const original = fs.readFileSync(cluster.plane.kubeconfig, "utf8");
-    fs.writeFileSync(kubeconfig, original.replace("//127.0.0.1:", "//localhost:"));
+    const renamed = '"tls-server-name": "kubernetes", "server": "https://localhost:';
+    fs.writeFileSync(kubeconfig, original.replace('"server": "https://127.0.0.1:', renamed));
     write({ kubeconfig });
     const preview = await previewJson();
     assertCode(preview, "ProviderReplaced", "provider cluster", "clusterIdentifier");
