@@ -106,7 +106,7 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
   rotation?: BucketAccessRotation;
   /**
    * When the Secret's data changes, restarts the Deployments, StatefulSets and DaemonSets whose Pods use it, whoever
-   * deployed them. Workloads that have `podAnnotations` are skipped. Setting this input restarts nothing.
+   * deployed them, and waits until they are available again. Setting this input restarts nothing.
    *
    * @default false
    */

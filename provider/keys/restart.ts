@@ -1,9 +1,6 @@
-// Restarts the workloads that use a Secret, as `kubectl rollout restart` does. It never deletes a Pod.
-import { setTimeout as pause } from "node:timers/promises";
-import { CosiError, withCode } from "../util/errors";
-import type { Logger } from "../util/logger";
+// Restarts the workloads whose Pods are older than their Secret, as `kubectl rollout restart` does. It never deletes a Pod.
 import type { KubernetesClient } from "../kubernetes/client";
-import { stringAt } from "../kubernetes/fields";
+import { fieldAt, stringAt } from "../kubernetes/fields";
 import { KubernetesError, RejectedError } from "../kubernetes/kubernetes-error";
 import { checksumAnnotation } from "../kubernetes/names";
 import {
@@ -14,18 +11,33 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../kubernetes/object";
-import { listSecretUsers } from "./secret-users";
 import { replicaSetKind, rollingKinds } from "../kubernetes/workloads";
+import type { RunContext } from "../run/context";
+import type { RestartAttempts } from "../run/restarts";
+import { CosiError, withCode } from "../util/errors";
+import { listSecretUsers, type SecretUser } from "./secret-users";
 
-interface SecretReference {
+export interface SecretReference {
   readonly namespace: string;
   readonly name: string;
 }
 
+/** A write that changed the data of a Secret. Times are in milliseconds since the epoch. */
+export interface SecretChange {
+  readonly client: KubernetesClient;
+  readonly secret: SecretReference;
+  /** Just before the write, on our clock. */
+  readonly requestedAt: number;
+  /** On the API server's clock, in whole seconds. */
+  readonly writtenAt: number;
+  /** Pulumi has yet to update the workloads, so those with `podAnnotations` need no restart. */
+  readonly precedesWorkloads: boolean;
+}
+
 /** Pulumi and Helm leave it alone under our field manager, and some operators preserve only this key. */
-const restartedAt = "kubectl.kubernetes.io/restartedAt";
-/** The time that an operator gets to revert the annotation. */
-const operatorDelayMs = 2000;
+const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
+/** Argo CD and Flux can revert that annotation, but keep a label that is not in Git. */
+const restartLabel = "pulumi-cosi/restarted-at";
 
 /** Checks the rights to find and restart any workload of the Secret's namespace. It changes nothing. */
 export async function requireRestartRights(client: KubernetesClient, secret: SecretReference): Promise<void> {
@@ -63,80 +75,124 @@ async function missingRights(client: KubernetesClient, namespace: string): Promi
 }
 
 /**
- * Starts the rollouts, and names the workloads that have none. The revoke of the old key waits for them.
+ * Starts the rollouts that are missing, and names the workloads that cannot have one. Call it repeatedly: it leaves a
+ * running rollout alone, whoever started it, and repeats a restart that was reverted.
  *
- * @param time The annotation's value. A repeated call with the same time restarts no workload twice.
+ * @returns The Pods from before the change that a rollout replaces, and the time of the last restart among them.
  */
-export async function restartSecretUsers(
-  log: Logger,
-  client: KubernetesClient,
-  secret: SecretReference,
-  time: string,
-): Promise<void> {
-  const { rolling, blocked } = await findWorkloads(client, secret);
-  const owned = new Map<string, RollingWorkload>();
-  for (const [name, workload] of rolling) {
-    if (lastRestart(workload.object) === time) continue;
-    await restart(client, secret, workload, time);
-    log.info(`Restarting ${name}, because ${describe(secretKind, secret)} changed.`);
-    if (workload.object.metadata.ownerReferences !== undefined) owned.set(name, workload);
+export async function restartOldPods(
+  ctx: RunContext,
+  change: SecretChange,
+): Promise<{ moving: SecretUser[]; restartedAt: number }> {
+  const { client, secret } = change;
+  const { attempts } = ctx.restarts;
+  const moving: SecretUser[] = [];
+  const blocked: string[] = [];
+  let restartedAt = 0;
+  for (const pod of await listSecretUsers(client, secret)) {
+    if (!predates(pod, change)) continue;
+    const id = `${client.server} ${workloadName(pod)}`;
+    const obstacle = pod.terminatesAt === undefined ? await restartFor(ctx, change, pod, id) : undefined;
+    if (obstacle === undefined) moving.push(pod);
+    else blocked.push(obstacle === "Job" ? workloadName(pod) : `${workloadName(pod)} (${obstacle})`);
+    restartedAt = Math.max(restartedAt, attempts.get(id)?.at ?? 0);
   }
-  if (owned.size > 0) await pause(operatorDelayMs);
-  for (const [name, { kind, object }] of owned) {
-    // The restart for another Secret may have set a third value, so only the former value or none shows a revert.
-    const current = await client.get(kind, object.metadata);
-    if (current && [null, lastRestart(object)].includes(lastRestart(current)))
-      blocked.add(`${name} (reverted by its operator)`);
-  }
-  if (blocked.size === 0) return;
-  const text = `restartWorkloads cannot restart ${[...blocked].join(", ")}. Replace their Pods to give them the new data.`;
-  log.warn("Secret", pathOf(secret), withCode("NotRestarted", text));
+  warnOfBlocked(ctx, secret, blocked);
+  return { moving, restartedAt };
 }
 
-interface RollingWorkload {
-  readonly kind: KubernetesKind;
-  readonly object: KubernetesObject;
+export function workloadName({ namespace, workload }: SecretUser): string {
+  return `${workload.kind} ${namespace}/${workload.name}`;
 }
 
-async function findWorkloads(client: KubernetesClient, secret: SecretReference) {
-  const rolling = new Map<string, RollingWorkload>();
-  const blocked = new Set<string>();
-  for (const { workload, terminatesAt, annotations } of await listSecretUsers(client, secret)) {
-    if (terminatesAt !== undefined) continue;
-    const { object, obstacle, isReplacingPod } = workload;
-    const name = `${workload.kind} ${secret.namespace}/${workload.name}`;
-    const kind = rollingKinds.find((known) => known.kind === workload.kind);
-    if (obstacle !== undefined) blocked.add(obstacle === "Job" ? name : `${name} (${obstacle})`);
-    // A workload with `podAnnotations` is rolled out by the program, so it needs no restart.
-    else if (checksumAnnotation(secret.name) in annotations) continue;
-    else if (kind !== undefined && object !== undefined) rolling.set(name, { kind, object });
-    else if (!isReplacingPod) blocked.add(`${name} (unsupported kind)`);
-  }
-  return { rolling, blocked };
+function predates(pod: SecretUser, { secret, requestedAt, writtenAt }: SecretChange): boolean {
+  const { createdAt, annotations, labels } = pod;
+  if (createdAt !== writtenAt) return createdAt < writtenAt;
+  // Times have whole seconds, so the rollout that follows the write can create a Pod in the same second.
+  const restarts = [Date.parse(annotations[restartAnnotation] ?? ""), Number(labels[restartLabel])];
+  return !restarts.some((time) => time >= requestedAt) && !(checksumAnnotation(secret.name) in annotations);
 }
 
-async function restart(
-  client: KubernetesClient,
-  secret: SecretReference,
-  { kind, object: { metadata } }: RollingWorkload,
-  time: string,
-): Promise<void> {
+/** Makes sure that a rollout replaces the Pod. @returns Why none does. */
+async function restartFor(
+  ctx: RunContext,
+  change: SecretChange,
+  pod: SecretUser,
+  id: string,
+): Promise<string | undefined> {
+  const { object, obstacle, isReplacingPod } = pod.workload;
+  if (obstacle !== undefined || isReplacingPod) return obstacle;
+  if (change.precedesWorkloads && checksumAnnotation(change.secret.name) in pod.annotations) return undefined;
+  const kind = rollingKinds.find((known) => known.kind === pod.workload.kind);
+  if (kind === undefined || object === undefined) return "unsupported kind";
+
+  const { attempts } = ctx.restarts;
+  const earlier = attempts.get(id);
+  if (generationOf(object) < (earlier?.generation ?? 0)) return undefined;
+  const annotation = stringAt(object, "spec", "template", "metadata", "annotations", restartAnnotation);
+  const label = stringAt(object, "spec", "template", "metadata", "labels", restartLabel);
+  // A `Recreate` Deployment gets its new revision only after the old Pods have exited.
+  if (
+    annotation !== stringAt(pod.annotations, restartAnnotation) ||
+    label !== stringAt(pod.labels, restartLabel)
+  )
+    return undefined;
+  if (earlier?.label !== undefined && earlier.label !== label) return "the restart was reverted";
+
+  const at = Date.now();
+  const isReverted = earlier !== undefined && earlier.annotation !== annotation;
+  const values = isReverted ? { ...earlier, label: String(at) } : { annotation: new Date(at).toISOString() };
+  // The calls for other Secrets run at the same time, and must see this before the first `await`.
+  attempts.set(id, { ...values, at, generation: Infinity });
   try {
-    await client.patch(kind, metadata, {
-      spec: { template: { metadata: { annotations: { [restartedAt]: time } } } },
-    });
+    const patched = await patchTemplate(change, kind, object, values);
+    attempts.set(id, { ...values, at, generation: generationOf(patched) });
+  } catch (error) {
+    if (earlier === undefined) attempts.delete(id);
+    else attempts.set(id, earlier);
+    throw error;
+  }
+  ctx.log.info(
+    isReverted
+      ? `Restarting ${workloadName(pod)} with a label, because the annotation was reverted.`
+      : `Restarting ${workloadName(pod)}, because ${describe(secretKind, change.secret)} changed.`,
+  );
+  return undefined;
+}
+
+async function patchTemplate(
+  { client, secret }: SecretChange,
+  kind: KubernetesKind,
+  workload: KubernetesObject,
+  { annotation, label }: Pick<RestartAttempts, "annotation" | "label">,
+): Promise<KubernetesObject> {
+  const metadata =
+    label === undefined
+      ? { annotations: { [restartAnnotation]: annotation } }
+      : { labels: { [restartLabel]: label } };
+  try {
+    return await client.patch(kind, workload.metadata, { spec: { template: { metadata } } });
   } catch (error) {
     if (!(error instanceof KubernetesError)) throw error;
-    if (error.notFound) return;
+    if (error.notFound) return workload;
     throw new CosiError(
       "RestartFailed",
-      `${describe(secretKind, secret)} is updated, but ${describe(kind, metadata)} was not restarted. ${error.detail} ` +
-        "To restart the workloads yourself, remove restartWorkloads.",
+      `${describe(secretKind, secret)} is updated, but ${describe(kind, workload.metadata)} was not restarted. ` +
+        `${error.detail} To restart the workloads yourself, remove restartWorkloads.`,
       { cause: error },
     );
   }
 }
 
-function lastRestart({ spec }: KubernetesObject): string | null {
-  return stringAt(spec, "template", "metadata", "annotations", restartedAt);
+function generationOf({ metadata }: KubernetesObject): number {
+  return Number(fieldAt(metadata, "generation"));
+}
+
+function warnOfBlocked(ctx: RunContext, secret: SecretReference, workloads: readonly string[]): void {
+  const { reported } = ctx.restarts;
+  const unreported = [...new Set(workloads)].filter((name) => !reported.has(`${name} ${secret.name}`));
+  if (unreported.length === 0) return;
+  for (const name of unreported) reported.add(`${name} ${secret.name}`);
+  const text = `restartWorkloads cannot restart ${unreported.join(", ")}. Replace their Pods to give them the new data.`;
+  ctx.log.warn("Secret", pathOf(secret), withCode("NotRestarted", text));
 }

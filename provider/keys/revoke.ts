@@ -3,6 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Progress, wholeSeconds } from "../driver/progress";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, secretKind } from "../kubernetes/object";
+import { rollingKinds } from "../kubernetes/workloads";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import {
@@ -22,8 +23,11 @@ import {
   type RevokeDecision,
 } from "./decision";
 import { markLeftBehind } from "./replaced-entries";
+import { awaitRestart, isOutage, pendingRestartOf } from "./pending-restart";
+import { restartOldPods, workloadName } from "./restart";
+import type { SecretUser } from "./secret-users";
 import { waitVariable } from "./situation";
-import type { WaitingKey } from "./waiting-key";
+import { isTriggered, type WaitingKey } from "./waiting-key";
 
 const pollMs = 1000;
 const maxNamedWorkloads = 20;
@@ -49,7 +53,9 @@ export async function revokeKey(
   send: Send,
 ): Promise<Settled> {
   const { account, key, successor } = old;
-  const [decision, facts] = await settle(ctx, account.label, () => gatherRevokeFacts(ctx, old, observed));
+  const [decision, facts] = await settle(ctx, account.label, async () =>
+    withRestarts(ctx, old, await gatherRevokeFacts(ctx, old, observed)),
+  );
   ctx.log.secrets.forget(key.accountId);
   if (decision.action === "reject") {
     if (decision.reason === "staying") await markLeftBehind(ctx, old, facts);
@@ -65,6 +71,7 @@ export async function revokeKey(
     warnOfValidKey(ctx, account.label, key, `, ${explain(decision.reason, facts)[1]}${deadline}`);
   }
   if (decision.action !== "revoke") return decision;
+  if (!mayHaveLeaked(old, facts)) await requireAvailable(ctx, old);
   warnOfHolders(ctx, account.label, facts);
   await send(permit);
   const wasWaiting = facts.listed === true || account.waitingKeys.includes(key);
@@ -83,6 +90,46 @@ export function warnOfValidKey(
 ): void {
   const text = withCode("OldKeyValid", `The old account ${accountId} stays valid${detail}`);
   ctx.log.warn("access", access, text, `OldKeyValid ${access} ${name}`);
+}
+
+function mayHaveLeaked({ account, successor }: OldKey, { cause }: GatheredFacts): boolean {
+  return cause === "trigger" || isTriggered(account.rotation, successor?.rotation);
+}
+
+/** Starts or repeats the restarts of `restartWorkloads`. The Pods that they replace are leaving. */
+async function withRestarts(ctx: RunContext, old: OldKey, facts: GatheredFacts): Promise<GatheredFacts> {
+  const { method, account, successor } = old;
+  const { holders } = facts;
+  // An `update` precedes the workloads, which may bring a fix, so it restarts them only before it would cut them off.
+  if (
+    typeof holders !== "object" ||
+    successor === undefined ||
+    (method !== "delete" && facts.cause !== "trigger")
+  )
+    return facts;
+  try {
+    const restart = await pendingRestartOf(ctx, account.record.secret, method !== "delete");
+    if (restart === undefined) return facts;
+    const { moving } = await restartOldPods(ctx, restart);
+    const isMoving = ({ name, terminatesAt }: SecretUser) =>
+      terminatesAt === undefined && moving.some((pod) => pod.name === name);
+    const leaving = [...holders.leaving, ...holders.staying.filter(isMoving)];
+    return {
+      ...facts,
+      holders: { ...holders, leaving, staying: holders.staying.filter((pod) => !isMoving(pod)) },
+    };
+  } catch (error) {
+    if (!isOutage(error)) throw error;
+    return { ...facts, holders: "unknown", error };
+  }
+}
+
+/** A change that fails leaves the old key working, so the restarted workloads must be available first. */
+async function requireAvailable(ctx: RunContext, { method, account, key, successor, startedAt }: OldKey) {
+  if (method !== "delete" || successor === undefined) return;
+  const restart = await pendingRestartOf(ctx, account.record.secret, false);
+  const consequence = `The old account ${key.accountId} stays valid. `;
+  if (restart) await awaitRestart(ctx, restart, { rotation: successor.rotation, startedAt, consequence });
 }
 
 /** Revokes a key if the evidence allows it. A caller that cannot keep a valid key must say so with `losesRecord`. */
@@ -151,9 +198,7 @@ export function warnOfGap(ctx: RunContext, name: string): void {
 export function workloadsOf({ holders }: GatheredFacts, group?: keyof Holders): string {
   if (typeof holders !== "object") return "";
   const pods = group ? holders[group] : [...holders.leaving, ...holders.upcoming, ...holders.staying];
-  const all = [
-    ...new Set(pods.map(({ namespace, workload }) => `${workload.kind} ${namespace}/${workload.name}`)),
-  ];
+  const all = [...new Set(pods.map(workloadName))];
   const others = all.length - maxNamedWorkloads;
   return all.slice(0, maxNamedWorkloads).join(", ") + (others > 0 ? ` and ${others} more` : "");
 }
@@ -172,15 +217,16 @@ async function settle(
     if (decision.action === "revoke" && !isFirst)
       ctx.log.info(`Revoking the old key of access ${access} after ${wholeSeconds(elapsed)}.`);
     if (decision.action !== "wait") return [decision, { ...facts, hasWaited: !isFirst }];
-    const [what, detail] = {
-      leaving: ["Pods to exit", workloadsOf(facts, "leaving")],
-      catchUp: ["Pods to restart or reload the Secret", workloadsOf(facts, "staying")],
-      unknown: ["the API server", "it does not respond"],
+    // Terminals cut the line, so it starts with what matters most.
+    const key = `the old key of access ${access} (${wholeSeconds(elapsed)})`;
+    const line = {
+      leaving: `${workloadsOf(facts, "leaving")}: waiting for the old Pods to exit before revoking ${key}`,
+      catchUp:
+        `${workloadsOf(facts, "staying")}: will lose access within two minutes, unless the Pods restart or reload ` +
+        `the Secret. Waiting before revoking ${key}.${isFirst ? preventionAdvice(facts) : ""}`,
+      unknown: `Waiting for the API server before revoking ${key}`,
     }[decision.reason];
-    progress[isFirst ? "reportNow" : "report"](
-      elapsed,
-      `Waiting for ${what} before revoking the old key of access ${access} (${wholeSeconds(elapsed)}): ${detail}`,
-    );
+    progress[isFirst ? "reportNow" : "report"](elapsed, line);
     await pause(pollMs);
   }
 }
@@ -210,6 +256,7 @@ function explain(
       ];
     case "upcoming":
     case "leaving": {
+      const slow = reason === "leaving" ? " If it is only slow, raise rotation.waitSeconds." : "";
       const postpone =
         reason === "leaving" && facts.listed === true
           ? " If this program contains the fix, raise rotation.overlapHours until it is applied."
@@ -217,14 +264,14 @@ function explain(
       return [
         "OldKeyHeld",
         `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}. Fix their ` +
-          `rollout or let it finish, then run \`pulumi up\` again.${postpone} ${revokeNow}`,
+          `rollout or let it finish, then run \`pulumi up\` again.${slow}${postpone} ${revokeNow}`,
       ];
     }
     case "staying":
       return [
         "OldKeyHeld",
         `because these workloads still use it: ${workloadsOf(facts, reason)}. Restart them or let them finish, ` +
-          `then run \`pulumi up\` again. ${revokeNow}` +
+          `then run \`pulumi up\` again.${preventionAdvice(facts)} ${revokeNow}` +
           (facts.listed === true
             ? ' If they reload the Secret, set rotation.whenInUse to "revoke".'
             : successor === ""
@@ -242,14 +289,28 @@ function explain(
   }
 }
 
+/** How later rotations can move the Pods that nothing restarts, as sentences with a leading space. */
+function preventionAdvice({ holders, secret }: GatheredFacts): string {
+  const workloads = typeof holders === "object" ? holders.staying.map(({ workload }) => workload) : [];
+  const canRollOut = workloads.some(
+    ({ kind, obstacle }) => obstacle === undefined && rollingKinds.some((known) => known.kind === kind),
+  );
+  const restart =
+    canRollOut && secret?.restartWorkloads !== true
+      ? " To restart them in later rotations, put podAnnotations in their Pod template, or set restartWorkloads on " +
+        "the AppBucket or AppDatabase."
+      : "";
+  const hasJob = workloads.some(({ obstacle }) => obstacle === "Job");
+  return restart + (hasJob ? " To let Jobs finish during later rotations, set rotation.overlapHours." : "");
+}
+
 function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFacts): void {
   const { holders, cause, error, secret } = facts;
   if (workloadsOf(facts) !== "") {
     const advice =
       cause === "removal"
         ? "They have no access until they restart with another key."
-        : "Restart them, unless they reload the Secret. To let Jobs finish during later rotations, set " +
-          "rotation.overlapHours.";
+        : `Restart them, unless they reload the Secret.${preventionAdvice(facts)}`;
     const text = `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}. ${advice}`;
     ctx.log.warn("access", access, withCode("OldKeyInUse", text));
   }

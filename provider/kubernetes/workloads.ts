@@ -81,6 +81,34 @@ export function workloadReader(
   };
 }
 
+/** The replicas of one of {@link rollingKinds}, as its status counts them. */
+export interface Replicas {
+  readonly wanted: number;
+  readonly available: number;
+  /** The available ones, without those that its rollout has yet to replace. */
+  readonly rolledOut: number;
+}
+
+export function replicasOf({ kind }: KubernetesKind, { metadata, spec, status }: KubernetesObject): Replicas {
+  const count = (object: unknown, ...path: string[]) => Number(fieldAt(object, ...path) ?? 0);
+  const [wanted, available, updated] =
+    kind === "DaemonSet"
+      ? [
+          count(status, "desiredNumberScheduled"),
+          count(status, "numberAvailable"),
+          count(status, "updatedNumberScheduled"),
+        ]
+      : [count(spec, "replicas"), count(status, "availableReplicas"), count(status, "updatedReplicas")];
+  if (count(status, "observedGeneration") < count(metadata, "generation"))
+    return { wanted, available, rolledOut: 0 };
+  // A Deployment runs old and new Pods side by side. The other kinds replace each Pod in its place.
+  const rolledOut =
+    kind === deploymentKind.kind
+      ? Math.max(0, available - (count(status, "replicas") - updated))
+      : Math.min(available, updated + count(spec, "updateStrategy", "rollingUpdate", "partition"));
+  return { wanted, available, rolledOut };
+}
+
 function controllerOf({ metadata: { ownerReferences = [] } }: KubernetesObject) {
   return ownerReferences.find(({ controller }) => controller === true) ?? ownerReferences[0];
 }

@@ -7,6 +7,7 @@ import { KeyedLock } from "../util/locks";
 import { Logger } from "../util/logger";
 import { AccessRecords } from "./access-records";
 import { ResourceRecords } from "./resource-records";
+import { Restarts } from "./restarts";
 import { DefaultClasses } from "./default-classes";
 import { DriverNames, Drivers } from "./drivers";
 import { ObjectUsage } from "./object-usage";
@@ -61,6 +62,7 @@ export class RunContext {
   // What the program declares and `diff` has planned, for the calls that do not receive it.
   readonly records = new ResourceRecords(this.steps, this.state);
   readonly accesses = new AccessRecords(this.steps);
+  readonly restarts = new Restarts();
   readonly formerBuckets = new FormerBuckets(this.records, this.log);
   /** The controller check by `<apiVersion>/<namespace>`. `null` means `allowController`. */
   readonly controllerChecks = new Map<string, string | null>();

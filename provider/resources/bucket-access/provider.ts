@@ -1,4 +1,6 @@
 import { withReplacedEntries } from "../../keys/replaced-entries";
+import { warnOfCutOff } from "../../keys/cut-off";
+import { completingRestart } from "../../keys/pending-restart";
 import { announceWaitingKeys } from "../../keys/waiting-list";
 import { hosted } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
@@ -34,6 +36,7 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
     async diff(_id, olds, news, step) {
       const result = { ...(await diff(ctx, withCheckedTerms(olds, news), news, step)) };
       if (step.reason !== "program") return result;
+      await warnOfCutOff(ctx, ctx.accesses.at(step.history), news.rotation);
       if ((olds.retiredAccounts ?? olds.__replaces) !== undefined && !result.replaces?.length) {
         const isKeyDue = await announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
         if (isKeyDue) result.changes = true;
@@ -63,8 +66,9 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
     },
 
     async delete(_id, olds, step) {
-      await requireRightsToRestart(ctx, ctx.accesses.at(step.history));
-      await store.delete(olds, () => remove(ctx, olds, step));
+      const record = ctx.accesses.at(step.history);
+      await requireRightsToRestart(ctx, record);
+      await completingRestart(ctx, record, () => store.delete(olds, () => remove(ctx, olds, step)));
     },
   });
 }

@@ -17,6 +17,8 @@ import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
 import { withReplacedEntries } from "../../keys/replaced-entries";
+import { warnOfCutOff } from "../../keys/cut-off";
+import { completingRestart } from "../../keys/pending-restart";
 import { revokeByEvidence, revokeKey, type RevokePermit } from "../../keys/revoke";
 import {
   deleteCall,
@@ -67,8 +69,10 @@ export function controlledProvider(
     check: (olds, news, history) => withReplacedEntries(ctx, history, check(ctx, model, olds, news, history)),
     async diff(_id, olds, news, step) {
       const result = await diff(ctx, model, olds, news, step);
-      if (step.reason === "program")
-        announceToSecret(recordOf(ctx, model, news, step.history), olds, news, result);
+      if (step.reason !== "program") return result;
+      const record = recordOf(ctx, model, news, step.history);
+      announceToSecret(record, olds, news, result);
+      await warnOfCutOff(ctx, record, news.rotation);
       return result;
     },
     async create(inputs, history) {
@@ -82,7 +86,9 @@ export function controlledProvider(
     read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
     async delete(_id, state, step) {
       await requireRights(state, step.history);
-      await lifecycle.delete(state, step);
+      await completingRestart(ctx, recordOf(ctx, model, state, step.history), () =>
+        lifecycle.delete(state, step),
+      );
     },
   });
   return hosted(ctx, operations);

@@ -1,54 +1,99 @@
-// Makes `restartWorkloads` resumable. The write that changes a Secret's data also marks it, until its workloads are restarted.
+// The part of `restartWorkloads` that belongs to the Secret: it marks the write, and chooses the step that restarts.
+import {
+  awaitRestart,
+  isMarked,
+  readPendingRestart,
+  removeMark,
+  restartMark,
+} from "../../keys/pending-restart";
+import { requireRestartRights } from "../../keys/restart";
+import { isRunning, listSecretUsers } from "../../keys/secret-users";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
-import { secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { requireRestartRights, restartSecretUsers } from "../../keys/restart";
-import { isRunning, listSecretUsers } from "../../keys/secret-users";
-import type { Logger } from "../../util/logger";
-import { sameValue } from "../../util/values";
+import { fieldAt, listAt, stringAt } from "../../kubernetes/fields";
+import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import type { AccessRecord, KeyPlan } from "../../run/access-records";
+import type { RunContext } from "../../run/context";
+import { containsUnknown, sameValue } from "../../util/values";
 import { managedPart } from "./adopted-secret";
 
 type Content = DataObjectContent & { readonly restartWorkloads?: boolean };
 
-/** The time with which the workloads are restarted. */
-const pendingAnnotation = "pulumi-cosi/restart-pending";
+/** Call from `check`, so that previews show it. */
+export function announceRestart(
+  ctx: RunContext,
+  olds: Partial<Content>,
+  news: Content,
+  key: KeyPlan | undefined,
+): void {
+  if (news.restartWorkloads !== true || olds.data === undefined || sameValue(olds.data, news.data)) return;
+  // Workloads start with a Secret that has moved.
+  if (olds.namespace !== news.namespace || olds.name !== news.name) return;
+  const condition = key?.isReplaced !== true && containsUnknown(news.data) ? ", if its data changes" : "";
+  ctx.log.info(`This update restarts the workloads that use ${describe(secretKind, news)}${condition}.`);
+}
 
 /** Returns the content to write, marked if the write requires a restart. */
 export async function withPendingRestart(client: KubernetesClient, content: Content): Promise<Content> {
   if (content.restartWorkloads !== true) return content;
   await requireRestartRights(client, content);
-  if (!(await changesData(client, content))) return content;
-  return {
-    ...content,
-    annotations: { ...content.annotations, [pendingAnnotation]: new Date().toISOString() },
-  };
-}
-
-async function changesData(client: KubernetesClient, content: Content): Promise<boolean> {
   const found = await client.get(secretKind, content);
-  if (found !== undefined)
-    return !sameValue(decoded(secretFormat, managedPart(found, content)), content.data);
+  if (found !== undefined && sameValue(decoded(secretFormat, managedPart(found, content)), content.data))
+    return content;
+  const users = await listSecretUsers(client, content);
   // Pods that wait for the Secret start by themselves. Running ones have the data of a deleted Secret.
-  return (await listSecretUsers(client, content)).some(isRunning);
+  if (found === undefined && !users.some(isRunning)) return content;
+  return { ...content, annotations: { ...content.annotations, ...restartMark(found, users) } };
 }
 
-/** Completes the restart that this write or an interrupted one has marked. */
-export async function finishRestart(
-  log: Logger,
+/**
+ * Continues the restart that this write or an interrupted one has marked.
+ *
+ * @param method Pulumi calls `create` and `update` before it updates the workloads, and `delete` afterwards.
+ * @param access The record of the component's key.
+ */
+export async function continueRestart(
+  ctx: RunContext,
   client: KubernetesClient,
   content: Content,
   written: KubernetesObject,
+  method: "create" | "update" | "delete",
+  access?: AccessRecord,
 ): Promise<void> {
-  const time = written.metadata.annotations?.[pendingAnnotation];
-  if (time === undefined) return;
-  if (content.restartWorkloads === true) await restartSecretUsers(log, client, content, time);
-  // Removing a field keeps the time of the last write, which separates the old Pods from the new ones.
-  await client.patch(secretKind, content, { metadata: { annotations: { [pendingAnnotation]: null } } });
+  if (!isMarked(written)) return;
+  if (content.restartWorkloads !== true) return removeMark(client, content);
+  // See `completingRestart`.
+  if (access?.replaced !== undefined && !ctx.restarts.deleted.has(access)) return;
+
+  const { hasDependents, hasOldKey } =
+    method === "delete" ? { hasDependents: false, hasOldKey: false } : await laterSteps(ctx, content);
+  // A wait here would hold back the dependents, which may bring the fix. The state lacks those of a new resource.
+  const mayWait = method !== "create" && !hasDependents && !hasOldKey;
+  const restart = await readPendingRestart(client, content, !mayWait);
+  const wait = { rotation: access?.current?.rotation, startedAt: Date.now() };
+  if (restart !== undefined) await awaitRestart(ctx, restart, mayWait ? wait : undefined);
+  if (!hasOldKey) await removeMark(client, content);
+}
+
+/** The steps that follow the Secret's: updates of its dependents, and the delete that a failed rotation has left. */
+async function laterSteps(ctx: RunContext, content: Content) {
+  const entries = await ctx.state.resources();
+  if (entries === undefined) return { hasDependents: true, hasOldKey: false };
+  const hasType = (entry: unknown, suffix: string) => stringAt(entry, "type")?.endsWith(suffix) === true;
+  const own = entries.find((entry) => hasType(entry, ":Secret") && stringAt(entry, "id") === pathOf(content));
+  const [urn, component] = [stringAt(own, "urn"), stringAt(own, "parent")];
+  const isSibling = (entry: unknown) => stringAt(entry, "parent") === component;
+  const dependsOnSecret = (entry: unknown) =>
+    listAt(entry, "dependencies").some((dependency) => dependency === urn || dependency === component);
+  return {
+    hasDependents: entries.some(dependsOnSecret),
+    hasOldKey: entries.some(
+      (entry) => isSibling(entry) && hasType(entry, "Access") && fieldAt(entry, "delete") === true,
+    ),
+  };
 }
 
 /** Makes the next update complete a restart, also after a refresh. */
-export function restartDrift({ metadata }: KubernetesObject): string[] {
-  return metadata.annotations?.[pendingAnnotation] === undefined
-    ? []
-    : ["its workloads are not restarted yet"];
+export function restartDrift(secret: KubernetesObject): string[] {
+  return isMarked(secret) ? ["its workloads are not restarted yet"] : [];
 }

@@ -53,7 +53,7 @@ import {
   type ChecksumInputs,
 } from "./app-secret-checksum";
 import { isOwnSecret, withStoredAdoptSecret } from "./app-secret-owner";
-import { finishRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
+import { announceRestart, continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError, requireAdoptable } from "./foreign-secret";
 import { planDatabaseSecret, databaseSecretKeys, type DatabaseSecretInputs } from "./app-secret-database";
 
@@ -126,7 +126,8 @@ export function createProvider(ctx: RunContext) {
         if (record.created !== true) await requireNoAdministratorEntry(ctx, found, content);
         return prepareAdoptedWrite(ctx.log, client, [found, record], content, olds);
       });
-      await finishRestart(ctx.log, client, content, live);
+      const access = ctx.accesses.at(inputs.resource);
+      await continueRestart(ctx, client, content, live, olds === undefined ? "create" : "update", access);
       return outputsOf({ ...written, ...recordOf(live), drift: [] });
     } catch (error) {
       // An update that wrote nothing keeps the old state. A failed create may have left the Secret.
@@ -167,6 +168,7 @@ export function createProvider(ctx: RunContext) {
         { ...contentOf(inputs), kubernetes: inputs.kubernetes },
         olds,
       );
+      announceRestart(ctx, olds, inputs, plan);
       return { ...inputs, ...planChecksum(olds, inputs, plan) };
     },
 
@@ -268,7 +270,7 @@ async function handBack(
     }
     await write(removed, since === undefined ? {} : { [overwrittenAnnotation]: since });
     ctx.log.info(`Restored ${describe(secretKind, removed)}, which a failed update had overwritten.`);
-  } else await finishRestart(ctx.log, client, declared, found);
+  } else await continueRestart(ctx, client, declared, found, "delete");
   if (since === undefined) return;
   await waitForReaders(ctx, removed, since);
   await write({ annotations: { [overwrittenAnnotation]: since } });
@@ -325,6 +327,7 @@ async function revertAdoption(
   } catch (error) {
     const own = { ...contentOf(removed), data: writtenData(found, removed) };
     await rewrite(ctx, client, removed, own, { annotations: mark }).catch((failure: unknown) => {
+      if (failure instanceof RejectedError && failure.errorCode === "WorkloadUnavailable") return;
       const text = "may have its earlier values. To keep the component, run `pulumi up --refresh` with it.";
       ctx.log.warn("Secret", pathOf(removed), `${text} ${errorDetail(failure)}`);
     });
@@ -349,7 +352,7 @@ async function rewrite(
   });
   // Times have whole seconds, and a Pod that starts in the second of this write counts as holding the removed key.
   if (restartDrift(written).length > 0) await pause(1000);
-  await finishRestart(ctx.log, client, marked, written);
+  await continueRestart(ctx, client, marked, written, "delete");
 }
 
 /** The removed key is revoked next. Only this check can tell its Pods from those with the restored key. */

@@ -131,9 +131,9 @@ interface AccessCodes {
   AccessInterrupted: never;
   /** Warning: an access with `additionalBuckets` gets another `bucket`. That is a move, so its old key is revoked without an overlap, also for the buckets that stay. Let the update restart its workloads, or move them to a second access first. */
   FirstBucketChanged: never;
-  /** Workloads still use an old key, so it was not revoked or reissued. Fix their rollout or restart them, then run `pulumi up`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
+  /** Workloads still use an old key, so it was not revoked or reissued. Fix their rollout or restart them, then run `pulumi up`. For a slow rollout, raise `rotation.waitSeconds`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
   OldKeyHeld: never;
-  /** Warning: the named workloads started with a key that is now revoked. Restart them, and set `rotation.overlapHours` if they are Jobs. */
+  /** Warning: the named workloads started with a key that is now revoked. Restart them. For later rotations, use `podAnnotations` or `restartWorkloads`, or for Jobs `rotation.overlapHours`. */
   OldKeyInUse: never;
   /** Warning: a key was revoked without waiting for its Pods, because they could not be listed. Allow `list` on Pods in the Secret's namespace. */
   PodsUnchecked: never;
@@ -209,6 +209,10 @@ interface ClaimCodes {
   RestartFailed: never;
   /** Warning: `restartWorkloads` cannot roll out the named workloads. Replace their Pods yourself, or set `rotation.overlapHours` to let Jobs finish. */
   NotRestarted: never;
+  /** Warning: a new `rotation.trigger` revokes the old key even under Pods that use it. Set `restartWorkloads`, or put `podAnnotations` in their Pod template. If the application rereads its Secret, set `rotation.whenInUse` to `"revoke"`. */
+  RestartNeeded: never;
+  /** A workload that `restartWorkloads` restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` for a slow rollout, then run `pulumi up`. */
+  WorkloadUnavailable: never;
   /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. */
   AdoptionFailed: never;
   /** The change cannot be applied to an existing or adopted claim. Revert it, or declare a new claim. */

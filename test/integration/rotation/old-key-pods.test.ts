@@ -154,7 +154,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
     const waits = new Promise<void>((resolve) => {
       ctx.log.redirect((line) => {
         lines.push(line);
-        if (line.startsWith("Waiting")) resolve();
+        if (line.includes("before revoking")) resolve();
       });
     });
     const done = revoke();

@@ -5,12 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { KubernetesClient } from "../../../provider/kubernetes/client";
 import { fieldAt } from "../../../provider/kubernetes/fields";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
-import {
-  deploymentKind,
-  podKind,
-  secretKind,
-  type KubernetesObject,
-} from "../../../provider/kubernetes/object";
+import { podKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { rollingKinds } from "../../../provider/kubernetes/workloads";
 import * as controlledAccess from "../../../provider/resources/controller/bucket-access";
 import * as controlledClaim from "../../../provider/resources/controller/object-bucket-claim";
@@ -76,8 +71,9 @@ describe("restartWorkloads [DATA-015]", function () {
         metadata: { namespace, name, ...ownedBy(kind, name) },
         spec: common,
       });
+    const revision = kind === "DaemonSet" ? { "pod-template-generation": "1" } : {};
     for (const pod of [`${name}-0`, `${name}-1`])
-      await addPod(pod, { annotations, ...ownedBy(owner, name) }, template.spec);
+      await addPod(pod, { annotations, labels: revision, ...ownedBy(owner, name) }, template.spec);
   }
 
   /** The number of changes to each workload that has any. */
@@ -110,7 +106,6 @@ describe("restartWorkloads [DATA-015]", function () {
     await addWorkload("StatefulSet", "db");
     await addWorkload("DaemonSet", "agent");
     await addWorkload("Deployment", "unrelated", { uses: "logs" });
-    await addWorkload("Deployment", "annotated", { annotations: { "checksum.pulumi-cosi/photos": "1" } });
     await addWorkload("Deployment", "spread", { annotations: { "checksum.pulumi-cosi/logs": "1" } });
     await addWorkload("Deployment", "frozen", { spec: { paused: true } });
     await addWorkload("StatefulSet", "manual", { spec: { updateStrategy: { type: "OnDelete" } } });
@@ -132,6 +127,16 @@ describe("restartWorkloads [DATA-015]", function () {
       ],
     );
     assert.deepEqual(await api.client.list(podKind, { namespace }), pods);
+  });
+
+  it("restarts a workload with podAnnotations only if no later step of the update can roll it out", async () => {
+    await addWorkload("Deployment", "annotated", { annotations: { "checksum.pulumi-cosi/photos": "1" } });
+    // Kubernetes records whole seconds.
+    await pause(1000);
+    await new ReplacedResource(provider).up(program("second"));
+    assert.deepEqual(await restarts(), { web: 1 });
+    await secret.up(program("third"));
+    assert.equal((await restarts())["annotated"], 1);
   });
 
   it("restarts nothing without the input, when it is set, or when only a label changes", async () => {
@@ -161,21 +166,6 @@ describe("restartWorkloads [DATA-015]", function () {
     ];
     await api.client.patchStatus(podKind, { namespace, name: "web-0" }, { containerStatuses });
     assert.deepEqual(await recreate(), { web: 1 });
-  });
-
-  it("names a workload whose operator reverts the restart", async () => {
-    for (const name of ["reverted", "tolerated"])
-      await addWorkload("Deployment", name, { metadata: ownedBy("App", name, "example.com/v1") });
-    const fakeOperator = async () => {
-      await until("the restart", async () => "reverted" in (await restarts()));
-      await api.client.patch(
-        deploymentKind,
-        { namespace, name: "reverted" },
-        { spec: { template: { metadata: { annotations: null } } } },
-      );
-    };
-    const [warnings] = await Promise.all([secret.up(program("second")), fakeOperator()]);
-    assert.match(warnings.join(), /cannot restart Deployment \S+\/reverted \(reverted by its operator\)\./);
   });
 
   describe("after an update that restarted only one of two workloads", () => {

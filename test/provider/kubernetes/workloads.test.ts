@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { deploymentKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { workloadReader } from "../../../provider/kubernetes/workloads";
+import { replicasOf, workloadReader } from "../../../provider/kubernetes/workloads";
 
 describe("the workload of a Pod, with a fake client", () => {
   const podOf = (kind: string, labels = {}, owner = "web", creationTimestamp = "2100-01-01T00:00:00Z") => ({
@@ -89,4 +89,35 @@ describe("the workload of a Pod, with a fake client", () => {
   it("does not take a failed read for an idle workload", async () => {
     await assert.rejects(read(failing(503, "ServiceUnavailable"), stateful), /KubernetesUnavailable/);
   });
+});
+
+describe("the replicas that a rollout has made available", () => {
+  const counts = (replicas: number, updatedReplicas: number, availableReplicas: number) => ({
+    replicas,
+    updatedReplicas,
+    availableReplicas,
+  });
+  const partition = { updateStrategy: { rollingUpdate: { partition: 1 } } };
+  const daemons = { desiredNumberScheduled: 2, updatedNumberScheduled: 1, numberAvailable: 2 };
+  for (const [title, kind, status, rolledOut, spec = {}] of [
+    ["a finished Deployment", "Deployment", counts(2, 2, 2), 2],
+    ["a Deployment whose old Pods are the available ones", "Deployment", counts(4, 2, 2), 0],
+    ["a status from before the change", "Deployment", { ...counts(2, 2, 2), observedGeneration: 1 }, 0],
+    ["a StatefulSet halfway", "StatefulSet", counts(2, 1, 2), 1],
+    ["a StatefulSet at its partition", "StatefulSet", counts(2, 1, 2), 2, partition],
+    ["a DaemonSet halfway", "DaemonSet", daemons, 1],
+  ] as const) {
+    it(`are ${rolledOut} for ${title}`, () => {
+      const object = {
+        metadata: { name: "web", generation: 2 },
+        spec: { replicas: 2, ...spec },
+        status: { observedGeneration: 2, ...status },
+      };
+      assert.deepEqual(replicasOf({ ...deploymentKind, kind }, object), {
+        wanted: 2,
+        available: 2,
+        rolledOut,
+      });
+    });
+  }
 });

@@ -5,6 +5,7 @@ import type { KeyHistory } from "./holders/key-history";
 import { workloadName } from "./model/declarations";
 import { adoptionInvariants, existingData } from "./model/adopted-secrets";
 import { keyInvariants } from "./model/held-keys";
+import { restartInvariants } from "./model/restarts";
 import { invariants } from "./model/invariants";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
 import { recordHazards, recoveryInvariants } from "./model/recovery";
@@ -112,6 +113,7 @@ export class InvariantChecker {
     };
     for (const [invariant, violations] of Object.entries({
       ...keyInvariants,
+      ...restartInvariants,
       ...recoveryInvariants,
       ...adoptionInvariants,
       ...invariants,

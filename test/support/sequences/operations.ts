@@ -283,6 +283,11 @@ export const holderOperations = {
       for (const application of applications) application.restart();
     }),
   ),
+  "stall-pods": operation("admin", { holders: 1 }, {}, (session) =>
+    session.changeTimeline(({ applications }) => {
+      for (const application of applications) application.stalls = true;
+    }),
+  ),
   "repair-pods": operation("admin", { holders: 1 }, {}, (session) =>
     session.changeTimeline(({ applications }) => {
       for (const application of applications) application.stalls = false;

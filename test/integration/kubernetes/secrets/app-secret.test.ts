@@ -168,7 +168,7 @@ describe("the Secret of an AppBucket", function () {
       const done = revert();
       const waiting = new Promise<string>((resolve) => {
         ctx.log.redirect((line) => {
-          if (line.startsWith("Waiting")) resolve(line);
+          if (/waiting for/i.test(line)) resolve(line);
         });
       });
       assert.match(await Promise.race([waiting, done.then(() => "")]), /ReplicaSet \S+deleted/);

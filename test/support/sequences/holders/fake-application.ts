@@ -3,8 +3,18 @@ import { fieldAt, stringsAt } from "../../../../provider/kubernetes/fields";
 import type { KubernetesObject } from "../../../../provider/kubernetes/object";
 import { timestamp, type FakeApiServer } from "../memory/fake-api-server";
 
-/** What changes the Pod template when the key changes. A Job has no rollout, whatever happens to its template. */
-export const applicationKinds = ["annotated", "reloader", "slow-reloader", "plain", "job"] as const;
+/**
+ * What changes the Pod template when the key changes. A Job has no rollout, whatever happens to its template.
+ * `recreate` is `plain` with the strategy `Recreate`.
+ */
+export const applicationKinds = [
+  "annotated",
+  "reloader",
+  "slow-reloader",
+  "plain",
+  "job",
+  "recreate",
+] as const;
 export type ApplicationKind = (typeof applicationKinds)[number];
 
 /** `<account> <secret>`. */
@@ -70,6 +80,20 @@ export class FakeApplication {
     });
   }
 
+  /** It has a ready Pod that is not terminating. */
+  get isAvailable(): boolean {
+    return this.#pods.some(({ isReady, exitsAt }) => isReady === true && exitsAt === undefined);
+  }
+
+  /** Its newest Pod is not ready yet. */
+  get isRollingOut(): boolean {
+    return this.template !== undefined && this.#pods.at(-1)?.isReady !== true;
+  }
+
+  get restartedAt(): unknown {
+    return fieldAt(this.template, "metadata", "annotations", "kubectl.kubernetes.io/restartedAt");
+  }
+
   get template(): Template | undefined {
     return fieldAt(this.#object, "spec", "template") as Template | undefined;
   }
@@ -84,7 +108,7 @@ export class FakeApplication {
       metadata: { labels, annotations: { ...Object.fromEntries(others), ...annotations } },
       spec: { containers: [{ name: "main", envFrom }] },
     };
-    const strategy = { type: "RollingUpdate" };
+    const strategy = { type: this.kind === "recreate" ? "Recreate" : "RollingUpdate" };
     const spec = { replicas: 1, selector: { matchLabels: labels }, strategy, template };
     this.server.put(this.#plural, { ...this.#type, metadata: this.#metadata(this.name), spec });
   }
@@ -109,8 +133,11 @@ export class FakeApplication {
     const now = Date.now();
     this.#reload(now);
     const { template } = this;
-    if (template !== undefined && !isDeepStrictEqual(template, this.#pods.at(-1)?.template))
-      this.#pods.push({ revision: ++this.#revision, template, createdAt: now });
+    if (template !== undefined && !isDeepStrictEqual(template, this.#pods.at(-1)?.template)) {
+      if (this.kind === "recreate") for (const pod of this.#pods) pod.exitsAt ??= now + drainMs;
+      if (this.kind !== "recreate" || this.#pods.length === 0)
+        this.#pods.push({ revision: ++this.#revision, template, createdAt: now });
+    }
     for (const pod of this.#pods.filter(({ exitsAt }) => exitsAt === undefined)) {
       const login = this.#loginFor(pod.template);
       if (login !== undefined && now >= pod.createdAt + startMs) pod.started ??= { at: now, login };
@@ -193,7 +220,7 @@ export class FakeApplication {
       status: {
         observedGeneration: fieldAt(object.metadata, "generation"),
         replicas: active.length,
-        updatedReplicas: 1,
+        updatedReplicas: Math.min(1, active.length),
         readyReplicas: ready,
         availableReplicas: ready,
       },

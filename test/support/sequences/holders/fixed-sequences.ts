@@ -137,6 +137,21 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     start-pods of=a kind=job; change-mode slot=a mode=rw; up`,
     "killed 0, succeeded 0, succeeded 1",
   ),
+  "keep a routine key while restartWorkloads has left a workload down": staging(
+    `add slot=a app; toggle-restart of=a; up; start-pods of=a kind=recreate; stall-pods
+    change-mode slot=a mode=ro; up-once; up-once; repair-pods; up`,
+    "failed 1, failed 1, succeeded 0",
+  ),
+  "revoke a leaked key, and fail, while restartWorkloads has left a workload down": staging(
+    `add slot=a app; toggle-restart of=a; up; start-pods of=a kind=recreate; stall-pods
+    change-trigger of=a; up-once; up-once; repair-pods; up`,
+    "failed 0, failed 0, succeeded 0",
+  ),
+  "wait for a restarted workload although its key has an overlap": staging(
+    `add slot=a app; toggle-restart of=a; set-rotation of=a overlap=24; up; start-pods of=a kind=recreate
+    change-trigger of=a; up; stall-pods; change-trigger of=a; up-once`,
+    "succeeded 1, failed 2",
+  ),
   "keep a held key when --replace comes with a change of rights": staging(
     `${app}; start-pods of=a kind=plain; change-limit slot=a limit=prefix; up-replace slot=a role=main`,
     "failed 0",

@@ -20,7 +20,7 @@ import {
   type Run,
   type StackModel,
 } from "../model/world";
-import { loginIn, type Holder, type Login } from "./fake-application";
+import { loginIn, type FakeApplication, type Holder, type Login } from "./fake-application";
 import { accountOf, type Ending, type Timeline } from "./timeline";
 
 /** What the programs have asked for since a key reached its Secret. A failed update may or may not have applied it. */
@@ -45,6 +45,9 @@ export interface KeyEvents {
   readonly startedAt: number;
   readonly holdersBefore: readonly Holder[];
   readonly holdersAfter: readonly Holder[];
+  /** The applications that `restartWorkloads` has restarted in this run, and that were available before it. */
+  readonly restarted: readonly { readonly name: string; readonly isAvailable: boolean }[];
+  readonly hasUnfinishedRollout: boolean;
   readonly ended: readonly (OldKey & Ending)[];
   /** Still valid, but no longer in a Secret. */
   readonly kept: readonly OldKey[];
@@ -76,6 +79,8 @@ export class KeyHistory {
   /** `undefined` after the import of a state that lacks the account, and in a store that is gone. */
   readonly #stackOf = new Map<Login, StackModel | undefined>();
   #start = { startedAt: 0, holdersBefore: [] as Holder[], validBefore: [] as string[] };
+  /** The last restart of each application that was available at the start of the run. */
+  #restarts = new Map<FakeApplication, unknown>();
 
   constructor(readonly timeline: Timeline) {}
 
@@ -90,6 +95,8 @@ export class KeyHistory {
       holdersBefore: timeline.holders,
       validBefore: timeline.valid.map(accountOf),
     };
+    const available = timeline.applications.filter(({ isAvailable }) => isAvailable);
+    this.#restarts = new Map(available.map((application) => [application, application.restartedAt]));
   }
 
   endRun(run: Pick<Run, "stack" | "command" | "result" | "stateAfter">): KeyEvents {
@@ -121,6 +128,10 @@ export class KeyHistory {
     return {
       ...this.#start,
       holdersAfter: timeline.holders,
+      restarted: [...this.#restarts].flatMap(([{ name, isAvailable, restartedAt }, before]) =>
+        restartedAt === before ? [] : { name, isAvailable },
+      ),
+      hasUnfinishedRollout: timeline.applications.some(({ isRollingOut }) => isRollingOut),
       ended: keys.flatMap((key) =>
         timeline.endings.filter(({ login }) => login === key.login).map((ending) => ({ ...key, ...ending })),
       ),

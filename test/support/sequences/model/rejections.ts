@@ -76,6 +76,11 @@ const reasons: Readonly<Record<string, Reason>> = {
     applies: mayFailForHolders,
   },
 
+  "a restarted workload is not available": {
+    error: /\[WorkloadUnavailable\]/,
+    applies: ({ keys }) => keys?.hasUnfinishedRollout === true,
+  },
+
   "a step or a call fails": {
     error: /the injected fault/,
     applies: ({ command }) => (command.stepFault ?? command.outage) !== undefined,

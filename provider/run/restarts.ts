@@ -1,0 +1,19 @@
+/** The restarts of one workload in this run. */
+export interface RestartAttempts {
+  /** The values that were written to its Pod template. */
+  readonly annotation?: string | undefined;
+  readonly label?: string | undefined;
+  /** A copy of the workload with a lower generation lacks the last write. Infinite while that write is in flight. */
+  readonly generation: number;
+  readonly at: number;
+}
+
+/** What `restartWorkloads` has done in this run. All Secrets share it, so that a workload restarts once. */
+export class Restarts {
+  /** By the workload's cluster, kind and path. */
+  readonly attempts = new Map<string, RestartAttempts>();
+  /** The workloads that a warning has named, each with its Secret. */
+  readonly reported = new Set<string>();
+  /** The records of the accesses of which Pulumi has deleted an entry. */
+  readonly deleted = new WeakSet<object>();
+}
