@@ -29,7 +29,7 @@ export function announceRestart(
   if (news.restartWorkloads !== true || olds.data === undefined || sameValue(olds.data, news.data)) return;
   // Workloads start with a Secret that has moved.
   if (olds.namespace !== news.namespace || olds.name !== news.name) return;
-  const condition = key?.isReplaced !== true && containsUnknown(news.data) ? ", if its data changes" : "";
+  const condition = key?.change !== "replaced" && containsUnknown(news.data) ? ", if its data changes" : "";
   ctx.log.info(`This update restarts the workloads that use ${describe(secretKind, news)}${condition}.`);
 }
 
