@@ -13,6 +13,9 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   });
 }
 
+// A driver's process and a forwarded port do not keep Node.js running, so a command that waits for one would exit with 0.
+const running = setInterval(() => undefined, 60_000);
+
 runCommandLine(args, {
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
@@ -21,15 +24,19 @@ runCommandLine(args, {
   environment: process.env,
   folder: process.cwd(),
   interrupt: interrupt.signal,
-}).then(
-  (code) => {
-    // process.exit would truncate output that is written to a pipe.
-    process.exitCode = code;
-  },
-  (error: unknown) => {
-    process.stderr.write(
-      `pulumi-cosi: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`,
-    );
-    process.exitCode = exitCodes.cannotRun;
-  },
-);
+})
+  .finally(() => {
+    clearInterval(running);
+  })
+  .then(
+    (code) => {
+      // process.exit would truncate output that is written to a pipe.
+      process.exitCode = code;
+    },
+    (error: unknown) => {
+      process.stderr.write(
+        `pulumi-cosi: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`,
+      );
+      process.exitCode = exitCodes.cannotRun;
+    },
+  );
