@@ -2,14 +2,31 @@
 import { pathOf } from "../kubernetes/object";
 import type { Account, KeyNotes, UnlistedKey, WorkloadSecret } from "../run/access-records";
 import { select } from "../util/select";
+import { plain, secretOutput } from "../util/values";
 import type { GatheredFacts } from "./facts";
 import type { WaitingKey } from "./waiting-key";
+
+export interface StoredNotes {
+  __keyNotes?: string;
+}
 
 /** A key of an entry that is replaced, but not deleted yet. */
 export interface ReplacedKey<Key extends WaitingKey> {
   readonly account: Account<Key>;
   readonly key: Key;
   readonly isFromNotes?: boolean;
+}
+
+/** One secret string, because the notes have a kubeconfig, and any name in them may be secret in the program. */
+export function notesOutput(notes: KeyNotes | undefined): StoredNotes {
+  return notes === undefined ? {} : { __keyNotes: secretOutput(JSON.stringify(notes)) };
+}
+
+export function notesIn<Key extends WaitingKey>({
+  __keyNotes: text,
+}: StoredNotes): KeyNotes<Key> | undefined {
+  // An operation passes its own outputs too, in which the string is still marked as secret.
+  return text === undefined ? undefined : (JSON.parse(plain(text) as string) as KeyNotes<Key>);
 }
 
 /** A renamed component keeps the default name of its Secret, so the declared name does not replace the earlier ones. */

@@ -11,6 +11,7 @@ import { listAt, fieldAt, stringAt } from "../../kubernetes/fields";
 import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
 import { isWrittenFor } from "../../keys/holders";
 import { permitReissue } from "../../keys/revoke";
+import { notesIn } from "../../keys/key-notes";
 import { waitingKeysOf } from "../../keys/waiting-key";
 import { ownersOf } from "../driver/store-record";
 import { select } from "../../util/select";
@@ -64,7 +65,7 @@ export function accountOf(
       terms: access.__waitingTerms?.[old.name] ?? key.terms,
       ...old,
     })),
-    notes: access.__keyNotes,
+    notes: notesIn(access),
   };
 }
 

@@ -20,8 +20,8 @@ import { stateFormatFor } from "../../pulumi/state-format";
 import { isBundledPostgresDriver } from "../deployment/identity";
 import { hasNewerSettings } from "../../driver/settings";
 import { objectsOutput } from "../../lifecycle/objects";
+import type { StoredNotes } from "../../keys/key-notes";
 import type { WaitingKey } from "../../keys/waiting-key";
-import type { KeyNotes } from "../../run/access-records";
 import type { OwnedObject } from "../../run/ownership";
 import { keyPrefixOf } from "./enforced-rights";
 import { adopted, maskExisting } from "./existing-account";
@@ -59,7 +59,7 @@ export interface WaitingAccount extends WaitingKey {
   readonly tokens?: readonly WaitingToken[];
 }
 
-export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<ProtocolOutputs> {
+export interface AccessOutputs extends CheckedInputs, GrantedAccount, StoredNotes, Partial<ProtocolOutputs> {
   credentials: Credentials | CredentialEntries | null;
   checksum: string | null;
   /** Differences that a refresh found. The next `up` repairs them. */
@@ -75,7 +75,6 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<Pr
    * secret, and `review` and `inventory` could not read it.
    */
   __waitingTerms?: Readonly<Record<string, WaitingAccount["terms"]>>;
-  __keyNotes?: KeyNotes<WaitingAccount>;
   /** Absent for deployments, for the children of components, and in older states. */
   secretData?: Record<string, string> | null;
   schemaVersion: number;

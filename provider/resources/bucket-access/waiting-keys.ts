@@ -2,6 +2,7 @@
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../../driver/call/outcome";
 import { inheritWaitingKeys, updateWaitingKeys, type KeyList, type Revoker } from "../../keys/waiting-list";
+import { notesIn, notesOutput } from "../../keys/key-notes";
 import { withProperties } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
 import { firstAccountOf } from "../../run/resource-id";
@@ -154,7 +155,7 @@ function withList<Outputs extends object>(
   given: Outputs,
   { waitingKeys, notes }: KeyList<WaitingAccount>,
 ): Outputs {
-  const outputs = { ...given, ...(notes && { __keyNotes: secretOutput(notes) }) };
+  const outputs = { ...given, ...notesOutput(notes) };
   if (waitingKeys.length === 0) return outputs;
   const parts = waitingKeys.map(({ terms, ...key }) => ({ key, terms }));
   return {
@@ -166,8 +167,8 @@ function withList<Outputs extends object>(
 
 /** A refresh keeps the stored form, so that it reports no change. */
 export function withSecretTerms(given: AccessOutputs): AccessOutputs {
-  const { retiredAccounts, __waitingTerms, __keyNotes: notes } = given;
-  const outputs = withList(given, { waitingKeys: [], notes });
+  const { retiredAccounts, __waitingTerms } = given;
+  const outputs = { ...given, ...notesOutput(notesIn(given)) };
   if (retiredAccounts === undefined) return outputs;
   return {
     ...outputs,

@@ -1,6 +1,7 @@
 import { pathOf } from "../../kubernetes/object";
 import type { Account } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
+import { notesIn } from "../../keys/key-notes";
 import { waitingKeysOf } from "../../keys/waiting-key";
 import type { ControlledInputs, ControlledOutputs, WaitingObject } from "./state";
 import { identifyControlled } from "../../run/resource-id";
@@ -40,6 +41,6 @@ export function accountOf(
     ],
     credentials: access.ready === true ? { login, areIn, key } : undefined,
     waitingKeys: waitingKeysOf(access),
-    notes: access.__keyNotes,
+    notes: notesIn(access),
   };
 }

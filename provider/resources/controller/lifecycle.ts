@@ -16,6 +16,7 @@ import { stateFormat } from "../../pulumi/state-format";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
+import { notesIn, notesOutput } from "../../keys/key-notes";
 import { withReplacedEntries } from "../../keys/replaced-entries";
 import { warnOfCutOff } from "../../keys/cut-off";
 import { completingRestart } from "../../keys/pending-restart";
@@ -584,7 +585,7 @@ function listed({
 }: KeyList<WaitingObject>): Pick<ControlledOutputs, "retiredAccounts" | "__keyNotes"> {
   return {
     ...(waitingKeys.length > 0 && { retiredAccounts: waitingKeys }),
-    ...(notes && { __keyNotes: notes }),
+    ...notesOutput(notes),
   };
 }
 
@@ -593,11 +594,11 @@ function identity({ metadata: { uid = "", name, annotations } }: KubernetesObjec
 }
 
 function withSecrets(outputs: ControlledOutputs): ControlledOutputs {
-  const { kubernetes, credentials, endpoint, __keyNotes: notes } = outputs;
+  const { kubernetes, credentials, endpoint } = outputs;
   return {
     ...outputs,
     kubernetes: targetOutput(kubernetes),
-    ...(notes && { __keyNotes: secretOutput(notes) }),
+    ...notesOutput(notesIn(outputs)),
     ...(credentials && { credentials: secretOutput(credentials) }),
     ...(endpoint === undefined ? {} : { endpoint: addressOutput(endpoint) }),
   };

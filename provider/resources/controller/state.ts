@@ -1,7 +1,7 @@
 import type { Credentials } from "../../contracts/credentials/credentials";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { ReplacingInputs } from "../../keys/replaced-entries";
-import type { KeyNotes } from "../../run/access-records";
+import type { StoredNotes } from "../../keys/key-notes";
 import type { RotationSchedule, WaitingKey } from "../../keys/waiting-key";
 import type { DeleteStep, History, Options } from "../../run/steps";
 
@@ -84,7 +84,7 @@ export interface WaitingObject extends WaitingKey {
   readonly uid: string;
 }
 
-export interface ControlledOutputs extends ControlledInputs, Provisioned {
+export interface ControlledOutputs extends ControlledInputs, Provisioned, StoredNotes {
   schemaVersion: number;
   uid: string;
   /** `name`, with a suffix after a rotation. */
@@ -103,7 +103,6 @@ export interface ControlledOutputs extends ControlledInputs, Provisioned {
   editedClass?: string;
   /** The waiting keys, oldest first. Absent if there are none. */
   retiredAccounts?: readonly WaitingObject[];
-  __keyNotes?: KeyNotes<WaitingObject>;
   drift?: string[];
 }
 

@@ -193,6 +193,46 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
     });
   });
 
+  it("fails one update for podAnnotations that another stack deploys, and then keeps a waiting key", async () => {
+    const stack = await createStack();
+    const declare = (accessMode: string) => {
+      stack.write(`import * as cosi from "pulumi-cosi";
+const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+new cosi.AppBucket("ledger", { namespace: "shop", driver, accessMode: "${accessMode}", rotation: { waitSeconds: 0 } });`);
+    };
+    declare("rw");
+    await stack.up();
+    const { users } = await contents();
+    const app = { name: "app", image: "app" };
+    const { metadata } = await cluster.client.create(podKind, {
+      metadata: {
+        namespace: "shop",
+        name: "ledger",
+        annotations: { "checksum.pulumi-cosi/ledger": "copied" },
+        ownerReferences: [{ apiVersion: "example.com/v1", kind: "Rollout", name: "ledger", uid: "1" }],
+      },
+      spec: { containers: [{ ...app, envFrom: [{ secretRef: { name: "ledger" } }] }] },
+    });
+    const state = { running: { startedAt: fieldAt(metadata, "creationTimestamp") } };
+    const containerStatuses = [{ ...app, imageID: "", ready: true, restartCount: 0, state }];
+    await cluster.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses });
+    const addedUsers = async () => (await contents()).users.length - users.length;
+
+    declare("ro");
+    const up = ["up", "--yes", "--skip-preview"];
+    assert.match(await stack.fail(up), /OldKeyHeld.*Rollout shop\/ledger/);
+    assert.match(await stack.succeed([...up, "--refresh"]), /OldKeyValid.*Rollout shop\/ledger/);
+    assert.equal(await addedUsers(), 1);
+    await cluster.client.delete(podKind, metadata);
+    await stack.succeed(["preview", "--save-plan", "plan.json"]);
+    assert.match(
+      await stack.succeed([...up, "--plan", "plan.json"]),
+      /old account \S+ of access ledger is revoked/,
+    );
+    assert.equal(await addedUsers(), 0);
+    await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
+  });
+
   it("changes the class of a rotating access, announces the gap, and revokes a waiting key too", async () => {
     const claimed = (className: string, trigger: number) =>
       program(`
