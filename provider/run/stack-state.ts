@@ -9,7 +9,7 @@ const exportTimeoutMs = 120_000;
 
 /**
  * The stack's other resources, which the provider protocol does not carry. Reading them starts the CLI, so use this
- * only before a rare step that could lose data or a key.
+ * only before a step that could lose data or a key, and never in a run that changes nothing.
  */
 export class StackState {
   /** The URNs, below the stack, that new or replaced resources of the program have as aliases. */
@@ -17,7 +17,11 @@ export class StackState {
   /** The program's resources, by URN below the stack. `namesNewData`: without its state, it would get a new bucket. */
   readonly declared = new Map<
     string,
-    { readonly aliases: readonly string[]; readonly namesNewData: boolean }
+    {
+      readonly aliases: readonly string[];
+      readonly parentAliases?: readonly string[];
+      readonly namesNewData: boolean;
+    }
   >();
   /** `<organization>/<project>/<stack>`, once a resource of the program has passed it. */
   name: string | undefined;
@@ -58,8 +62,11 @@ export class StackState {
     const stack = name ?? cli?.stack;
     const args = ["stack", "export", "--non-interactive", ...(stack ? [`--stack=${stack}`] : [])];
     const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" };
-    const options = { env, timeout: exportTimeoutMs, maxBuffer: Infinity };
-    const { stdout } = await promisify(execFile)(cli?.command ?? "pulumi", args, options);
+    // A provider runs in the folder of `main`, but a relative backend URL starts at the CLI's.
+    const options = { cwd: cli?.folder, env, timeout: exportTimeoutMs, maxBuffer: Infinity };
+    const run = () => promisify(execFile)(cli?.command ?? "pulumi", args, options);
+    // A file backend is unreadable for a moment while the update writes a checkpoint.
+    const { stdout } = await run().catch(run);
     const deployment = fieldAt(JSON.parse(stdout), "deployment");
     const resources = isRecord(deployment) ? (deployment["resources"] ?? []) : undefined;
     if (!Array.isArray(resources)) return undefined;

@@ -8,6 +8,8 @@ export interface RunningCli {
   readonly command: string;
   /** Its `--stack` option. Without one, it works on the selected stack. */
   readonly stack: string | undefined;
+  /** Its working directory, if that can be read. */
+  readonly folder: string | undefined;
 }
 
 /** Searches this process's ancestors. Pulumi does not pass its path to a provider, and need not be on `PATH`. */
@@ -18,7 +20,8 @@ export async function findRunningCli(): Promise<RunningCli | undefined> {
       const program = await table.program(pid);
       if (!/^pulumi([-_]?v?[\d.]+)?$/.test(basename(program))) continue;
       const command = isAbsolute(program) ? program : basename(program);
-      return { command, stack: stackOption(await table.args(pid)) };
+      const folder = await table.folder(pid).catch(() => undefined);
+      return { command, stack: stackOption(await table.args(pid)), folder };
     }
   } catch {
     // The search has reached another user's process, or the system has no process table that it can read.
@@ -35,18 +38,25 @@ interface ProcessTable {
   parent(pid: number): Promise<number>;
   program(pid: number): Promise<string>;
   args(pid: number): Promise<string[]>;
+  folder(pid: number): Promise<string | undefined>;
 }
 
 const procfs: ProcessTable = {
   parent: async (pid) => Number(/^PPid:\s*(\d+)/m.exec(await readFile(`/proc/${pid}/status`, "utf8"))?.[1]),
   program: (pid) => readlink(`/proc/${pid}/exe`),
   args: async (pid) => (await readFile(`/proc/${pid}/cmdline`, "utf8")).split("\0"),
+  folder: (pid) => readlink(`/proc/${pid}/cwd`),
 };
 
 const ps: ProcessTable = {
   parent: async (pid) => Number(await column(pid, "ppid")),
   program: (pid) => column(pid, "comm"),
   args: async (pid) => (await column(pid, "args")).split(" "),
+  async folder(pid) {
+    const args = ["-a", "-d", "cwd", "-Fn", "-p", String(pid)];
+    const { stdout } = await promisify(execFile)("/usr/sbin/lsof", args, { timeout: 10_000 });
+    return /^n(\/.*)$/m.exec(stdout)?.[1];
+  },
 };
 
 async function column(pid: number, name: string): Promise<string> {

@@ -28,7 +28,9 @@ describe("the reader of the stack's state, under a fake CLI", function () {
     const { path: cwd, remove } = await createRunFolder("cli");
     try {
       await fs.copyFile("/bin/bash", join(cwd, "pulumi"));
-      await fs.writeFile(join(cwd, "up"), '"$NODE" -e "$PROVIDER"; exit');
+      // The provider runs in the folder of `main`, where the fake would not find its command.
+      await fs.mkdir(join(cwd, "src"));
+      await fs.writeFile(join(cwd, "up"), '"$NODE" -e "process.chdir(\'src\'); $PROVIDER"; exit');
       await fs.writeFile(join(cwd, "stack"), script);
       const env = {
         PATH: "/nonexistent",
