@@ -6,6 +6,7 @@ import {
   oidcKeys,
   oidcVariables,
 } from "../../provider/contracts/extension/roles";
+import { nonEmpty, withoutLineEnd } from "../../provider/util/values";
 import {
   ConfigError,
   certificateAuthorities,
@@ -234,9 +235,10 @@ function rejectSdkEndpoints(env: Environment): void {
 }
 
 function readCredentials(env: Environment): StoreCredentials | undefined {
-  const accessKeyId = optional(env, "AWS_ACCESS_KEY_ID");
-  const secretAccessKey = optional(env, "AWS_SECRET_ACCESS_KEY");
-  const sessionToken = optional(env, "AWS_SESSION_TOKEN");
+  const read = (name: string) => nonEmpty(withoutLineEnd(env[name] ?? ""));
+  const accessKeyId = read("AWS_ACCESS_KEY_ID");
+  const secretAccessKey = read("AWS_SECRET_ACCESS_KEY");
+  const sessionToken = read("AWS_SESSION_TOKEN");
   if (accessKeyId !== undefined && secretAccessKey !== undefined) {
     return { accessKeyId, secretAccessKey, ...(sessionToken === undefined ? {} : { sessionToken }) };
   }

@@ -153,6 +153,11 @@ export function digest(value: unknown): string {
   return createHash("sha256").update(canonical(value)).digest("base64url");
 }
 
+/** A value that was read from a file often ends with a line break, or with the carriage return of one. */
+export function withoutLineEnd(text: string): string {
+  return text.replace(/\r\n$|[\r\n]$/, "");
+}
+
 /** Treats `null` and an empty string as absent. */
 export function nonEmpty(value: string | null | undefined): string | undefined {
   return value === null || value === "" ? undefined : value;

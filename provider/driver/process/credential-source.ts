@@ -1,5 +1,5 @@
 // Finds the administrator's credentials for a bundled driver.
-import { canonical, sha256 } from "../../util/values";
+import { canonical, nonEmpty, sha256, withoutLineEnd } from "../../util/values";
 import { ConnectFailure } from "../connect/connect-failure";
 import type { SecretSettings } from "../service/settings";
 
@@ -73,8 +73,7 @@ function fromEnvironment({ prefix, required, optional = [] }: CredentialSource):
   if (prefix === undefined) return undefined;
   const found: Credentials = {};
   for (const key of [...required, ...optional]) {
-    const value = process.env[prefix + credentialSuffixes[key]];
-    found[key] = value === "" ? undefined : value;
+    found[key] = nonEmpty(withoutLineEnd(process.env[prefix + credentialSuffixes[key]] ?? ""));
   }
   return Object.values(found).some((value) => value !== undefined) ? found : undefined;
 }

@@ -1,7 +1,7 @@
 import { knownContract } from "../../contracts/registry";
 import type { GrantedSecrets } from "../../contracts/credentials/reader";
 import { rememberCredentials } from "../../contracts/credentials/masking";
-import { isUnknown } from "../../util/values";
+import { isRecord, isUnknown, sameValue, withoutLineEnd } from "../../util/values";
 import type { KnownAccount } from "./account";
 import type { AccessInputs, ExistingAccount } from "./inputs";
 import type { RunContext } from "../../run/context";
@@ -46,6 +46,27 @@ export function withStoredNames(existing: ExistingAccount): ExistingAccount {
   return secretAccessKey === undefined || others.accessSecretKey !== undefined
     ? existing
     : { ...others, accessSecretKey: secretAccessKey };
+}
+
+/** Strips the line ends of a key. A stored key keeps them, because an upgrade must not change its Secret. */
+export function withoutLineEnds(
+  ctx: RunContext,
+  { existingAccount: stored }: Partial<AccessInputs>,
+  inputs: AccessInputs,
+): AccessInputs {
+  const { existingAccount: given } = inputs;
+  if (given === undefined || !isRecord(given)) return inputs;
+  const existingAccount = { ...given };
+  for (const field of ["accountId", "accessKeyId", "accessSecretKey", "accessToken"] as const) {
+    const value = given[field];
+    if (typeof value === "string") existingAccount[field] = withoutLineEnd(value);
+  }
+  if (sameValue(existingAccount, given) || !sameValue(stored, given)) return { ...inputs, existingAccount };
+  const text =
+    "A value of existingAccount ends with a line break, so its key may not work. It is kept as it was deployed. " +
+    "Remove the line break, which updates the Secret.";
+  ctx.log.warn("access", inputs.logicalName, text);
+  return inputs;
 }
 
 export function existingAccountProblem(

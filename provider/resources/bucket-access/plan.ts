@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { adopted, existingAccountProblem, withStoredNames } from "./existing-account";
+import { adopted, existingAccountProblem, withoutLineEnds, withStoredNames } from "./existing-account";
 import { nameAccount } from "./naming";
 import { rotationProblem, type Rotation } from "./rotation";
 import type { AccessInputs } from "./inputs";
@@ -54,7 +54,7 @@ export function check(
 ): pulumi.dynamic.CheckResult<AccessInputs> {
   const { nameIsSecret, workloadSecret, __liveClass: liveClass } = history.options;
   const failures = new CheckFailures();
-  const news = withoutNestedNulls(program);
+  const news = withoutLineEnds(ctx, history.stored ?? olds, withoutNestedNulls(program));
   const inputs: AccessInputs = {
     ...news,
     driver: keepIdentity(ctx, olds.driver, news.driver),

@@ -129,7 +129,7 @@ describe("configuration of the S3 driver", () => {
   });
 
   it("forwards a session token, and defers to the SDK if a credential source is set", () => {
-    const session = readConfig({ ...COMPLETE, AWS_SESSION_TOKEN: "t" });
+    const session = readConfig({ ...COMPLETE, AWS_SESSION_TOKEN: "t\n" });
     assert.equal(session.store.credentials?.sessionToken, "t");
     const profile = readConfig({
       ...COMPLETE,

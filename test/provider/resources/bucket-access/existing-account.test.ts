@@ -40,6 +40,30 @@ describe("an access with an existing account", () => {
     driver.stop();
   });
 
+  it("strips the line ends of a new key, and only warns of those of a stored one", async () => {
+    const withLineEnds = { ...existingAccount, accessSecretKey: `${existingAccount.accessSecretKey}\n` };
+    const program = inputs({ existingAccount: withLineEnds });
+    const { outputs } = await access.create(program);
+    assert.equal(outputs["accessSecretKey"], existingAccount.accessSecretKey);
+    const recheck = async (stored: Properties) => {
+      beginRun();
+      let checked: Properties = {};
+      const lines = await printed(async () => ({ inputs: checked } = await access.check(stored, program)));
+      return [checked["existingAccount"], lines.join().includes("line break")];
+    };
+    const stored = (await access.check({}, program)).inputs;
+    assert.deepEqual(await recheck(stored), [existingAccount, false]);
+    assert.deepEqual(await recheck({ ...stored, existingAccount: withLineEnds }), [withLineEnds, true]);
+  });
+
+  it("keeps the line ends of free-form credentials", async () => {
+    const free = { accountId: "reader", credentials: { postgres: { caBundle: "PEM\n" } } };
+    assert.deepEqual(
+      (await access.check({}, inputs({ existingAccount: free }))).inputs["existingAccount"],
+      free,
+    );
+  });
+
   it("is required in the preview of the s3 backend, which issues no keys", async () => {
     const failuresOf = async (settings: object, changes: Properties) => {
       beginRun();

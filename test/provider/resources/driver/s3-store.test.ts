@@ -196,6 +196,14 @@ describe("the s3 input of a Driver", () => {
       ]);
     });
 
+    it("strips the line ends of the credentials", async () => {
+      const variables = { STORE_ACCESS_KEY_ID: "admin\r", STORE_SECRET_ACCESS_KEY: "hidden \r\n" };
+      const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: key } = await withEnvironment(variables, () =>
+        Promise.resolve(s3Environment({ endpoint, credentialsFromEnv: "STORE" })),
+      );
+      assert.deepEqual([id, key], ["admin", "hidden "]);
+    });
+
     it("names missing variables instead of falling back to other credentials", async () => {
       await assert.rejects(inherited({ endpoint, credentialsFromEnv: "UNSET" }), {
         hint: /^Set UNSET_ACCESS_KEY_ID and UNSET_SECRET_ACCESS_KEY/,
