@@ -93,8 +93,8 @@ export interface AppLoginArgs extends ClusterArgs, SecretKeysArgs {
    */
   secretName?: pulumi.Input<string>;
   /**
-   * Adopts an existing Secret of that name in place, unless a controller or another component owns it. Its other keys
-   * are kept, and removing the component restores the overwritten values. If a Pulumi resource declares the Secret,
+   * Adopts an existing Secret of that name in place, unless a controller or another component owns it. The component
+   * owns only its own keys, even if it creates the Secret, and removing it restores the overwritten values. If a Pulumi resource declares the Secret,
    * first apply `retainOnDelete` to that resource.
    *
    * @default false
@@ -160,7 +160,7 @@ export class AppDatabase extends AppLogin {
     const place = { namespace: given.namespace, cluster: select(given, ["kubeconfig", "context"]) };
     const scope = createScope(named, place, opts, inPlace);
     const declareLogin = databaseLogin(scope, given);
-    const __secretTarget = secretTarget(scope);
+    const __secretTarget = secretTarget(scope, given);
     const deployment = new Deployment(
       name,
       {

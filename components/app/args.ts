@@ -22,8 +22,8 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    */
   secretName?: pulumi.Input<string>;
   /**
-   * Adopts an existing Secret of that name in place, unless a controller or another component owns it. Its other keys
-   * are kept, and removing the component restores the overwritten values. If a Pulumi resource declares the Secret,
+   * Adopts an existing Secret of that name in place, unless a controller or another component owns it. The component
+   * owns only its own keys, even if it creates the Secret, and removing it restores the overwritten values. If a Pulumi resource declares the Secret,
    * first apply `retainOnDelete` to that resource.
    *
    * @default false

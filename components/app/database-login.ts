@@ -56,7 +56,7 @@ export function databaseLogin(
         deployment,
         parameters,
         workloadSecret: secretLocation(scope, args),
-        __secretTarget: secretTarget(scope),
+        __secretTarget: secretTarget(scope, args),
         ...select(args, ["rotation"]),
       },
       {

@@ -30,7 +30,7 @@ export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driv
     {
       driver,
       originNamespace: scope.namespace,
-      __secretTarget: secretTarget(scope),
+      __secretTarget: secretTarget(scope, args),
       ...(bucketName === undefined ? {} : { name: bucketName }),
       ...(args.existingBucketId === undefined ? {} : { existingBucketId: direct(args.existingBucketId) }),
       ...select(args, ["takeOwnershipFrom", "deletionPolicy", "protectData", "settings", "parameters"]),
@@ -79,7 +79,7 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket, givenName: Stor
       protocol: "S3",
       originNamespace: scope.namespace,
       workloadSecret: secretLocation(scope, args),
-      __secretTarget: secretTarget(scope),
+      __secretTarget: secretTarget(scope, args),
       ...accessParameters(scope, args),
       ...(args.serviceAccountName === undefined
         ? {}

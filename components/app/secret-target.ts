@@ -7,11 +7,16 @@ import { secretOf, resolveInput } from "../../provider/pulumi/derive";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import { protectKubeconfig } from "../kubernetes/providers";
+import type { AppAccessArgs } from "./args";
 import type { AppScope } from "./scope";
 
 /** Without dependencies, so that deleting a namespace or a cluster with its dependents keeps the data. */
-export function secretTarget({ namespace, cluster }: AppScope): pulumi.Output<object | undefined> {
-  return secretOf(resolveInput({ namespace, ...cluster }).then(({ value }) => value));
+export function secretTarget(
+  { namespace, cluster }: AppScope,
+  { secretName, adoptSecret, clusterUid }: Pick<AppAccessArgs, "secretName" | "adoptSecret" | "clusterUid">,
+): pulumi.Output<object | undefined> {
+  const secret = { hasDefaultName: secretName === undefined, adoptSecret, confirmedClusterUid: clusterUid };
+  return secretOf(resolveInput({ namespace, ...cluster, ...secret }).then(({ value }) => value));
 }
 
 /**

@@ -29,8 +29,13 @@ export interface KubernetesTarget {
 }
 
 /** Where a component will write the Secret for a bucket or an access. */
-export interface SecretTarget extends Pick<KubernetesTarget, "kubeconfig" | "context"> {
+export interface SecretTarget extends Pick<KubernetesTarget, "kubeconfig" | "context" | "clusterIdentifier"> {
   readonly namespace: string;
+  /** The component has no `secretName`. */
+  readonly hasDefaultName?: boolean;
+  readonly adoptSecret?: boolean;
+  /** The component's `clusterUid`. */
+  readonly confirmedClusterUid?: string | null;
 }
 
 /**

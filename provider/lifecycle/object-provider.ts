@@ -25,7 +25,7 @@ interface ObjectResource<Inputs, Outputs> extends Pick<
   /** Inputs that refer to an object by UID. See {@link keepUid}. */
   readonly references?: readonly (keyof Inputs)[];
   /** Validates the inputs and returns those to store. */
-  check?(olds: Inputs, news: Inputs, failures: CheckFailures): Inputs;
+  check?(olds: Inputs, news: Inputs, failures: CheckFailures): Inputs | Promise<Inputs>;
   diff(id: string, olds: Outputs, news: Inputs): pulumi.dynamic.DiffResult;
   /** Returns the current outputs, or `undefined` to remove the resource from the state. */
   refresh(props: Outputs, id: string): Promise<Outputs | undefined> | Outputs;
@@ -38,14 +38,14 @@ export function objectProvider<
   Outputs extends object,
 >(ctx: RunContext, resource: ObjectResource<Inputs, Outputs>): CompleteProvider<Inputs, Outputs> {
   const operations: CompleteProvider<Inputs, Outputs> = {
-    check(olds, news) {
+    async check(olds, news) {
       const failures = new CheckFailures();
       const inputs: Inputs = {
-        ...(resource.check?.(olds, news, failures) ?? news),
+        ...((await resource.check?.(olds, news, failures)) ?? news),
         kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
       };
       for (const key of resource.references ?? []) inputs[key] = keepUid(olds[key], news[key]);
-      return Promise.resolve(failures.result(inputs));
+      return failures.result(inputs);
     },
     diff: (id, olds, news) => Promise.resolve(resource.diff(id, olds, news)),
     create: resource.create,

@@ -9,6 +9,8 @@ export interface Aliased {
   readonly stack: string;
   readonly urn: string;
   readonly aliases: readonly string[];
+  /** Those of a core resource's parent, whose name a generated name depends on. */
+  readonly parentAliases?: readonly string[];
   /** Without its state, the resource would get a new, empty bucket. */
   readonly namesNewData: boolean;
 }
@@ -25,11 +27,16 @@ export async function aliasedInput(resource: pulumi.Resource, namesNewData: bool
   const { name, parent } = placementOf(resource);
   const parentUrn = (parent && (await valueWithoutDependencies(parent.urn))) ?? "";
   const isChild = parent !== undefined && isOwnComponentUrn(parentUrn);
-  const aliases = await Promise.all(aliasesOf(isChild ? parent : resource).map(valueWithoutDependencies));
+  const urnsOf = async (aliased: pulumi.Resource) => {
+    const urns = await Promise.all(aliasesOf(aliased).map(valueWithoutDependencies));
+    return urns.filter((urn) => urn !== undefined).map(belowStack);
+  };
+  const parentAliases = parent === undefined || isChild ? [] : await urnsOf(parent);
   return {
     stack: [organization(), pulumi.getProject(), pulumi.getStack()].join("/"),
     urn: isChild ? belowStack(parentUrn) : childUrn(parentUrn, typeToken(resource), name),
-    aliases: aliases.filter((urn) => urn !== undefined).map(belowStack),
+    aliases: await urnsOf(isChild ? parent : resource),
+    ...(parentAliases.length > 0 && { parentAliases }),
     namesNewData,
   };
 }

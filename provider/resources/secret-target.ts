@@ -1,8 +1,31 @@
+// The cluster and the namespace of an app component's Secret, for the steps that precede its write.
+import type { KubernetesClient } from "../kubernetes/client";
+import { hasNewIdentifier, replacedProviderAdvice } from "../kubernetes/cluster-move";
+import { fieldAt, stringAt } from "../kubernetes/fields";
+import { RejectedError } from "../kubernetes/kubernetes-error";
 import { requireNamespace } from "../kubernetes/missing-namespace";
+import { describe, secretKind, type ObjectReference } from "../kubernetes/object";
 import type { KubernetesTarget } from "../kubernetes/target";
+import { decodeState } from "../pulumi/state-properties";
 import type { RunContext } from "../run/context";
 import type { DriverResource } from "../run/resource-id";
 import type { History } from "../run/steps";
+import { withCode } from "../util/errors";
+import { belowStack, dynamicPrefix, splitUrn } from "../util/type-token";
+import { canonical, readRecord, sha256 } from "../util/values";
+
+/** A Secret of the exported state. */
+interface StoredSecret extends ObjectReference {
+  /** Its component, below the stack. */
+  readonly component: string;
+  readonly clusterUid: string | null;
+  /** `undefined` if it is encrypted. */
+  readonly target: KubernetesTarget | undefined;
+  readonly settings: string | undefined;
+}
+
+/** A text says why it is unknown. With `undefined`, any cluster will do. */
+type ExpectedCluster = { readonly clusterUid: string; readonly like?: StoredSecret } | string | undefined;
 
 /** The cluster of an app component's Secret, if this run has checked a child of it or deleted the Secret. */
 export function secretClusterOf(ctx: RunContext, component: string): KubernetesTarget | undefined {
@@ -14,9 +37,107 @@ export function secretClusterOf(ctx: RunContext, component: string): KubernetesT
   return child?.options.__secretTarget ?? ctx.accesses.secretOf(component).cluster;
 }
 
-/** Connects to the cluster of an app component's Secret and finds its namespace, before the driver creates anything. */
-export async function requireSecretNamespace(ctx: RunContext, { options }: History): Promise<void> {
-  const { __secretTarget: target } = options;
-  if (target !== undefined)
-    await requireNamespace(ctx.log, await ctx.clusters.connect(target), target.namespace);
+/** Checks the cluster and the namespace of an app component's Secret, before the driver creates anything. */
+export async function requireSecretTarget(ctx: RunContext, history: History<DriverResource>): Promise<void> {
+  const { __secretTarget: target } = history.options;
+  if (target === undefined) return;
+  const client = await ctx.clusters.connect(target);
+  const { parent = "" } = history.inputs ?? {};
+  ctx.state.sampleUrn ??= history.inputs?.parent;
+  await requireStacksCluster(ctx, client, belowStack(parent), target, target.confirmedClusterUid);
+  await requireNamespace(ctx.log, client, target.namespace);
+}
+
+/**
+ * Rejects a cluster other than that of the component's Secret. A new component must be in the cluster of the Secrets with
+ * the same settings, because the shell decides where those lead.
+ *
+ * @param confirmed The component's `clusterUid`.
+ */
+export async function requireStacksCluster(
+  ctx: RunContext,
+  client: KubernetesClient,
+  component: string,
+  target: KubernetesTarget,
+  confirmed?: string | null,
+): Promise<void> {
+  const [, name] = splitUrn(component);
+  const expected: ExpectedCluster =
+    typeof confirmed === "string" ? { clusterUid: confirmed } : await clusterInState(ctx, component, target);
+  if (expected === undefined) return;
+  if (typeof expected === "string" || client.clusterUid === null) {
+    const reason = typeof expected === "string" ? expected : "its namespace kube-system may not be read";
+    const text = `Its key is written to ${client.server} without a check that this is the stack's cluster, because ${reason}.`;
+    ctx.log.warn("Secret", name, withCode("ClusterChanged", text), text);
+  } else if (expected.clusterUid !== client.clusterUid) {
+    const like = expected.like === undefined ? "" : `, like ${describe(secretKind, expected.like)},`;
+    throw otherClusterError(`The Secret of ${name}${like}`, client, expected.clusterUid);
+  }
+}
+
+async function clusterInState(
+  ctx: RunContext,
+  component: string,
+  target: KubernetesTarget,
+): Promise<ExpectedCluster> {
+  const all = await storedSecrets(ctx);
+  if (all === undefined) return ctx.state.failure;
+  // A new `clusterIdentifier` moves the Secrets on purpose.
+  const staying = all.filter((secret) =>
+    secret.target === undefined ? !target.clusterIdentifier : !hasNewIdentifier(secret.target, target),
+  );
+  const own = staying.find((secret) => isOfComponent(ctx, secret, component));
+  if (own !== undefined) return own.clusterUid === null ? undefined : { clusterUid: own.clusterUid };
+  const others = staying.filter(({ settings }) => settings === settingsOf(target));
+  const [like] = others.filter(({ clusterUid }) => clusterUid !== null);
+  if (!like?.clusterUid) return others.length === 0 ? undefined : "no Secret has recorded its cluster";
+  return others.every(({ clusterUid }) => (clusterUid ?? like.clusterUid) === like.clusterUid)
+    ? { clusterUid: like.clusterUid, like }
+    : "the Secrets with these cluster settings are in several clusters";
+}
+
+/** True if the state has a Secret of the component, under its name or an alias. */
+export async function hasStoredSecret(ctx: RunContext, component: string): Promise<boolean> {
+  return (await storedSecrets(ctx))?.some((secret) => isOfComponent(ctx, secret, component)) ?? false;
+}
+
+/** Identifies the settings that select a cluster. The state has it for a kubeconfig, which an export does not reveal. */
+export function settingsOf({ kubeconfig, context }: KubernetesTarget): string {
+  return sha256(canonical([kubeconfig, context]), 16);
+}
+
+export function otherClusterError(
+  subject: string,
+  client: KubernetesClient,
+  expected: string,
+): RejectedError {
+  return new RejectedError(
+    "ClusterChanged",
+    `${subject} belongs in the cluster ${expected}, but the API server ${client.server} is the ` +
+      `cluster ${client.clusterUid ?? ""}. Correct kubeconfig or context. To write the Secret to this cluster, set ` +
+      `clusterUid: "${client.clusterUid ?? ""}" on the component and run \`pulumi up\`. The data and the credentials are kept. ` +
+      replacedProviderAdvice,
+  );
+}
+
+function isOfComponent(ctx: RunContext, secret: StoredSecret, component: string): boolean {
+  return [component, ...(ctx.state.declared.get(component)?.aliases ?? [])].includes(secret.component);
+}
+
+async function storedSecrets(ctx: RunContext): Promise<StoredSecret[] | undefined> {
+  return (await ctx.state.resources())?.flatMap((entry) => {
+    const isSecret = stringAt(entry, "type") === `${dynamicPrefix}cosi/kubernetes:Secret`;
+    if (!isSecret || fieldAt(entry, "delete") === true) return [];
+    const outputs = decodeState(readRecord(fieldAt(entry, "outputs")));
+    const stored = readRecord(outputs["kubernetes"]);
+    const target: KubernetesTarget | undefined = "ciphertext" in stored ? undefined : stored;
+    return {
+      namespace: stringAt(outputs, "namespace") ?? "",
+      name: stringAt(outputs, "name") ?? "",
+      component: belowStack(stringAt(entry, "parent") ?? ""),
+      clusterUid: stringAt(outputs, "clusterUid") ?? stringAt(stored, "clusterUid"),
+      target,
+      settings: stringAt(outputs, "__clusterSettings") ?? (target && settingsOf(target)),
+    };
+  });
 }

@@ -9,6 +9,8 @@ export type ResolvedDriver = Omit<DriverReference, "seed" | "ownerSeed">;
 /** What this run has learned about a Driver resource. */
 interface DriverRecord {
   settings?: ResolvedDriver;
+  /** This run has created it, so no store has anything from an earlier one. */
+  isNew?: boolean;
   /** From its state, unless it changes. */
   capabilities?: readonly string[] | undefined;
   /** The kind of store that its state records. */

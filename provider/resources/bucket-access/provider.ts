@@ -10,7 +10,8 @@ import { processContext } from "../../run/process-context";
 import { identifyAccess } from "../../run/resource-id";
 import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { checkS3Request } from "../driver/s3-requests";
-import { requireSecretNamespace } from "../secret-target";
+import { requireRestorableSecret } from "../restored-secret";
+import { requireSecretTarget } from "../secret-target";
 import { classInputs } from "./class-drift";
 import { withCheckedTerms, withGrantedTerms } from "./current-class";
 import { diff, renewsCredentials } from "./diff";
@@ -46,7 +47,8 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
     },
 
     async create(inputs, history) {
-      await requireSecretNamespace(ctx, history);
+      await requireSecretTarget(ctx, history);
+      await requireRestorableSecret(ctx, history);
       await requireRightsToRestart(ctx, ctx.accesses.at(history));
       return store.write(undefined, inputs, history.options, () =>
         inheritingKeys(ctx, inputs, () => create(ctx, inputs, history)),

@@ -7,10 +7,11 @@ import { processContext } from "../../run/process-context";
 import { identifyBucket } from "../../run/resource-id";
 import type { Options } from "../../run/steps";
 import { checkS3Request } from "../driver/s3-requests";
-import { requireSecretNamespace } from "../secret-target";
+import { requireSecretTarget } from "../secret-target";
 import { create, read, update } from "./lifecycle";
 import { check, diff } from "./plan";
 import { remove } from "./remove";
+import { requireRestorable } from "./restored-bucket";
 import { keepSettings, restoreKeptSettings } from "./restored-settings";
 import { maskSettings } from "./secret-settings";
 import {
@@ -59,7 +60,8 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(inputs, history) {
-      await requireSecretNamespace(ctx, history);
+      await requireSecretTarget(ctx, history);
+      await requireRestorable(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>
         applySettingsAfter(ctx, undefined, checked(ctx, inputs), () => create(ctx, inputs)),
       );

@@ -11,9 +11,10 @@ import { identifyBucket } from "../../run/resource-id";
 import { create, read, update } from "../bucket/lifecycle";
 import { check, diff } from "../bucket/plan";
 import { remove } from "../bucket/remove";
+import { requireRestorable } from "../bucket/restored-bucket";
 import { checked, type BucketInputs, type BucketOutputs } from "../bucket/state";
 import { bucketGuard, prepareUpdate, publish, published, warnIfMissing } from "../bucket/store-record";
-import { requireSecretNamespace } from "../secret-target";
+import { requireSecretTarget } from "../secret-target";
 import { checkDatabaseName, rejectRenamedDatabase } from "./database-name";
 import { applySettingsAfter, checkSettings, refreshSettings } from "./settings";
 
@@ -37,7 +38,8 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(inputs, history) {
-      await requireSecretNamespace(ctx, history);
+      await requireSecretTarget(ctx, history);
+      await requireRestorable(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>
         applySettingsAfter(ctx, undefined, checked(ctx, inputs), () => create(ctx, inputs)),
       );

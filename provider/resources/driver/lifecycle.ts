@@ -24,6 +24,7 @@ export async function create(
   const inputs = await withCluster(ctx, args);
   const name = await nameToRecord(ctx, inputs, inputs.driverName);
   const seed = randomBytes(16).toString("hex");
+  ctx.drivers.learn(seed, { isNew: true });
   return { id: inputs.logicalName, outs: outputsOf(inputs, name, seed) };
 }
 

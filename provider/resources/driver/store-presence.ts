@@ -20,6 +20,8 @@ export interface Subject {
   readonly name: string;
   readonly bucketId: string | null;
   readonly accountId?: string | null;
+  /** Makes the driver report its store although none is expected, as it does for a create. */
+  readonly askingOwner?: string;
 }
 
 export function kindOf({ accountId, driver }: Subject): string {
@@ -45,6 +47,7 @@ export async function askStore(
     subject: `${kindOf(subject)} ${name}`,
     driverName: driverNameOf(ctx, driver),
     limitSeconds,
+    ...(subject.askingOwner !== undefined && { owner: subject.askingOwner }),
   };
   const identify = identifyMethod(driver);
   const { expected } = scope;

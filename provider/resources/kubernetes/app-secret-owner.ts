@@ -1,13 +1,20 @@
 // The stack id of an app component's Secret derives from its Driver, so a stack has one for each of its Drivers.
 import { isAdopted } from "../../kubernetes/adoption";
-import { decoded, secretFormat } from "../../kubernetes/data-object-format";
+import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
 import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { pathOf, type KubernetesObject } from "../../kubernetes/object";
-import { belongsToStack, hasOwnerAnnotation, stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
+import {
+  belongsToStack,
+  componentAnnotations,
+  hasOwnerAnnotation,
+  stackIdOf,
+  stackIdOfSeed,
+} from "../../kubernetes/ownership";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 import { sameValue } from "../../util/values";
 import { isShared, type SharedContent } from "./adopted-secret";
+import type { AppSecretInputs } from "./app-secret";
 
 interface SecretResource {
   readonly stack: string;
@@ -15,6 +22,12 @@ interface SecretResource {
   readonly uid?: string | null;
   readonly adopted?: boolean;
   readonly drift?: readonly string[] | null | undefined;
+}
+
+/** The content to write, with the annotations that prove its owner. */
+export function contentOf({ stack, kubernetes, resource, ...content }: AppSecretInputs): DataObjectContent {
+  const ownership = componentAnnotations({ owner: stack, kubernetes, resource });
+  return { ...content, annotations: { ...content.annotations, ...ownership } };
 }
 
 /** True if the stack wrote the Secret, with any of its Drivers. @param resources The inputs, the state, or both. */

@@ -1,9 +1,7 @@
 // The Secret of an AppBucket. It has no owning object, so annotations prove that it belongs to the stack.
-import { setTimeout as pause } from "node:timers/promises";
 import { rememberCredentials } from "../../contracts/credentials/masking";
-import { backupOf, isAdopted } from "../../kubernetes/adoption";
-import type { KubernetesClient } from "../../kubernetes/client";
-import { hasNewIdentifier, replacedProviderAdvice } from "../../kubernetes/cluster-move";
+import { isAdopted } from "../../kubernetes/adoption";
+import { hasNewIdentifier } from "../../kubernetes/cluster-move";
 import {
   addedKeyIn,
   decoded,
@@ -12,38 +10,30 @@ import {
   type DataObjectContent,
 } from "../../kubernetes/data-object-format";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
-import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
+import { isRejection } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { componentAnnotations, resourceAnnotation } from "../../kubernetes/ownership";
 import { keepPriorData, type PriorData } from "../../kubernetes/prior-data";
 import { diffResult } from "../../kubernetes/recorded";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
-import { removeDataObject, writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
+import { writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
 import { objectProvider, partialFailure } from "../../lifecycle/object-provider";
-import { requireNoReadersSince } from "../../keys/revoke";
 import { stateFormatFor } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { errorDetail } from "../../util/errors";
 import { select } from "../../util/select";
 import { sameValue, secretOutput } from "../../util/values";
+import { requireSecretName } from "../restored-secret";
+import { otherClusterError, requireStacksCluster, settingsOf } from "../secret-target";
 import { requireNoAdministratorEntry } from "./administrator-secret";
 import {
   currentRecord,
-  editedKeys,
-  endAdoption,
-  isDispensable,
   isShared,
   managedPart,
-  overwrittenSince,
-  ownAnnotations,
   prepareAdoptedWrite,
   recordOfForeignSecret,
   withCreationRecord,
   writtenData,
-  type SharedContent,
-  type Written,
 } from "./adopted-secret";
 import {
   checksumKeys,
@@ -52,7 +42,8 @@ import {
   writtenChecksum,
   type ChecksumInputs,
 } from "./app-secret-checksum";
-import { isOwnSecret, withStoredAdoptSecret } from "./app-secret-owner";
+import { contentOf, isOwnSecret, withStoredAdoptSecret } from "./app-secret-owner";
+import { removeSecret } from "./app-secret-removal";
 import { announceRestart, continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError, requireAdoptable } from "./foreign-secret";
 import { planDatabaseSecret, databaseSecretKeys, type DatabaseSecretInputs } from "./app-secret-database";
@@ -73,10 +64,7 @@ export interface AppSecretInputs
 }
 
 /** `clusterUid` is the cluster that has the Secret, or `null` if the user may not read its UID. */
-type Outputs = AppSecretInputs & DataObjectRecord & { adopted?: boolean };
-
-/** When a removed resource overwrote the Secret. It stays until no Pod has that content, so that a retry checks too. */
-const overwrittenAnnotation = "pulumi-cosi/overwritten-at";
+export type AppSecretOutputs = AppSecretInputs & DataObjectRecord & { adopted?: boolean };
 
 const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName", "restartWorkloads"] as const;
 const inputKeys = [
@@ -100,21 +88,26 @@ export function createProvider(ctx: RunContext) {
       typeof target.clusterUid !== "string" &&
       expected !== null &&
       (client.clusterUid ?? expected) !== expected;
-    return { client, otherCluster: isOther ? otherClusterError(secret, client, expected) : undefined };
+    const otherCluster = isOther
+      ? otherClusterError(describe(secretKind, secret), client, expected)
+      : undefined;
+    return { client, otherCluster };
   }
 
-  async function write(inputs: AppSecretInputs, olds?: Outputs): Promise<Outputs> {
+  async function write(inputs: AppSecretInputs, olds?: AppSecretOutputs): Promise<AppSecretOutputs> {
     rememberCredentials(ctx.log, inputs.data);
     const recorded = hasNewIdentifier(olds?.kubernetes, inputs.kubernetes) ? null : olds?.clusterUid;
     const expected = inputs.clusterUid ?? recorded ?? null;
     const { client, otherCluster } = await connect(inputs, expected);
     if (otherCluster !== undefined) throw otherCluster;
+    ctx.state.name ??= inputs.stack;
+    if (olds === undefined && typeof inputs.kubernetes?.clusterUid !== "string")
+      await requireStacksCluster(ctx, client, inputs.resource, inputs.kubernetes ?? {}, inputs.clusterUid);
     const written = { ...inputs, clusterUid: client.clusterUid ?? expected };
     const content = await withPendingRestart(client, withCreationRecord(contentOf(inputs)));
     let live: KubernetesObject | undefined;
     try {
       live = await writeDataObject(client, secretFormat, content, olds, async (found) => {
-        ctx.state.name ??= inputs.stack;
         const isForeign = !(await isOwnSecret(ctx, found, inputs, olds));
         if (isForeign && inputs.adoptSecret !== true) throw foreignSecretError(found);
         if (isForeign) await requireAdoptable(ctx.state, found);
@@ -138,11 +131,14 @@ export function createProvider(ctx: RunContext) {
     }
   }
 
-  return objectProvider<AppSecretInputs, Outputs>(ctx, {
+  return objectProvider<AppSecretInputs, AppSecretOutputs>(ctx, {
     type: "Secret",
     inputKeys,
 
-    check(olds, news, failures) {
+    async check(olds, news, failures) {
+      // The second check of a replacement has no state either.
+      const isNew = !("name" in olds) && ctx.accesses.secretOf(news.resource).declared === undefined;
+      if (isNew && news.isDefaultName === true) await requireSecretName(ctx, news.resource);
       const { plan } = ctx.accesses.at(news.resource);
       // Removing `secretName` restores the default name.
       const inputs = keepNamed(
@@ -219,163 +215,18 @@ export function createProvider(ctx: RunContext) {
       rememberCredentials(ctx.log, props.data);
       const { client, otherCluster } = await connect(props, props.clusterUid);
       if (otherCluster !== undefined) throw otherCluster;
-      const found = await client.get(secretKind, props);
-      if (found === undefined) return;
-      if (!(await isOwnSecret(ctx, found, props))) {
-        ctx.log.warn("Secret", pathOf(props), "was not deleted, because this stack does not own it");
-        return;
-      }
-      // After `--replace`, or a rename without an alias, the program declares the same Secret under another resource.
-      const { declared } = ctx.accesses.secretOf(ctx.objectWriters.writerOf({ ...props, kind: secretKind }));
-      if (declared !== undefined) return handBack(ctx, client, props, declared, found);
-      if ((found.metadata.annotations?.[resourceAnnotation] ?? props.resource) !== props.resource) return;
-      const hasOtherValues =
-        isShared(found, await withStoredAdoptSecret(ctx, found, props, true)) &&
-        !(await isDispensable(client, found, currentRecord(found, props), props.data));
-      await (hasOtherValues
-        ? release(ctx, client, props, found)
-        : removeDataObject(client, secretFormat, props, found));
+      await removeSecret(ctx, client, props);
     },
   });
 }
 
 export const provider = createProvider(processContext);
 
-/**
- * Restores the declared content if a failed update overwrote it and was reverted (DATA-016). The declaring resource is
- * unchanged in the state, so Pulumi does not update it.
- */
-async function handBack(
-  ctx: RunContext,
-  client: KubernetesClient,
-  removed: Outputs,
-  declared: DataObjectContent,
-  found: KubernetesObject,
-): Promise<void> {
-  const { annotations = {} } = found.metadata;
-  let since = annotations[overwrittenAnnotation];
-  const write = (former: Written, extra = {}) =>
-    rewrite(
-      ctx,
-      client,
-      removed,
-      { ...declared, annotations: { ...declared.annotations, ...extra } },
-      former,
-    );
-  if (annotations[resourceAnnotation] !== declared.annotations?.[resourceAnnotation]) {
-    rememberCredentials(ctx.log, declared.data);
-    if (!sameValue(decoded(secretFormat, managedPart(found, declared)), declared.data)) {
-      const { writtenAt = 0 } = (await client.getWithWriteTime(secretKind, removed, "data")) ?? {};
-      since ??= new Date(writtenAt).toISOString();
-    }
-    await write(removed, since === undefined ? {} : { [overwrittenAnnotation]: since });
-    ctx.log.info(`Restored ${describe(secretKind, removed)}, which a failed update had overwritten.`);
-  } else await continueRestart(ctx, client, declared, found, "delete");
-  if (since === undefined) return;
-  await waitForReaders(ctx, removed, since);
-  await write({ annotations: { [overwrittenAnnotation]: since } });
-}
-
-/** Removes the component's values from a shared Secret. If that restores the application's earlier key, it is a revert. */
-async function release(
-  ctx: RunContext,
-  client: KubernetesClient,
-  removed: Outputs,
-  found: KubernetesObject,
-): Promise<void> {
-  const { namespace, name, data } = removed;
-  const record = currentRecord(found, removed);
-  const edited = editedKeys(found, record, data);
-  const annotations = ownAnnotations(found.metadata.annotations);
-  const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found, record, data));
-  // A component that only moves to another Secret keeps its key. After an edit, Pods may have started with any key.
-  const isMoved = ctx.accesses.secretOf(removed.resource).declared !== undefined;
-  const empty = { namespace, name, data: {}, annotations, adoptSecret: true };
-  if (since === undefined || isMoved || edited.length > 0)
-    await rewrite(ctx, client, removed, empty, removed);
-  else await revertAdoption(ctx, client, removed, found, [empty, since]);
-  await endAdoption(client, found);
-  const restored = since === undefined ? "" : ", and those that they had overwritten are restored";
-  const kept = edited.length === 0 ? "" : ` The edited values of ${edited.join(", ")} are kept.`;
-  ctx.log.info(
-    `Kept ${describe(secretKind, removed)}, which others use too. The component's values are removed${restored}.${kept}`,
-  );
-}
-
-/** A failed delete leaves the state as it was, so no later update would notice that the Secret has changed (DATA-016). */
-async function revertAdoption(
-  ctx: RunContext,
-  client: KubernetesClient,
-  removed: Outputs,
-  found: KubernetesObject,
-  [empty, since]: readonly [SharedContent, string],
-): Promise<void> {
-  const mark = { [overwrittenAnnotation]: since };
-  const restored = { ...empty, ...select(removed, ["restartWorkloads"]) };
-  const advice =
-    `To return them to the earlier values, copy the data of ${describe(secretKind, backupOf(found))} into it, restart ` +
-    "them and repeat the command.";
-  try {
-    await rewrite(
-      ctx,
-      client,
-      removed,
-      { ...restored, annotations: { ...empty.annotations, ...mark } },
-      removed,
-    );
-    await waitForReaders(ctx, removed, since, advice);
-  } catch (error) {
-    const own = { ...contentOf(removed), data: writtenData(found, removed) };
-    await rewrite(ctx, client, removed, own, { annotations: mark }).catch((failure: unknown) => {
-      if (failure instanceof RejectedError && failure.errorCode === "WorkloadUnavailable") return;
-      const text = "may have its earlier values. To keep the component, run `pulumi up --refresh` with it.";
-      ctx.log.warn("Secret", pathOf(removed), `${text} ${errorDetail(failure)}`);
-    });
-    throw error;
-  }
-}
-
-/** Writes other content to the Secret of a removed resource. */
-async function rewrite(
-  ctx: RunContext,
-  client: KubernetesClient,
-  removed: Outputs,
-  content: SharedContent,
-  former: Written,
-): Promise<void> {
-  const marked = await withPendingRestart(client, content);
-  const written = await writeDataObject(client, secretFormat, marked, former, async (found) => {
-    if (!(await isOwnSecret(ctx, found, removed))) throw foreignSecretError(found);
-    if (!isShared(found, content)) return undefined;
-    const record = currentRecord(found, removed, content);
-    return prepareAdoptedWrite(ctx.log, client, [found, record], marked, former);
-  });
-  // Times have whole seconds, and a Pod that starts in the second of this write counts as holding the removed key.
-  if (restartDrift(written).length > 0) await pause(1000);
-  await continueRestart(ctx, client, marked, written, "delete");
-}
-
-/** The removed key is revoked next. Only this check can tell its Pods from those with the restored key. */
-async function waitForReaders(
-  ctx: RunContext,
-  removed: Outputs,
-  since: string,
-  advice?: string,
-): Promise<void> {
-  ctx.accesses.recordSecret(removed.resource, { deleted: undefined });
-  await requireNoReadersSince(ctx, removed, Date.parse(since), advice);
-}
-
-function recordOf(live: KubernetesObject | undefined): Pick<Outputs, "uid" | "adopted"> {
+function recordOf(live: KubernetesObject | undefined): Pick<AppSecretOutputs, "uid" | "adopted"> {
   return { uid: live?.metadata.uid ?? null, adopted: live !== undefined && isAdopted(live) };
 }
 
-function contentOf({ stack, kubernetes, resource, ...content }: AppSecretInputs): DataObjectContent {
-  const ownership = componentAnnotations({ owner: stack, kubernetes, resource });
-  return { ...content, annotations: { ...content.annotations, ...ownership } };
-}
-
-function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
+function outputsOf(outputs: AppSecretOutputs): AppSecretOutputs & { schemaVersion: number } {
   const { kubernetes, namespace, name, stack, resource, data, clusterUid = null, uid, drift } = outputs;
   return {
     ...(outputs.adopted === true && { adopted: true }),
@@ -389,6 +240,7 @@ function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
       ...databaseSecretKeys,
     ]),
     kubernetes: targetOutput(kubernetes),
+    ...(typeof kubernetes?.kubeconfig === "string" && { __clusterSettings: settingsOf(kubernetes) }),
     data: secretOutput(data),
     namespace,
     name,
@@ -400,14 +252,4 @@ function outputsOf(outputs: Outputs): Outputs & { schemaVersion: number } {
     // Release 0.4.0 would delete the Secret, and 0.5.0 would overwrite values that others have written.
     schemaVersion: stateFormatFor(outputs.adopted === true || outputs.adoptSecret === true),
   };
-}
-
-function otherClusterError(secret: AppSecretInputs, client: KubernetesClient, expected: string) {
-  return new RejectedError(
-    "ClusterChanged",
-    `${describe(secretKind, secret)} belongs in the cluster ${expected}, but the API server ${client.server} is the ` +
-      `cluster ${client.clusterUid ?? ""}. Correct kubeconfig or context. To write the Secret to this cluster, set ` +
-      `clusterUid: "${client.clusterUid ?? ""}" on the component and run \`pulumi up\`. The data and the credentials are kept. ` +
-      replacedProviderAdvice,
-  );
 }

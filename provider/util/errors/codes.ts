@@ -81,6 +81,8 @@ interface DriverCodes {
 interface BucketCodes {
   /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. The error also stops a deletion if [the state cannot be read](recovery.md#when-the-state-cannot-be-read). */
   DataProtected: never;
+  /** A renamed resource was removed and is declared again, so no state has its generated bucket name or the default name of its Secret. [Set the names](recovery.md#revert-a-replacement-or-a-removal) that the message gives. It is a warning if nothing shows that the resource has existed. */
+  NameRequired: never;
   /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
   IncompleteReference: never;
   /** The driver or its store does not support a setting, a narrow key, roles or `additionalBuckets`. Remove the input. After you upgrade or reconfigure the driver, run `pulumi up` once with `PULUMI_COSI_RECHECK_CAPABILITIES=1`. */
@@ -173,7 +175,7 @@ interface KubernetesCodes {
   KubernetesUnavailable: never;
   /** The API server rejected a request. Create the namespace, or fix the permission, admission policy, quota or field that the message names. */
   KubernetesRejected: never;
-  /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or [confirm a rebuilt one](recovery.md#move-to-a-rebuilt-cluster) with `clusterUid`: on an app component that has a `driver`, and otherwise in `install()`. */
+  /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or [confirm a rebuilt one](recovery.md#move-to-a-rebuilt-cluster) with `clusterUid`: on an app component that has a `driver`, and otherwise in `install()`. It is a warning if the clusters [cannot be compared](kubernetes.md#the-clusters-identity). */
   ClusterChanged: never;
   /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. Use only a provider, or set `kubeconfig`. For an existing component this is a warning. */
   AmbiguousCluster: never;
@@ -203,7 +205,7 @@ interface ClaimCodes {
   DeletionIncomplete: never;
   /** The old account of a rotation was not revoked because the Secret still contains its keys. Run `pulumi up` without `--target`. */
   SecretNotRotated: never;
-  /** A failed update or an adoption overwrote a Secret, and Pods started with that key before a revert or removal restored it. The key stays valid. Restart those Pods, then repeat the command. */
+  /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. */
   RevertedKeyInUse: never;
   /** `restartWorkloads` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. */
   RestartFailed: never;

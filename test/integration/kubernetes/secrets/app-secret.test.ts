@@ -220,7 +220,7 @@ describe("the Secret of an AppBucket", function () {
       const before = await secrets();
       await created();
       const outputs = await created();
-      assert.deepEqual(await liveData(), { ...original, ...ours });
+      assert.deepEqual([await liveData(), outputs["schemaVersion"]], [{ ...original, ...ours }, 2]);
       await secret.update(outputs, { ...inputs, data: { KEY: "second-value", OTHER: "overwritten-later" } });
       assert.match((await remove(outputs)).join(), /Kept Secret .* restored/);
       assert.deepEqual(await secrets(), before);

@@ -1,0 +1,112 @@
+// A generated name derives from the name under which a resource was created. After a rename and a removal, no state has
+// that name, so the aliases supply the candidates and the store confirms one (DATA-016).
+import { ownerOf } from "../../contracts/metadata";
+import { contractTerms, identifyMethod } from "../../contracts/registry";
+import type { StoreScope } from "../../driver/call/store-scope";
+import { stringAt } from "../../kubernetes/fields";
+import type { RunContext } from "../../run/context";
+import { CosiError, errorDetail, withCode } from "../../util/errors";
+import {
+  belowStack,
+  childUrn,
+  dynamicPrefix,
+  isOwnComponentUrn,
+  nameInputOf,
+  splitUrn,
+} from "../../util/type-token";
+import { askStore } from "../driver/store-presence";
+import { requireRestorableSecret, secretNameInput } from "../restored-secret";
+import { computeBucketName } from "./naming";
+import type { BucketHistory, BucketInputs } from "./state";
+
+/** Call before a create. Rejects a resource that would start empty, although the store has the data of one of its aliases. */
+export async function requireRestorable(
+  ctx: RunContext,
+  inputs: BucketInputs,
+  history: BucketHistory,
+): Promise<void> {
+  const { driver, name = "", logicalName, nameComputed, parent } = inputs;
+  const { object } = contractTerms(driver);
+  const hasDefaultSecret = history.options.__secretTarget?.hasDefaultName === true;
+  const isFirst = history.stored === undefined && (inputs.objects ?? inputs.existingBucketId) === undefined;
+  const mayBeLost =
+    isFirst && (nameComputed === true || hasDefaultSecret) && !ctx.drivers.of(driver.seed).isNew;
+  const formers = mayBeLost ? formerInputsOf(ctx, inputs) : [];
+  if (formers.length === 0) return requireRestorableSecret(ctx, history);
+
+  // A bucket that is still in the state belongs to `--replace`, or to a rename that is reverted.
+  const inState = (await ctx.state.resources())?.map((entry) => stringAt(entry, "id"));
+  const isLeft = async (id: string) => inState && !inState.includes(id) && (await storeHas(ctx, inputs, id));
+  const hasOwnName = await isLeft(name);
+  if (nameComputed !== true) return requireRestorableSecret(ctx, history, hasOwnName === true);
+  for (const former of hasOwnName === true ? [] : formers) {
+    const id = computeBucketName(former);
+    const input = `${nameInputOf(parent)}: ${JSON.stringify(id)}`;
+    const isFound = await isLeft(id);
+    if (isFound === undefined) {
+      const text = `starts empty. If it restores a removed ${object} that was created as "${former.logicalName}", set ${input}.`;
+      ctx.log.warn(object, logicalName, withCode("NameRequired", text));
+    } else if (isFound) {
+      const renamesSecret = hasDefaultSecret && former.logicalName !== logicalName;
+      throw new CosiError(
+        "NameRequired",
+        `The ${object} of "${logicalName}" was not created, because the store still has the one that it had before it ` +
+          `was renamed and removed. To return to that data, set ${input}` +
+          `${renamesSecret ? ` and ${secretNameInput(former.logicalName)}` : ""}. To start empty, remove the aliases.`,
+      );
+    }
+  }
+  return requireRestorableSecret(ctx, history);
+}
+
+/** The inputs that the resource would have had under each alias of its own, or of its parent. */
+function formerInputsOf(ctx: RunContext, inputs: BucketInputs): BucketInputs[] {
+  const { parent, logicalName, driver } = inputs;
+  const isChild = isOwnComponentUrn(parent ?? "");
+  const type = dynamicPrefix + contractTerms(driver).resource.replace(".", ":");
+  const urn = isChild ? belowStack(parent ?? "") : childUrn(parent ?? "", type, logicalName);
+  const { aliases = [], parentAliases = [] } = ctx.state.declared.get(urn) ?? {};
+  const stack = parent?.slice(0, -belowStack(parent).length) ?? "";
+  const parentsOf = (alias: string): (string | undefined)[] => {
+    if (isChild) return [stack + alias];
+    // An alias has only the type of its parent.
+    const candidates = [undefined, parent, ...parentAliases.map((each) => stack + each)];
+    return candidates.filter((each) => childUrn(each ?? "", type, splitUrn(alias)[1]) === alias);
+  };
+  const formers = aliases.flatMap((alias) =>
+    parentsOf(alias).map((each) => {
+      const former: BucketInputs = { ...inputs, logicalName: splitUrn(alias)[1], parent: each ?? "" };
+      if (each === undefined) delete former.parent;
+      return former;
+    }),
+  );
+  return formers.filter((former) => former.logicalName !== logicalName || former.parent !== parent);
+}
+
+/** `undefined` if the driver cannot tell. */
+async function storeHas(
+  ctx: RunContext,
+  inputs: BucketInputs,
+  bucketId: string,
+): Promise<boolean | undefined> {
+  const { driver, logicalName } = inputs;
+  if (identifyMethod(driver) === null) return undefined;
+  const subject = { driver, name: logicalName, bucketId, askingOwner: ownerOf(driver) };
+  const owners = { owners: [], buckets: [], account: false };
+  const scope: StoreScope = { expected: undefined, owners, ownersAreComplete: true };
+  await askStore(ctx, subject, scope);
+  if (scope.reported === undefined) return undefined;
+  const finding: StoreScope = {
+    ...scope,
+    expected: { identity: scope.reported, owner: ownerOf(driver), bucketId },
+  };
+  await askStore(ctx, subject, finding, "bucket").catch((error: unknown) => {
+    throw new CosiError(
+      "NameRequired",
+      `"${logicalName}" was not created, because it is unknown whether the store has data from before a rename. ` +
+        `Fix the cause and update again, or remove its aliases. ${errorDetail(error)}`,
+      { cause: error },
+    );
+  });
+  return finding.presence && finding.presence === "present";
+}

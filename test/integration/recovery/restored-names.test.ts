@@ -1,0 +1,148 @@
+import assert from "node:assert/strict";
+import { Client } from "pg";
+import { startPostgres } from "../../../tools/local/postgres";
+import { assertCode } from "../../support/errors";
+import type { Declaration } from "../../support/sequences/executors/executor";
+import { useSimulatedStack } from "../../support/simulated-stack";
+
+describe("the revert of a renamed resource's removal, on a simulated engine [DATA-016]", function () {
+  this.timeout(120_000);
+  const stack = useSimulatedStack("minio");
+  const { driver } = stack;
+  const namespace = "staging";
+  const secret = async (name: string) => (await stack.secrets()).get(`${namespace}/${name}`);
+  const contents = async () => [await stack.secrets(), await stack.store().accounts()];
+
+  type Program = (name: string, args?: object, options?: object) => Declaration[];
+  const alias = { aliases: [{ name: "first" }] };
+  const appBucket =
+    (given: object = {}): Program =>
+    (name, args, options = {}) => [
+      { type: "AppBucket", name, args: { namespace, driver, ...given, ...args }, options },
+    ];
+
+  /** Creates the resource as "first", and renames it to "second". */
+  async function rename(program: Program): Promise<void> {
+    await stack.up(program("first"));
+    await stack.up(program("second", {}, alias));
+  }
+
+  /** Expects the revert to fail without a change, and applies the inputs of its error. */
+  async function revertAsAdvised(program: Program, args: object = {}): Promise<object> {
+    const before = await contents();
+    const output = await stack.failingUp(program("second", args, alias), { skipPreview: true });
+    assertCode(output, "NameRequired");
+    assert.deepEqual(await contents(), before);
+    const [, advice = ""] = /, set (.*?)\. /.exec(output) ?? [];
+    const inputs = Object.fromEntries(
+      [...advice.matchAll(/(\w+): "(.*?)"/g)].map(([, key = "", value]) => [key, value]),
+    );
+    await stack.up(program("second", { ...args, ...inputs }, alias));
+    return inputs;
+  }
+
+  for (const [title, given] of Object.entries({ generated: {}, fixed: { bucketName: "photos" } })) {
+    it(`returns an AppBucket with a ${title} name to its bucket and its Secret`, async () => {
+      await rename(appBucket(given));
+      const { BUCKET_NAME: bucket } = (await secret("first")) ?? {};
+      await stack.up([]);
+      await revertAsAdvised(appBucket(given));
+      assert.deepEqual([...(await stack.secrets()).keys()], [`${namespace}/first`]);
+      assert.equal((await secret("first"))?.["BUCKET_NAME"], bucket);
+    });
+  }
+
+  const appAccess: Program = (name, args, options = {}) => [
+    ...appBucket()("photos"),
+    { type: "AppBucketAccess", name, args: { bucket: { $resource: "photos" }, ...args }, options },
+  ];
+
+  for (const [title, program, rest] of [
+    ["an AppBucket", appBucket(), []],
+    ["an AppBucketAccess", appAccess, appBucket()("photos")],
+  ] as const) {
+    it(`returns ${title} to its Secret after a rotation and a removal that failed`, async () => {
+      const rotated = { rotation: { trigger: "1" } };
+      await rename(program);
+      await stack.up(program("second", rotated, alias));
+      const before = await contents();
+      await stack.failingUp(rest, { stepFault: { at: 1, file: "bucket-access/provider", on: "delete" } });
+      assert.deepEqual(await revertAsAdvised(program, rotated), { secretName: "first" });
+      assert.deepEqual(await contents(), before);
+    });
+  }
+
+  it("returns an access to the Secret that a Pod refers to, and otherwise warns", async () => {
+    await rename(appAccess);
+    await stack.up(appBucket()("photos"));
+    assert.match(
+      await stack.up(appAccess("second", {}, alias)),
+      /warning: .*\[NameRequired\].*secretName: "first"/,
+    );
+    await stack.up(appBucket()("photos"));
+    const containers = [{ name: "web", image: "web", envFrom: [{ secretRef: { name: "first" } }] }];
+    const pods = `/api/v1/namespaces/${namespace}/pods`;
+    await stack.cluster().issuer.send("POST", pods, { metadata: { name: "web" }, spec: { containers } });
+    try {
+      assert.deepEqual(await revertAsAdvised(appAccess), { secretName: "first" });
+    } finally {
+      await stack.cluster().issuer.send("DELETE", `${pods}/web`);
+    }
+  });
+
+  it("returns a Bucket to its data after its parent was added", async () => {
+    const bucket = (args?: object, options = {}) => ({
+      type: "Bucket",
+      name: "data",
+      args: { driver, ...args },
+      options,
+    });
+    const wrapped: Program = (_name, args) => [
+      { type: "Parent", name: "parent", args: {} },
+      bucket(args, { parent: { $resource: "parent" }, aliases: [{ parent: { $resource: "stack" } }] }),
+    ];
+    await stack.up([bucket()]);
+    await stack.up(wrapped("second"));
+    const [, name] = /Retained bucket (\S+)/.exec(await stack.up([])) ?? [];
+    assert.deepEqual(await revertAsAdvised(wrapped), { name });
+  });
+
+  it("returns an AppDatabase to its tables", async () => {
+    const server = await startPostgres();
+    const { environment } = server;
+    const args = { command: ["deployment-driver-postgres"], contract: "deployment.v1alpha1", environment };
+    const postgres = { type: "Driver", name: "postgres", args };
+    const database: Program = (name, more, options = {}) => [
+      postgres,
+      { type: "AppDatabase", name, args: { namespace, driver: { $resource: "postgres" }, ...more }, options },
+    ];
+    async function query(text: string): Promise<unknown[]> {
+      const client = new Client(
+        (await secret("first"))?.["DATABASE_URL"] ?? assert.fail("there is no Secret"),
+      );
+      await client.connect();
+      return (await client.query<object>(text).finally(() => client.end())).rows;
+    }
+    try {
+      await rename(database);
+      await query("CREATE TABLE orders AS SELECT 7 AS id");
+      await stack.up([postgres]);
+      await revertAsAdvised(database);
+      assert.deepEqual(await query("SELECT id FROM orders"), [{ id: 7 }]);
+    } finally {
+      await server.stop();
+    }
+  });
+
+  it("gives the current names to a component that never had its alias, also when it is restored", async () => {
+    const program = appBucket({ secretName: "second" })("second", {}, alias);
+    assert.doesNotMatch(await stack.up(appBucket()("second", {}, alias)), /NameRequired/);
+    const { BUCKET_NAME: bucket = "" } = (await secret("second")) ?? {};
+    await stack.up([]);
+    assert.doesNotMatch(await stack.up(program), /NameRequired/);
+    assert.deepEqual(
+      [(await secret("second"))?.["BUCKET_NAME"], bucket.startsWith("second-")],
+      [bucket, true],
+    );
+  });
+});
