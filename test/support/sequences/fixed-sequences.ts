@@ -170,6 +170,13 @@ export const recoverySequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-failing-step at=1 of=workload then=revert
     staging add slot=a app; staging toggle-adopted-secret slot=a; staging up; staging rotate slot=a; staging up
     staging remove slot=a; staging up; staging import-state age=1`,
+  "edits of a Secret that its component created, a rotation and a removal": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a absent; staging up
+    staging admin-edit-secret slot=a writes=value; staging rotate slot=a; staging up
+    staging admin-edit-secret slot=a writes=key; staging remove slot=a; staging up`,
+  "the failed removal of a renamed AppBucket, and its revert": `minio minio
+    staging add slot=b; staging add slot=a app; staging up; staging rename slot=a alias; staging up
+    staging remove slot=a; staging remove slot=b; staging up-failing-step at=2 of=bucket on=delete then=revert`,
   "a failed transfer of ownership, and its revert": `minio minio
     production add slot=a bucket=photos; production up
     staging add slot=b; staging up

@@ -23,6 +23,7 @@ const variants: readonly (readonly Theme[])[] = [
   ["holders"],
   ["recovery", "adoption"],
   ["moves"],
+  ["holders", "adoption"],
 ];
 export const seedsPerVariant = 36;
 
@@ -164,6 +165,31 @@ function holderSteps(): fc.Arbitrary<Step[]> {
     .map((parts) => parts.flat());
 }
 
+/** One stack whose Secret has Pods, and values of others. */
+function sharedSecretSteps(): fc.Arbitrary<Step[]> {
+  const mixture: Mixture = { themes: ["holders", "adoption"], avoids: ["c", "second", "database", "reader"] };
+  const one = (operation: OperationName, fixed: Step["args"] = {}) =>
+    step(mixture, "staging", operation, fixed);
+  const any = (kind: Operation["kind"]) => anyStep(mixture, "staging", kind);
+  const app = { slot: "a", app: "yes", access: "rw", setting: undefined, parameter: undefined };
+  const anyRound = [
+    maybe(60, any("admin")),
+    maybe(75, any("edit")),
+    maybe(30, one("remove", { slot: "a" })),
+    any("command"),
+  ];
+  return fc
+    .tuple(
+      one("add", { ...app, unprotected: "yes", delete: "emptying" }),
+      one("toggle-adopted-secret", { slot: "a" }),
+      maybe(30, one("toggle-restart", { of: "a" })),
+      one("up-once"),
+      one("start-pods", { of: "a" }),
+      ...Array.from({ length: roundsPerShortSequence }, () => anyRound).flat(),
+    )
+    .map((parts) => parts.flat());
+}
+
 /** One stack whose buckets change their Driver, and that outlives a store or its cluster. */
 function moveSteps(): fc.Arbitrary<Step[]> {
   const mixture: Mixture = { themes: ["holders", "moves"], avoids: ["c"] };
@@ -227,7 +253,8 @@ export function generateSequence(seed: number): Sequence {
 /** Like {@link generateSequence}, with failures and older states, and only for stores that have a fake. */
 export function generateShortSequence(seed: number): Sequence {
   const variant = variants[Math.floor(seed / seedsPerVariant) % variants.length] ?? [];
-  if (variant.includes("holders")) return sample(seed, fc.constant(["minio", "minio"]), variant, holderSteps);
+  const withPods = variant.includes("adoption") ? sharedSecretSteps : holderSteps;
+  if (variant.includes("holders")) return sample(seed, fc.constant(["minio", "minio"]), variant, withPods);
   if (variant.includes("moves")) return sample(seed, fc.constant(["minio", "minio"]), variant, moveSteps);
   return sample(seed, fakePairs, variant, shortStepsOf);
 }

@@ -3,7 +3,7 @@ import { stringAt } from "../../../provider/kubernetes/fields";
 import type { Result, StateResource } from "./executors/executor";
 import type { KeyHistory } from "./holders/key-history";
 import { workloadName } from "./model/declarations";
-import { adoptionInvariants, existingData } from "./model/adopted-secrets";
+import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
 import { keyInvariants } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
 import { invariants } from "./model/invariants";
@@ -214,10 +214,7 @@ export class InvariantChecker {
         keyLocations.push({ access: spec.access, place: "workload", key });
       } else if (urn.includes(":Secret::")) {
         const data = secrets.get(`${String(outputs["namespace"])}/${String(outputs["name"])}`);
-        if (
-          data === undefined ||
-          (data["AWS_ACCESS_KEY_ID"] === existingData.AWS_ACCESS_KEY_ID && !("AWS_ROLE_ARN" in data))
-        )
+        if (data === undefined || (isForeign(data["AWS_ACCESS_KEY_ID"]) && !("AWS_ROLE_ARN" in data)))
           continue;
         const key = this.#key(stack, access, {
           endpoint: data["AWS_ENDPOINT_URL_S3"],

@@ -1,5 +1,5 @@
 import { applicationKinds } from "./holders/fake-application";
-import { existingPrefix } from "./model/adopted-secrets";
+import { existingPrefix, outsideEdits } from "./model/adopted-secrets";
 import { originalValues } from "./model/invariants";
 import {
   accessAt,
@@ -530,16 +530,27 @@ export const operations = {
     if (bucket.isApp)
       for (const access of accessesOf(bucket)) access.usesOtherNamespace = !access.usesOtherNamespace;
   }),
-  /** Moves an app component to a Secret that exists already, or back to one of its own. */
-  "toggle-adopted-secret": operation("edit", { adoption: 14 }, { slot, role }, (session, args) => {
-    const name = `${existingPrefix}${args.slot}-${args.role ?? "main"}`;
-    const isEdited = session.edit((program) => {
-      const bucket = bucketIn(program, args.slot);
-      const access = bucket?.isApp ? bucket.accesses[args.role ?? "main"] : undefined;
-      if (access !== undefined) access.adoptedSecret = access.adoptedSecret ? undefined : name;
-    });
-    return isEdited && session.createSecret(name);
-  }),
+  /** Moves an app component to a Secret with `adoptSecret`, or back to one of its own. With `absent`, nobody creates it first. */
+  "toggle-adopted-secret": operation(
+    "edit",
+    { adoption: 14 },
+    { slot, role, absent: oneIn(3, "yes") },
+    (session, args) => {
+      const name = `${existingPrefix}${args.slot}-${args.role ?? "main"}`;
+      const isEdited = session.edit((program) => {
+        const bucket = bucketIn(program, args.slot);
+        const access = bucket?.isApp ? bucket.accesses[args.role ?? "main"] : undefined;
+        if (access !== undefined) access.adoptedSecret = access.adoptedSecret ? undefined : name;
+      });
+      return isEdited && (args.absent !== undefined || session.createSecret(name));
+    },
+  ),
+  "admin-edit-secret": operation(
+    "admin",
+    { adoption: 14 },
+    { slot, writes: ["value", "key"] },
+    (session, args) => session.editSecret({ slot: args.slot, role: "main" }, outsideEdits[args.writes]),
+  ),
   "move-claim": bucketEdit({ claims: 3 }, {}, (bucket) => {
     if (bucket.isClaim) bucket.usesOtherNamespace = !bucket.usesOtherNamespace;
   }),

@@ -3,7 +3,7 @@ import type { Invocation, StackExecutor, StateResource } from "./executors/execu
 import type { ApplicationKind } from "./holders/fake-application";
 import { secretOf } from "./holders/key-history";
 import type { Timeline } from "./holders/timeline";
-import { existingData } from "./model/adopted-secrets";
+import { existingData, existingPrefix } from "./model/adopted-secrets";
 import { declarationsOf, workloadName } from "./model/declarations";
 import {
   accessAt,
@@ -220,6 +220,19 @@ export class Session {
       if (!observation.secrets.has(`${namespace}/${name}`))
         await cluster?.createSecret(namespace, name, existingData);
     }
+    return this.#administered();
+  }
+
+  /** Writes into the Secret of a deployed component that has `adoptSecret`. */
+  async editSecret(place: Place, data: Readonly<Record<string, string>>): Promise<boolean> {
+    const access = accessAt(this.program, place);
+    const { namespace, name } = (access && secretOf(this.model.state, place, access))?.outputs ?? {};
+    const { cluster, observation } = this.checker;
+    if (typeof name !== "string" || !name.startsWith(existingPrefix)) return false;
+    const found = observation.secrets.get(`${String(namespace)}/${name}`);
+    // With a role, a key would take precedence in the workload.
+    if (found === undefined || ("AWS_ROLE_ARN" in found && "AWS_ACCESS_KEY_ID" in data)) return false;
+    await cluster?.editSecret(String(namespace), name, data);
     return this.#administered();
   }
 

@@ -63,6 +63,11 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; start-pods of=a kind=reloader stalls; change-trigger of=a; up-once; up-once; repair-pods; up`,
     "failed 1, failed 1, succeeded 0",
   ),
+  "keep the key in an adopted Secret whose removal fails under a Pod, until the team has moved it": staging(
+    `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=plain; remove slot=a; up
+    admin-edit-secret slot=a writes=key; restart-pods; remove slot=a; up`,
+    "failed 0, succeeded 0, succeeded 0",
+  ),
   "fail at once with waitSeconds: 0": staging(
     `${app}; start-pods of=a kind=annotated; set-rotation of=a wait=0; change-trigger of=a; up-twice`,
     "failed 1, succeeded 0",

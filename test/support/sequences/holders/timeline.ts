@@ -1,9 +1,11 @@
 import { mock } from "node:test";
+import { resourceAnnotation } from "../../../../provider/kubernetes/ownership";
 import type { StateResource } from "../executors/executor";
 import { load } from "../memory/built";
 import type { FakeApiServer } from "../memory/fake-api-server";
 import { FakeDatabaseDriver } from "../memory/fake-database-driver";
 import type { MemoryStore } from "../memory/memory-store";
+import { isForeign } from "../model/adopted-secrets";
 import {
   FakeApplication,
   loginIn,
@@ -48,6 +50,8 @@ export class Timeline {
   readonly lastPublished = new Map<Login, number>();
   valid: readonly Login[] = [];
   #published: readonly Login[] = [];
+  /** By the UID of their Secret. */
+  #logins = new Map<string, Login | undefined>();
 
   /** Replaces `Date` until {@link stop}. */
   constructor(
@@ -119,7 +123,16 @@ export class Timeline {
       });
     }
     this.valid = valid;
-    this.#published = this.server.list("secrets/").flatMap((secret) => loginIn(secret) ?? []);
+    const secrets = this.server.list("secrets/").map((secret) => {
+      const { uid = "", annotations = {} } = secret.metadata;
+      const login = loginIn(secret);
+      // Until its component writes or releases the Secret, a key that others have overwritten is not an old key.
+      const displaced =
+        isForeign(login) && resourceAnnotation in annotations ? this.#logins.get(uid) : undefined;
+      return [uid, displaced ?? login] as const;
+    });
+    this.#logins = new Map(secrets);
+    this.#published = secrets.flatMap(([, login]) => login ?? []);
     for (const login of this.#published) this.lastPublished.set(login, at);
     for (const application of this.applications) application.reconcile();
   }

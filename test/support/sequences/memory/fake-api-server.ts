@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { fieldAt, stringsAt } from "../../../../provider/kubernetes/fields";
 import type { KubernetesObject } from "../../../../provider/kubernetes/object";
 import type { ApiRequest } from "../../../../provider/kubernetes/transport";
-import { isRecord } from "../../../../provider/util/values";
+import { isRecord, mapValues } from "../../../../provider/util/values";
 import type { Cluster, Secrets } from "../stores/test-cluster";
 
 interface Reply {
@@ -48,6 +48,12 @@ export class FakeApiServer implements Cluster {
     return Promise.resolve();
   }
 
+  editSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
+    const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
+    this.answer({ method: "PATCH", path, body: { data: mapValues(data, (value) => btoa(value)) } });
+    return Promise.resolve();
+  }
+
   clear(): Promise<void> {
     this.#objects.clear();
     this.failsPodLists = false;
@@ -78,7 +84,7 @@ export class FakeApiServer implements Cluster {
     this.#objects.delete(`${plural}/${namespace}/${name}`);
   }
 
-  answer({ method, path, query, body }: ApiRequest): Reply {
+  answer({ method, path, query, body }: Omit<ApiRequest, "about">): Reply {
     const [matched, group = "", namespace = "", plural, name, subresource] = route.exec(path) ?? [];
     if (matched === undefined) throw new Error(`The fake API server cannot ${method} ${path}.`);
     if (plural === undefined) return { status: 200, body: { metadata: { name: namespace, uid: namespace } } };

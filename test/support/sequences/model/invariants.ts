@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { expiringObjects, isPublic, recordedOwner, type Right } from "../stores/test-store";
+import { isEditUnseen } from "./adopted-secrets";
 import {
   accessesOf,
   bucketIn,
@@ -138,6 +139,8 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
         const handout = run.keyLocations.find((each) => each.access === name && each.place === place);
         const address = addressOf(run.stack.program, bucket, run.stateAfter);
         const trusted = serviceAccount && `${namespaceOf(run.stack.name, bucket, access)}/${serviceAccount}`;
+        if (isEditUnseen(run, `${namespaceOf(run.stack.name, bucket, access)}/${access.adoptedSecret ?? ""}`))
+          continue;
         if (handout === undefined) yield `${name} has no key in its ${place}`;
         else if (handout.key.role?.serviceAccount !== trusted)
           yield `${name} is for ${handout.key.role?.serviceAccount ?? "a key"} instead of ${trusted ?? "a key"}`;

@@ -1,4 +1,5 @@
-import { accessesOf, continues, declaredSettings, logicalName, type Program } from "./program";
+import { decodeState } from "../../../../provider/pulumi/state-properties";
+import { continues, declaredSettings } from "./program";
 import { hazardsOf } from "./settings";
 import {
   declarationsFor,
@@ -23,7 +24,10 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     }
     const isComplete = result.status === "succeeded";
     for (const path of reverts.before.secrets.keys()) {
-      if (!after.secrets.has(path) && (before.secrets.has(path) || (isComplete && !hasLostName(run, path))))
+      if (
+        !after.secrets.has(path) &&
+        (before.secrets.has(path) || (isComplete && !isAskedForName(run, path)))
+      )
         yield `the Secret ${path} is gone`;
     }
     if (!isComplete) return;
@@ -83,8 +87,8 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
 };
 
 /**
- * A known limit: the failed update removed a claim or a renamed resource, so no state has its generated name. That
- * update or its revert must have named the retained bucket.
+ * A known limit: the failed update removed a claim, so no state has its generated name. That update
+ * or its revert must have named the retained bucket.
  */
 function mustBeAdopted(run: Run, address: Address): boolean {
   const { stack, reverts } = run;
@@ -96,21 +100,18 @@ function mustBeAdopted(run: Run, address: Address): boolean {
     declarationsFor(address, stack.inForce.slice(0, 1), state).some(
       (bucket) =>
         bucket.bucket === undefined &&
-        (bucket.isClaim === true || bucket.aliases.length > 0) &&
+        bucket.isClaim === true &&
         stack.inForce.some(({ buckets }) => !buckets.some((later) => continues(later, bucket))),
     )
   );
 }
 
-/** A known limit: the failed update removed a renamed app component, so no state has the first name of its Secret. */
-function hasLostName({ stack: { program, inForce } }: Run, path: string): boolean {
-  const appsOf = ({ buckets }: Program) =>
-    buckets.filter(({ isApp }) => isApp).flatMap((bucket) => [bucket, ...accessesOf(bucket)]);
-  return appsOf(program).some(
-    (app) =>
-      app.aliases.some((alias) => path.endsWith(`/${logicalName(alias)}`)) &&
-      inForce.some((each) => !appsOf(each).some((later) => continues(later, app))),
-  );
+/** Nothing is left of a renamed component that shows the first name of its Secret, and the run has named it. */
+function isAskedForName({ result, stack }: Run, path: string): boolean {
+  const [, name = ""] = path.split("/");
+  const isGone = !stack.state.some(({ outputs }) => decodeState(outputs)["logicalName"] === name);
+  const warning = new RegExp(`warning: .*\\[NameRequired\\].* secretName: "${name}"`);
+  return isGone && warning.test(result.output);
 }
 
 /** Remembers the hazards that the run put in force, and forgets those that are gone or were named as left over. */

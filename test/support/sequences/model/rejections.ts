@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { ownerOf } from "../../../../provider/contracts/metadata";
 import { recordedOwner } from "../stores/test-store";
+import { releasesHeldSecret } from "./adopted-secrets";
 import { mayFailForHolders } from "./held-keys";
 import {
   accessesOf,
@@ -12,6 +13,7 @@ import {
   owns,
   withReverseAliases,
   type BucketSpec,
+  type Named,
   type Program,
 } from "./program";
 import { changesIdentity, isForced, successorOf } from "./replacements";
@@ -79,6 +81,25 @@ const reasons: Readonly<Record<string, Reason>> = {
   "a restarted workload is not available": {
     error: /\[WorkloadUnavailable\]/,
     applies: ({ keys }) => keys?.hasUnfinishedRollout === true,
+  },
+
+  "Pods hold the key that a released Secret would lose": {
+    error: /\[RevertedKeyInUse\] .* keeps the component's key/,
+    applies: releasesHeldSecret,
+  },
+
+  "a renamed resource is declared again, after the state has lost its Secret or its bucket": {
+    error: /\[NameRequired\] .*set (bucketName|secretName|name): "/,
+    applies: ({ stack: { program, state } }) =>
+      program.buckets.some((bucket) => {
+        const lacks = (type: string, { name, aliases }: Named) =>
+          aliases.length > 0 &&
+          !state.some(({ urn }) => [name, ...aliases].some((each) => urn.endsWith(`:${type}::${each}`)));
+        return (
+          lacks("Bucket", bucket) ||
+          (bucket.isApp && accessesOf(bucket).some((each) => lacks("Secret", each)))
+        );
+      }),
   },
 
   "a step or a call fails": {

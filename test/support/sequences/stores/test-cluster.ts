@@ -18,6 +18,7 @@ export interface Cluster {
   readonly variables: Readonly<Record<string, string>>;
   secrets(): Promise<Secrets>;
   createSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void>;
+  editSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void>;
   clear(): Promise<void>;
   /** Returns a function that restores the present content. Only a fake can. */
   snapshot?(): () => void;
@@ -48,9 +49,9 @@ export class TestCluster implements Cluster {
     const secrets = new Map<string, Record<string, string>>();
     for (const namespace of namespaces) {
       const { items } = (await this.#request("GET", `/api/v1/namespaces/${namespace}/secrets`)) as {
-        items: { metadata: { name: string }; data: Record<string, string> }[];
+        items: { metadata: { name: string }; data?: Record<string, string> }[];
       };
-      for (const { metadata, data } of items) {
+      for (const { metadata, data = {} } of items) {
         const decoded = Object.entries(data).map(([key, value]) => [key, atob(value)] as const);
         secrets.set(`${namespace}/${metadata.name}`, Object.fromEntries(decoded));
       }
@@ -63,6 +64,10 @@ export class TestCluster implements Cluster {
       metadata: { name },
       stringData: data,
     });
+  }
+
+  async editSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
+    await this.#request("PATCH", `/api/v1/namespaces/${namespace}/secrets/${name}`, { stringData: data });
   }
 
   async clear(): Promise<void> {
