@@ -46,8 +46,8 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // Each test starts a store, and one waits a minute for it.
     "integration/stores/settings-servers",
     // They run the Pulumi CLI or a package manager many times.
-    "compat/integration/other-stacks",
     "integration/apps/app-bucket/previews",
+    ...within("compat/integration", "older-releases other-stacks"),
     ...within("integration", "cli packaging programs sequences/cli"),
     ...within("integration/deletion", "delete delete-non-empty forced-replacement late-retain"),
     ...within("integration/deletion", "policy-changes replace retained-buckets reverts"),

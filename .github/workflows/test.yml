@@ -32,6 +32,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # A test builds the older releases from their commits.
+          fetch-depth: 0
       # MinIO, Garage, rclone, psql and socat come from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:
