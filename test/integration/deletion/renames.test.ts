@@ -42,7 +42,10 @@ describe("renames and the exported state, with a simulated engine [DATA-016]", f
           "--stack organization/program/staging",
         );
       assertCode(await failingUp(reverted), "DataProtected", '::c", remove its aliases');
-      await up(named("c"));
+      // The revert has deleted the Secret, which had the first name.
+      const restored = type === "AppBucket" ? { secretName: "a" } : undefined;
+      if (restored) assertCode(await failingUp(named("c")), "NameRequired", 'secretName: "a"');
+      await up(named("c").map((each) => ({ ...each, args: { ...each.args, ...restored } })));
       assert.deepEqual(await store().buckets(), [bucket]);
       assert.deepEqual((await store().view(bucket)).objects, seedObjects);
 
