@@ -65,7 +65,13 @@ export async function revokeKey(
       `Account ${key.accountId} of access ${account.label} was not revoked, ${reason}`,
     );
   }
-  if (decision.action === "keep" && decision.reason !== "overlap") {
+  // A retry has yet to write the Secret. The delete of the key's own entry follows, and gives the one warning.
+  const isEarly = old.method === "update" && account.record.earlierUpdate === "unfinished";
+  if (
+    decision.action === "keep" &&
+    decision.reason !== "overlap" &&
+    !(isEarly && decision.reason === "notInSecret")
+  ) {
     const isLast = successor?.rotation?.overlapHours === 0;
     const deadline = isLast ? " The next update revokes it, because rotation.overlapHours is 0." : "";
     warnOfValidKey(ctx, account.label, key, `, ${explain(decision.reason, facts)[1]}${deadline}`);

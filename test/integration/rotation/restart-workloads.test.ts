@@ -50,7 +50,7 @@ describe("restartWorkloads [DATA-015]", function () {
   const podSpec = (name = "photos") => ({
     containers: [{ name: "app", image: "app", envFrom: [{ secretRef: { name } }] }],
   });
-  const addPod = (name: string, metadata: object, spec = podSpec()) =>
+  const addPod = (name: string, metadata: object, spec: object = podSpec()) =>
     api.client.create(podKind, { metadata: { namespace, name, ...metadata }, spec });
 
   async function addWorkload(
@@ -144,6 +144,18 @@ describe("restartWorkloads [DATA-015]", function () {
     await secret.up(program("second"));
     await secret.up(program("second", { labels: { team: "shop" } }));
     assert.deepEqual(await restarts(), {});
+  });
+
+  it("restarts no workload that reads only another value of an adopted Secret", async () => {
+    await secret.up(program("first", { adoptSecret: true, labels: { team: "shop" } }));
+    await api.client.patch(secretKind, { namespace, name: "photos" }, { stringData: { session: "s" } });
+    for (const key of ["key", "session"]) {
+      const env = [{ name: "VALUE", valueFrom: { secretKeyRef: { name: "photos", key } } }];
+      await addWorkload("Deployment", key, { uses: "logs" });
+      await addPod(key, ownedBy("ReplicaSet", key), { containers: [{ name: "app", image: "app", env }] });
+    }
+    await secret.up(program("second", { adoptSecret: true }));
+    assert.deepEqual(await restarts(), { web: 1, key: 1 });
   });
 
   it("rejects a value that is not a boolean", async () => {

@@ -729,6 +729,33 @@ describe("controller mode with a stand-in controller", function () {
     await assertDenied(oldKey);
   });
 
+  it("fails one update for a Pod that starts after the grant, and then keeps a waiting key [DATA-015]", async () => {
+    await create(claims, claim());
+    const workloadSecret = { kubernetes: { kubeconfig }, namespace, name: "app" };
+    const scheduled = access({ rotation: { everyDays: 30 }, workloadSecret });
+    const first = { ...(await create(accesses, scheduled)), grantedAt: "2020-01-01T00:00:00Z" };
+    const oldKey = await env.key(namespace, "creds");
+    await accesses.diff(first, (await accesses.check(first, scheduled)).inputs);
+    const { outputs: second } = await accesses.create(scheduled);
+    await startJob();
+    const { secretAccessKey } = await env.key(namespace, String(second["secretName"]));
+    await env.client.create(secretKind, {
+      metadata: { namespace, name: "app" },
+      stringData: { secretAccessKey },
+    });
+    await assert.rejects(accesses.delete(first), errorWith("OldKeyHeld", `${namespace}/job`));
+    nextRun();
+    ctx.state.resources = () => Promise.resolve([{ delete: true, outputs: first }]);
+    assert.equal(
+      (await accesses.diff(second, (await accesses.check(second, scheduled)).inputs)).changes,
+      true,
+    );
+    await accesses.update(second, scheduled);
+    await accesses.delete(first);
+    assert.match(lines.join(), new RegExp(`OldKeyValid.*${namespace}/job`));
+    await assertWorks(oldKey);
+  });
+
   it("protects a claim that was restored after the last refresh", async () => {
     const lost = { ...(await create(claims, claim())), uid: "before-restore", lost: true };
     await assert.rejects(claims.diff(lost, claim({}, "safe")), errorWith("DataProtected"));

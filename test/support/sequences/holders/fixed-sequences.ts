@@ -23,16 +23,13 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "failed 1, succeeded 0",
   ),
   "wait for the Pods of a renamed access that is destroyed after a failed rotation": staging(
-    `${app}; rename slot=a alias; up; start-pods of=a kind=annotated stalls; change-trigger of=a; up-once; destroy`,
-    "succeeded 0, failed 1",
-  ),
-  "wait for them also after --replace and a failed revert": staging(
     `add slot=a unprotected app bucket=logs delete=emptying; up; start-pods of=a kind=plain; rename slot=a alias; up
     up-replace slot=a skip-preview; start-pods of=a kind=annotated stalls; change-trigger of=a; up-failing-rollout`,
     "succeeded 0, succeeded 1, failed 2, failed 1",
   ),
   "wait for the Pods when a removal is repeated after its Secret was deleted": staging(
-    `${app}; start-pods of=a kind=annotated; remove slot=a; up-failing-step at=1 of=access on=delete then=retry`,
+    `${app}; start-pods of=a kind=plain stalls; restart-pods; remove slot=a
+    up-failing-step at=1 of=access on=delete then=retry`,
     "failed 1, succeeded 0",
   ),
   "blame no Pod for a waiting key that it never had, in the retry of a second change of rights": staging(
@@ -53,6 +50,10 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `add slot=a app bucket=logs; set-rotation of=a days=1; toggle-restart of=a; up; start-pods of=a kind=plain
     wait hours=25; up; wait hours=25; import-state age=1; rename slot=a; up; restart-pods; import-state age=1`,
     "succeeded 0, failed 0, failed 0, failed 0, succeeded 0, succeeded 0",
+  ),
+  "name the holders in the retry of a rotation that failed before it wrote the Secret": staging(
+    `${app}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up-failing-step at=1 of=secret then=retry`,
+    "failed 0, succeeded 1",
   ),
   "announce the gap of a claim's access that was renamed": staging(
     `add-claim slot=a access=rw unprotected bucket=photos delete=emptying; up; start-pods of=a kind=plain

@@ -1,9 +1,10 @@
 // The table of docs/changes.md, restated from what a user can observe. It shares no code with the package's decision.
+import { isDeepStrictEqual } from "node:util";
 import type { Holder } from "../holders/fake-application";
 import type { KeyEvents, OldKey } from "../holders/key-history";
 import { accountOf, type Ending } from "../holders/timeline";
 import { namesWithGap } from "./gaps";
-import { accessAt, bucketIn, type RotationSpec } from "./program";
+import { accessAt, bucketIn, driverOf, placesOf, type Program, type RotationSpec } from "./program";
 import {
   isConclusive,
   isFullUpdate,
@@ -162,9 +163,18 @@ export function mayFailForHolders({ keys, command, stack, result: { output } }: 
     new RegExp(`error: .*${application}`).test(output),
   );
   if (output.includes("granting the same account again"))
-    return named.length > 0 && (stack.hasImported || command.replace !== undefined);
+    return named.length > 0 && (stack.hasImported || command.replace !== undefined || hasLostEntry(stack));
   const isReverted = output.includes("[RevertedKeyInUse]") && (stack.inForce.length > 1 || stack.hasImported);
   return named.some(({ login, isLeaving }) => keys.replaced.includes(login) && (isLeaving || isReverted));
+}
+
+/** After a failed rename or move, the program can request an account as new that the state has under another resource. */
+function hasLostEntry({ program, inForce }: Run["stack"]): boolean {
+  const identities = (each: Program) => [
+    placesOf(each).map(([, { name }]) => name),
+    each.buckets.map((bucket) => [bucket.name, bucket.bucket, driverOf(bucket)]),
+  ];
+  return inForce.slice(1).some((partial) => !isDeepStrictEqual(identities(partial), identities(program)));
 }
 
 function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {
