@@ -71,7 +71,7 @@ describe("the Secret of a database", () => {
       ...tls,
     };
     const news = { data, priorData: prior, __caFolder: "", tlsDefaults };
-    return keepPriorData(olds, planDatabaseSecret(olds, news, { isReplaced: true, address: undefined }));
+    return keepPriorData(olds, planDatabaseSecret(olds, news, { change: "replaced", address: undefined }));
   }
 
   it("of release 0.4.0 gets JDBC_URL at its next change, and no TLS defaults", () => {
