@@ -37,6 +37,10 @@ export interface RevokeFacts {
   readonly replacement?: "notGranted" | "sameKey" | "notInSecret" | undefined;
   /** The current account lists it as a waiting key. Only then does keeping it leave it in the state. */
   readonly listed?: boolean | undefined;
+  /** The store had it and the state did not, and it is newer than the state's key. */
+  readonly isNewer?: boolean | undefined;
+  /** The Secret through which its Pods are found. */
+  readonly secret?: unknown;
   /** `cancelled`: the key was already waiting, and the program sets `overlapHours` to 0. */
   readonly overlap?: "running" | "cancelled" | undefined;
   /** `forbidden`: the user may not list Pods. `unknown`: the request failed. */
@@ -54,7 +58,7 @@ export type RevokeDecision =
   | { readonly action: "revoke" }
   | { readonly action: "wait"; readonly reason: "leaving" | "unknown" | "catchUp" }
   /** The account is not this resource's to revoke, and leaves its state. */
-  | { readonly action: "release"; readonly reason: "adopted" | "shared" | "sameKey" }
+  | { readonly action: "release"; readonly reason: "adopted" | "shared" | "sameKey" | "unseen" }
   /** The key stays in the state as a waiting key. */
   | { readonly action: "keep"; readonly reason: "overlap" | "notInSecret" | "upcoming" | "staying" }
   /** The key stays in the state because the operation fails. */
@@ -72,7 +76,11 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   if (facts.adopted === true) return { action: "release", reason: "adopted" };
   if (replacement === "notGranted") return { action: "reject", reason: replacement };
   if (replacement === "sameKey") return { action: "release", reason: replacement };
-  if (facts.overlap === "cancelled") return revoke;
+  // A newer key may be the one in use, so only the sight of its Pods, a removal or the user ends it.
+  const isUnseen = facts.secret === undefined || typeof holders === "string";
+  if (facts.isNewer === true && isUnseen && cause !== "removal" && facts.forced !== true)
+    return { action: "release", reason: "unseen" };
+  if (facts.overlap === "cancelled" && facts.isNewer !== true) return revoke;
   // After a move the old bucket may be deleted, and after a removal no state can list the key. So neither keeps it.
   const canStay = cause !== "move" && cause !== "removal";
   if (facts.overlap === "running" && listed && canStay) return { action: "keep", reason: "overlap" };

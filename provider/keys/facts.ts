@@ -87,12 +87,12 @@ function situationOf(ctx: RunContext, old: OldKey): Situation {
 /**
  * Gathers the facts about a grant that may reissue the key in the Secret.
  *
- * @param heldSince Returns the time since which Pods can have that account's key, or `undefined` if they cannot.
+ * @param heldSince Returns the time since which, or until which, Pods can have read that account's key, or `undefined` if they cannot.
  */
 export async function gatherReissueFacts(
   ctx: RunContext,
   { record, rotation, secrets }: Account,
-  heldSince: (secret: rules.LiveSecret) => Promise<number | undefined>,
+  heldSince: (secret: rules.LiveSecret) => Promise<rules.HeldPeriod | undefined>,
 ): Promise<GatheredFacts> {
   const secret = record.secret ?? secrets[0];
   const { whenInUse, forced } = limitsOf(rotation, 0, process.env[waitVariable]);

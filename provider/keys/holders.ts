@@ -35,6 +35,9 @@ export interface SecretUsage {
   readonly pods: readonly SecretUser[];
 }
 
+/** The time since which a Secret has had a key, or the time at which a later key took its place. */
+export type HeldPeriod = number | { readonly until: number };
+
 /** True if the Secret names the account's component as its writer. */
 export function isWrittenFor({ component }: Entry, { object }: LiveSecret): boolean {
   return (
@@ -149,9 +152,14 @@ function groupOf(
   return waitedMs < catchUpMs ? "leaving" : "staying";
 }
 
-/** The holders of a key that a grant may reissue, and that the Secret has had `since` then. Nothing moves them first. */
-export function reissueHolders(pods: readonly SecretUser[], since: number | undefined): Holders<SecretUser> {
-  const staying = pods.filter((pod) => isRunning(pod) && since !== undefined && pod.lastReadAt >= since);
+/** The holders of a key that a grant may reissue, and that the Secret had in that period. Nothing moves them first. */
+export function reissueHolders(
+  pods: readonly SecretUser[],
+  period: HeldPeriod | undefined,
+): Holders<SecretUser> {
+  const hasRead = ({ readAt, lastReadAt }: SecretUser) =>
+    typeof period === "object" ? readAt < period.until : lastReadAt >= (period ?? NaN);
+  const staying = pods.filter((pod) => isRunning(pod) && hasRead(pod));
   return { leaving: [], upcoming: [], staying };
 }
 

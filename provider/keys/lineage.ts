@@ -62,7 +62,15 @@ const standings = {
     "may belong to this access. It stays valid, because `pulumi stack export` did not return this stack.",
 } as const;
 
-export function describeUntracked({ accountId, standing }: UntrackedAccount): string {
+/** True if the account is certain to be a key of this access, which nothing has left on purpose. */
+export function isOfLineage({ standing }: UntrackedAccount): boolean {
+  return standing === "older" || standing === "newer" || standing === "unseen";
+}
+
+export function describeUntracked({
+  accountId,
+  standing,
+}: Pick<UntrackedAccount, "accountId" | "standing">): string {
   return `Account ${accountId} is not in the state. It ${standings[standing]}`;
 }
 
@@ -91,13 +99,13 @@ function standingOf(
   stack: StackFacts | undefined,
 ): UntrackedAccount["standing"] | undefined {
   const [own, other] = [parseLineageId(known.lineageId), parseLineageId(lineage)];
-  const isOfLineage = other !== undefined && other.id === own?.id;
+  const hasLineage = other !== undefined && other.id === own?.id;
   const hasOwner = known.owners.includes(owner);
-  if (!isOfLineage && !(hasOwner && bucketId === known.bucketId && known.mayHaveHad(name))) return undefined;
+  if (!hasLineage && !(hasOwner && bucketId === known.bucketId && known.mayHaveHad(name))) return undefined;
   if (stack === undefined) return "stateUnknown";
   if (stack.retains) return "retained";
   if (other === undefined) return "noLineage";
-  if (!isOfLineage) return "otherLineage";
+  if (!hasLineage) return "otherLineage";
   if (!hasOwner) return "otherOwner";
   // An equal position is the work of a state that has been replaced since, so it may be in use.
   if (other.position < own.position) return "older";

@@ -45,6 +45,7 @@ export function situationFacts(situation: Situation, now: number): Omit<RevokeFa
     cause: causeOf(situation),
     ...(isPending && { replacement: "notGranted" }),
     listed: listed !== undefined,
+    ...(key.untracked?.isNewer === true && { isNewer: true }),
     overlap: successor && overlapOf(listed ?? key, successor.rotation, wasWaiting, now),
   };
 }

@@ -25,6 +25,8 @@ export interface WaitingKey {
   /** The overlap that was last announced. It holds while the program sets none. */
   readonly overlapHours?: number;
   readonly grantedAt?: string | null;
+  /** Its record, if a refresh found it in the store and no state listed it. */
+  readonly untracked?: { readonly bucketId: string; readonly lineage: string; readonly isNewer: boolean };
   /** The Secrets that had it, which may have been renamed since. */
   readonly secrets?: readonly { readonly namespace: string; readonly name: string }[];
   /** By this time the Secret had a newer key. */

@@ -5,6 +5,8 @@ import type { RunContext } from "../run/context";
 import { noted, restored, notesOf, withOverwrite, type ReplacedKey } from "./key-notes";
 import { gatherRevokeFacts, type Observations, type OldKey } from "./facts";
 import { decideRevoke } from "./decision";
+import { describeUntracked } from "./lineage";
+import { withCode } from "../util/errors";
 import { pick } from "../util/select";
 import { overlapEnd, type WaitingKey } from "./waiting-key";
 import { revokeKey, warnOfValidKey, workloadsOf, type RevokePermit } from "./revoke";
@@ -29,8 +31,8 @@ export async function announceWaitingKeys(ctx: RunContext, account: Account): Pr
   const isCancelled = rotation?.overlapHours === 0 && credentials !== undefined;
   const due = waitingKeys.filter((key) => !announceOverlap(ctx, account, key));
   // The last update may have revoked the key after it stored the list, so this does not call it valid.
-  for (const { accountId } of due) {
-    const condition = isCancelled ? "" : ", unless Pods still use it";
+  for (const { accountId, untracked } of due) {
+    const condition = isCancelled && !untracked?.isNewer ? "" : ", unless Pods still use it";
     ctx.log.info(`This update revokes the old account ${accountId} of access ${label}${condition}.`);
   }
   return (await findLateKeys(ctx, account)) || due.length > 0;
@@ -167,7 +169,9 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
 }
 
 /** A call from Pulumi, before one of the account's keys is chosen. */
-export type KeyCall<Key extends WaitingKey> = Omit<OldKey, "key"> & { readonly account: Account<Key> };
+export type KeyCall<Key extends WaitingKey> = Omit<OldKey, "key" | "account"> & {
+  readonly account: Account<Key>;
+};
 
 /** The call in which a state entry is deleted. */
 export function deleteCall<Key extends WaitingKey>(
@@ -195,7 +199,12 @@ export async function revokeWaitingKeys<Key extends WaitingKey>(
   for (const key of waitingKeys) {
     if (record.key(key.name).revokedAs !== undefined) continue;
     const send = (permit: RevokePermit) => revoker.send(permit, key);
-    const { action } = await revokeKey(ctx, { ...call, key }, revoker.observe(key), send);
+    const decision = await revokeKey(ctx, { ...call, key }, revoker.observe(key), send);
+    const { action } = decision;
+    if (action === "release" && decision.reason === "unseen") {
+      const text = describeUntracked({ accountId: key.accountId, standing: "unseen" });
+      ctx.log.warn("access", call.account.label, withCode("UntrackedKey", text));
+    }
     if (action === "keep") kept.push(key);
     if (action === "revoke") record.recordKey(key.name, { revokedAs: "waiting" });
   }

@@ -131,7 +131,7 @@ function isIamQuota(error: unknown): boolean {
 const NO_CODE: readonly string[] = ["Error", "SyntaxError", "Unknown", "NotFound", "UnexpectedResponse"];
 
 /** True for a 404 without an error code, which an ingress sends while the store has no ready Pod. */
-function isUnroutedRequest(error: unknown): boolean {
+export function isUnroutedRequest(error: unknown): boolean {
   return httpStatusOf(error) === 404 && NO_CODE.includes(codeOf(error));
 }
 

@@ -16,7 +16,7 @@ export interface StoreScope {
   /** Where the resource is declared. A create or grant sends it. */
   readonly origin?: string | undefined;
   /** The earlier accounts of an access. A grant sends them. */
-  readonly succession?: Succession | undefined;
+  succession?: Succession | undefined;
   /** The identity that the last successful call reported. */
   reported?: string;
   /** The recorded address, if the user has accepted a store that has no record of the resource. */

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expiringToken } from "../../contracts/credentials/expiry";
-import { holdsSecret, isUnknown, plain, sameValue } from "../../util/values";
+import { holdsSecret, isUnknown, plain, readList, sameValue } from "../../util/values";
 import { type ResourceKind, untyped } from "../kind";
 import { driverReference, isUnknownDriver, bucketReference, unknownDriver } from "../references";
 import { entriesOf, secret } from "../secrets";
@@ -107,7 +107,13 @@ export function accessKind(
       (existingAccount ?? null) === null ? "the old account" : undefined,
     unchangedOutputs: (olds, news) => {
       if ((olds["accountId"] ?? null) === null || (olds["granted"] ?? null) === null) return [];
-      if (olds["keyRejected"] === true || expiringToken(olds)?.renews === true) return [];
+      // After drift, the update may issue another key.
+      if (
+        olds["keyRejected"] === true ||
+        readList(olds["drift"]).length > 0 ||
+        expiringToken(olds)?.renews === true
+      )
+        return [];
       const given = [...Object.values(renamedInputs), ...secretFlags.map(([, flag]) => flag)];
       const sources = [info, "authenticationType", "existingAccount", ...given, ...secretOptionNames];
       const isUnchanged = sources.every((key) => sameValue(olds[key], news[key]));

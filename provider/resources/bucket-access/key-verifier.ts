@@ -139,7 +139,7 @@ export class KeyVerifier {
   }
 
   private warn(code: ErrorCode, message: string): void {
-    this.ctx.log.warn("access", this.access.name, withCode(code, message));
+    this.ctx.log.warn("access", this.access.logicalName, withCode(code, message));
   }
 
   private async probeWhile(

@@ -3,6 +3,7 @@ import { isFinalFailure, isAlreadyExists } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { KeyEvidence } from "../../keys/decision";
+import { isUnchecked } from "../../keys/lineage";
 import { driftOf } from "../../lifecycle/objects";
 import { UnwantedGrantError } from "../../lifecycle/model";
 import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
@@ -10,6 +11,7 @@ import type { RunContext } from "../../run/context";
 import type { ReplacedAccount } from "../../run/access-records";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
+import { sameValue } from "../../util/values";
 import { identifyAccess } from "../../run/resource-id";
 import {
   grantAccess,
@@ -21,6 +23,7 @@ import {
 } from "./calls";
 import { adopted, adoptedAccount, retainedAccount } from "./existing-account";
 import { issuedFields, warnOfSharedAccount, type KnownAccount } from "./account";
+import { findings, warnOfAccess, warnOfLostRights, withFindings } from "./findings";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs, type CheckedInputs } from "./inputs";
 import {
@@ -33,12 +36,15 @@ import {
   type AccessOutputs,
 } from "./state";
 import { activateAccount, guardReissue } from "./replacement";
-import { errorDetail, withCode } from "../../util/errors";
+import { errorDetail } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
+import { withNewLineage, withStoredLineage } from "./lineage";
+import { inspectAccount, observeAccess, type AccessObservation } from "./observation";
 import { followPostgresAddress, isAddressOutdated } from "./postgres-address";
 import { isTrustChanged } from "./service-account";
 import { needsRenewal, renew, revokeExpired, revokeWaitingTokens } from "./renewal";
+import { repairAccount } from "./repair";
 import { followStoreAddress, withServiceEndpoint } from "./store-address";
 import {
   lifecycleOf,
@@ -54,7 +60,7 @@ export async function create(
   news: AccessInputs,
   history: AccessHistory,
 ): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
-  const inputs = checked(ctx, news);
+  const inputs = checked(ctx, await withNewLineage(ctx, news, history));
   const { replaced } = ctx.accesses.at(history);
   const inState = inputs.rotation === undefined ? undefined : history.entry?.name;
   const outs = await activateAccount(ctx, inputs, async () => {
@@ -63,7 +69,7 @@ export async function create(
       await lifecycleOf(ctx, inputs)?.requireNoController(inputs.driver.driverName);
     }
     await guardReissue(ctx, inputs);
-    return grant(ctx, inputs, false, inState);
+    return grant(ctx, inputs, false, replaced?.account.waitingKeys, inState);
   });
   return { id: inputs.name, outs };
 }
@@ -74,7 +80,7 @@ export async function update(
   olds: AccessOutputs,
   news: AccessInputs,
 ): Promise<pulumi.dynamic.UpdateResult<AccessOutputs>> {
-  const inputs = checked(ctx, news);
+  const inputs = checked(ctx, withStoredLineage(olds, news));
   return { outs: await activateAccount(ctx, inputs, () => reconcile(ctx, olds, inputs)) };
 }
 
@@ -84,21 +90,21 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   if (accountId === null) {
     const requested = olds.nothingMade !== true;
     if (requested) warnOfEarlierGrant(ctx, inputs);
-    return grant(ctx, inputs, requested);
+    return grant(ctx, inputs, requested, olds.retiredAccounts);
   }
-  const account = {
+  const account: KnownAccount = {
     accountId,
     granted,
     grantedAt: olds.grantedAt ?? null,
     ...issuedFields(olds),
-    ...select(olds, ["renewal"]),
+    ...select(olds, ["renewal", "__repairFailed"]),
   };
   if (granted === null) {
     // Revoke the unusable account first. Use the new inputs, because the driver may have moved.
     await lifecycleOf(ctx, inputs)?.requireGrantable();
     if (retainedAccount({ ...inputs, accountId }) === undefined)
       await revokeBeforeRegrant(ctx, inputs, account, { hasCredentials: false });
-    return regrant(ctx, inputs, accountId);
+    return regrant(ctx, inputs, olds);
   }
   if (
     adopted(inputs) === undefined &&
@@ -108,17 +114,21 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     await lifecycleOf(ctx, inputs)?.requireGrantable();
     await guardReissue(ctx, inputs, olds);
     await revokeBeforeRegrant(ctx, inputs, account, { revokeSent: true });
-    return regrant(ctx, inputs, accountId);
+    return regrant(ctx, inputs, olds);
   }
-  const store = await whyKeyIsDead(ctx, olds, inputs);
+  const repaired = await repairAccount(ctx, olds, inputs);
+  if (repaired !== undefined) delete account.__repairFailed;
+  const store = repaired === undefined ? await whyKeyIsDead(ctx, olds, inputs) : undefined;
   if (store !== undefined || isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, store);
   const settings = () => withServiceEndpoint(ctx, inputs.driver);
+  const key = repaired?.granted ?? granted;
   let current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
+    ...repaired,
     granted:
-      "entries" in granted
-        ? followPostgresAddress(ctx, inputs, granted, olds.driver, await settings())
-        : followStoreAddress(granted, olds.driver, await settings()),
+      "entries" in key
+        ? followPostgresAddress(ctx, inputs, key, olds.driver, await settings())
+        : followStoreAddress(key, olds.driver, await settings()),
   };
   ctx.objectUsage.use(inputs.objects);
   if (needsRenewal(olds, inputs)) {
@@ -172,7 +182,10 @@ async function reissue(
   return account;
 }
 
-/** Sends the list even if it is unchanged, because an interrupted update may have applied another one. */
+/**
+ * Sends the list even if it is unchanged, because an interrupted update may have applied another one. That rewrites the
+ * whole policy, so an unchanged list is not sent for an account that somebody has restricted.
+ */
 async function updateAdditionalBuckets(
   ctx: RunContext,
   olds: AccessOutputs,
@@ -182,11 +195,21 @@ async function updateAdditionalBuckets(
   const additionalBuckets = inputs.additionalBuckets ?? olds.additionalBuckets;
   if (additionalBuckets === undefined) return;
   await requireExtensionSupport(ctx, inputs);
+  const { rights } = await inspectAccount(ctx, { ...olds, ...account, driver: inputs.driver });
+  if (!isUnchecked(rights) && rights.lost.length > 0 && !ctx.accesses.of(inputs).hasStaleBucketList) {
+    if (sameValue(inputs.additionalBuckets, olds.additionalBuckets)) {
+      warnOfLostRights(ctx, olds, rights.lost);
+      return;
+    }
+    const text = `The change of its buckets ends these restrictions in the store: ${rights.lost.join("; ")}.`;
+    warnOfAccess(ctx, olds, "AccountChanged", text);
+  }
   try {
     await setAdditionalBuckets(ctx, inputs, account.accountId);
   } catch (error) {
     // Storing a list makes the next update send one, even if the program has none by then.
-    throw failedAccess({ ...inputs, additionalBuckets }, account, errorText(error), error);
+    const unconfirmed = { ...account, __unconfirmedBuckets: true } as const;
+    throw failedAccess({ ...inputs, additionalBuckets }, unconfirmed, errorText(error), error);
   }
 }
 
@@ -204,13 +227,33 @@ export async function read(
   const outputs: AccessOutputs = { ...outputsOf(props, props), drift: driftOf(ctx, seen), ...kept };
   if (props.secretData === undefined) delete outputs.secretData;
   delete outputs.keyRejected;
+  const observed = await observeInRefresh(ctx, props);
   if (await isKeyRejected(ctx, props)) {
     outputs.keyRejected = true;
-    outputs.drift = [...(outputs.drift ?? []), "the store rejects the key"];
+    outputs.drift = [...(outputs.drift ?? []), findings.deadKey];
   }
   if (await isAddressOutdated(ctx, props))
     outputs.drift = [...(outputs.drift ?? []), "the server's address, TLS mode or CA has changed"];
-  return refreshed(id, outputs, [...inputKeys, "typedParameters", "__replaces"]);
+  return refreshed(id, withFindings(ctx, props, outputs, observed), [
+    ...inputKeys,
+    "typedParameters",
+    "__replaces",
+  ]);
+}
+
+/** Returns `undefined` if the check of the account's presence has already said why there is nothing to compare. */
+async function observeInRefresh(
+  ctx: RunContext,
+  access: AccessOutputs,
+): Promise<AccessObservation | undefined> {
+  const scope = storeScope.getStore();
+  if (scope?.presence === undefined || scope.presence === "unknown" || scope.formerStore !== undefined)
+    return undefined;
+  const observed = await observeAccess(ctx, access);
+  if (scope.presence !== "unproven") return observed;
+  if (observed.key !== "missing") return undefined;
+  scope.presence = "missing";
+  return observed;
 }
 
 /** True if the key has to be reissued. An inconclusive probe keeps the previous finding. */
@@ -225,7 +268,7 @@ async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<b
       const text =
         "The store does not have the account, and may be another store at the same address. If it is the right " +
         "one, change rotation.trigger to get a new key.";
-      ctx.log.warn("access", outputs.name, withCode("KeyRejected", text));
+      warnOfAccess(ctx, outputs, "KeyRejected", text);
     }
     return false;
   }
@@ -233,15 +276,19 @@ async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<b
   const advice = isManaged
     ? "The next pulumi up issues a new one."
     : "It is adopted, so it will not be reissued.";
-  ctx.log.warn("access", outputs.name, withCode("KeyRejected", `The store rejects the key. ${advice}`));
+  warnOfAccess(ctx, outputs, "KeyRejected", `The store rejects the key. ${advice}`);
   return isManaged;
 }
 
 /** Grants after a completed revoke. A failure must not leave the revoked account in the state. */
-async function regrant(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<KnownAccount> {
+async function regrant(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  { accountId, retiredAccounts }: AccessOutputs,
+): Promise<KnownAccount> {
   try {
     await releaseObjects(ctx, inputs, { name: inputs.name, accountId });
-    return await grant(ctx, inputs, false);
+    return await grant(ctx, inputs, false, retiredAccounts);
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
     const text = "The access now has no account. Run pulumi up to grant one.";
@@ -253,12 +300,14 @@ async function regrant(ctx: RunContext, inputs: CheckedInputs, accountId: string
  * Grants access and records it in the Kubernetes objects.
  *
  * @param retried The state contains an earlier attempt.
+ * @param waitingKeys The state lists them, so they are not revoked here.
  * @param inState Name of the stored account that this one replaces.
  */
 async function grant(
   ctx: RunContext,
   inputs: CheckedInputs,
   retried: boolean,
+  waitingKeys: readonly { readonly accountId: string }[] = [],
   inState?: string,
 ): Promise<KnownAccount> {
   const lifecycle = lifecycleOf(ctx, inputs);
@@ -272,7 +321,8 @@ async function grant(
   let before = await lifecycle?.beforeGrant(requested);
   // GRPC-055: revoke an account that only the object's status records, because its credentials are lost.
   const recorded = before?.recordedAccountId;
-  if (recorded !== undefined && recorded !== existing?.accountId && before?.blocked === undefined) {
+  const isKnown = [existing, ...waitingKeys].some((account) => account?.accountId === recorded);
+  if (recorded !== undefined && !isKnown && before?.blocked === undefined) {
     await revokeOrphanInStatus(ctx, inputs, recorded);
     // Clear the status, so that a later run does not repeat the revoke.
     await lifecycle?.revoked({ name, accountId: recorded });

@@ -1,5 +1,6 @@
 // The lineage of an access, and what the rest of the stack's state says about its accounts.
 import { randomBytes } from "node:crypto";
+import { storeScope } from "../../driver/call/store-scope";
 import { nextLineageId, type KnownLineage, type StackFacts } from "../../keys/lineage";
 import { fieldAt, listAt, stringAt } from "../../kubernetes/fields";
 import type { RunContext } from "../../run/context";
@@ -14,8 +15,7 @@ import type { AccessInputs } from "./inputs";
 import { rotatedName } from "./rotation";
 import type { AccessHistory, AccessOutputs } from "./state";
 
-/** The inputs of a create or an update, which copies them to its outputs. */
-export type LineageInputs = AccessInputs & Pick<GrantedAccount, "__lineageId">;
+type LineageInputs = AccessInputs & Pick<GrantedAccount, "__lineageId">;
 
 /** Release 0.5.0 stored no ID. One that follows from its state is the same for every copy of that state. */
 export function lineageIdOf({ __lineageId, name, bucketId, grantedAt = null }: AccessOutputs): string {
@@ -24,9 +24,7 @@ export function lineageIdOf({ __lineageId, name, bucketId, grantedAt = null }: A
 
 /** Adds the lineage to the inputs of an update, which stores it. */
 export function withStoredLineage(olds: AccessOutputs, news: AccessInputs): LineageInputs {
-  return (olds.__lineageId ?? olds.__store) === undefined
-    ? news
-    : { ...news, __lineageId: lineageIdOf(olds) };
+  return (olds.__lineageId ?? olds.__store) === undefined ? news : inLineage(news, lineageIdOf(olds));
 }
 
 /**
@@ -43,7 +41,15 @@ export async function withNewLineage(
   if (!hasRecords && !isBundledS3Driver(driver) && driver.postgres === undefined) return inputs;
   const olds = plan?.olds;
   const next = olds && !(await mayStayValid(ctx, olds)) ? nextLineageId(lineageIdOf(olds)) : undefined;
-  return { ...inputs, __lineageId: next ?? `${randomBytes(8).toString("hex")}.0` };
+  return inLineage(inputs, next ?? `${randomBytes(8).toString("hex")}.0`);
+}
+
+/** The grants of the running operation send the lineage, and its outputs copy it from the inputs. */
+function inLineage(inputs: AccessInputs, lineageId: string): LineageInputs {
+  const scope = storeScope.getStore();
+  if (scope !== undefined)
+    scope.succession = { lineage: firstAccountOf(inputs) ?? "", ...scope.succession, lineageId };
+  return { ...inputs, __lineageId: lineageId };
 }
 
 /** An account that is left on purpose ends its lineage, so that no later comparison takes it for a forgotten key. */

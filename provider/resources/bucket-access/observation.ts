@@ -5,6 +5,7 @@ import { hasCode } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
 import {
   compareLineage,
+  isOfLineage,
   isUnchecked,
   type ListedAccount,
   type Unknown,
@@ -54,14 +55,15 @@ export async function observeAccess(
   const scope = storeScope.getStore() ?? accessGuard(ctx).scopeOf(access);
   const failure = scope.presence === undefined ? await tryStore(ctx, access, scope, "account") : undefined;
   if (failure !== undefined) return unknown(failed(failure.detail));
-  if (scope.formerStore !== undefined || (scope.presence !== "present" && scope.presence !== "missing"))
-    return unknown(failed("nothing proves that the driver reaches the store of this account"));
-  return storeScope.run(scope, async () => ({
-    ...(scope.presence === "missing"
-      ? { key: "missing", rights: { extra: [], lost: [] } }
-      : await inspectAccount(ctx, access)),
-    untracked: await findUntracked(ctx, access, entries),
-  }));
+  const unproven = unknown(failed("nothing proves that the driver reaches the store of this account"));
+  if (scope.formerStore !== undefined || scope.presence === "unknown") return unproven;
+  return storeScope.run(scope, async () => {
+    const untracked = await findUntracked(ctx, access, entries);
+    if (scope.presence === "present") return { ...(await inspectAccount(ctx, access)), untracked };
+    // Another account of the lineage proves the store too.
+    const isProven = scope.presence === "missing" || (!isUnchecked(untracked) && untracked.some(isOfLineage));
+    return isProven ? { key: "missing", rights: { extra: [], lost: [] }, untracked } : unproven;
+  });
 }
 
 /** Call it in the store scope of the access. */
@@ -107,6 +109,16 @@ export async function findUntracked(
   // This run may have revoked some since the listing.
   const current = await accountClient(ctx, access).listAccounts({ accountIds }).catch(toUnknown);
   return isUnchecked(current) ? current : compareLineage(known, current.accounts, stack);
+}
+
+/** Reads one record. Returns `undefined` if the store has no such account. */
+export async function recordedLineage(
+  ctx: RunContext,
+  access: AccessOutputs,
+  accountId: string,
+): Promise<string | undefined> {
+  const { accounts } = await accountClient(ctx, access, Infinity).listAccounts({ accountIds: [accountId] });
+  return accounts[0]?.lineage;
 }
 
 /** The calls of the account service for an access. */

@@ -25,15 +25,16 @@ import { revokeWaitingTokens } from "./renewal";
 import { accountOf, oldCredentialDetector, sharesLogin, warnOfSharedLogin } from "./replacement";
 import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { failedAccess, requestedAccount, type AccessDelete, type AccessOutputs } from "./state";
-import { narrowWaitingKeys, revokerOf } from "./waiting-keys";
+import { narrowWaitingKeys, revokerOf, withUntrackedKeys } from "./waiting-keys";
 
 /** Revokes the keys of a state entry that its successor does not keep, then releases its Kubernetes objects. */
 export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: AccessDelete): Promise<void> {
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
-  const call = deleteCall(ctx, accountOf(ctx, outputs), deletion);
-  const { record, credentials } = call.account;
+  const planned = deleteCall(ctx, accountOf(ctx, outputs), deletion);
+  const { record, credentials } = planned.account;
   await record.precondition?.();
+  const call = await withUntrackedKeys(ctx, outputs, planned);
   const buckets = call.successor?.buckets ?? [];
   await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, call, revokerOf(ctx, outputs)), buckets);
   if (record.key(outputs.name).revokedAs === "waiting") return revokeWaitingTokens(ctx, outputs, outputs);

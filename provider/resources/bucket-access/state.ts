@@ -201,7 +201,7 @@ export function outputsOf(given: CheckedInputs, account: GrantedAccount): Access
     credentials: secretOutput(kept),
     ...(driverDefined ? {} : protocolOutputs(credentials, inputs)),
     grantedAt: account.grantedAt ?? null,
-    ...select(account, ["renewal"]),
+    ...select(account, ["renewal", "__repairFailed", "__unconfirmedBuckets"]),
     checksum:
       kept === null ? null : checksumOf(secretData === null ? kept : { ...kept, secretData }, account),
     ...(driverDefined || inputs.objects !== undefined ? {} : { secretData: secretOutput(secretData) }),

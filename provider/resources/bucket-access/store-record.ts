@@ -7,7 +7,6 @@ import { ownershipOf, storeOf, StoreGuard } from "../driver/store-record";
 import { retainedAccount } from "./existing-account";
 import { storeSetting } from "./store-address";
 import type { AccessInputs } from "./inputs";
-import type { LineageInputs } from "./lineage";
 import { possibleFirstNames } from "./naming";
 import { rotatedName } from "./rotation";
 import type { AccessOutputs } from "./state";
@@ -29,18 +28,16 @@ export function accessGuard(ctx: RunContext) {
   }));
 }
 
-function successionOf(ctx: RunContext, access: LineageInputs): Succession | undefined {
-  const { driver, rotation, __lineageId: lineageId } = access;
+function successionOf(ctx: RunContext, access: AccessInputs): Succession | undefined {
+  const { driver, rotation } = access;
   const lineage = firstAccountOf(access);
-  if (lineage === undefined) return undefined;
-  if (driver.contract !== "deployment.v1alpha1")
-    return lineageId === undefined ? undefined : { lineage, lineageId };
+  if (driver.contract !== "deployment.v1alpha1" || lineage === undefined) return undefined;
   // The retry of a failed rotation is an update, which knows of no replaced account.
   const previous = rotation?.generation
     ? rotatedName(rotation.firstName, rotation.generation - 1)
     : undefined;
   const formerLineages = nonEmpty(possibleFirstNames(ctx, access).join());
-  return { lineage, replaces: ctx.accesses.of(access).replaced?.name ?? previous, formerLineages, lineageId };
+  return { lineage, replaces: ctx.accesses.of(access).replaced?.name ?? previous, formerLineages };
 }
 
 /** Publishes the record of a bucket that the provider has not seen in this run. */

@@ -1,8 +1,16 @@
 // The waiting keys of an access in direct mode.
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../../driver/call/outcome";
-import { inheritWaitingKeys, updateWaitingKeys, type KeyList, type Revoker } from "../../keys/waiting-list";
 import { notesIn, notesOutput } from "../../keys/key-notes";
+import { storeScope } from "../../driver/call/store-scope";
+import { isOfLineage, isUnchecked } from "../../keys/lineage";
+import {
+  inheritWaitingKeys,
+  updateWaitingKeys,
+  type KeyCall,
+  type KeyList,
+  type Revoker,
+} from "../../keys/waiting-list";
 import { withProperties } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
 import { firstAccountOf } from "../../run/resource-id";
@@ -11,9 +19,11 @@ import { CosiError } from "../../util/errors";
 import { plain, secretOutput } from "../../util/values";
 import { accessLifecycle } from "../model-registry";
 import { isUsedElsewhere, sendRevoke, setAdditionalBuckets } from "./calls";
+import { nameUntracked, waitingKeyOf, warnOfAccess } from "./findings";
 import { maskGranted } from "./granted-secrets";
 import type { AccessInputs } from "./inputs";
 import { isSameLogin, loginOf } from "./login";
+import { findUntracked, recordedLineage } from "./observation";
 import { revokeWaitingTokens } from "./renewal";
 import { accountOf, bucketsOf } from "./replacement";
 import type { AccessOutputs, WaitingAccount } from "./state";
@@ -27,7 +37,8 @@ export async function inheritingKeys<Result extends { outs?: AccessOutputs }>(
 ): Promise<Result> {
   const account = accountOf(ctx, inputs);
   account.record.use(account);
-  const { waitingKeys: keys, notes, announce } = await inheritWaitingKeys(ctx, account);
+  const { waitingKeys: inherited, notes, announce } = await inheritWaitingKeys(ctx, account);
+  const keys = inherited.filter((key) => !isRequestedAgain(key, inputs.name));
   const replaced = account.record.replaced?.account;
   requireKnownBuckets(inputs, keys, replaced?.buckets ?? []);
   const created = await create().catch(listing({ waitingKeys: keys, notes }));
@@ -65,6 +76,40 @@ export async function revokingDueKeys(
   return outs === undefined ? {} : { outs: list(account.record, outs, remaining) };
 }
 
+/** Gives a removal the accounts of the lineage that no state lists, because no later run would look for them. */
+export async function withUntrackedKeys(
+  ctx: RunContext,
+  outputs: AccessOutputs,
+  call: KeyCall<WaitingAccount>,
+): Promise<KeyCall<WaitingAccount>> {
+  const { account, successor } = call;
+  const waitingKeys = account.waitingKeys.filter((key) => !isRequestedAgain(key, successor?.name));
+  if (successor === undefined && storeScope.getStore()?.isGone !== true) {
+    const untracked = await findUntracked(ctx, outputs);
+    const ofLineage = isUnchecked(untracked) ? [] : untracked.filter(isOfLineage);
+    nameUntracked(
+      ctx,
+      outputs,
+      isUnchecked(untracked) ? untracked : untracked.filter((one) => !ofLineage.includes(one)),
+    );
+    for (const one of ofLineage)
+      warnOfAccess(
+        ctx,
+        outputs,
+        "UntrackedKey",
+        `Account ${one.accountId} is not in the state. It is removed with this access.`,
+      );
+    const retiredAccounts = ofLineage.map((one) => waitingKeyOf(outputs, one));
+    waitingKeys.push(...accountOf(ctx, { ...outputs, retiredAccounts }).waitingKeys);
+  }
+  return { ...call, account: { ...account, waitingKeys } };
+}
+
+/** A rotation that an older state or a killed run repeats makes the untracked account the current one. */
+function isRequestedAgain({ name, untracked }: WaitingAccount, requested: string | undefined): boolean {
+  return untracked !== undefined && name === requested;
+}
+
 /** Also tells the deletes of this run which keys are listed. */
 function list(record: AccessRecord, outputs: AccessOutputs, keys: KeyList<WaitingAccount>): AccessOutputs {
   record.use(record.current && { ...record.current, ...keys });
@@ -76,7 +121,20 @@ export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<Waiti
   return {
     observe: (key) => ({ shared: isUsedElsewhere(ctx, accessOf(ctx, stored, key), key.accountId) }),
     async send(permit, key) {
-      const { name, accountId, terms } = key;
+      const { name, accountId, terms, untracked } = key;
+      if (untracked !== undefined) {
+        // Another access may have been granted an account of this name since the listing.
+        const lineage = await recordedLineage(ctx, stored, accountId);
+        if (lineage !== undefined && lineage !== untracked.lineage) {
+          warnOfAccess(
+            ctx,
+            stored,
+            "UntrackedKey",
+            `Account ${accountId} has another record now, and was not revoked.`,
+          );
+          return;
+        }
+      }
       const lifecycle = stored.objects && accessLifecycle(ctx, stored.objects);
       await revokeWaitingTokens(ctx, accessOf(ctx, stored, key), key);
       await lifecycle?.markRevokeSent({ name });
@@ -137,8 +195,13 @@ function requireKnownBuckets(
 }
 
 /** The state entry as it was while the key was its current one. */
-function accessOf(ctx: RunContext, stored: AccessOutputs, { name, accountId, terms }: WaitingAccount) {
-  const access = { ...stored, ...terms, name, accountId, lineage: firstAccountOf(stored) ?? name };
+function accessOf(
+  ctx: RunContext,
+  stored: AccessOutputs,
+  { name, accountId, terms, untracked }: WaitingAccount,
+) {
+  const { bucketId } = untracked ?? stored;
+  const access = { ...stored, ...terms, bucketId, name, accountId, lineage: firstAccountOf(stored) ?? name };
   maskParameters(ctx, access);
   maskGranted(ctx, access);
   return access;

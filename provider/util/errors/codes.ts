@@ -141,11 +141,15 @@ interface AccessCodes {
   PodsUnchecked: never;
   /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0. */
   OldKeyValid: never;
-  /** The store rejects the key of an access. After a refresh, `pulumi up` reissues it. If the key is new, check the driver and its parameters. */
+  /** Warning: the rights of an account were changed in the store, or it was disabled. `pulumi up --refresh` removes added rights. Undo any other change in the store, or change `rotation.trigger`. */
+  AccountChanged: never;
+  /** Warning: the store has an account of an access that the state lacks, as after a restore of either. `pulumi up --refresh` revokes it once no Pod needs it, unless the message asks you to delete it in the store. */
+  UntrackedKey: never;
+  /** The store rejects the key of an access. After a refresh, `pulumi up` gives it a new secret. If the key is new, check the driver and its parameters. */
   KeyRejected: never;
   /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false`. */
   KeyStillValid: never;
-  /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle` and the key's permission to list the bucket. */
+  /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle`, the key's permission to list the bucket, and the administrator's to list accounts. */
   KeyUnverified: never;
   /** Warning: a token has expired or expires soon. Run `pulumi up`; if that does not renew it, check the driver and change `rotation.trigger`. */
   TokenExpiring: never;

@@ -9,6 +9,7 @@ import {
 
 const none = { leaving: [], upcoming: [], staying: [] };
 const leaving = { ...none, leaving: ["web"] };
+const newer = { isNewer: true, secret: "photos" };
 const staying = { ...none, staying: ["web"] };
 
 describe("the decision to revoke a key [DATA-015]", () => {
@@ -32,6 +33,15 @@ describe("the decision to revoke a key [DATA-015]", () => {
     ["overlapHours 0", { holders: leaving, overlap: "cancelled" }, "revoke revoke revoke revoke"],
     ["PULUMI_COSI_POD_WAIT_SECONDS=0", { holders: leaving, forced: true }, "revoke revoke revoke revoke"],
     ["no right to list Pods", { holders: "forbidden" }, "revoke revoke revoke revoke"],
+    ["a newer key without a Secret", { isNewer: true }, "release release release revoke"],
+    ["a newer key without the right", { ...newer, holders: "forbidden" }, "release release release revoke"],
+    ["a newer key without a response", { ...newer, holders: "unknown" }, "release release release revoke"],
+    ["a newer key that nothing holds", { ...newer, holders: none }, "revoke revoke revoke revoke"],
+    [
+      "a held newer key and overlapHours 0",
+      { ...newer, holders: staying, overlap: "cancelled" },
+      "keep revoke revoke revoke",
+    ],
   ];
   for (const [title, facts, expected] of rows) {
     it(`decides for each cause with ${title}`, () => {

@@ -14,7 +14,7 @@ export interface Grant extends StoreAccess {
 export interface StoreDriver {
   readonly client: DriverClient;
   readonly endpoint: string;
-  grant(bucket: string, name: string, parameters?: Params): Promise<Grant>;
+  grant(bucket: string, name: string, parameters?: Params, owner?: string): Promise<Grant>;
   /** The secrets of the administrator and of all grants that appear in the driver's output. */
   loggedSecrets(): string[];
   stop(): Promise<void>;
@@ -53,8 +53,8 @@ export async function startStoreDriver(
   return {
     client,
     endpoint: `unix://${folders.socket}`,
-    async grant(bucket, name, parameters) {
-      const { accountId, credentials } = await client.grant(bucket, name, parameters);
+    async grant(bucket, name, parameters, owner) {
+      const { accountId, credentials } = await client.grant(bucket, name, parameters, undefined, owner);
       const field = (key: string) =>
         credentials.get("s3")?.secrets.get(key) ?? assert.fail(`The grant has no ${key}.`);
       secrets.push(field("accessSecretKey"));

@@ -1,7 +1,7 @@
 import { GetUserPolicyCommand, ListUserPoliciesCommand, PutUserPolicyCommand } from "@aws-sdk/client-iam";
 import type { Access, AccessKey, Permission, UserState, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
-import { rejectionReason, unlessGone, unlessTaken } from "../../core/store-error";
+import { isUnroutedRequest, rejectionReason, unlessGone, unlessTaken } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { type Statement, bucketArn } from "../access-policy";
@@ -111,6 +111,8 @@ export class CephUsers implements UserStore {
       });
       return new Map(await Promise.all(policies));
     } catch (error) {
+      // Ceph 16 sends a bare 404 for a user without policies. The caller has just read the user at this address.
+      if (isUnroutedRequest(error)) return new Map();
       if (!rejectsTenant(UserName, error)) throw error;
       return tenantPolicies(this.api, UserName);
     }

@@ -62,9 +62,11 @@ export class DriverClient {
     name: string,
     params: Params = {},
     authenticationType = AuthenticationType.Key,
+    owner?: string,
   ): Promise<DriverGrantBucketAccessResponse> {
     const request = { bucketId, name, authenticationType, parameters: new Map(Object.entries(params)) };
-    return promised((done) => this.#provisioner.driverGrantBucketAccess(request, done));
+    const metadata = Metadata.fromHttp2Headers(owner === undefined ? {} : { "pulumi-cosi-owner": owner });
+    return promised((done) => this.#provisioner.driverGrantBucketAccess(request, metadata, done));
   }
 
   revoke(

@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import * as net from "node:net";
+import { deploymentRoles } from "../../../../drivers/postgres/core/role-names";
 import { Server } from "../../../../drivers/postgres/core/server";
+import { postgresDriverName } from "../../../../provider/contracts/driver-name";
 import { serviceKind } from "../../../../provider/driver/service/endpoints";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../../provider/kubernetes/object";
@@ -14,6 +16,7 @@ import { PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin"
 import { PluginProcess } from "../../../provider/plugin/support/plugin-process";
 import { RecordingEngine } from "../../../provider/plugin/support/recording-engine";
 import { CertificateAuthority } from "../../../support/certificate-authority";
+import { assertCode } from "../../../support/errors";
 import { FakeKubelet } from "../../../support/fake-kubelet";
 import { PostgresContents } from "../../../support/drivers/postgres-query";
 import type { Executor, Invocation, StackExecutor } from "../../../support/sequences/executors/executor";
@@ -136,6 +139,64 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       [/PULUMI_COSI_\w+_PASSWORD/.exec(output)?.[0] ?? assert.fail(output)]: "another-password",
     });
     await admin.query(`ALTER ROLE manager PASSWORD '${manager.password}'`);
+  });
+
+  describe("compares a login with the state [DATA-014]:", () => {
+    const driver = () => ({ postgres: { ...address(), ...manager } });
+    const refreshed = (trigger = 1) => run(driver(), { refresh: true, trigger });
+
+    it("sets a new password on the same role, which keeps its sessions and settings", async () => {
+      await run(driver());
+      assert.equal(await refreshed(), "");
+      const { login } = await secret();
+      const session = await admin.connect(login);
+      await admin.query(`ALTER ROLE "${login.user}" PASSWORD 'other' CONNECTION LIMIT 7`);
+      assertCode(await refreshed(), "KeyRejected", "access orders:", login.user);
+      const repaired = await secret();
+      const limit = "SELECT rolconnlimit FROM pg_roles WHERE rolname = session_user";
+      assert.deepEqual(await admin.queryAs(repaired.login, limit), [{ rolconnlimit: 7 }]);
+      assert.ok(repaired.env["DATABASE_URL"]?.includes(`${login.user}:${repaired.login.password}@`));
+      assert.equal(await admin.errorCodeOf({ ...login, password: "other" }), "28P01");
+      await session.query("SELECT 1").finally(() => session.end());
+      assert.equal(await refreshed(), "");
+      await destroy();
+    });
+
+    it("removes a wider membership, keeps a foreign one, and leaves a disabled login disabled", async () => {
+      await run(driver());
+      const { login } = await secret();
+      const { owner, admin: group } = deploymentRoles(postgresDriverName, login.database);
+      const asManager = (text: string) => admin.queryAs({ ...manager, database: "postgres" }, text);
+      const isMember = async (role: string) =>
+        (await admin.query(`SELECT pg_has_role('${login.user}', '${role}', 'MEMBER') AS is`))[0]?.["is"];
+      await asManager(`GRANT "${owner}" TO "${login.user}"`);
+      await admin.query(`GRANT pg_monitor TO "${login.user}"`);
+      assertCode(await refreshed(), "AccountChanged", "has widened", owner);
+      assert.deepEqual([await isMember(owner), await isMember("pg_monitor")], [false, true]);
+
+      await admin.query(`GRANT "${owner}" TO "${login.user}"`);
+      const output = await run(driver(), { refresh: true, fails: true });
+      await admin.query(/have a superuser run `(.*?)`/.exec(output)?.[1] ?? assert.fail(output));
+      assert.equal(await refreshed(), "");
+
+      await asManager(`ALTER ROLE "${login.user}" NOLOGIN; REVOKE "${group}" FROM "${login.user}"`);
+      assertCode(await refreshed(), "AccountChanged", "has disabled", "has restricted");
+      assert.deepEqual([await admin.errorCodeOf(login), await isMember(group)], ["28000", false]);
+      await destroy();
+    });
+
+    it("finds the login of a later rotation in an older state, and destroys it without a refresh", async () => {
+      await run(driver());
+      await stack.state();
+      const importOlder = stack.backUp();
+      await run(driver(), { trigger: 2 });
+      await run(driver(), { trigger: 3 });
+      const { login } = await secret();
+      await importOlder();
+      assertCode(await run(driver(), { command: "refresh" }), "UntrackedKey", login.user, "later key");
+      await importOlder();
+      await destroy();
+    });
   });
 
   it("stops a rotation that would lose a setting, with a command that disables the old login", async () => {

@@ -176,7 +176,12 @@ export const holderSequences: Readonly<Record<string, Case>> = {
   ),
   "keep the held key of a claim's access when both its state and its program are older": staging(
     "add-claim slot=a access=rw; up; start-pods of=a kind=reloader; change-trigger of=a; up; import-state age=1",
-    "succeeded 0, failed 0, failed 0, failed 0",
+    "succeeded 0, failed 0, failed 0, succeeded 0",
+  ),
+  "keep a newer key for its Pods after the import of a state from before two rotations": staging(
+    `${app}; change-trigger of=a; up; change-trigger of=a; up; start-pods of=a kind=plain
+    set-rotation of=a in-use=keep; import-state age=2; restart-pods; up`,
+    "succeeded 0, succeeded 0, succeeded 0, succeeded 0",
   ),
   "take a deleted bucket from a waiting key": staging(
     `add slot=a app bucket=photos delete=emptying; add slot=b app; toggle-access slot=b role=second mode=rw

@@ -1,0 +1,182 @@
+import assert from "node:assert/strict";
+import { ownerOf } from "../../../provider/contracts/metadata";
+import { STORE_NAMES } from "../../../tools/local/store";
+import type { LocalStore } from "../../../tools/local/store-access";
+import { administratorOf } from "../../../tools/local/stores/administrator";
+import { s3Client } from "../../../tools/local/stores/clients";
+import { AccessStack } from "../../support/access-stack";
+import { assertCode } from "../../support/errors";
+import type { Properties } from "../../support/lifecycle";
+import { closeConnections } from "../../support/run";
+import { driverReference } from "../../support/settings";
+import { changeSecret, disable, swapRights } from "../../support/stores/account-changes";
+import { assertDenied, assertWorks, inventory, keyOf, objectPermissions } from "../../support/stores/probes";
+import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
+
+for (const name of STORE_NAMES) {
+  describe(`a refresh that compares an access with its account on ${name} [DATA-014]`, function () {
+    this.timeout(180_000);
+    const cleanup: (() => unknown)[] = [closeConnections];
+    let store: LocalStore;
+    let driver: StoreDriver;
+
+    before(async function () {
+      store = await startStoreOrSkip(this, name);
+      cleanup.unshift(store.stop);
+      driver = await startStoreDriver(store, { env: { S3_DRIVER_LOG_LEVEL: "debug" } });
+      cleanup.unshift(() => driver.stop());
+      await driver.client.create("other");
+      await s3Client(await driver.grant("other", "seeder")).putObject({
+        Bucket: "other",
+        Key: "seed",
+        Body: "seed",
+      });
+    });
+    after(async () => {
+      for (const stop of cleanup) await stop();
+    });
+
+    async function deploy(bucketId: string, inputs: Properties = {}): Promise<AccessStack> {
+      await driver.client.create(bucketId);
+      const reference = driverReference(driver.endpoint, {
+        driverName: "s3.pulumi-cosi.dev",
+        callTimeoutSeconds: 60,
+      });
+      const stack = new AccessStack({
+        driver: reference,
+        logicalName: bucketId,
+        bucketName: bucketId,
+        bucketId,
+        ...inputs,
+      });
+      await stack.up();
+      return stack;
+    }
+
+    const accountOf = ({ outputs }: AccessStack) => ({
+      ...keyOf(outputs),
+      accountId: String(outputs["accountId"]),
+    });
+
+    async function assertHealthy(stack: AccessStack): Promise<void> {
+      const before = stack.outputs;
+      await stack.refresh();
+      assert.deepEqual([stack.warnings, stack.outputs, await stack.hasChanges()], [[], before, false]);
+    }
+
+    it("finds nothing on healthy accounts of every kind", async () => {
+      await assertHealthy(await deploy("inbox", { parameters: { accessMode: "wo" } }));
+      const additionalBuckets = [{ bucketName: "other", bucketId: "other", accessMode: "ro" }];
+      await assertHealthy(await deploy("two", { additionalBuckets }));
+      if (store.backend === "garage" || name === "seaweedfs-4.18") return;
+      const parameters = {
+        prefix: "in/",
+        allowDelete: "false",
+        deletePrefixes: "locks/",
+        allowRetention: "true",
+      };
+      const narrow = await deploy("narrow", { parameters });
+      await narrow.refresh();
+      assert.deepEqual([narrow.warnings, await narrow.hasChanges()], [[], false]);
+    });
+
+    it("sets a new secret on the same account after its secret was changed", async () => {
+      const stack = await deploy("changed");
+      const before = accountOf(stack);
+      await changeSecret(store, before);
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "KeyRejected", "access changed:");
+      await stack.up();
+      assert.equal(accountOf(stack).accountId, before.accountId);
+      await assertWorks(accountOf(stack));
+      await assertDenied({ ...before, secretAccessKey: "another-secret" });
+      await assertHealthy(stack);
+    });
+
+    it("removes added rights, and returns lost ones only with a rotation", async function () {
+      // It does not return a policy as it was written.
+      if (name === "seaweedfs-4.18") this.skip();
+      await driver.client.create("third");
+      const stack = await deploy("swapped", {
+        additionalBuckets: [{ bucketName: "third", bucketId: "third" }],
+      });
+      const key = accountOf(stack);
+      await s3Client(key).putObject({ Bucket: "swapped", Key: "seed", Body: "seed" });
+      await swapRights(store, key, "other");
+      assert.equal((await objectPermissions({ ...key, bucket: "other" })).length, 4);
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "AccountChanged", "has widened", "has restricted");
+      await stack.up();
+      assert.deepEqual(accountOf(stack), key);
+      await assertDenied({ ...key, bucket: "other" });
+      assert.deepEqual(await objectPermissions(key), ["list", "get"]);
+
+      // Ceph 16 erases the policy with the change of the secret.
+      if (store.backend !== "ceph") {
+        await changeSecret(store, key);
+        await stack.refresh();
+        await stack.up();
+        assert.deepEqual(await objectPermissions(accountOf(stack)), ["list", "get"]);
+      }
+      await stack.refresh();
+      assert.deepEqual([stack.warnings.length, await stack.hasChanges()], [1, false]);
+      await stack.up({ rotation: { trigger: 1 } });
+      await assertWorks(accountOf(stack));
+      await assertHealthy(stack);
+    });
+
+    it("reports a disabled account, and leaves it disabled", async () => {
+      const stack = await deploy("disabled");
+      await disable(store, accountOf(stack));
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "AccountChanged", "has disabled");
+      assert.equal(await stack.hasChanges(), false);
+    });
+
+    it("revokes an older key that the state lacks, and only names a newer one until the destroy", async () => {
+      const stack = await deploy("lineage", { rotation: { trigger: 0, overlapHours: 1 } });
+      const [oldest, first] = [stack.outputs, accountOf(stack)];
+      const { users } = await inventory(administratorOf(store));
+      await stack.up({ rotation: { trigger: 1, overlapHours: 1 } });
+      const second = accountOf(stack);
+      await stack.up({ rotation: { trigger: 1 } });
+      // The store has the first key and the state does not, as after a restore.
+      const { retiredAccounts: _listed, __waitingTerms, ...forgetful } = stack.outputs;
+      stack.outputs = forgetful;
+      await assertWorks(first);
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "UntrackedKey", first.accountId, "earlier key");
+      await stack.up();
+      await assertDenied(first);
+      await assertHealthy(stack);
+
+      stack.outputs = oldest;
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "UntrackedKey", second.accountId, "cannot be seen");
+      await stack.up({ rotation: { trigger: 0 } });
+      await assertWorks(second);
+      stack.outputs = oldest;
+      await stack.destroy();
+      await assertDenied(second);
+      assert.equal((await inventory(administratorOf(store))).users.length, users.length - 1);
+    });
+
+    it("names an account without a lineage, and never revokes it", async () => {
+      const stack = await deploy("legacy", { name: "legacy" });
+      const first = accountOf(stack);
+      await stack.up({ rotation: { trigger: 1 } });
+      const unrecorded = await driver.grant(
+        "legacy",
+        "legacy",
+        {},
+        ownerOf(stack.outputs["driver"] as { seed: string }),
+      );
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "UntrackedKey", first.accountId, "before lineages were recorded");
+      assert.equal(await stack.hasChanges(), false);
+      await stack.destroy();
+      await assertWorks(unrecorded);
+    });
+  });
+}

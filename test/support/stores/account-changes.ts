@@ -1,0 +1,88 @@
+// What an administrator can do to an account of the driver, without the driver.
+import { encryptBody } from "../../../drivers/s3/backends/minio/encryption";
+import type { LocalStore } from "../../../tools/local/store-access";
+import { adminClient, iamClient } from "../../../tools/local/stores/clients";
+import { garageCall } from "../../../tools/local/stores/garage";
+import type { Grant } from "./store-driver";
+
+type Account = Pick<Grant, "accountId" | "accessKeyId" | "bucket">;
+
+/** Ends the key and keeps the account. Garage cannot change a secret, so there another key takes its name. */
+export async function changeSecret(store: LocalStore, { accountId, accessKeyId }: Account): Promise<void> {
+  if (store.admin !== undefined) {
+    const { name, buckets } = await garageCall<{
+      name: string;
+      buckets: { id: string; permissions: object }[];
+    }>(store.admin, `GetKeyInfo?id=${accessKeyId}`);
+    const next = await garageCall<{ accessKeyId: string }>(store.admin, "CreateKey", { name });
+    for (const { id: bucketId, permissions } of buckets)
+      await garageCall(store.admin, "AllowBucketKey", {
+        bucketId,
+        accessKeyId: next.accessKeyId,
+        permissions,
+      });
+    await garageCall(store.admin, `DeleteKey?id=${accessKeyId}`);
+  } else if (store.backend === "minio") {
+    const body = await encryptBody(
+      store.secretAccessKey,
+      '{"secretKey":"another-secret","status":"enabled"}',
+    );
+    await adminClient(store, "minio")("PUT", "add-user", { accessKey: accessKeyId }, body);
+  } else if (store.backend === "ceph") {
+    const query = { key: "", uid: accountId, "access-key": accessKeyId, "secret-key": "another-secret" };
+    await adminClient(store, "ceph")("PUT", "user", query);
+  } else await iamClient(store).deleteAccessKey({ UserName: accountId, AccessKeyId: accessKeyId });
+}
+
+export function disable(store: LocalStore, { accountId, accessKeyId }: Account): Promise<unknown> {
+  if (store.admin !== undefined)
+    return garageCall(store.admin, `UpdateKey?id=${accessKeyId}`, { expiration: "2020-01-01T00:00:00Z" });
+  if (store.backend === "minio")
+    return adminClient(store, "minio")("PUT", "set-user-status", {
+      accessKey: accessKeyId,
+      status: "disabled",
+    });
+  if (store.backend === "ceph")
+    return adminClient(store, "ceph")("POST", "user", { uid: accountId, suspended: "true" });
+  return iamClient(store).updateAccessKey({
+    UserName: accountId,
+    AccessKeyId: accessKeyId,
+    Status: "Inactive",
+  });
+}
+
+/** Leaves the account only the right to read its bucket, and gives it every right to another one. */
+export async function swapRights(
+  store: LocalStore,
+  { accountId, accessKeyId, bucket }: Account,
+  other: string,
+): Promise<void> {
+  const { admin } = store;
+  if (admin !== undefined) {
+    for (const [call, alias] of [
+      ["DenyBucketKey", bucket],
+      ["AllowBucketKey", other],
+    ] as const) {
+      const { id: bucketId } = await garageCall<{ id: string }>(admin, `GetBucketInfo?globalAlias=${alias}`);
+      await garageCall(admin, call, {
+        bucketId,
+        accessKeyId,
+        permissions: { read: alias === other, write: true },
+      });
+    }
+    return;
+  }
+  const arns = (name: string) => [`arn:aws:s3:::${name}`, `arn:aws:s3:::${name}/*`];
+  const Statement = [
+    { Effect: "Allow", Action: ["s3:GetObject", "s3:ListBucket"], Resource: arns(bucket) },
+    { Effect: "Allow", Action: ["s3:*"], Resource: arns(other) },
+  ];
+  const PolicyDocument = JSON.stringify({ Version: "2012-10-17", Statement });
+  if (store.backend !== "minio") {
+    await iamClient(store).putUserPolicy({ UserName: accountId, PolicyName: "cosi-access", PolicyDocument });
+    return;
+  }
+  const [call, policyName] = [adminClient(store, "minio"), `swapped-${bucket}`];
+  await call("PUT", "add-canned-policy", { name: policyName }, PolicyDocument);
+  await call("PUT", "set-user-or-group-policy", { policyName, userOrGroup: accessKeyId, isGroup: "false" });
+}
