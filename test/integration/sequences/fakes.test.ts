@@ -9,8 +9,8 @@ import { operations } from "../../support/sequences/operations";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText } from "../../support/sequences/shrink";
 
-/** Keys, roles, claims, Pods, adopted Secrets, moves, and adopted Secrets with Pods. */
-const seeds = [seedsPerVariant, 12, 12, 24, 10, 12, 10].flatMap((length, variant) =>
+/** Keys, roles, claims, Pods, adopted Secrets, moves, adopted Secrets with Pods, and accounts that differ from the state. */
+const seeds = [seedsPerVariant, 12, 12, 24, 10, 12, 10, 12].flatMap((length, variant) =>
   Array.from({ length }, (_, index) => variant * seedsPerVariant + index),
 );
 

@@ -63,6 +63,22 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "a lost key and a lost bucket that a refresh finds": `minio minio
     staging add slot=a app; staging up; staging admin-revoke slot=a; staging up refresh
     staging admin-delete slot=a; staging up refresh`,
+  "a changed secret, wider rights and a disabled account": `minio minio
+    staging add slot=a app; staging add-claim slot=b access=ro; staging up
+    staging change-account slot=a what=secret; staging change-account slot=b what=rights
+    staging change-account slot=b what=secret; staging change-account slot=a what=status`,
+  "restores of the store that revive a rotated key and a wider one": `minio minio
+    staging add slot=a app; staging add-claim slot=b access=rw; staging up
+    staging restore-store slot=a by=trigger; staging restore-store slot=a by=rights; staging restore-store slot=b by=trigger`,
+  "the reuse of a renamed access's name": `minio minio
+    staging add slot=a access=rw; staging up; staging reuse-name slot=a; staging restore-store slot=a by=trigger`,
+  "the destroy of a state from before two rotations": `minio minio
+    staging add slot=a app; staging add-claim slot=b access=rw; staging up
+    staging rotate slot=a; staging rotate slot=b; staging up; staging change-mode slot=a mode=ro; staging rotate slot=b; staging up
+    staging import-and-destroy age=2`,
+  "the revert of an accepted move to another store": `minio minio
+    staging add slot=a app bucket=photos; staging up
+    staging move-store copy=tags; staging up-accepting-store; staging revert-update`,
   "a failed rollout from a key to a role, its retry, and a failed return": `minio minio
     staging add slot=a app; staging up; staging use-role slot=a name=web; staging up-failing-rollout retry
     staging use-role slot=a; staging up-failing-rollout`,

@@ -24,6 +24,7 @@ const variants: readonly (readonly Theme[])[] = [
   ["recovery", "adoption"],
   ["moves"],
   ["holders", "adoption"],
+  ["drift"],
 ];
 export const seedsPerVariant = 36;
 

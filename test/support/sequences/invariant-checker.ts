@@ -7,6 +7,7 @@ import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
 import { keyInvariants } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
 import { invariants } from "./model/invariants";
+import { isLeftToUser, lineageInvariants } from "./model/lineage";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
 import { recordHazards, recoveryInvariants } from "./model/recovery";
 import {
@@ -116,6 +117,7 @@ export class InvariantChecker {
       ...restartInvariants,
       ...recoveryInvariants,
       ...adoptionInvariants,
+      ...lineageInvariants,
       ...invariants,
     })) {
       const details = [...violations(run)];
@@ -123,6 +125,7 @@ export class InvariantChecker {
     }
     this.#recordChanges(stack.name, run);
     recordHazards(run);
+    for (const key of this.#keys.values()) key.isLeftToUser ||= isLeftToUser(run, key);
     recordPolicies(run);
     for (const account of after.accounts) {
       // The user now knows about the account and must delete it.
@@ -174,8 +177,11 @@ export class InvariantChecker {
       // The key was revoked or reissued since. Only `verifyCredentials` would notice.
       if (Object.keys(this.observation.rights.get(key) ?? {}).length === 0) key.isDeleted = true;
     }
-    for (const key of this.#keys.values())
-      if (key.stack === stack.name) key.isForgotten = !known.some((handout) => handout.key === key);
+    for (const key of this.#keys.values()) {
+      if (key.stack !== stack.name) continue;
+      key.isForgotten = !known.some((handout) => handout.key === key);
+      key.isOrphaned = !known.some((handout) => handout.key.lineage === key.lineage);
+    }
     for (const account of accounts) {
       if (this.creators.get(account) === stack.name && !known.some(({ key }) => key.account === account))
         this.creators.delete(account);
@@ -207,6 +213,7 @@ export class InvariantChecker {
       if (urn.includes("cosi:BucketAccess::")) {
         const { endpoint, accessKeyId, accessSecretKey: secretAccessKey } = outputs;
         const key = this.#key(stack, access, { ...roleIn(outputs), endpoint, accessKeyId, secretAccessKey });
+        key.lineage = stringAt(outputs, "__lineageId")?.split(".")[0];
         keyLocations.push({ access, place: "outputs", key });
       } else if (urn.includes(":Workload::")) {
         const spec = outputs["spec"] as Values & { access: string };
@@ -249,6 +256,7 @@ export class InvariantChecker {
       role: arn === "" ? undefined : { arn, serviceAccount },
       grantedAs: declared && { mode: declared.mode, limit: declared.limit },
       lostBuckets: new Set(),
+      lineage: undefined,
     };
     this.#keys.set(id, key);
     return key;

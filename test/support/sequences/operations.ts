@@ -1,3 +1,4 @@
+import { changeAccount, restoreStore, reuseName } from "./account-drift";
 import { applicationKinds } from "./holders/fake-application";
 import { existingPrefix, outsideEdits } from "./model/adopted-secrets";
 import { originalValues } from "./model/invariants";
@@ -28,7 +29,7 @@ import type { Session } from "./session";
 
 /** A sequence mixes the operations of one theme, or all of them. Fewer operations reach deeper states. */
 export const themes = ["ownership", "replacement", "settings", "keys", "stores"] as const;
-/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others have only `holders` or `moves`. */
+/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others add `drift`, or have only `holders` or `moves`. */
 export type Theme =
   | (typeof themes)[number]
   | "recovery"
@@ -36,7 +37,8 @@ export type Theme =
   | "claims"
   | "holders"
   | "adoption"
-  | "moves";
+  | "moves"
+  | "drift";
 
 /** The values of each argument. Repeat a value to make it more likely; `undefined` omits the argument. */
 type Choices = Readonly<Record<string, readonly (string | undefined)[]>>;
@@ -673,6 +675,22 @@ export const operations = {
     { recovery: 8, holders: 4 },
     { age: ["1", "1", "2"] },
     (session, args) => session.importState(Number(args.age), "retry"),
+  ),
+  "import-and-destroy": operation("command", { drift: 6 }, { age: ["1", "2"] }, (session, args) =>
+    session.importState(Number(args.age), "retry", true),
+  ),
+  "revert-update": operation("command", { drift: 10 }, {}, (session) => session.revertUpdate()),
+  "restore-store": operation("command", { drift: 12 }, { slot, by: ["trigger", "rights"] }, (session, args) =>
+    restoreStore(session, args.slot, args.by),
+  ),
+  "change-account": operation(
+    "command",
+    { drift: 12 },
+    { slot, what: ["secret", "rights", "status"] },
+    (session, args) => changeAccount(session, args.slot, args.what),
+  ),
+  "reuse-name": operation("command", { drift: 6 }, { slot }, (session, args) =>
+    reuseName(session, args.slot),
   ),
   "up-in-wrong-shell": operation("command", { stores: 10 }, { refresh: oneIn(4, "yes") }, (session, args) =>
     session.run({ command: "up", wrongShell: true, skipPreview: true, refresh: !!args.refresh }),

@@ -28,10 +28,12 @@ import {
   partsOf,
   type Address,
   type Command,
+  type Key,
   type Run,
   type StackModel,
   type StackName,
 } from "./model/world";
+import type { MinioAccounts } from "./stores/minio-accounts";
 import { recordedOwner, type Documents, type TestStore } from "./stores/test-store";
 import type { InvariantChecker } from "./invariant-checker";
 
@@ -45,6 +47,8 @@ interface Backup extends Pick<StackModel, "state" | "inForce"> {
 /** What the user of one stack does: edits, commands, and requests to the store's administrator. */
 export class Session {
   readonly model: StackModel;
+  /** The last {@link deploy} ran a command, so its step counts as performed. */
+  hasRun = false;
   /** Something has happened since this stack's last command. */
   #hasNews = true;
   /** The state is an imported one, so a revert returns to its program and not to what is deployed. */
@@ -166,7 +170,7 @@ export class Session {
   }
 
   /** Imports the state of an earlier update, and continues as the manual says. @param age 1 is the last but one. */
-  async importState(age: number, then: Reaction): Promise<boolean> {
+  async importState(age: number, then: Reaction, destroys = false): Promise<boolean> {
     const backup = this.#backups.slice(0, -1).at(-age);
     const programs = [this.program, ...this.model.inForce, ...(backup?.inForce ?? [])];
     if (backup === undefined || programs.some(({ store }) => store !== this.program.store)) return false;
@@ -175,7 +179,47 @@ export class Session {
     this.checker.recordImport(this.model);
     this.#isStateOld = true;
     this.#hasNews = true;
-    return this.run({ command: "up", refresh: true, skipPreview: true }, then);
+    const command = destroys
+      ? ({ command: "destroy" } as const)
+      : ({ command: "up", refresh: true } as const);
+    return this.run({ ...command, skipPreview: true }, then);
+  }
+
+  /** Returns to the program of the last complete update but one, with the aliases and the store that this needs. */
+  revertUpdate(): Promise<boolean> | false {
+    const [earlier] = this.#backups.at(-2)?.inForce ?? [];
+    if (earlier === undefined || this.model.inForce.length > 1 || this.#isStateOld) return false;
+    const { renames } = this.program;
+    const isEdited = this.edit((program) => {
+      for (const key of Object.keys(program)) Reflect.deleteProperty(program, key);
+      Object.assign(program, withReverseAliases(earlier, this.model.inForce), { renames });
+    });
+    return isEdited && this.run({ command: "up", acceptStore: true, skipPreview: true });
+  }
+
+  /** Applies the pending edits. @returns True if the program is then deployed as it was declared. */
+  async deploy(): Promise<boolean> {
+    const { program } = this;
+    const isApplied = () => isDeepStrictEqual(this.model.inForce, [program]) && !this.#isStateOld;
+    const runs = this.checker.runs.length;
+    if (!isApplied()) await this.run({ command: "up", skipPreview: true });
+    this.hasRun = this.checker.runs.length > runs;
+    return isApplied();
+  }
+
+  /** Deploys the program, and returns the working key of a slot's main access, if that is a user in MinIO. */
+  async deployedKey(slot: Slot): Promise<{ key: Key; accounts: MinioAccounts } | undefined> {
+    // An update cannot repair a key while it fails for a missing bucket.
+    const isWhole = () =>
+      this.program.buckets.every(
+        (bucket) => this.model.accepted.size === 0 && this.#existingBucket(bucket.slot),
+      );
+    if (!(await this.deploy()) || !isWhole() || this.model.drifted.size > 0) return undefined;
+    const key = this.#keyOf(slot);
+    const accounts = key && this.checker.stores[partsOf(key.account)[0]].minioAccounts;
+    return accounts && !key.role && !key.isDeleted && key.lostBuckets.size === 0
+      ? { key, accounts }
+      : undefined;
   }
 
   /** Like {@link run}, while the stores return earlier settings to the drivers. */
@@ -210,7 +254,7 @@ export class Session {
     const [store, bucket] = partsOf(address);
     await this.checker.stores[store].createBucket(bucket);
     await this.checker.stores[store].configure(bucket, documents);
-    return this.#administered();
+    return this.administered();
   }
 
   /** Creates a Secret in those of the stack's namespaces that lack it. */
@@ -220,7 +264,7 @@ export class Session {
       if (!observation.secrets.has(`${namespace}/${name}`))
         await cluster?.createSecret(namespace, name, existingData);
     }
-    return this.#administered();
+    return this.administered();
   }
 
   /** Writes into the Secret of a deployed component that has `adoptSecret`. */
@@ -233,7 +277,7 @@ export class Session {
     // With a role, a key would take precedence in the workload.
     if (found === undefined || ("AWS_ROLE_ARN" in found && "AWS_ACCESS_KEY_ID" in data)) return false;
     await cluster?.editSecret(String(namespace), name, data);
-    return this.#administered();
+    return this.administered();
   }
 
   async changeBucket(
@@ -243,7 +287,7 @@ export class Session {
     const address = this.#existingBucket(slot);
     if (address === undefined) return false;
     await change(this.checker.stores[partsOf(address)[0]], partsOf(address)[1]);
-    return this.#administered();
+    return this.administered();
   }
 
   /** Copies the stack's buckets to the other store, without their accounts. The tags include MinIO's ownership record. */
@@ -263,15 +307,12 @@ export class Session {
   }
 
   async deleteAccount(slot: Slot): Promise<boolean> {
-    const name = bucketIn(this.program, slot)?.accesses.main?.name;
-    const key = this.checker
-      .keyLocations(this.model, this.model.state)
-      .find(({ access }) => access === name)?.key;
+    const key = this.#keyOf(slot);
     if (key === undefined || !this.checker.observation.accounts.has(key.account)) return false;
     const store = this.checker.stores[partsOf(key.account)[0]];
     await (key.role ? store.deleteRole(key.accessKeyId) : store.deleteAccount(key.accessKeyId));
     key.isDeleted = true;
-    return this.#administered();
+    return this.administered();
   }
 
   /** Starts an application with the Secret of a deployed access. */
@@ -293,13 +334,19 @@ export class Session {
     return true;
   }
 
+  #keyOf(slot: Slot): Key | undefined {
+    const name = bucketIn(this.program, slot)?.accesses.main?.name;
+    return this.checker.keyLocations(this.model, this.model.state).find(({ access }) => access === name)?.key;
+  }
+
   #existingBucket(slot: Slot): Address | undefined {
     const bucket = bucketIn(this.program, slot);
     const address = bucket && addressOf(this.program, bucket, this.model.state);
     return address && this.checker.observation.buckets.has(address) ? address : undefined;
   }
 
-  async #administered(): Promise<true> {
+  /** Call after the administrator has changed a store. */
+  async administered(): Promise<true> {
     await this.checker.recordAdministration();
     this.#hasNews = true;
     return true;
@@ -417,6 +464,7 @@ export class Session {
       ...(outage && { outage }),
       skipPreview: given.skipPreview === true,
       refresh: given.refresh === true,
+      asksStatus: given.refresh === true && given.wrongShell !== true,
       runProgram: given.runProgram === true,
       program: declarationsOf(program, stores, name),
       variables: {

@@ -1,3 +1,5 @@
+import type { KeyStatus } from "../../../../cli/status/report";
+
 /** Stands for another declaration, or for one of its outputs. */
 export interface Reference {
   readonly $resource: string;
@@ -24,6 +26,8 @@ export interface Invocation {
   readonly refresh?: boolean;
   /** Makes `pulumi stack export` fail for the providers. Only the simulated engine can. */
   readonly exportFails?: boolean;
+  /** Runs `pulumi-cosi status` after a success. Only the simulated engine can. */
+  readonly asksStatus?: boolean;
   /** For `destroy`. */
   readonly runProgram?: boolean;
   /** The ends of the URNs for `--target`, which is used with `--target-dependents`. */
@@ -46,6 +50,8 @@ export interface Result {
   readonly status: "succeeded" | "failed" | "killed";
   /** Warnings and errors. */
   readonly output: string;
+  /** What `pulumi-cosi status` reports, with `asksStatus`. */
+  readonly reported?: readonly KeyStatus[];
 }
 
 export interface StateResource {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { format } from "node:util";
+import type * as stackStatus from "../../../../cli/status/stack-status";
 import type * as supervised from "../../../../provider/driver/process/supervised-driver";
 import type { CompleteProvider } from "../../../../provider/pulumi/hosted";
 import type * as context from "../../../../provider/run/context";
@@ -8,6 +9,7 @@ import { errorText } from "../../../../provider/util/error-text";
 import { createRunFolder } from "../../../../tools/local/run-folder";
 import { withEnvironment } from "../../environment";
 import { Lifecycle, wire, type Properties } from "../../lifecycle";
+import { built } from "../memory/built";
 import { Deployment, type Entry, type ProviderOf } from "./deployment";
 import type { Executor, Invocation, Result, StackExecutor } from "./executor";
 import { fakeKubernetes } from "./fake-kubernetes";
@@ -44,6 +46,34 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
   /** By the store in the shell's variables, which a driver inherits. */
   const drivers = new Map<string, supervised.DriverProcesses>();
 
+  function contextFor({ variables }: Invocation, log: (line: string) => void): context.RunContext {
+    const shell = storeVariables.map((name) => variables[name]).join();
+    const processes = drivers.get(shell) ?? new DriverProcesses();
+    drivers.set(shell, processes);
+    const ctx = new RunContext();
+    ctx.log.redirect(log);
+    const shared = { start: processes.start.bind(processes), stopAll: () => Promise.resolve() };
+    if (sharesDrivers) Object.assign(ctx.connections, { processes: shared });
+    return ctx;
+  }
+
+  async function withStatus(
+    state: readonly Entry[],
+    invocation: Invocation,
+    result: Result,
+  ): Promise<Result> {
+    if (invocation.asksStatus !== true || result.status !== "succeeded") return result;
+    const { statusOf } = built("cli/status/stack-status") as typeof stackStatus;
+    const ctx = contextFor(invocation, () => undefined);
+    const accesses = await withEnvironment(invocation.variables, () =>
+      statusOf(
+        state.map((entry) => ({ ...entry })),
+        { ctx, now: Date.now() },
+      ).finally(() => ctx.connections.close()),
+    );
+    return { ...result, reported: accesses.flatMap(({ keys }) => keys) };
+  }
+
   async function deploy(
     stack: { readonly name: string; state: Entry[] },
     invocation: Invocation,
@@ -51,13 +81,7 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
     log: (line: string) => void,
     killed: Promise<"killed">,
   ): Promise<Result["status"]> {
-    const shell = storeVariables.map((name) => invocation.variables[name]).join();
-    const processes = drivers.get(shell) ?? new DriverProcesses();
-    drivers.set(shell, processes);
-    const ctx = new RunContext();
-    ctx.log.redirect(log);
-    const shared = { start: processes.start.bind(processes), stopAll: () => Promise.resolve() };
-    if (sharesDrivers) Object.assign(ctx.connections, { processes: shared });
+    const ctx = contextFor(invocation, log);
     const deployment = new Deployment(
       stack.state.map((entry) => ({ ...entry })),
       providers(ctx),
@@ -111,7 +135,7 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
               return preview === "failed" ? preview : deploy(stack, invocation, false, log, killed);
             }),
           ),
-        ),
+        ).then((result) => withStatus(stack.state, invocation, result)),
       state: () =>
         Promise.resolve(
           stack.state.map(({ urn, outputs, ...entry }) => ({

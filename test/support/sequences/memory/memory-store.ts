@@ -1,4 +1,5 @@
 import type { S3Response } from "../stores/s3-request";
+import type { AdminCall } from "../stores/minio-accounts";
 import { StoreProxy } from "../stores/store-proxy";
 import { TestStore, type Backend, type Login } from "../stores/test-store";
 import { FakeMinio, fakeProvider } from "./fake-minio";
@@ -67,6 +68,13 @@ export class MemoryStore extends TestStore {
       restore();
       this.proxy?.forget();
     };
+  }
+
+  protected override adminCall(...[method, route, query, body]: Parameters<AdminCall>): Promise<string> {
+    const url = `/minio/admin/v3/${route}?${new URLSearchParams(query).toString()}`;
+    const reply = this.#minio.answer({ method, url, headers: {}, body: Object.values(body ?? {}).join() });
+    if (reply.status !== 200) throw new Error(`${method} ${url} returned ${String(reply.body)}`);
+    return Promise.resolve(String(reply.body));
   }
 
   protected override send(

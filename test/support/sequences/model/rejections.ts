@@ -216,11 +216,6 @@ const reasons: Readonly<Record<string, Reason>> = {
     applies: (run) => forgottenAccounts(run).length > 0,
   },
 
-  "the imported state is older than a rotation of a claim's access, and no update has repaired it": {
-    error: /timed out waiting for the deletion .*finalizers|\[ObjectTerminating\] BucketAccess /,
-    applies: (run) => forgottenAccounts(run).length > 0,
-  },
-
   "a revert keeps an explicit name that another resource requests again": {
     error: /\[DuplicateName\] (bucketName|name) /,
     applies: (run) =>

@@ -27,6 +27,8 @@ export function partsOf(address: Address): [store: StoreName, name: string] {
 export interface Key extends AccessKey {
   readonly stack: StackName;
   readonly account: Address;
+  /** As the state that had it says. It only tells whether an imported state has an earlier key of the same access. */
+  lineage: string | undefined;
   /** The ServiceAccount is the one that the program declared when the role was first seen, as `<namespace>/<name>`. */
   readonly role: { readonly arn: string; readonly serviceAccount: string } | undefined;
   /** The terms that the program declared when the key was first seen. */
@@ -39,6 +41,14 @@ export interface Key extends AccessKey {
   isReissued?: boolean;
   /** It was issued after the state that the stack has imported. */
   isForgotten?: boolean;
+  /** It is forgotten, and so is its whole access, so no resource can look for it. */
+  isOrphaned?: boolean;
+  /** A run has asked the user to delete its account. */
+  isLeftToUser?: boolean;
+  /** The administrator has disabled its account. */
+  isDisabled?: boolean;
+  /** It was revoked, and a restore of the store has brought it back. */
+  isRevived?: boolean;
 }
 
 /** Where a workload finds a key. */

@@ -1,3 +1,4 @@
+import { encryptBody } from "../../../../drivers/s3/backends/minio/encryption";
 import type { OidcSettings } from "../../../../provider/contracts/extension/roles";
 import { startLocalStore } from "../../../../tools/local/store";
 import { driverEnvironment, type LocalStore, type Store } from "../../../../tools/local/store-access";
@@ -6,6 +7,7 @@ import { adminClient } from "../../../../tools/local/stores/clients";
 import { garageCall } from "../../../../tools/local/stores/garage";
 import { audience, openSession, type TokenIssuer } from "../../stores/token-issuer";
 import { startWebhook } from "../../stores/webhook";
+import { MinioAccounts, type AdminCall } from "./minio-accounts";
 import { s3Request, type S3Response } from "./s3-request";
 import { forwardTo, StoreProxy } from "./store-proxy";
 import { elements } from "./xml";
@@ -213,6 +215,11 @@ export class TestStore {
     else await garageCall(admin, `DeleteKey?id=${accessKey}`);
   }
 
+  /** `undefined` unless the store is MinIO with its admin API. */
+  get minioAccounts(): MinioAccounts | undefined {
+    return this.backend === "minio" ? new MinioAccounts((...args) => this.adminCall(...args)) : undefined;
+  }
+
   async deleteRole(name: string): Promise<void> {
     await this.#request("DELETE", `/minio/admin/v3/remove-canned-policy?name=${name}`);
   }
@@ -227,6 +234,12 @@ export class TestStore {
         await adminClient(this.server, "minio")("DELETE", "remove-canned-policy", { name });
       } else if (name !== this.server.accessKeyId) await this.deleteAccount(name);
     }
+  }
+
+  protected async adminCall(...[method, route, query, body]: Parameters<AdminCall>): Promise<string> {
+    const content =
+      body && ("text" in body ? body.text : await encryptBody(this.direct.secretAccessKey, body.secret));
+    return adminClient(this.direct, "minio")(method, route, query, content);
   }
 
   /** @param key `undefined` for the administrator. */
