@@ -289,6 +289,22 @@ export const tools = {
       ldflags: "-s -w",
     },
   },
+  // Its client-side apply reverts a restart as Argo CD's self-heal does.
+  kubectl: {
+    name: "kubectl",
+    version: kubernetesConda.version,
+    user: { kind: "path", versionArguments: ["version", "--client"], minimum: "1.31.0" },
+    release: () => ({ absent: "no download with a checksum is pinned" }),
+    conda: { package: "kubernetes-client", version: kubernetesConda.version },
+  },
+  // Stakater's controller, which restarts a workload when its Secret changes.
+  reloader: {
+    name: "reloader",
+    version: "1.4.22",
+    user: { kind: "own", reason: "it cannot report its version" },
+    release: () => ({ absent: "no download with a checksum is pinned" }),
+    go: { module: "reloader", package: "github.com/stakater/Reloader", ldflags: "-s -w" },
+  },
   // A driver and client on upstream's own messages and grpc-go: it checks our bytes against another implementation.
   "cosi-recorder": {
     name: "cosi-recorder",

@@ -1,17 +1,21 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import { readPreview } from "../../../../cli/review/preview";
 import { review } from "../../../../cli/review/review";
 import type { KubernetesClient } from "../../../../provider/kubernetes/client";
-import { fieldAt } from "../../../../provider/kubernetes/fields";
-import { configMapKind, deploymentKind } from "../../../../provider/kubernetes/object";
+import { fieldAt, listAt, stringsAt } from "../../../../provider/kubernetes/fields";
+import { configMapKind, deploymentKind, podKind } from "../../../../provider/kubernetes/object";
 import { IMAGE } from "../../../../tools/load/load-node";
 import { until } from "../../../../tools/load/traffic";
+import { provideTool } from "../../../../tools/toolchain/toolchain";
 import { usePodCluster } from "../../../support/apps/pods/pod-cluster";
 import { RunningApp } from "../../../support/apps/pods/running-app";
+import { startReloader } from "../../../support/apps/pods/reloader";
 import { ctx } from "../../../support/run";
+import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
 const appBucket = (args: string) => `
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
@@ -87,7 +91,7 @@ describe("Pods of charts and of workloads outside Pulumi during a rotation", fun
     writeFileSync(join(folder, "templates", "deployment.yaml"), text);
   }
 
-  const apply = (object: { kind: string }) =>
+  const apply = (object: { kind: string; metadata: object }) =>
     cluster().issuer.send(
       "POST",
       `/apis/apps/v1/namespaces/${app.namespace}/${object.kind.toLowerCase()}s`,
@@ -98,6 +102,13 @@ describe("Pods of charts and of workloads outside Pulumi during a rotation", fun
       deploymentKind,
       { namespace: app.namespace, name },
       { spec: { template: { metadata: { annotations: { restarted: "once" } } } } },
+    );
+
+  const live = (name: string) => client.get(deploymentKind, { namespace: app.namespace, name });
+  const untilAvailable = (name: string) =>
+    until(
+      `${name} to be available`,
+      async () => fieldAt(await live(name), "status", "availableReplicas") === 1,
     );
 
   /** Saves the plan that `applyPlan` applies, as the CI templates do. */
@@ -166,11 +177,13 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     await app.assertMovedFrom(old);
   });
 
-  it("lose no request to a new trigger if a fake Reloader restarts them, or if they reread a file", async () => {
+  it("lose no request to a new trigger if Reloader restarts them, or if they reread a file", async () => {
     await app.up(appBucket("rotation: { trigger: 1 }"));
     const old = await app.secret();
     const { AWS_ENDPOINT_URL_S3, AWS_REGION, BUCKET_NAME } = old;
-    await apply(manifest("reloaded"));
+    await startReloader(cluster(), client, app.namespace);
+    const metadata = { name: "reloaded", annotations: { "reloader.stakater.com/auto": "true" } };
+    await apply({ ...manifest("reloaded"), metadata });
     await apply(
       manifest("rereading", {
         env: { AWS_ENDPOINT_URL_S3, AWS_REGION, BUCKET_NAME, KEY_FOLDER: "/key" },
@@ -180,16 +193,8 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     );
     await app.watch(["reloaded", "rereading"]);
     const pod = app.running("rereading")[0]?.pod;
-    const fakeReloader = async () => {
-      await until(
-        "the new key",
-        async () => (await app.secret())["AWS_ACCESS_KEY_ID"] !== old["AWS_ACCESS_KEY_ID"],
-      );
-      // The revoke first finds no rollout.
-      await sleep(10_000);
-      await restart("reloaded");
-    };
-    await Promise.all([app.rollOut(appBucket("rotation: { trigger: 2 }")), fakeReloader()]);
+    const output = await app.rollOut(appBucket("rotation: { trigger: 2 }"));
+    assert.doesNotMatch(output, /OldKeyInUse.*reloaded/);
     assert.equal(app.running("rereading")[0]?.pod, pod);
   });
 
@@ -213,5 +218,94 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     await client.create(configMapKind, { metadata });
     await app.assertUndisturbed(await app.up(program("trigger: 2")));
     await app.assertMovedFrom(old);
+  });
+
+  it("keep a key that an init container has copied, also after their container restarts", async () => {
+    const notDue = appBucket("rotation: { everyDays: 90 }");
+    await app.up(notDue);
+    const old = await app.secret();
+    const { AWS_ENDPOINT_URL_S3, AWS_REGION, BUCKET_NAME } = old;
+    const volumeMounts = [{ name: "key", mountPath: "/key" }];
+    const script = `fs.mkdirSync("/key/..data");
+for (const name of ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"]) fs.writeFileSync("/key/..data/" + name, process.env[name]);`;
+    const envFrom = [{ secretRef: { name: "photos" } }];
+    const render = { name: "render", image: IMAGE, command: ["node", "-e", script], envFrom, volumeMounts };
+    await apply(
+      manifest("forge", {
+        env: { AWS_ENDPOINT_URL_S3, AWS_REGION, BUCKET_NAME, KEY_FOLDER: "/key" },
+        container: { envFrom: [], volumeMounts },
+        pod: { initContainers: [render], volumes: [{ name: "key", emptyDir: {} }] },
+      }),
+    );
+    await app.watch(["forge"]);
+    await app.assertUndisturbed(await app.up(appBucket("rotation: { everyDays: 0.00001 }")));
+
+    app.traffic.expectRunning(app.namespace, []);
+    const pod = { namespace: app.namespace, name: app.running("forge")[0]?.pod ?? "" };
+    (await client.exec(pod, "application", ["node", "-e", "process.kill(1)"])).resume();
+    await until("the container's restart", async () => {
+      const [status] = listAt(await client.get(podKind, pod), "status", "containerStatuses");
+      return fieldAt(status, "restartCount") === 1 && fieldAt(status, "ready") === true;
+    });
+    const output = await app.up(notDue);
+    assert.match(output, new RegExp(`OldKeyValid.*Deployment ${app.namespace}/forge`));
+    await app.assertUndisturbed(output);
+    assert.deepEqual(
+      [app.running("forge")[0]?.key, await app.isValid(old)],
+      [old["AWS_ACCESS_KEY_ID"], true],
+    );
+  });
+
+  it("fail the update, and keep the old key, if their restart leaves them at 0/1", async () => {
+    const program = (rotation: string) => appBucket(`restartWorkloads: true, rotation: { ${rotation} }`);
+    await app.up(program("everyDays: 90"));
+    const metadata = { namespace: app.namespace, name: "settings" };
+    await client.create(configMapKind, { metadata });
+    const envFrom = [{ secretRef: { name: "photos" } }, { configMapRef: { name: metadata.name } }];
+    await apply(manifest("single", { container: { envFrom }, spec: { strategy: { type: "Recreate" } } }));
+    await untilAvailable("single");
+    const old = await app.secret();
+
+    // The new Pod cannot start without it.
+    await client.delete(configMapKind, metadata);
+    const output = await app.failingUp(program("everyDays: 0.00001, waitSeconds: 20"));
+    assert.match(output, new RegExp(`WorkloadUnavailable.*Deployment ${app.namespace}/single \\(0/1\\)`));
+    assert.deepEqual([app.running(), await app.isValid(old)], [[], true]);
+
+    await client.create(configMapKind, { metadata });
+    await app.up(program("everyDays: 90"));
+    assert.equal(fieldAt(await live("single"), "status", "availableReplicas"), 1);
+    await app.assertMovedFrom(old);
+  });
+
+  it("move to the new key if kubectl apply reverts their restart, as Argo CD does", async function () {
+    const kubectl = await skipIfUnavailable(this, "kubectl", provideTool("kubectl"));
+    const program = (trigger: number) =>
+      appBucket(`restartWorkloads: true, rotation: { trigger: ${trigger} }`);
+    await app.up(program(1));
+    // A chart's bare `annotations:` is null. The old Pod outlasts the revert, because the new one is not available yet.
+    const inGit = manifest("synced", { metadata: { annotations: null }, spec: { minReadySeconds: 10 } });
+    const { folder } = app.stack;
+    writeFileSync(join(folder, "synced.json"), JSON.stringify(inGit));
+    const flags = [`--kubeconfig=${cluster().issuer.plane.kubeconfig}`, `--namespace=${app.namespace}`];
+    const sync = () =>
+      promisify(execFile)(kubectl.path, ["apply", "--filename=synced.json", "--cache-dir=.kube", ...flags], {
+        cwd: folder,
+      });
+    const keysOf = async (field: string) =>
+      Object.keys(stringsAt(await live("synced"), "spec", "template", "metadata", field));
+    await sync();
+    await untilAvailable("synced");
+    await app.watch(["synced"]);
+
+    const selfHeal = until("the restart", async () => (await keysOf("annotations")).length > 0).then(sync);
+    const [output] = await Promise.all([app.rollOut(program(2)), selfHeal]);
+    assert.match(output, /Restarting Deployment \S+ with a label/);
+    assert.doesNotMatch(output, /NotRestarted|OldKeyInUse/);
+    await sync();
+    assert.deepEqual(
+      [await keysOf("labels"), await keysOf("annotations")],
+      [["app", "pulumi-cosi/restarted-at"], []],
+    );
   });
 });

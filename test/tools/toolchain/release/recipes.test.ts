@@ -114,6 +114,14 @@ actionlint linux-x64: https://github.com/rhysd/actionlint/releases/download/v1.7
 actionlint linux-arm64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_arm64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint darwin-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_darwin_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint darwin-arm64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_darwin_arm64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
+kubectl linux-x64: no download with a checksum is pinned
+kubectl linux-arm64: no download with a checksum is pinned
+kubectl darwin-x64: no download with a checksum is pinned
+kubectl darwin-arm64: no download with a checksum is pinned
+reloader linux-x64: no download with a checksum is pinned
+reloader linux-arm64: no download with a checksum is pinned
+reloader darwin-x64: no download with a checksum is pinned
+reloader darwin-arm64: no download with a checksum is pinned
 cosi-recorder linux-x64: it is a program of this repository
 cosi-recorder linux-arm64: it is a program of this repository
 cosi-recorder darwin-x64: it is a program of this repository
