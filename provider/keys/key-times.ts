@@ -1,16 +1,8 @@
 // When a key was issued and when it is replaced, for `status` and for the annotations of its Secret.
 import { renewalTime, type ExpiryOutputs } from "../contracts/credentials/expiry";
-import type { RotationSchedule } from "./waiting-key";
+import type { KeyTimes, RotationSchedule } from "./waiting-key";
 
 const dayInMilliseconds = 86_400_000;
-
-/** In RFC 3339 format. */
-export interface KeyTimes {
-  /** `null` for an adopted key, and in older states. */
-  readonly issuedAt: string | null;
-  /** The first update after this time rotates the key or renews the token. `null` if none does. */
-  readonly rotatesAt: string | null;
-}
 
 interface StoredKey extends ExpiryOutputs {
   readonly rotation?: RotationSchedule | undefined;

@@ -11,6 +11,14 @@ export interface RotationSchedule {
   waitSeconds?: number;
 }
 
+/** The times of the current key, in RFC 3339 format. */
+export interface KeyTimes {
+  /** `null` for an adopted key, and in older states. */
+  readonly issuedAt: string | null;
+  /** The first update after this time rotates the key or renews the token. `null` if none does. */
+  readonly rotatesAt: string | null;
+}
+
 /** An old key that is still valid. The output `retiredAccounts` of the current account lists it. Times are RFC 3339. */
 export interface WaitingKey {
   /** The name that was sent to the driver, or in controller mode that of the BucketAccess object. */

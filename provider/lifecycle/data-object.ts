@@ -23,6 +23,8 @@ export interface DataObjectRecord {
   uid: string | null;
   /** Differences that the last refresh found. */
   drift?: string[] | null | undefined;
+  /** The annotation that a Secret last got. A new schedule changes it, but not the Secret's inputs. */
+  __nextRotation?: string;
 }
 
 /** The inputs that Secret and ConfigMap share. */

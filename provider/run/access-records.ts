@@ -1,7 +1,7 @@
 import type { GrantedCredentials } from "../contracts/credentials/reader";
 import type { ExpectedStore } from "../contracts/metadata";
 import type { DriverReference } from "../driver/reference";
-import type { RotationSchedule, WaitingKey } from "../keys/waiting-key";
+import type { KeyTimes, RotationSchedule, WaitingKey } from "../keys/waiting-key";
 import type { DataObjectContent } from "../kubernetes/data-object-format";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { belowStack } from "../util/type-token";
@@ -32,6 +32,7 @@ export interface Account<Key extends WaitingKey = WaitingKey> {
   /** The name that is sent to the driver, or in controller mode that of the BucketAccess object. */
   readonly name: string;
   readonly rotation: RotationSchedule | undefined;
+  readonly times?: KeyTimes;
   /** Absent in controller mode. A renamed or reconfigured Driver does not differ. */
   readonly driver?: {
     readonly reference: DriverReference;
@@ -257,6 +258,15 @@ export class AccessRecords {
     if (deleted !== undefined) return [deleted];
     const isKnown = (account.record.secret ?? this.secretOf(account.component).cluster) !== undefined;
     return isKnown ? [] : (account.notes?.secrets ?? []);
+  }
+
+  /** The account that the program uses, and whose key is in the data of its Secret. */
+  accountIn({ namespace, name, data }: DataObjectContent): Account | undefined {
+    const isThis = (one?: WorkloadSecret) => one?.name === name && one.namespace === namespace;
+    return [...this.#records.values()].find(
+      ({ current, secret }) =>
+        (isThis(secret) || current?.secrets.some(isThis)) && current?.credentials?.areIn(Object.values(data)),
+    )?.current;
   }
 
   /** After an alias, a Secret and its access can store different URNs. The key then identifies the Secret. */

@@ -15,6 +15,7 @@ import { observeSecret } from "../../keys/observed-secret";
 import { permitReissue } from "../../keys/revoke";
 import { notesIn } from "../../keys/key-notes";
 import { waitingKeysOf } from "../../keys/waiting-key";
+import { keyTimesOf } from "../../keys/key-times";
 import { ownersOf } from "../driver/store-record";
 import { select } from "../../util/select";
 import { containsUnknown, plain } from "../../util/values";
@@ -55,6 +56,7 @@ export function accountOf(
     label: access.logicalName,
     name,
     rotation: access.rotation,
+    times: keyTimesOf(access),
     driver: { reference: access.driver, differsFrom: (other) => isOtherDriver(access.driver, other) },
     buckets: bucketsOf(access),
     component: objects === undefined ? access.parent : undefined,

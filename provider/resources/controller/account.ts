@@ -2,6 +2,7 @@ import { pathOf } from "../../kubernetes/object";
 import type { Account } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { notesIn } from "../../keys/key-notes";
+import { keyTimesOf } from "../../keys/key-times";
 import { waitingKeysOf } from "../../keys/waiting-key";
 import type { ControlledInputs, ControlledOutputs, WaitingObject } from "./state";
 import { identifyControlled } from "../../run/resource-id";
@@ -30,6 +31,7 @@ export function accountOf(
     label: pathOf(access),
     name,
     rotation: access.rotation,
+    times: keyTimesOf(access),
     buckets: [claimUid ?? ""],
     component: access.resource,
     // Before the first rotation, Pods may use the controller's own Secret.

@@ -31,6 +31,7 @@ import type { AppSecretOutputs } from "./app-secret";
 import { contentOf, isOwnSecret, withStoredAdoptSecret } from "./app-secret-owner";
 import { continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError } from "./foreign-secret";
+import { withKeyTimes } from "./key-annotations";
 
 /** When a removed resource overwrote the Secret. It stays until no Pod has that content, so that a retry checks too. */
 const overwrittenAnnotation = "pulumi-cosi/overwritten-at";
@@ -160,7 +161,7 @@ async function rewrite(
   content: SharedContent,
   former: Written,
 ): Promise<void> {
-  const marked = await withPendingRestart(client, content);
+  const marked = await withPendingRestart(client, withKeyTimes(ctx, content));
   const written = await writeDataObject(client, secretFormat, marked, former, async (found) => {
     if (!(await isOwnSecret(ctx, found, removed))) throw foreignSecretError(found);
     if (!isShared(found, content)) return undefined;

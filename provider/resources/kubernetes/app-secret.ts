@@ -46,6 +46,7 @@ import { contentOf, isOwnSecret, withStoredAdoptSecret } from "./app-secret-owne
 import { removeSecret } from "./app-secret-removal";
 import { announceRestart, continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError, requireAdoptable } from "./foreign-secret";
+import { hasOutdatedKeyTimes, keyAnnotationRecord, withKeyTimes } from "./key-annotations";
 import { planDatabaseSecret, databaseSecretKeys, type DatabaseSecretInputs } from "./app-secret-database";
 
 export interface AppSecretInputs
@@ -103,8 +104,15 @@ export function createProvider(ctx: RunContext) {
     ctx.state.name ??= inputs.stack;
     if (olds === undefined && typeof inputs.kubernetes?.clusterUid !== "string")
       await requireStacksCluster(ctx, client, inputs.resource, inputs.kubernetes ?? {}, inputs.clusterUid);
-    const written = { ...inputs, clusterUid: client.clusterUid ?? expected };
-    const content = await withPendingRestart(client, withCreationRecord(contentOf(inputs)));
+    const content = await withPendingRestart(
+      client,
+      withKeyTimes(ctx, withCreationRecord(contentOf(inputs))),
+    );
+    const written = {
+      ...inputs,
+      ...keyAnnotationRecord(content, olds),
+      clusterUid: client.clusterUid ?? expected,
+    };
     let live: KubernetesObject | undefined;
     try {
       live = await writeDataObject(client, secretFormat, content, olds, async (found) => {
@@ -173,6 +181,7 @@ export function createProvider(ctx: RunContext) {
       const isChanged =
         (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
         hasNextChecksum(olds, news) ||
+        hasOutdatedKeyTimes(ctx, olds) ||
         updatedKeys.some((key) => !sameValue(olds[key], news[key]));
       // A refresh may not have known of `adoptSecret`.
       const drift = olds.drift?.filter((line) => news.adoptSecret !== true || addedKeyIn(line) === undefined);
@@ -236,6 +245,7 @@ function outputsOf(outputs: AppSecretOutputs): AppSecretOutputs & { schemaVersio
       "annotations",
       "isDefaultName",
       "restartWorkloads",
+      "__nextRotation",
       ...checksumKeys,
       ...databaseSecretKeys,
     ]),

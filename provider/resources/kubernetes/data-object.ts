@@ -16,18 +16,14 @@ import { keepPriorData } from "../../kubernetes/prior-data";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import {
-  createOrUpdate,
-  removeDataObject,
-  type DataObjectRecord,
-  type WrittenMetadata,
-} from "../../lifecycle/data-object";
+import { createOrUpdate, removeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
 import type { SecretHooks } from "../../lifecycle/hooks";
 import { partialFailure } from "../../lifecycle/object-provider";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 import type { DeepInput } from "../../pulumi/resource";
+import { hasOutdatedKeyTimes, keyAnnotationRecord, withKeyTimes } from "./key-annotations";
 
 /** The arguments that Secret and ConfigMap share. */
 export interface DataObjectArgs {
@@ -72,14 +68,15 @@ export function dataObjectProvider<
     return found.metadata.uid !== props.uid && isOwnerlessCopy(found, objectOf(format, props));
   }
 
-  async function write(inputs: Inputs, former?: WrittenMetadata): Promise<Outputs> {
+  async function write(inputs: Inputs, former?: Outputs): Promise<Outputs> {
     kind.remember?.(inputs.data);
     const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+    const annotated = withKeyTimes(ctx, inputs);
     let written: KubernetesObject | undefined;
     try {
       const hooks = kind.hooks?.(inputs);
       await hooks?.prepare();
-      written = await createOrUpdate(client, format, inputs, former);
+      written = await createOrUpdate(client, format, annotated, former);
       await hooks?.writeStatus?.("written");
     } catch (error) {
       if (written === undefined && isRejection(error)) throw error;
@@ -88,7 +85,12 @@ export function dataObjectProvider<
       const outs = kind.outputsOf({ ...inputs, uid, drift: ["not written completely"] });
       throw partialFailure(pathOf(inputs), inputs, outs, error);
     }
-    return kind.outputsOf({ ...inputs, uid: written.metadata.uid ?? null, drift: [] });
+    const record = {
+      ...keyAnnotationRecord(annotated, former),
+      uid: written.metadata.uid ?? null,
+      drift: [],
+    };
+    return kind.outputsOf({ ...inputs, ...record });
   }
 
   return {
@@ -118,6 +120,7 @@ export function dataObjectProvider<
       const replaces = identityChanges(identityOf(olds), identityOf(news), ["namespace", "name", "owner"]);
       const isChanged =
         isRecreated(olds.owner, news.owner) ||
+        hasOutdatedKeyTimes(ctx, olds) ||
         content.some((key) => containsUnknown(news[key]) || !sameValue(olds[key], news[key])) ||
         blocksOwnerDeletion(olds.owner) !== blocksOwnerDeletion(news.owner);
       return Promise.resolve(diffResult(olds, news, replaces, isChanged));

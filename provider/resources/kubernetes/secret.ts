@@ -5,6 +5,7 @@ import type { SecretHooks } from "../../lifecycle/hooks";
 import { hosted } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { select } from "../../util/select";
 import { secretOutput } from "../../util/values";
 import { secretHooks } from "../model-registry";
 import { dataObjectProvider } from "./data-object";
@@ -29,6 +30,7 @@ function outputsOf(outputs: SecretOutputs): SecretOutputs {
   const { data, moves, model, stack } = outputs;
   return {
     ...dataObjectOutputs(outputs),
+    ...select(outputs, ["__nextRotation"]),
     data: secretOutput(data),
     moves: moves ?? false,
     model: model ?? null,

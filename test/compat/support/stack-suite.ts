@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import * as path from "node:path";
+import { accessesIn } from "../../support/cli/status";
+import { runProgram } from "../../support/packaging/installed-package";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { Checkout } from "./checkout";
 import { extentOf, type Extent } from "./extent";
@@ -62,6 +65,27 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
     );
 
     if (extent === "preview") return;
+
+    if (extent === "whole" && name !== "interrupted") {
+      it("has the Secrets, buckets and rights that status expects, and no check fails", async () => {
+        const { environment, folder: cwd, variables } = sandbox.stack;
+        const PATH = [path.dirname(environment.pulumi), environment.env["PATH"]].join(path.delimiter);
+        const cli = path.join(__dirname, "../../../dist/cli/main.js");
+        const env = { ...environment.env, ...variables, PATH };
+        const { code, text, stdout } = await runProgram(process.execPath, [cli, "status", "--json"], {
+          cwd,
+          env,
+        });
+        assert.ok(code <= 1, text);
+        const accesses = accessesIn({ out: stdout });
+        assert.notEqual(accesses.length, 0);
+        // A fixture does not record the secrets of the store's accounts.
+        const findings = accesses
+          .flatMap((access) => access.findings)
+          .filter((one) => one.code !== "dead-key");
+        assert.deepEqual(findings, []);
+      });
+    }
 
     if (extent === "whole") {
       it("refreshes without losing a stored value, exposing a secret or finding drift", async () => {

@@ -127,7 +127,7 @@ describe("the CI templates, with a cluster and MinIO", function () {
     const { KUBECONFIG, ...keys } = credentials();
     await stack.succeed(["config", "set", "kubernetes:kubeconfig", KUBECONFIG]);
     const status = await shell("node_modules/.bin/pulumi-cosi status", keys);
-    git(stack.folder, ["checkout", "."]);
+    git(stack.folder, ["checkout", "--quiet", "."]);
     assert.deepEqual([status.code, status.text.endsWith(" ok\n")], [0, true], status.text);
     const inventory = await shell("node_modules/.bin/pulumi-cosi inventory", {
       ...keys,

@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { promisify } from "node:util";
 import { load } from "js-yaml";
+import { fieldAt } from "../../../provider/kubernetes/fields";
+import { readStringMap } from "../../../provider/util/values";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { adminClient } from "../../../tools/local/stores/clients";
@@ -44,6 +48,19 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
   const admin = () => adminClient(store().server, "minio");
   const spec = { containers: [{ name: "app", image: "app", envFrom: [{ secretRef: { name: "photos" } }] }] };
 
+  /** The issue time and the days until the rotation, on which the command and the annotations agree. */
+  const times = async () => {
+    const annotations = readStringMap(
+      fieldAt(await send("GET", `${core}/secrets/photos`), "metadata", "annotations"),
+    );
+    const [{ issuedAt, rotatesAt } = assert.fail()] = accessesIn(await status({}, "--offline", "--json"));
+    assert.deepEqual(
+      [annotations["pulumi-cosi/key-issued-at"], annotations["pulumi-cosi/next-rotation"]],
+      [issuedAt, rotatesAt ?? "none"],
+    );
+    return [issuedAt, rotatesAt && Math.round((Date.parse(rotatesAt) - Date.now()) / 86_400_000)];
+  };
+
   it("shows a working key and its CronJob to a read-only administrator, and writes nothing", async () => {
     await up(photos({ rotation: { everyDays: 90 } }));
     const cronJobs = "/apis/batch/v1/namespaces/staging/cronjobs";
@@ -79,6 +96,16 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
     );
   });
 
+  it("prints its result and exits, as a process that starts the driver", async () => {
+    await up(photos());
+    const file = path.join(path.dirname(cluster().issuer.plane.kubeconfig), "state.json");
+    fs.writeFileSync(file, JSON.stringify({ deployment: { resources: await state() } }));
+    const cli = path.join(__dirname, "../../../dist/cli/main.js");
+    const env = { ...store().variables, ...cluster().variables };
+    const { stdout } = await promisify(execFile)(process.execPath, [cli, "status", "--state", file], { env });
+    assert.match(stdout, /\nphotos .* ok\n$/);
+  });
+
   it("names the Pod that holds an old key, until its advice is followed", async () => {
     await up(photos());
     await send("POST", `${core}/serviceaccounts`, { metadata: { name: "default" } });
@@ -112,6 +139,14 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
         ...((await send("GET", `${core}/secrets/photos`)) as object),
         data: {},
       }),
+    "rights changed": async () => {
+      const userOrGroup = (await secret())["AWS_ACCESS_KEY_ID"] ?? "";
+      await admin()("PUT", "set-user-or-group-policy", {
+        policyName: `${userOrGroup},readwrite`,
+        userOrGroup,
+        isGroup: "false",
+      });
+    },
   })) {
     it(`reports "${summary}" without a secret, and up --refresh repairs it`, async () => {
       await up(photos());
@@ -157,5 +192,45 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
     const result = await status();
     assert.deepEqual([result.code, rowOf(result, "adopted")["STATUS"]], [0, "unknown"], result.out);
     assert.match(result.out, /\nadopted: Cannot check key/);
+  });
+
+  it("covers a claim's access, whose Secret gets the annotations too", async () => {
+    const [namespace, reference] = ["staging", ($resource: string) => ({ $resource })];
+    const claim = (everyDays: number) => [
+      { type: "objectstorage.BucketClass", name: "gold", args: { driver } },
+      { type: "objectstorage.BucketAccessClass", name: "keys", args: { driver, authenticationType: "Key" } },
+      {
+        type: "objectstorage.BucketClaim",
+        name: "images",
+        args: { namespace, bucketClass: reference("gold"), protocols: ["S3"] },
+      },
+      {
+        type: "objectstorage.BucketAccess",
+        name: "photos",
+        args: {
+          namespace,
+          bucketClaim: reference("images"),
+          bucketAccessClass: reference("keys"),
+          credentialsSecretName: "photos",
+          rotation: { everyDays },
+        },
+      },
+    ];
+    for (const everyDays of [90, 30]) {
+      await up(claim(everyDays), { refresh: true });
+      assert.equal((await times())[1], everyDays);
+    }
+    assert.equal(await verdict(), "0 ok");
+  });
+
+  it("agrees with the Secret's annotations, which follow a change of the schedule", async () => {
+    await up(photos());
+    const [issuedAt] = await times();
+    for (const everyDays of [90, 30]) {
+      await up(photos({ rotation: { everyDays } }), { refresh: true });
+      assert.deepEqual(await times(), [issuedAt, everyDays]);
+    }
+    await up(photos({ rotation: { trigger: 1 } }));
+    assert.notEqual((await times())[0], issuedAt);
   });
 });
