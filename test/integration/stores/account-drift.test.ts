@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer, request } from "node:http";
+import type { AddressInfo } from "node:net";
 import { ownerOf } from "../../../provider/contracts/metadata";
 import { STORE_NAMES } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
@@ -8,6 +11,7 @@ import { AccessStack } from "../../support/access-stack";
 import { assertCode } from "../../support/errors";
 import type { Properties } from "../../support/lifecycle";
 import { closeConnections } from "../../support/run";
+import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { driverReference } from "../../support/settings";
 import { changeSecret, disable, swapRights } from "../../support/stores/account-changes";
 import { assertDenied, assertWorks, inventory, keyOf, objectPermissions } from "../../support/stores/probes";
@@ -177,6 +181,70 @@ for (const name of STORE_NAMES) {
       assert.equal(await stack.hasChanges(), false);
       await stack.destroy();
       await assertWorks(unrecorded);
+    });
+
+    // The remaining rules do not depend on the store.
+    if (name !== "minio") return;
+
+    it("never revokes an account that retainOnDelete left, even after the option is removed", async () => {
+      const executor = await simulatedExecutor();
+      cleanup.unshift(() => executor.stop());
+      const stack = await executor.createStack("dev");
+      const run = async (trigger: number, retainOnDelete: boolean, command: "up" | "destroy" = "up") => {
+        const args = { bucket: { $resource: "kept" }, rotation: { trigger } };
+        const program = [
+          { type: "Driver", name: "store", args: { endpoint: driver.endpoint } },
+          { type: "Bucket", name: "kept", args: { driver: { $resource: "store" } } },
+          { type: "BucketAccess", name: "app", args, options: { retainOnDelete } },
+        ];
+        const result = await stack.run({ command, program, variables: {}, refresh: true, skipPreview: true });
+        assert.equal(result.status, "succeeded", result.output);
+        return result.output;
+      };
+      await run(1, true);
+      const { outputs } = (await stack.state()).find(({ urn }) => urn.endsWith("::app")) ?? assert.fail();
+      await run(2, true);
+      assertCode(await run(2, false), "UntrackedKey", String(outputs["accountId"]), "retainOnDelete");
+      await run(2, false);
+      await run(2, false, "destroy");
+      await assertWorks(keyOf(outputs));
+    });
+
+    it("repairs a key only once if the new one fails in the same way", async () => {
+      const stack = await deploy("pooled");
+      const { accountId } = accountOf(stack);
+      // The administrator's requests pass, as with a proxy that knows only its key.
+      const rejection = "<Error><Code>SignatureDoesNotMatch</Code></Error>";
+      const front = createServer((message, response) => {
+        if (
+          !message.headers.authorization?.includes(`${store.accessKeyId}/`) &&
+          message.url?.includes("list-type")
+        ) {
+          response.writeHead(403).end(rejection);
+          return;
+        }
+        const { method, headers } = message;
+        const forward = request(store.endpoint + (message.url ?? ""), { method, headers }, (reply) => {
+          reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers));
+        });
+        message.pipe(forward);
+      });
+      await once(front.listen(0, "127.0.0.1"), "listening");
+      cleanup.push(() => front.close());
+      const endpoint = `http://127.0.0.1:${(front.address() as AddressInfo).port}`;
+      const behind = await startStoreDriver({ ...store, endpoint });
+      cleanup.unshift(() => behind.stop());
+      await stack.up({
+        driver: driverReference(behind.endpoint, {
+          driverName: "s3.pulumi-cosi.dev",
+          callTimeoutSeconds: 60,
+        }),
+      });
+      await stack.refresh();
+      await stack.up();
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "KeyRejected", accountId, "gets no other");
+      assert.equal(await stack.hasChanges(), false);
     });
   });
 }

@@ -74,7 +74,11 @@ describe("a stack restored from an older state, on a real store and a real API s
   });
 
   it("finds newer and rotated resources by name with up --refresh", async () => {
-    await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"]);
+    const output = await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"]);
+    assert.ok(
+      output.includes(`[UntrackedKey] Account ${lost.accountId} is not in the state. It is a later key`),
+      output,
+    );
     const found = await outputs();
     assert.deepEqual([found.bucket, found.created], [lost.bucket, lost.created]);
     const { accessKeyId, accessSecretKey: secretAccessKey } = found;
