@@ -1,4 +1,4 @@
-// The table of docs/changes.md, restated from what a user can observe. It shares no code with the package's decision.
+// The rules of docs/rotate-keys.md, restated from what a user can observe. They share no code with the decision.
 import { isDeepStrictEqual } from "node:util";
 import type { Holder } from "../holders/fake-application";
 import type { KeyEvents, OldKey } from "../holders/key-history";
