@@ -14,7 +14,8 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     "tools/toolchain",
     // With the Pulumi CLI. The lifecycles of the other models that are not frozen are `program` or `lifecycle` in their folders.
     ...within("integration/apps/app-bucket", "program service-account"),
-    ...within("integration", "cli/review/review examples/quickstart packaging/install recovery/kills/basic"),
+    ...within("integration", "cli/review/review packaging/install recovery/kills/basic"),
+    ...within("integration/examples", "quickstart readme"),
     ...within("integration/programs", "engine-steps languages/yaml plugin/replace-with policy-pack/policy"),
   ],
   "test:full": [

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import * as fs from "node:fs";
 import { runCommandLine } from "../../cli/commands";
 import { afterExample, allPages, filesIn, Page, readFile, typeErrors } from "../support/docs/page";
 
@@ -40,6 +41,15 @@ describe("the documentation", () => {
     const files = pages.map(({ file }) => file).filter((file) => /^docs\/(?!README)/.test(file));
     assert.deepEqual(
       files.filter((file) => !listed.includes(file)),
+      [],
+    );
+  });
+
+  it("lists every folder of examples/ in their index", () => {
+    const listed = new Set(new Page("examples/README.md").links().map((target) => target.split("/")[0]));
+    const folders = fs.readdirSync("examples").filter((name) => name !== "README.md");
+    assert.deepEqual(
+      folders.filter((name) => !listed.has(name)),
       [],
     );
   });

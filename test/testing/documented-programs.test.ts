@@ -26,11 +26,12 @@ async function runMocked(program: string, preview: boolean) {
 
 describe("the documented programs under pulumi-cosi/testing", () => {
   const [smallest = ""] = new Page("docs/without-kubernetes.md").programs();
-  const [onKubernetes = "", ...others] = new Page("README.md").programs();
+  const [first = "", onKubernetes = "", ...others] = new Page("README.md").programs();
   const count = (types: string[], type: string) => types.filter((each) => each === type).length;
 
   it("runs the first programs up to their last resource", async () => {
     assert.equal(count(await runMocked(smallest, false), "BucketAccess"), 1);
+    assert.equal(count(await runMocked(first, false), "Secret"), 1);
     for (const preview of [false, true]) {
       const types = await runMocked(onKubernetes, preview);
       assert.deepEqual([count(types, "Secret"), count(types, "Deployment")], [1, 1]);

@@ -21,7 +21,7 @@ export async function setEndpoint(stack: Pick<Stack, "succeed">, { endpoint }: S
 
 /** Replaces the placeholder address in a program of the manual. */
 export function withEndpoint(program: string, { endpoint }: StoreAccess): string {
-  return program.replaceAll("https://minio.example.com", endpoint);
+  return program.replaceAll(/https:\/\/(?:s3|minio)\.example\.com/g, endpoint);
 }
 
 /** Adds the `s3` inputs that a TypeScript example omits: the region, Garage's admin API, and the address for a workload on this machine. */

@@ -103,9 +103,9 @@ export function afterExample(example: string, parts: readonly string[]): string 
   return [before, ...parts.map((part) => `{\n${part}}\n`)].join("\n");
 }
 
-/** The README, the drivers' manuals and every page in docs/, except the generated reference. */
+/** The README, the index of the examples, the drivers' manuals and every page in docs/, except the generated reference. */
 export function allPages(): Page[] {
-  const files = ["README.md", ...filesIn(["docs", "drivers"], /\.md$/)];
+  const files = ["README.md", "examples/README.md", ...filesIn(["docs", "drivers"], /\.md$/)];
   return files.filter((file) => !file.startsWith("docs/reference/")).map((file) => new Page(file));
 }
 

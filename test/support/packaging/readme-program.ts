@@ -15,7 +15,7 @@ import { assertWorks } from "../stores/probes";
 import { ProjectStack } from "./project-stack";
 
 export const [smallestProgram = ""] = new Page("docs/without-kubernetes.md").blocks("ts");
-export const [kubernetesProgram = ""] = new Page("README.md").blocks("ts");
+export const [, kubernetesProgram = ""] = new Page("README.md").blocks("ts");
 
 /** Creates a project below `parent` and installs the package in it. @returns The project's folder. */
 export async function installProject(parent: string, spec: string, ...options: string[]): Promise<string> {
