@@ -1,5 +1,5 @@
 # Lets pulumi-cosi run its safety checks in controller mode. Bind it with a ClusterRoleBinding; a RoleBinding has no
-# effect on these cluster-scoped kinds. See docs/controller-mode.md.
+# effect on these cluster-scoped kinds. See docs/permissions.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

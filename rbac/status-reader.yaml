@@ -1,5 +1,5 @@
 # Lets pulumi-cosi status check the Secrets of a namespace and find their workloads. Apply and bind it in each namespace
-# that has one. It can read the keys in those Secrets. See docs/status.md.
+# that has one. It can read the keys in those Secrets. See docs/permissions.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,5 +1,5 @@
 # Lets a Driver use service, credentialsFromSecret and caFromSecret. Apply and bind it in the store's namespace. It grants
-# administrator rights at the store, and access to every port of that namespace's Pods. See docs/in-cluster.md.
+# administrator rights at the store, and access to every port of that namespace's Pods. See docs/permissions.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

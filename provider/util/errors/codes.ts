@@ -109,7 +109,7 @@ interface BucketCodes {
   UnconfirmedCreate: never;
   /** The deployment was created, but failed or did not become ready in time. Check the driver or raise `readyTimeoutSeconds`, then run `pulumi up`. */
   DeploymentNotReady: never;
-  /** The store no longer has the bucket. Restore it, or [replace it with an empty one](recovery.md#a-bucket-was-deleted-in-the-store). */
+  /** The store no longer has the bucket. Restore it, or [replace it with an empty one](recovery.md#the-store-lost-its-data). */
   BucketMissing: never;
   /** The store rejected the value of a setting. The bucket exists. Change or remove the setting and run `pulumi up`. */
   SettingRejected: never;
@@ -155,6 +155,18 @@ interface AccessCodes {
   TokenExpiring: never;
   /** Warning: two accesses have the same account, so revoking one may invalidate both. Use one access, or names that the driver keeps apart. */
   SharedAccount: never;
+  /** The old account of a rotation was not revoked because the Secret still contains its keys. Run `pulumi up` without `--target`. */
+  SecretNotRotated: never;
+  /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. */
+  RevertedKeyInUse: never;
+  /** `restartWorkloads` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. */
+  RestartFailed: never;
+  /** Warning: `restartWorkloads` cannot roll out the named workloads. Replace their Pods yourself, or set `rotation.overlapHours` to let Jobs finish. */
+  NotRestarted: never;
+  /** Warning: a new `rotation.trigger` revokes the old key even under Pods that use it. Set `restartWorkloads`, or put `podAnnotations` in their Pod template. If the application rereads its Secret, set `rotation.whenInUse` to `"revoke"`. */
+  RestartNeeded: never;
+  /** A workload that `restartWorkloads` restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` for a slow rollout, then run `pulumi up`. */
+  WorkloadUnavailable: never;
 }
 
 /** Kubernetes */
@@ -179,11 +191,11 @@ interface KubernetesCodes {
   KubernetesUnavailable: never;
   /** The API server rejected a request. Create the namespace, or fix the permission, admission policy, quota or field that the message names. */
   KubernetesRejected: never;
-  /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or [confirm a rebuilt one](recovery.md#move-to-a-rebuilt-cluster) with `clusterUid`: on an app component that has a `driver`, and otherwise in `install()`. It is a warning if the clusters [cannot be compared](kubernetes.md#the-clusters-identity). */
+  /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or [confirm a rebuilt one](clusters.md#move-to-a-rebuilt-cluster) with `clusterUid`: on an app component that has a `driver`, and otherwise in `install()`. It is a warning if the clusters [cannot be compared](clusters.md#the-clusters-identity). */
   ClusterChanged: never;
   /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. Use only a provider, or set `kubeconfig`. For an existing component this is a warning. */
   AmbiguousCluster: never;
-  /** Warning: the previewed update replaces a component's Kubernetes provider, which deletes its namespace and the volume claims in it. If the cluster is the same, restore the provider's settings and [apply a `clusterIdentifier`](kubernetes.md#a-new-address-or-certificate-authority) first. */
+  /** Warning: the previewed update replaces a component's Kubernetes provider, which deletes its namespace and the volume claims in it. If the cluster is the same, restore the provider's settings and [apply a `clusterIdentifier`](clusters.md) first. */
   ProviderReplaced: never;
   /** `install({ resourceName })`, or its default, changed in an existing stack, or `--replace` replaced the CustomResourceDefinitions resource. Restore the name, or set the `stackId` that the message gives. */
   InstallationRenamed: never;
@@ -207,18 +219,6 @@ interface ClaimCodes {
   CredentialsRevoked: never;
   /** An interrupted destroy may have deleted the bucket. Finish the destroy, then run `pulumi up`. */
   DeletionIncomplete: never;
-  /** The old account of a rotation was not revoked because the Secret still contains its keys. Run `pulumi up` without `--target`. */
-  SecretNotRotated: never;
-  /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. */
-  RevertedKeyInUse: never;
-  /** `restartWorkloads` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. */
-  RestartFailed: never;
-  /** Warning: `restartWorkloads` cannot roll out the named workloads. Replace their Pods yourself, or set `rotation.overlapHours` to let Jobs finish. */
-  NotRestarted: never;
-  /** Warning: a new `rotation.trigger` revokes the old key even under Pods that use it. Set `restartWorkloads`, or put `podAnnotations` in their Pod template. If the application rereads its Secret, set `rotation.whenInUse` to `"revoke"`. */
-  RestartNeeded: never;
-  /** A workload that `restartWorkloads` restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` for a slow rollout, then run `pulumi up`. */
-  WorkloadUnavailable: never;
   /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. */
   AdoptionFailed: never;
   /** The change cannot be applied to an existing or adopted claim. Revert it, or declare a new claim. */

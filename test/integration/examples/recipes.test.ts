@@ -9,6 +9,7 @@ import { storeCredentials, withEndpoint } from "../../../tools/local/example-sto
 import { startLocalStore } from "../../../tools/local/store";
 import { driverEnvironment } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
+import { movingIn } from "../../support/docs/moving-in";
 import { Page } from "../../support/docs/page";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { quickProgram } from "../../support/programs/program";
@@ -59,8 +60,10 @@ describe("docs/recipes.md", function () {
     // The second program needs operators and charts, so it only runs with mocks.
     const [source = "", ...others] = page.programs();
     assert.equal(others.length, 1);
+    const adoption = movingIn.blocks("ts").find((block) => block.includes('existingBucketId: "invoices"'));
+    assert.ok(adoption !== undefined);
     stack = await createStack(
-      withEndpoint(source, store).replace("https://seaweedfs.example.com", seaweedfs.endpoint),
+      withEndpoint(source + adoption, store).replace("https://seaweedfs.example.com", seaweedfs.endpoint),
     );
     assert.doesNotMatch(await stack.up(), /warning(?!.*LoopbackEndpoint)/i);
   });
@@ -162,7 +165,7 @@ describe("docs/recipes.md", function () {
   });
 
   it("takes over existing buckets without changing or deleting them", async () => {
-    const [command = ""] = page.commands();
+    const command = new Page("docs/inventory.md").commands().find((one) => one.includes("--adopt")) ?? "";
     const args = command.replace("node_modules/.bin/pulumi-cosi ", "").split(" ");
     execFileSync(process.execPath, [cli, ...args], { cwd: stack.folder, env });
     const source = fs.readFileSync(path.join(stack.folder, "adopted", "index.ts"), "utf8");

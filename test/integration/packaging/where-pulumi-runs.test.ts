@@ -31,6 +31,7 @@ interface StackSpec {
 describe("docs/installation.md, with npm 12", function () {
   this.timeout(600_000);
   const page = new Page("docs/installation.md");
+  const packages = new Page("docs/packages.md");
   const cleanups: (() => Promise<void>)[] = [];
   /** The plugins that Pulumi tried to download. */
   const downloads: unknown[] = [];
@@ -83,7 +84,7 @@ describe("docs/installation.md, with npm 12", function () {
   });
 
   function yamlWith(text: string): string {
-    return page.blocks("yaml").find((block) => block.includes(text)) ?? assert.fail(text);
+    return packages.blocks("yaml").find((block) => block.includes(text)) ?? assert.fail(text);
   }
 
   function folderWith(files: Readonly<Record<string, string>>, name?: string): string {
@@ -124,7 +125,7 @@ describe("docs/installation.md, with npm 12", function () {
   });
 
   it("names what a component package's consumer must install, and deploys after that command", async () => {
-    const [component = ""] = page.blocks("ts");
+    const [component = ""] = packages.blocks("ts");
     folderWith(
       { "index.ts": withEndpoint(component, store), "PulumiPlugin.yaml": "runtime: nodejs\n" },
       "storage",
