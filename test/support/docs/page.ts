@@ -43,12 +43,13 @@ export class Page {
 
   /**
    * The page's TypeScript as complete programs. A block with imports starts a program. Other blocks continue the
-   * previous one, or examples/quickstart, each in a nested scope.
+   * previous one, or examples/quickstart, each in a nested scope. So does a block that imports the previous one as a file.
    */
   programs(): string[] {
     const programs: string[][] = [];
     for (const block of this.blocks("(?:ts|typescript)")) {
-      if (/^import /m.test(block)) programs.push([block]);
+      if (block.includes(' from "./')) programs.at(-1)?.push(block.replace(/^import .*/gm, ""));
+      else if (/^import /m.test(block)) programs.push([block]);
       else if (programs.length === 0) programs.push([readFile("examples/quickstart/index.ts"), block]);
       else programs.at(-1)?.push(block);
     }
