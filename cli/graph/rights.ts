@@ -1,12 +1,11 @@
 // Describes the rights that the program declares for a key. It never guesses those that it cannot see.
-import { bundledDriverName, postgresDriverName } from "../../provider/contracts/driver-name";
 import {
   deletablePatterns,
   parseRights,
   rightsParameters,
 } from "../../provider/contracts/extension/key-rights";
 import { defaultMode, modeKeys, rightsOfMode } from "../review/mode";
-import { dataKindOf, driverOf, isAdopted } from "../review/resources";
+import { dataKindOf, hasBundledDriver, isAdopted } from "../review/resources";
 import { hiddenOrValue, isHidden, readable } from "../review/values";
 import type { GraphResource } from "./resources";
 
@@ -22,7 +21,7 @@ export function rightsOf(key: GraphResource, ownMode?: unknown): string {
   if (!key.isKnown || isHidden(ownMode) || hasHiddenRights(key)) return "rights not shown";
   const given =
     ownMode ?? inputs["accessMode"] ?? modeKeys.map((name) => parameterOf(key, name)).find(Boolean);
-  if (!isBundled(key))
+  if (!hasBundledDriver(key.state))
     return readable(given) === undefined ? "rights set by the driver" : `mode ${String(readable(given))}`;
   const mode = readable(given) ?? defaultMode;
   const rights = rightsOfMode(mode) ?? [];
@@ -32,7 +31,7 @@ export function rightsOf(key: GraphResource, ownMode?: unknown): string {
 
 /** What applies to all buckets of a key besides its mode. */
 export function limitsOf(key: GraphResource): string[] {
-  if (!isBundled(key) || isAdopted(key.state) || hasHiddenRights(key)) return [];
+  if (!hasBundledDriver(key.state) || isAdopted(key.state) || hasHiddenRights(key)) return [];
   const rights = narrowing(key);
   return [
     rights.prefix !== "" && `only below ${rights.prefix}`,
@@ -52,13 +51,4 @@ function hasHiddenRights(key: GraphResource): boolean {
 
 function parameterOf({ state }: GraphResource, name: string): unknown {
   return hiddenOrValue(state.inputs, `parameters.${name}`);
-}
-
-/** Other drivers may give the parameters another meaning, and have other defaults. */
-function isBundled({ state }: GraphResource): boolean {
-  const hasStore = ["s3", "postgres"].some((input) => {
-    const store = hiddenOrValue(state.inputs, `driver.${input}`);
-    return store !== undefined && !isHidden(state.inputs["driver"]);
-  });
-  return hasStore || [bundledDriverName, postgresDriverName].includes(driverOf(state));
 }

@@ -1,4 +1,5 @@
 import { textAt } from "../../policy/resources/properties";
+import { bundledDriverName, postgresDriverName } from "../../provider/contracts/driver-name";
 import {
   componentTypes,
   descriptors,
@@ -11,7 +12,9 @@ import { isOwnDynamicType } from "../../provider/util/type-token";
 import { isRecord } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isHidden, isUnknown, readable, readableText } from "./values";
+import { hiddenOrValue, isHidden, isUnknown, readable, readableText } from "./values";
+
+type Properties = Pick<PlannedState, "inputs" | "outputs">;
 
 export function isDataType(type: string): boolean {
   return resourceTypes.get(type)?.manages === "data";
@@ -69,11 +72,19 @@ export function dataId({ before, name }: Pick<PlannedStep, "before" | "name">): 
 }
 
 /** The driver's name, or a placeholder if it is hidden. */
-export function driverOf(state: PlannedState | undefined): string {
+export function driverOf(state: Properties | undefined): string {
   const driver = state?.outputs["driver"] ?? state?.inputs["driver"];
   const name = isRecord(driver) ? driver["driverName"] : undefined;
   const isSecret = [driver, name].some((value) => isHidden(value) && !isUnknown(value));
   return readable(name) ?? (isSecret ? "(secret driver)" : "(unknown driver)");
+}
+
+/** Other drivers may give the parameters another meaning, and have other defaults. */
+export function hasBundledDriver(state: Properties): boolean {
+  const { driver } = state.inputs;
+  const hasStore =
+    !isHidden(driver) && ["s3", "postgres"].some((input) => hiddenOrValue(driver, input) !== undefined);
+  return hasStore || [bundledDriverName, postgresDriverName].includes(driverOf(state));
 }
 
 /** True if the contract grants an account together with the bucket. */
@@ -93,7 +104,7 @@ export function reasonOf({ op, replaceReasons, isLeftOver }: PlannedStep): strin
 }
 
 /** True for an adopted account that has not been rotated. */
-export function isAdopted(state: PlannedState | undefined): boolean {
+export function isAdopted(state: Properties | undefined): boolean {
   const { existingAccount, rotation, adopted } = state?.inputs ?? {};
   if (adopted === true) return true;
   // An unknown value may turn out to be absent.

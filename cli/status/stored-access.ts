@@ -6,7 +6,14 @@ import { requireKnownFormat } from "../../provider/pulumi/state-format";
 import { readStoredOutputs } from "../../provider/plugin/stored-state";
 import { isRecord, mapValues, readList, readRecord } from "../../provider/util/values";
 import { withoutSecretWrappers, type ExportedResource } from "../exported-state";
-import { hasCredentials, isDataType, nameOfUrn, typeOfUrn } from "../review/resources";
+import {
+  hasBundledDriver,
+  hasCredentials,
+  isAdopted,
+  isDataType,
+  nameOfUrn,
+  typeOfUrn,
+} from "../review/resources";
 import { hiddenOrValue, isHidden, readable } from "../review/values";
 
 type Properties = Readonly<Record<string, unknown>>;
@@ -150,13 +157,10 @@ export function declaredRights({ entry, bucket, source }: StoredAccess): Declare
   const { shown } = entry;
   const at = (...paths: string[]) => shownText(shown, ...paths);
   const isDatabase = typeName(entry.type).startsWith("Deployment");
-  const isBundled =
-    at("driver.driverName")?.endsWith(".pulumi-cosi.dev") === true ||
-    isRecord(hiddenOrValue(shown, "driver.s3"));
-  const defaultMode =
-    isBundled && !at("driver.contract")?.startsWith("cosi-2020") ? (isDatabase ? "readwrite" : "rw") : null;
-  const isAdopted = shown["existingAccount"] !== undefined && !hiddenOrValue(shown, "rotation.generation");
-  const mode = isAdopted
+  const state = { inputs: shown, outputs: shown };
+  const hasDefault = hasBundledDriver(state) && !at("driver.contract")?.startsWith("cosi-2020");
+  const defaultMode = hasDefault ? (isDatabase ? "readwrite" : "rw") : null;
+  const mode = isAdopted(state)
     ? null
     : (at(isDatabase ? "parameters.mode" : "parameters.accessMode") ?? defaultMode);
   const named = source === "controller" ? bucket?.shown : shown;
