@@ -1,9 +1,10 @@
 // Warns in the preview that a `trigger` cuts workloads off. A preview cannot see Pods, so this goes by the stack's state.
 import { fieldAt, stringAt } from "../kubernetes/fields";
 import { checksumAnnotation } from "../kubernetes/names";
-import { describe, pathOf, secretKind } from "../kubernetes/object";
+import { describe, secretKind } from "../kubernetes/object";
 import type { AccessRecord, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
+import { secretEntryIn } from "../run/stack-state";
 import { withCode } from "../util/errors";
 import { isTriggered, type RotationSchedule } from "./waiting-key";
 
@@ -29,13 +30,10 @@ export async function warnOfCutOff(
 
 /** True if the stack has workloads that name the Secret, and all have its checksum. */
 function rollsOutAll(entries: readonly unknown[], secret: WorkloadSecret): boolean {
-  const typeOf = (entry: unknown) => stringAt(entry, "type") ?? "";
-  const own = entries.find(
-    (entry) => typeOf(entry).endsWith(":Secret") && stringAt(entry, "id") === pathOf(secret),
-  );
+  const own = secretEntryIn(entries, secret);
   const marks = [checksumAnnotation(secret.name), stringAt(own, "outputs", "__checksum")].filter(Boolean);
   const workloads = entries
-    .filter((entry) => workloadType.test(typeOf(entry)))
+    .filter((entry) => workloadType.test(stringAt(entry, "type") ?? ""))
     .map((entry) => JSON.stringify(fieldAt(entry, "inputs") ?? {}))
     .filter((inputs) => inputs.includes(JSON.stringify(secret.name)));
   return (

@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { fieldAt, stringAt } from "../kubernetes/fields";
+import { pathOf, type ObjectReference } from "../kubernetes/object";
 import { engineAddress } from "../util/host-process";
 import { findRunningCli } from "../util/running-cli";
 import { isRecord } from "../util/values";
@@ -76,6 +77,14 @@ export class StackState {
       ? (resources as unknown[])
       : undefined;
   }
+}
+
+/** The entry of an app component's Secret. A Secret of the Kubernetes provider can have the same ID. */
+export function secretEntryIn(entries: readonly unknown[], secret: ObjectReference): unknown {
+  return entries.find(
+    (entry) =>
+      stringAt(entry, "type")?.endsWith("cosi/kubernetes:Secret") && stringAt(entry, "id") === pathOf(secret),
+  );
 }
 
 function stackOf(urn: string): string {

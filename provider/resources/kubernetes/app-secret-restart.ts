@@ -11,9 +11,10 @@ import { isRunning, listSecretUsers } from "../../keys/secret-users";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
 import { fieldAt, listAt, stringAt } from "../../kubernetes/fields";
-import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import type { AccessRecord, KeyPlan } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
+import { secretEntryIn } from "../../run/stack-state";
 import { containsUnknown, sameValue } from "../../util/values";
 import { managedPart } from "./adopted-secret";
 
@@ -79,8 +80,7 @@ export async function continueRestart(
 async function laterSteps(ctx: RunContext, content: Content) {
   const entries = await ctx.state.resources();
   if (entries === undefined) return { hasDependents: true, hasOldKey: false };
-  const hasType = (entry: unknown, suffix: string) => stringAt(entry, "type")?.endsWith(suffix) === true;
-  const own = entries.find((entry) => hasType(entry, ":Secret") && stringAt(entry, "id") === pathOf(content));
+  const own = secretEntryIn(entries, content);
   const [urn, component] = [stringAt(own, "urn"), stringAt(own, "parent")];
   const isSibling = (entry: unknown) => stringAt(entry, "parent") === component;
   const dependsOnSecret = (entry: unknown) =>
@@ -88,7 +88,8 @@ async function laterSteps(ctx: RunContext, content: Content) {
   return {
     hasDependents: entries.some(dependsOnSecret),
     hasOldKey: entries.some(
-      (entry) => isSibling(entry) && hasType(entry, "Access") && fieldAt(entry, "delete") === true,
+      (entry) =>
+        isSibling(entry) && stringAt(entry, "type")?.endsWith("Access") && fieldAt(entry, "delete") === true,
     ),
   };
 }

@@ -231,7 +231,8 @@ describe("the result of restartWorkloads [DATA-015]", () => {
     it("does not hold back a resource that depends on the Secret", async () => {
       await deploy();
       const secret = { urn: "secret", type: "cosi/kubernetes:Secret", id: `${namespace}/photos` };
-      state = [secret, { urn: "chart", dependencies: ["secret"] }];
+      const lookup = { ...secret, urn: "lookup", type: "kubernetes:core/v1:Secret" };
+      state = [lookup, secret, { urn: "chart", dependencies: ["secret"] }];
       await Promise.all([up(edit), recreatePod(false)]);
     });
   });
