@@ -81,7 +81,7 @@ export function holdersOf(
 ): Holders<SecretUser> {
   const holders: Record<keyof Holders, SecretUser[]> = { leaving: [], upcoming: [], staying: [] };
   for (const { name, overwrittenAt = Infinity, pods } of secrets) {
-    const until = Math.min(overwrittenAt, timeOf(storedOverwriteOf(situation)));
+    const until = heldUntil(situation, overwrittenAt);
     for (const pod of pods.filter((one) => mayHold(one, situation.key, until))) {
       const group = isOverdue(pod, now) ? "staying" : groupOf(pod, situation, name, until);
       if (group !== undefined) holders[group].push(pod);
@@ -89,6 +89,14 @@ export function holdersOf(
     holders.leaving.push(...pods.filter((pod) => mayHaveStarted(pod, situation, overwrittenAt)));
   }
   return holders;
+}
+
+/** A Secret does not show which role it has, so it may have had a newer one until the refresh that found it. */
+function heldUntil(situation: Situation, overwrittenAt: number): number {
+  const { account, key } = situation;
+  const isNewerRole = key.untracked?.isNewer === true && account.credentials?.login.length === 0;
+  const until = Math.min(overwrittenAt, timeOf(storedOverwriteOf(situation)));
+  return isNewerRole ? Math.max(until, timeOf(key.since)) : until;
 }
 
 /** True if the Pod read the Secret between the key's grant and `until`, when the key left the Secret. */

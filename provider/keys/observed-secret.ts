@@ -19,23 +19,13 @@ export async function observeSecret(
   account: Account,
   secret: WorkloadSecret,
 ): Promise<SecretObservation> {
-  const connect = () => ctx.clusters.connect(secret.kubernetes ?? {});
-  const live = await connect()
-    .then((client) => client.getWithWriteTime(secretKind, secret, "data"))
-    .catch(unknown);
-  if (isUnchecked(live)) return { content: live, holders: live };
-  const { credentials } = account;
-  const values = live && Object.values(decoded(secretFormat, live.object));
-  // A role has no values that identify it.
-  const isCurrent =
-    values !== undefined && (credentials?.login.length === 0 || credentials?.areIn(values) === true);
-  const content = live === undefined ? "missing" : isCurrent ? "current" : "otherKey";
-  const pods = await connect()
-    .then((client) => listSecretUsers(client, secret))
-    .catch(unknown);
+  const read = await readKeyIn(ctx, account, secret).catch(unknown);
+  if (isUnchecked(read)) return { content: read, holders: read };
+  const { client, content, writtenAt } = read;
+  const pods = await listSecretUsers(client, secret).catch(unknown);
   if (isUnchecked(pods)) return { content, holders: pods };
 
-  const usage = [{ name: secret.name, pods, overwrittenAt: isCurrent ? live?.writtenAt : undefined }];
+  const usage = [{ name: secret.name, pods, overwrittenAt: content === "current" ? writtenAt : undefined }];
   const waiting = account.waitingKeys.map((key) => {
     const situation = { method: "update", account, key, successor: account } as const;
     const { leaving, upcoming, staying } = holdersOf(situation, usage, Date.now());
@@ -44,6 +34,17 @@ export async function observeSecret(
   const old = new Set(waiting.flatMap(([, holders]) => holders));
   const current = pods.filter((pod) => isRunning(pod) && !old.has(pod));
   return { content, holders: new Map<string, readonly SecretUser[]>([[account.name, current], ...waiting]) };
+}
+
+/** Reads whether the Secret has the account's key. @throws CosiError if it cannot be read. */
+export async function readKeyIn(ctx: RunContext, { credentials }: Account, secret: WorkloadSecret) {
+  const client = await ctx.clusters.connect(secret.kubernetes ?? {});
+  const live = await client.getWithWriteTime(secretKind, secret, "data");
+  if (live === undefined) return { client, content: "missing", writtenAt: undefined } as const;
+  const values = Object.values(decoded(secretFormat, live.object));
+  // A role has no values that identify it.
+  const isCurrent = credentials?.login.length === 0 || credentials?.areIn(values) === true;
+  return { client, content: isCurrent ? "current" : "otherKey", writtenAt: live.writtenAt } as const;
 }
 
 function unknown(error: unknown): Unknown {

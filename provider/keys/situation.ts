@@ -84,7 +84,7 @@ function causeOf(situation: Situation): RevokeCause {
   // The key of an entry that a failed update left behind may have leaked too, so the replaced entry's trigger counts.
   const earlier = [account, replaced?.account ?? account];
   const hasLeaked = earlier.some(({ rotation }) => isTriggered(rotation, successor.rotation));
-  return hasLeaked ? "trigger" : (key.cause ?? "routine");
+  return hasLeaked && key.isFromLaterState !== true ? "trigger" : (key.cause ?? "routine");
 }
 
 /** @param given The value of {@link waitVariable}, which overrides `waitSeconds`. */

@@ -35,6 +35,8 @@ export interface WaitingKey {
   readonly grantedAt?: string | null;
   /** Its record, if a refresh found it in the store and no state listed it. */
   readonly untracked?: { readonly bucketId: string; readonly lineage: string; readonly isNewer: boolean };
+  /** A later state granted it, and no update has run since a refresh found it. So no `trigger` has changed for it. */
+  readonly isFromLaterState?: boolean;
   /** The Secrets that had it, which may have been renamed since. */
   readonly secrets?: readonly { readonly namespace: string; readonly name: string }[];
   /** By this time the Secret had a newer key. */

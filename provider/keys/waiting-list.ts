@@ -211,6 +211,9 @@ export async function revokeWaitingKeys<Key extends WaitingKey>(
   return kept;
 }
 
+/** The key as an update lists it. */
 function withOverlap<Key extends WaitingKey>(key: Key, { rotation }: Account): Key {
-  return { ...key, overlapHours: rotation?.overlapHours ?? key.overlapHours ?? 0 };
+  const listed = { ...key, overlapHours: rotation?.overlapHours ?? key.overlapHours ?? 0 };
+  Reflect.deleteProperty(listed, "isFromLaterState");
+  return listed;
 }

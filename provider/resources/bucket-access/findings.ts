@@ -147,6 +147,7 @@ export function waitingKeyOf(
     cause: isOlder ? "trigger" : "routine",
     additionalBuckets: [],
     untracked: { bucketId, lineage, isNewer: !isOlder },
+    ...(!isOlder && { isFromLaterState: true }),
   };
 }
 

@@ -26,7 +26,9 @@ export function nameAccount(
   // The second check of a rotation has no state, and is for the same object.
   const recorded = { name: kept, object: exists ? olds.objects?.access : object };
   const given = keepNameFromUid(recorded, { name: news.name, object });
-  const firstName = given ?? kept ?? computeName(inputs, replaced?.name);
+  const isTaken = (name: string) => !exists && isNewerKey(history, name);
+  let firstName = given ?? kept ?? computeName(inputs, replaced?.name);
+  while ((given ?? kept) === undefined && isTaken(firstName)) firstName = computeName(inputs, firstName);
   const isGenerated = given === undefined && object === undefined;
   const isRenamed = isGenerated && kept === undefined;
   const lineage = olds.lineage ?? replaced?.lineage ?? (isRenamed ? firstNameOf(replaced) : undefined);
@@ -40,10 +42,17 @@ export function nameAccount(
   const rotation = planRotation(stored && { rotation: known }, news.rotation, new Date());
   if (rotation === undefined) return firstName;
   const { since, ...schedule } = rotation;
-  const generation = firstCheck?.rotation?.generation ?? rotation.generation;
+  let generation = firstCheck?.rotation?.generation ?? rotation.generation;
+  while (isTaken(rotatedName(firstName, generation))) generation += 1;
   inputs.rotation = { ...schedule, generation, firstName };
   inputs.rotationSince = firstCheck?.rotationSince ?? since;
   return rotatedName(firstName, generation);
+}
+
+/** True for a key of a later state that stays valid during the replacement. A grant of its name would end it. */
+function isNewerKey({ plan }: AccessHistory, name: string): boolean {
+  if (plan?.order !== "createFirst" || plan.olds.authenticationType === "IAM") return false;
+  return plan.olds.retiredAccounts?.some((key) => key.untracked?.isNewer && key.name === name) === true;
 }
 
 /** The name of an account before its rotations. */

@@ -2,7 +2,6 @@ import { credentialDetector, loginOf, isSameLogin } from "./login";
 import { adopted } from "./existing-account";
 import type { KnownAccount } from "./account";
 import { requireExtensionSupport } from "./calls";
-import { hasFinding } from "./findings";
 import type { AccessInputs, CheckedInputs } from "./inputs";
 import { outputsOf, type AccessOutputs, type WaitingAccount } from "./state";
 import type { CredentialDetector } from "../../lifecycle/model";
@@ -11,7 +10,7 @@ import type { Account } from "../../run/access-records";
 import { listAt, fieldAt, stringAt } from "../../kubernetes/fields";
 import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
 import { isWrittenFor } from "../../keys/holders";
-import { observeSecret } from "../../keys/observed-secret";
+import { readKeyIn } from "../../keys/observed-secret";
 import { permitReissue } from "../../keys/revoke";
 import { notesIn } from "../../keys/key-notes";
 import { waitingKeysOf } from "../../keys/waiting-key";
@@ -110,10 +109,8 @@ export async function guardReissue(
   const isNewBucket = ctx.records.ofDriver(inputs.driver, inputs.bucketName).createdBy !== undefined;
   if (inputs.objects !== undefined && previous === undefined && isNewBucket) return;
   // A refresh has listed the keys of a later state, so it is known whose key the Secret has.
-  const newer = previous?.waitingKeys.filter(({ untracked }) => untracked?.isNewer) ?? [];
-  const isNewer = newer.some(({ name }) => name === inputs.name);
-  if (newer.length > 0 && !isNewer && (olds === undefined || olds.keyRejected === true)) return;
-  const wasKept = isNewer && !hasFinding(plan?.olds ?? {}, "untrackedKeys");
+  const hasNewerKey = previous?.waitingKeys.some(({ untracked }) => untracked?.isNewer) === true;
+  if (hasNewerKey && (olds === undefined || olds.keyRejected === true)) return;
   await permitReissue(ctx, account, async (secret) => {
     if (previous === undefined) {
       // A state from before the access was added does not have the account, but its Secret is there.
@@ -130,7 +127,7 @@ export async function guardReissue(
     if (credentials === undefined || credentials.login.length === 0) return undefined;
     // MinIO keeps the access key ID of a user that gets a new secret.
     if (credentials.areIn(values, olds?.keyRejected === true ? [credentials.key.accountId] : []))
-      return wasKept ? { until: writtenAt ?? Infinity } : undefined;
+      return undefined;
     const grantedAt = Date.parse(credentials.key.grantedAt ?? "");
     if (writtenAt === undefined) return grantedAt || 0;
     return writtenAt > grantedAt ? writtenAt : undefined;
@@ -145,8 +142,7 @@ export async function guardReissue(
 export async function isOutdatedBySecret(ctx: RunContext, olds: AccessOutputs): Promise<boolean> {
   const account = accountOf(ctx, olds);
   const secret = account.record.secret ?? account.secrets[0];
-  const { content } = secret ? await observeSecret(ctx, account, secret) : { content: "missing" };
-  if (content === "current" || content === "missing") return false;
+  if (secret === undefined || (await readKeyIn(ctx, account, secret)).content !== "otherKey") return false;
   await permitReissue(ctx, account, ({ writtenAt }) => Promise.resolve({ until: writtenAt ?? Infinity }));
   return true;
 }

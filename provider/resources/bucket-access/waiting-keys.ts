@@ -105,7 +105,7 @@ export async function withUntrackedKeys(
   return { ...call, account: { ...account, waitingKeys } };
 }
 
-/** A rotation that an older state or a killed run repeats makes the untracked account the current one. */
+/** A role that an older state or a killed run requests again becomes the current account. A key gets another name. */
 function isRequestedAgain({ name, untracked }: WaitingAccount, requested: string | undefined): boolean {
   return untracked !== undefined && name === requested;
 }

@@ -63,6 +63,8 @@ describe("the Pods that hold a key [DATA-015]", () => {
   const createdEarlier = { createdAt: writtenAt - 1000 };
   const pending = pod(startedAt(Infinity), createdEarlier);
   const stored = { ...deleting, key: { ...deleting.key, overwrittenAt: iso(rotatedAt) } };
+  const newer = key("newer", { since: iso(now), untracked: { bucketId: "", lineage: "", isNewer: true } });
+  const role = waitingKey(newer, { credentials: { login: [], areIn: () => false, key: key("new") } });
   const rows: [string, SecretUser, boolean, Situation?][] = [
     ["started before the write", pod(startedAt(writtenAt - 1000)), true],
     ["a rollout created and started in the second of the write", pod(startedAt(writtenAt)), false],
@@ -113,6 +115,19 @@ describe("the Pods that hold a key [DATA-015]", () => {
       },
     ],
     ["started before the stored time", pod(), true, stored],
+    [
+      "started between the write and the refresh that found a newer role",
+      pod(startedAt(now - 1)),
+      true,
+      role,
+    ],
+    ["started after that refresh", pod(startedAt(now + 1000)), false, role],
+    [
+      "started before that refresh with the key that the Secret has",
+      pod(startedAt(now - 1)),
+      false,
+      waitingKey(newer),
+    ],
   ];
   for (const [title, user, holds, situation = deleting] of rows) {
     it(`${holds ? "include" : "exclude"} one that ${title}`, () => {

@@ -76,6 +76,11 @@ describe("the cause of a revoke [DATA-015] [DATA-016]", () => {
       ownKey("create", old, entry("new", trigger(1)), { key: key("older", { cause: "routine" }) }),
       "trigger",
     ],
+    [
+      "a key of a later state, whose trigger the older state lacks",
+      ownKey("create", old, entry("new", trigger(1)), { key: key("newer", { isFromLaterState: true }) }),
+      "routine",
+    ],
   ];
   for (const [title, situation, cause] of rows) {
     it(`is ${cause} for ${title}`, () => {

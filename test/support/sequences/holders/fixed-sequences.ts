@@ -48,8 +48,8 @@ export const holderSequences: Readonly<Record<string, Case>> = {
   ),
   "wait for the Pods of a swapped access whose imported entry has an older key than its Secret": staging(
     `add slot=a app bucket=logs; set-rotation of=a days=1; toggle-restart of=a; up; start-pods of=a kind=plain
-    wait hours=25; up; wait hours=25; import-state age=1; rename slot=a; up; restart-pods; import-state age=1`,
-    "succeeded 0, failed 0, failed 0, failed 0, succeeded 0, succeeded 0",
+    wait hours=25; up; wait hours=25; rename slot=a; import-state age=1; restart-pods; import-state age=1`,
+    "succeeded 0, succeeded 0, succeeded 0",
   ),
   "name the holders in the retry of a rotation that failed before it wrote the Secret": staging(
     `${app}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up-failing-step at=1 of=secret then=retry`,
@@ -168,20 +168,28 @@ export const holderSequences: Readonly<Record<string, Case>> = {
   ),
   "reissue no held key from a state that is older than a rotation and an alias": staging(
     `${app}; start-pods of=a kind=annotated; change-trigger of=a; up; rename slot=a alias; import-state age=1`,
-    "succeeded 0, failed 0, failed 0, failed 0",
+    "succeeded 0, succeeded 0",
   ),
   "reissue no held key from a state that is older than its access": staging(
     `${app}; add slot=b app; up; start-pods of=b kind=plain; import-state age=1`,
     "succeeded 0, failed 0, failed 0, succeeded 0",
   ),
-  "keep the held key of a claim's access when both its state and its program are older": staging(
+  "reissue no held key of a claim's access from a state that is older than its rotation": staging(
     "add-claim slot=a access=rw; up; start-pods of=a kind=reloader; change-trigger of=a; up; import-state age=1",
-    "succeeded 0, failed 0, failed 0, succeeded 0",
+    "succeeded 0, succeeded 0",
   ),
   "keep a newer key for its Pods after the import of a state from before two rotations": staging(
     `${app}; change-trigger of=a; up; change-trigger of=a; up; start-pods of=a kind=plain
-    set-rotation of=a in-use=keep; import-state age=2; restart-pods; up`,
+    import-state age=2; restart-pods; up`,
     "succeeded 0, succeeded 0, succeeded 0, succeeded 0",
+  ),
+  "keep a newer key for its Pods when an imported state repeats its rotation": staging(
+    `${app}; change-trigger of=a; up; start-pods of=a kind=plain; import-state age=1; change-trigger of=a; up`,
+    "succeeded 0, succeeded 0, succeeded 0",
+  ),
+  "keep a newer key for its Pods when an imported state repeats its change of rights": staging(
+    `${app}; change-mode slot=a mode=ro; up; start-pods of=a kind=plain; import-state age=1; restart-pods; up`,
+    "succeeded 0, succeeded 0, succeeded 0",
   ),
   "take a deleted bucket from a waiting key": staging(
     `add slot=a app bucket=photos delete=emptying; add slot=b app; toggle-access slot=b role=second mode=rw

@@ -162,12 +162,7 @@ export class KeyHistory {
       record.accessRemoved = true;
       return;
     }
-    const earlier = [
-      grantedTo,
-      ...(stack.hasImported ? stack.inForce : []).flatMap((each) => accessAt(each, place) ?? []),
-    ];
-    record.triggerChanged ||=
-      access.rotations > 0 && earlier.some(({ rotations }) => rotations !== access.rotations);
+    record.triggerChanged ||= access.rotations > 0 && grantedTo.rotations !== access.rotations;
     // An absent input does not end the overlap of a key that already waits.
     const { shortestOverlapHours: shortest = Infinity } = record;
     const isWaiting = isListed(stack.state) && !stack.hasImported;
