@@ -6,11 +6,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Progress, wholeSeconds } from "../driver/progress";
 import type { KubernetesClient } from "../kubernetes/client";
 import { RejectedError } from "../kubernetes/kubernetes-error";
-import { describe, secretKind, type KubernetesObject } from "../kubernetes/object";
+import { describe, pathOf, secretKind, type KubernetesObject } from "../kubernetes/object";
 import { replicasOf, rollingKinds } from "../kubernetes/workloads";
 import type { AccessRecord, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { CosiError } from "../util/errors";
+import { CosiError, withCode } from "../util/errors";
 import { restartOldPods, workloadName, type SecretChange, type SecretReference } from "./restart";
 import { isRunning, type SecretUser } from "./secret-users";
 import { limitsOf, waitVariable } from "./situation";
@@ -159,6 +159,19 @@ export async function awaitRestart(
     const elapsed = Date.now() - start;
     progress.report(elapsed, `${workloads}: waiting for the restarted Pods (${wholeSeconds(elapsed)})`);
   }
+}
+
+/** Names the workloads that this run has restarted, for a caller that cannot wait for them. */
+export function warnOfUncheckedRestart(ctx: RunContext, restart: PendingRestart): void {
+  const { client, secret } = restart;
+  const restarted = [...restart.availableBefore.keys()]
+    .map((key) => key.replace("/", ` ${secret.namespace}/`))
+    .filter((workload) => ctx.restarts.attempts.has(`${client.server} ${workload}`));
+  if (restarted.length === 0) return;
+  const text =
+    `${restarted.join(", ")}: the update does not wait for this restart, because a later step may update the ` +
+    "workload. Check it with `kubectl rollout status`.";
+  ctx.log.warn("Secret", pathOf(secret), withCode("RestartUnchecked", text));
 }
 
 export function isOutage(error: unknown): error is CosiError {

@@ -5,6 +5,7 @@ import {
   readPendingRestart,
   removeMark,
   restartMark,
+  warnOfUncheckedRestart,
 } from "../../keys/pending-restart";
 import { requireRestartRights } from "../../keys/restart";
 import { isRunning, listSecretUsers } from "../../keys/secret-users";
@@ -73,7 +74,10 @@ export async function continueRestart(
   const restart = await readPendingRestart(client, content, !mayWait);
   const wait = { rotation: access?.current?.rotation, startedAt: Date.now() };
   if (restart !== undefined) await awaitRestart(ctx, restart, mayWait ? wait : undefined);
-  if (!hasOldKey) await removeMark(client, content);
+  // The delete of the old key waits.
+  if (hasOldKey) return;
+  if (restart !== undefined && !mayWait) warnOfUncheckedRestart(ctx, restart);
+  await removeMark(client, content);
 }
 
 /** The steps that follow the Secret's: updates of its dependents, and the delete that a failed rotation has left. */

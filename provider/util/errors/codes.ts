@@ -167,6 +167,8 @@ interface AccessCodes {
   RestartNeeded: never;
   /** A workload that `restartWorkloads` restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` for a slow rollout, then run `pulumi up`. */
   WorkloadUnavailable: never;
+  /** Warning: `restartWorkloads` restarted the named workloads, but cannot [wait for the result](rotate-keys.md#restart-workloads). Check them with `kubectl rollout status`. */
+  RestartUnchecked: never;
 }
 
 /** Kubernetes */

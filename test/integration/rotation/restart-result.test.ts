@@ -226,14 +226,16 @@ describe("the result of restartWorkloads [DATA-015]", () => {
       await report(true);
       await up(edit);
       assert.equal(await generation(), 2);
+      assert.doesNotMatch(output(), /RestartUnchecked/);
     });
 
-    it("does not hold back a resource that depends on the Secret", async () => {
+    it("does not hold back a resource that depends on the Secret, and warns that it does not wait", async () => {
       await deploy();
       const secret = { urn: "secret", type: "cosi/kubernetes:Secret", id: `${namespace}/photos` };
       const lookup = { ...secret, urn: "lookup", type: "kubernetes:core/v1:Secret" };
       state = [lookup, secret, { urn: "chart", dependencies: ["secret"] }];
       await Promise.all([up(edit), recreatePod(false)]);
+      assert.match(output(), /\[RestartUnchecked\] Deployment web: /);
     });
   });
 
