@@ -19,8 +19,9 @@ export function minioRecords(store: LocalStore): StoreRecords {
       policies: { [name]: await call("GET", "info-canned-policy", { name }) },
       keys: 1,
     }),
-    async createUser(name, { policies }) {
-      const user = JSON.stringify({ secretKey: randomBytes(20).toString("hex"), status: "enabled" });
+    async createUser(name, { policies }, key) {
+      const secretKey = key?.secretAccessKey ?? randomBytes(20).toString("hex");
+      const user = JSON.stringify({ secretKey, status: "enabled" });
       await call("PUT", "add-canned-policy", { name }, policies[name]);
       await call("PUT", "add-user", { accessKey: name }, await encryptBody(store.secretAccessKey, user));
       await call("PUT", "set-user-or-group-policy", {
@@ -64,8 +65,9 @@ export function cephRecords(store: LocalStore): StoreRecords {
       const policies = await userPolicies(store, uid);
       return { tags: [], displayName: user.display_name, policies, keys: user.keys.length };
     },
-    async createUser(uid, { displayName = "", policies }) {
-      await call("PUT", "user", { uid, "display-name": displayName, "max-buckets": "-1" });
+    async createUser(uid, { displayName = "", policies }, key) {
+      const given = key && { "access-key": key.accessKeyId, "secret-key": key.secretAccessKey };
+      await call("PUT", "user", { uid, "display-name": displayName, "max-buckets": "-1", ...given });
       await putUserPolicies(store, uid, policies);
     },
     quota: {
@@ -116,8 +118,11 @@ export function garageRecords(store: LocalStore, admin: AdminAccess): StoreRecor
       ]);
       return { tags: [], policies: Object.fromEntries(policies) as Record<string, string>, keys: 1 };
     },
-    async createUser(name, { policies }) {
-      const { accessKeyId } = await garageCall<GarageKey>(admin, "CreateKey", { name });
+    async createUser(name, { policies }, given) {
+      const { accessKeyId } = await garageCall<GarageKey>(admin, given ? "ImportKey" : "CreateKey", {
+        name,
+        ...given,
+      });
       for (const [alias, policy] of Object.entries(policies)) {
         const { localAliases, permissions } = JSON.parse(policy) as GarageKey["buckets"][number];
         const ids = { accessKeyId, bucketId: (await bucket(alias)).id };

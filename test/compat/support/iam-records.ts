@@ -1,7 +1,7 @@
 import type { Tag } from "@aws-sdk/client-iam";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { iamClient, s3Client } from "../../../tools/local/stores/clients";
-import type { Role, StoreRecords, StoreSnapshot } from "./object-store";
+import type { AccountKey, Role, StoreRecords, StoreSnapshot } from "./object-store";
 
 /** Bucket tags, IAM users with their tags and policies, and roles whose description holds the record. */
 export function iamRecords(store: LocalStore): StoreRecords {
@@ -17,11 +17,12 @@ export function iamRecords(store: LocalStore): StoreRecords {
         keys: AccessKeyMetadata.length,
       };
     },
-    async createUser(UserName, { tags, policies, keys }) {
+    async createUser(UserName, { tags, policies, keys }, key) {
       await iam.createUser({ UserName });
       if (tags.length > 0) await iam.tagUser({ UserName, Tags: tags });
       await putUserPolicies(store, UserName, policies);
-      for (let key = 0; key < keys; key++) await iam.createAccessKey({ UserName });
+      if (key !== undefined) await importKey(store, UserName, key);
+      for (let count = key ? 1 : 0; count < keys; count++) await iam.createAccessKey({ UserName });
     },
     roles: {
       async read() {
@@ -47,6 +48,23 @@ export function iamRecords(store: LocalStore): StoreRecords {
       },
     },
   };
+}
+
+/** SeaweedFS accepts the key as two parameters that the AWS SDK does not know. */
+async function importKey(store: LocalStore, UserName: string, key: AccountKey): Promise<void> {
+  const iam = iamClient(store);
+  const parameters = new URLSearchParams({
+    AccessKeyId: key.accessKeyId,
+    SecretAccessKey: key.secretAccessKey,
+  });
+  iam.middlewareStack.add(
+    (next) => (args) => {
+      (args.request as { body: string }).body += `&${parameters.toString()}`;
+      return next(args);
+    },
+    { step: "build", priority: "high" },
+  );
+  await iam.createAccessKey({ UserName });
 }
 
 function policyArn(name: string): string {

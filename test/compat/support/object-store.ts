@@ -18,6 +18,8 @@ interface User {
   readonly keys: number;
 }
 
+export type AccountKey = Pick<LocalStore, "accessKeyId" | "secretAccessKey">;
+
 /** On MinIO, a policy that belongs to no user. */
 export interface Role {
   readonly policy: string;
@@ -55,8 +57,8 @@ export interface StoreRecords {
   /** The ID that the driver records to tell two servers at one address apart. */
   readInstance?(): Promise<string>;
   readUser(name: string): Promise<User>;
-  /** The user gets new access keys. */
-  createUser(name: string, user: User): Promise<void>;
+  /** Without `key`, the user gets new access keys. */
+  createUser(name: string, user: User, key: AccountKey | undefined): Promise<void>;
   readonly roles?: {
     read(): Promise<Record<string, Role>>;
     create(name: string, role: Role): Promise<unknown>;
@@ -161,14 +163,20 @@ export class ObjectStore {
     return snapshot;
   }
 
-  async restore({ identity, buckets, settings = {}, users, roles = {} }: StoreSnapshot): Promise<void> {
+  /** @param keys By account ID. */
+  async restore(
+    { identity, buckets, settings = {}, users, roles = {} }: StoreSnapshot,
+    keys: ReadonlyMap<string, AccountKey> = new Map(),
+  ): Promise<void> {
     for (const [bucket, tags] of Object.entries(buckets)) {
       if (settings[bucket]?.objectLock)
         await this.s3.createBucket({ Bucket: bucket, ObjectLockEnabledForBucket: true });
       else await this.#admin.createBucket(bucket);
       await this.#records.writeTags(bucket, tags);
     }
-    for (const [name, user] of Object.entries(users)) await this.#records.createUser(name, user);
+    // On Garage, the record follows the account's ID in the name.
+    for (const [name, user] of Object.entries(users))
+      await this.#records.createUser(name, user, keys.get(name.replace(/ .*/, "")));
     for (const [name, role] of Object.entries(roles))
       await this.#records.roles?.create(
         name,

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { isRecord } from "../../../provider/util/values";
 import { Stack, type ExportedResource } from "../../../tools/local/stack";
 import type { StoreName } from "../../../tools/local/store";
 import { FakeRookProvisioner } from "../../support/models/controller-mode/fake-rook-provisioner";
@@ -10,7 +11,7 @@ import { startStoreDriver } from "../../support/stores/store-driver";
 import type { Checkout } from "./checkout";
 import { Cluster, type ClusterSnapshot } from "./cluster";
 import { DatabaseServer, type DatabaseSnapshot } from "./database-server";
-import { ObjectStore, type StoreSnapshot } from "./object-store";
+import { ObjectStore, type AccountKey, type StoreSnapshot } from "./object-store";
 import { startServices } from "./services";
 import { withOverlapsSince } from "./waiting-keys";
 
@@ -109,7 +110,7 @@ export class Sandbox {
     const sandbox = await Sandbox.start(checkout, snapshot.program, snapshot.store.name, shared);
     await Promise.all([
       sandbox.cluster.restore(snapshot.cluster),
-      sandbox.store.restore(snapshot.store),
+      sandbox.store.restore(snapshot.store, keysIn(snapshot.state)),
       sandbox.databases.restore(snapshot.databases),
       sandbox.importState(sandbox.stateOf(snapshot)),
     ]);
@@ -193,4 +194,24 @@ export class Sandbox {
     await Promise.all([this.stack.remove(), this.store.stop(), this.databases.stop()]);
     if (this.ownsCluster) await this.cluster.stop();
   }
+}
+
+/** The keys that a state has, by account ID. */
+function keysIn({ deployment }: State): Map<string, AccountKey> {
+  const keys = new Map<string, AccountKey>();
+  for (const { outputs = {} } of deployment.resources) {
+    const [accountId, accessKeyId, secretAccessKey] = ["accountId", "accessKeyId", "accessSecretKey"].map(
+      (name) => {
+        const value = outputs[name];
+        return isRecord(value) ? (JSON.parse(String(value["plaintext"])) as unknown) : value;
+      },
+    );
+    if (
+      typeof accountId === "string" &&
+      typeof accessKeyId === "string" &&
+      typeof secretAccessKey === "string"
+    )
+      keys.set(accountId, { accessKeyId, secretAccessKey });
+  }
+  return keys;
 }

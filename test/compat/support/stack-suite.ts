@@ -67,7 +67,7 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
     if (extent === "preview") return;
 
     if (extent === "whole" && name !== "interrupted") {
-      it("has the Secrets, buckets and rights that status expects, and no check fails", async () => {
+      it("has the keys, Secrets, buckets and rights that status expects, and no check fails", async () => {
         const { environment, folder: cwd, variables } = sandbox.stack;
         const PATH = [path.dirname(environment.pulumi), environment.env["PATH"]].join(path.delimiter);
         const cli = path.join(__dirname, "../../../dist/cli/main.js");
@@ -79,11 +79,10 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
         assert.ok(code <= 1, text);
         const accesses = accessesIn({ out: stdout });
         assert.notEqual(accesses.length, 0);
-        // A fixture does not record the secrets of the store's accounts.
-        const findings = accesses
-          .flatMap((access) => access.findings)
-          .filter((one) => one.code !== "dead-key");
-        assert.deepEqual(findings, []);
+        assert.deepEqual(
+          accesses.flatMap((access) => access.findings),
+          [],
+        );
       });
     }
 

@@ -150,6 +150,7 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
     });
 
     it("moves to a new bucket, and deletes the old one only after the rollout", async () => {
+      const others = (await contents()).buckets.filter((name) => name !== "first");
       const renamed = appBucket(`${deleting}, bucketName: "second"`);
       stack.write(program(renamed, -1));
       await upFails(stack);
@@ -157,7 +158,7 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
       stack.write(program(renamed));
       await stack.up();
       await assertRolledOut();
-      assert.deepEqual((await contents()).buckets, ["second", "taken"]);
+      assert.deepEqual((await contents()).buckets, [...others, "second"].sort());
     });
 
     it("keeps the key and the Pods when the bucket is pinned", async () => {
