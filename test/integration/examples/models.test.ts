@@ -73,13 +73,13 @@ const models: readonly Model[] = [
     }),
     greenfield: {
       up: ["DriverCreateBucket", "DriverGrantBucketAccess"],
-      destroy: ["DriverGetInfo", "DriverRevokeBucketAccess", "DriverDeleteBucket"],
+      destroy: ["DriverGetInfo", "ListAccounts", "DriverRevokeBucketAccess", "DriverDeleteBucket"],
       bound: boundClaim,
       secret: "photos",
     },
     brownfield: {
       up: ["GetBucketSettings", "DriverGrantBucketAccess"],
-      destroy: ["DriverGetInfo", "DriverRevokeBucketAccess"],
+      destroy: ["DriverGetInfo", "ListAccounts", "DriverRevokeBucketAccess"],
       bound: boundClaim,
       secret: "photos",
     },

@@ -229,9 +229,11 @@ describe("the quickstart, on a real store and a real API server", function () {
       await cluster.client.patch(bucketClaimKind, reference, finalizersOfClaim(mine));
     });
 
-    it("makes no call to the driver in a preview, and only calls DriverGetInfo in a refresh [DATA-009]", () => {
+    it("makes no call to the driver in a preview, and only reads in a refresh [DATA-009]", () => {
       for (const [command, text] of Object.entries(printed)) {
-        const expected = /(^|with )refresh/.test(command) ? ["DriverGetInfo"] : [];
+        const expected = /(^|with )refresh/.test(command)
+          ? ["DriverGetInfo", "ListAccounts", "InspectAccount"]
+          : [];
         if (/preview|refresh/.test(command))
           assert.deepEqual([...new Set(tracedRpcs(text))], expected, command);
       }
@@ -265,7 +267,7 @@ describe("the quickstart, on a real store and a real API server", function () {
       it("has revoked the access before it deleted the bucket", () => {
         assert.deepEqual(
           tracedRpcs(printed["destroy"] ?? "").filter((rpc) => rpc !== "DriverGetInfo"),
-          ["DriverRevokeBucketAccess", "DriverDeleteBucket"],
+          ["ListAccounts", "InspectAccount", "DriverRevokeBucketAccess", "DriverDeleteBucket"],
         );
       });
 

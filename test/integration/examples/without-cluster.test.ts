@@ -123,7 +123,7 @@ describe("the without-cluster example, on a real store", function () {
       assert.deepEqual(temporary.socketFolders(), []);
     });
 
-    it("has an empty preview, before and after a refresh that only calls DriverGetInfo", async () => {
+    it("has an empty preview, before and after a refresh that only reads", async () => {
       printed["the second preview"] = await stack.succeed(
         ["preview", "--diff", "--expect-no-changes"],
         traced,
@@ -136,7 +136,7 @@ describe("the without-cluster example, on a real store", function () {
       for (const command of ["the second preview", "refresh", "the preview after refresh"]) {
         assert.deepEqual(
           [...new Set(tracedRpcs(printed[command] ?? ""))],
-          command === "refresh" ? ["DriverGetInfo"] : [],
+          command === "refresh" ? ["DriverGetInfo", "ListAccounts", "InspectAccount"] : [],
           command,
         );
       }
@@ -174,6 +174,7 @@ describe("the without-cluster example, on a real store", function () {
       it("has revoked the access before it deleted the bucket", () => {
         assert.deepEqual(tracedRpcs(printed["destroy"] ?? ""), [
           "DriverGetInfo",
+          "ListAccounts",
           "DriverRevokeBucketAccess",
           "DriverDeleteBucket",
         ]);

@@ -161,8 +161,10 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       ] as const) {
         printed[name] = await stack.succeed(args, name === "refresh" ? traced : variables);
         assert.deepEqual(
-          [...new Set(tracedRpcs(printed[name] ?? ""))],
-          name === "refresh" ? ["DriverGetInfo", "GetDeploymentSettings"] : [],
+          [...new Set(tracedRpcs(printed[name] ?? ""))].sort(),
+          name === "refresh"
+            ? ["DriverGetInfo", "GetDeploymentSettings", "InspectAccount", "ListAccounts"]
+            : [],
           name,
         );
       }
@@ -244,6 +246,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
         assert.deepEqual(rpcs.toSorted(), [
           ...Array.from({ length: 2 }, () => "DriverDeleteDeployment"),
           ...Array.from({ length: 3 }, () => "DriverRevokeDeploymentAccess"),
+          "ListAccounts",
         ]);
         assert.equal(rpcs.at(-1), "DriverDeleteDeployment");
       });

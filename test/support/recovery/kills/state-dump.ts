@@ -6,6 +6,7 @@ import type { Stack } from "../../stack";
 const unsteady = new Set([
   "__provider",
   "seed",
+  "__lineageId",
   "accountId",
   "kubeconfig",
   "grantedAt",
