@@ -8,7 +8,7 @@ import { secretEntryIn } from "../run/stack-state";
 import { withCode } from "../util/errors";
 import { isTriggered, type RotationSchedule } from "./waiting-key";
 
-const workloadType = /^kubernetes:.*:(Deployment|StatefulSet|DaemonSet|Release)$/;
+const workloadType = /^kubernetes:.*:(Deployment|StatefulSet|DaemonSet|Job|Release)$/;
 
 /** Call after a `diff`. @param rotation The program's. */
 export async function warnOfCutOff(

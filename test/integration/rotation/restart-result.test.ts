@@ -252,6 +252,12 @@ describe("the result of restartWorkloads [DATA-015]", () => {
 
     for (const [title, resources, program, warns] of [
       ["the stack has no workload", [], leak(), true],
+      [
+        "only a Job uses the Secret, with podAnnotations",
+        [{ ...wired, type: "kubernetes:batch/v1:Job" }],
+        leak(),
+        false,
+      ],
       ["the state cannot be read", undefined, leak(), true],
       ["one of two workloads lacks podAnnotations", [wired, chart({})], leak(), true],
       ["all workloads have podAnnotations", [wired], leak(), false],
