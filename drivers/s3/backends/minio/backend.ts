@@ -41,7 +41,9 @@ export function minioBackend(context: BackendContext, api: MinioApi, server: Min
       abortIncompleteMultipartUploadDays: "MinIO ignores this lifecycle action",
     },
     async instanceIds() {
-      const id = member(await api.call("GET", "info"), "deploymentID");
+      const reply = await api.call("GET", "info");
+      // RustFS wraps the document.
+      const id = member(member(reply, "info") ?? reply, "deploymentID");
       return typeof id === "string" && id !== "" ? [id] : [];
     },
     probeUnsupported: () =>

@@ -15,7 +15,7 @@ const KIND_BY_MESSAGE: readonly (readonly [RegExp, ErrorKind])[] = [
   [/\bpolicy in use$/, "failed-precondition"],
 ];
 
-/** RustFS, which serves MinIO's admin API v3 with other errors. Written from its source, and not tested against it. */
+/** RustFS, which serves MinIO's admin API v3 with other errors. */
 export function rustfsBackend(context: BackendContext, admin: AdminApi): Backend {
   const api = new MinioApi(admin, (error) => {
     if (!(error instanceof Error)) return error;
@@ -23,16 +23,10 @@ export function rustfsBackend(context: BackendContext, admin: AdminApi): Backend
     const kind = error.name === "NoSuchResource" ? "not-found" : byMessage;
     return kind === undefined ? error : new DriverError(kind, reasonOf(error), { cause: error });
   });
-  const { buckets, intents, users, listing, ...minio } = minioBackend(context, api, "RustFS");
+  const { roles: _roles, ...minio } = minioBackend(context, api, "RustFS");
   return {
-    buckets,
-    intents,
-    users,
-    listing,
+    ...minio,
     accessors: { notifications: rustfsNotifications },
-    getQuota: (bucket) => minio.getQuota(bucket),
-    setQuota: (bucket, limits) => minio.setQuota(bucket, limits),
-    product: minio.product,
     unsupported: {
       owner: "bucket owners are not supported on RustFS",
       maxObjects: "RustFS has no object quota",

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { collectWarnings } from "../../../../../drivers/common/calls/call-warnings";
+import { StoreGuard, WrongStoreError } from "../../../../../drivers/common/calls/store-guard";
 import { createLog } from "../../../../../drivers/common/log";
 import type { StoreConfig } from "../../../../../drivers/s3/config";
 import { createDriver } from "../../../../../drivers/s3/core/driver";
+import { storeProbe } from "../../../../../drivers/s3/store-probe";
 import {
   type Answer,
   type FakeStore,
@@ -18,13 +20,14 @@ const NONE = new Map<string, string>();
 const ok = (body = ""): Answer => ({ status: 200, body });
 const internal = (message: string) => storeError(500, "InternalError", message);
 
-/** A fake of the admin API, written from the source of RustFS 1.0.0-rc.3. No test runs RustFS itself. */
+/** A fake of the admin API, written from the source of RustFS 1.0. No tier of the tests has RustFS itself. */
 class FakeRustfs {
   readonly s3 = new SmallStore();
   readonly policies = new Map<string, string>();
   /** The policy of each user. */
   readonly users = new Map<string, string>();
   health = ok('{"status":"ok","service":"rustfs-endpoint"}');
+  info = ok('{"info":{"deploymentID":"first"}}');
   missingPolicy = internal("policy does not exist");
   notifications = "<NotificationConfiguration/>";
   hasTargets = true;
@@ -43,6 +46,8 @@ class FakeRustfs {
     const name = query.get("name") ?? query.get("accessKey") ?? query.get("userOrGroup") ?? "";
     const missingUser = `user &apos;${name}&apos; does not exist`;
     switch (pathname.replace("/minio/admin/v3/", "")) {
+      case "info":
+        return this.info;
       case "info-canned-policy":
         return this.policies.has(name)
           ? ok(`{"policy":${this.policies.get(name) ?? ""}}`)
@@ -156,6 +161,37 @@ describe("the minio backend, on a fake of RustFS", () => {
   it("offers no encryption without a KMS", async () => {
     const capabilities = await start().settings.capabilities();
     assert.deepEqual([capabilities.includes("encryption"), capabilities.includes("maxSize")], [false, true]);
+  });
+
+  describe("with a recorded store", () => {
+    const denied = storeError(403, "AccessDenied", "Access Denied");
+    const guard = () => new StoreGuard(storeProbe(start(), fakeStoreConfig(http.endpoint), {}));
+    async function record() {
+      await start().buckets.create("photos", NONE, "us");
+      return { identity: await guard().identity(), owner: "us", bucketId: "photos" };
+    }
+
+    it("rejects another server at the same address [DATA-011]", async () => {
+      const expected = await record();
+      fake = new FakeRustfs();
+      fake.info = ok('{"info":{"deploymentID":"second"}}');
+      await assert.rejects(guard().verify(expected), WrongStoreError);
+    });
+
+    it("accepts an administrator who may not read the ID, and keeps the recorded one", async () => {
+      const expected = await record();
+      fake.info = denied;
+      assert.deepEqual(await guard().verify(expected), { instance: "first" });
+    });
+
+    it("adds the ID to a record that has none", async () => {
+      const { info } = fake;
+      fake.info = denied;
+      const expected = await record();
+      assert.doesNotMatch(expected.identity, /instance/);
+      fake.info = info;
+      assert.deepEqual(await guard().verify(expected), { instance: "first" });
+    });
   });
 
   it("needs the backend to be set if the health check does not name RustFS", async () => {
