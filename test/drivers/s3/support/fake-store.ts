@@ -16,6 +16,7 @@ export interface StoreRequest {
 /** A response of a fake store. */
 export interface Answer {
   readonly status: number;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly body: string;
 }
 
@@ -56,7 +57,7 @@ export async function startFakeStore(tls?: {
       const answer = await store.answer(request);
       const iamError = action !== undefined && answer.body.startsWith("<Error>");
       response
-        .writeHead(answer.status, { "content-type": "application/xml" })
+        .writeHead(answer.status, { "content-type": "application/xml", ...answer.headers })
         .end(iamError ? `<ErrorResponse>${answer.body}</ErrorResponse>` : answer.body);
     });
   };

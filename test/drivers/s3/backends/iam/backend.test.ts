@@ -255,6 +255,27 @@ describe("the iam backend, on a fake store", () => {
     assert.equal(decodeRecord(long)["cosi-parameters"], `prefix=${prefix}`);
   });
 
+  for (const status of [301, 302, 307]) {
+    it(`follows no redirect with status ${status}, whichever store it expects`, async () => {
+      const target = await startFakeStore();
+      try {
+        fault = ({ url }) => ({ status, headers: { location: target.endpoint + url }, body: "" });
+        const garage = { backend: "garage", adminToken: "token", adminEndpoint: store.endpoint } as const;
+        const others = ([undefined, "minio", "ceph", "iam", "s3"] as const).map((backend) => ({ backend }));
+        for (const config of [garage, ...others]) {
+          restart(config);
+          const sent = store.requests.length;
+          await failure(driver.settings.capabilities());
+          assert.notEqual(await failure(create()), "none");
+          assert.ok(store.requests.length > sent);
+        }
+        assert.deepEqual(target.requests, []);
+      } finally {
+        await target.stop();
+      }
+    });
+  }
+
   it("is detected once, and not from a failed request", async () => {
     restart({ backend: undefined });
     fault = () => storeError(503, "ServiceUnavailable");
