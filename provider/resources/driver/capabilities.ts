@@ -161,8 +161,12 @@ function describeUnsupported(
     missing.includes("corsRules") && store === "MinIO"
       ? " MinIO allows every origin, unless the server has MINIO_API_CORS_ALLOW_ORIGIN."
       : "";
+  const kms =
+    missing.includes("encryption") && ["MinIO", "Silo", "RustFS"].includes(store)
+      ? " Encryption needs a KMS, and the server has none configured."
+      : "";
   const roles = missing.includes("roles")
     ? " Access for a ServiceAccount requires cosi-driver-s3 with s3.oidc or S3_DRIVER_OIDC_*, and SeaweedFS 4.53, MinIO, Ceph 20 or Amazon S3."
     : "";
-  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}${cors}${roles}`;
+  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}${cors}${kms}${roles}`;
 }
