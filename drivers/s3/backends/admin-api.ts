@@ -74,12 +74,13 @@ export class AdminApi {
   }
 
   /**
-   * Returns the body of the response to a GET request, also of a rejection.
+   * Returns the body and the Server header of the response to a GET request, also of a rejection. Like every request
+   * of the driver, it follows no redirect.
    *
    * @throws NotFromStoreError
    */
-  async probe(path: string, query: AdminRequest["query"] = {}): Promise<string> {
-    const { status, received } = await this.#send(
+  async probe(path: string, query: AdminRequest["query"] = {}): Promise<{ body: string; server: string }> {
+    const { status, server, received } = await this.#send(
       { method: "GET", path, query },
       (code) => code === 501 || (code < 500 && code !== 429),
     );
@@ -87,14 +88,14 @@ export class AdminApi {
     // A proxy answers with these for a path that it does not route, or does not allow.
     const isPage = status < 400 || [401, 403, 404].includes(status);
     const { Code, code = Code } = tryParseRecord(body) ?? {};
-    if (!isPage || typeof code === "string" || /<(Error|\w+Result)\b/.test(body)) return body;
+    if (!isPage || typeof code === "string" || /<(Error|\w+Result)\b/.test(body)) return { body, server };
     throw new NotFromStoreError(this.endpoint, path);
   }
 
   #send(
     { method, path, query = {}, body }: AdminRequest,
     accept: (status: number) => boolean,
-  ): Promise<{ status: number; received: Buffer }> {
+  ): Promise<{ status: number; server: string; received: Buffer }> {
     return traced(this.log, `${method} ${path}`, this.endpoint, async () => {
       const { config } = this.store.s3;
       const { protocol, hostname, host, port } = new URL(this.endpoint);
@@ -119,12 +120,12 @@ export class AdminApi {
           ? await (await config.signer()).sign(unsigned, { signingDate })
           : unsigned;
       const { response } = (await config.requestHandler.handle(request)) as {
-        response: { statusCode: number; body: Readable };
+        response: { statusCode: number; headers: Record<string, string>; body: Readable };
       };
       const received = await buffer(response.body);
       if (!accept(response.statusCode))
         throw new AdminError(response.statusCode, String(received), this.errorFormat);
-      return { status: response.statusCode, received };
+      return { status: response.statusCode, server: response.headers["server"] ?? "", received };
     });
   }
 }

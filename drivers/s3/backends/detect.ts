@@ -9,7 +9,7 @@ import { type AdminApi, NotFromStoreError, member } from "./admin-api";
 import type { BackendContext } from "./context";
 
 /** A kind of store, by its admin API. */
-export type Detected = "iam" | "minio" | "rustfs" | "garage" | "ceph";
+export type Detected = "iam" | "minio" | "silo" | "rustfs" | "garage" | "ceph";
 
 /**
  * Identifies the store from its responses to read requests.
@@ -40,16 +40,17 @@ async function probeAdminApis({ config }: BackendContext, api: AdminApi): Promis
       if (!(error instanceof NotFromStoreError)) throw error;
       return undefined;
     });
-  const minio = await probe("/minio/admin/v3/info");
+  const { body: minio, server } = (await probe("/minio/admin/v3/info")) ?? {};
   if (isAdminError(minio)) {
     requireMinioRegion(api.endpoint, tryParseRecord(minio ?? "")?.["Region"], config.region);
-    return "minio";
+    // Only this header distinguishes the fork, so Silo counts as MinIO behind such a proxy.
+    return server?.toLowerCase() === "silo" ? "silo" : "minio";
   }
   if (/<Message>[^<]*\bGarage\b/.test(minio ?? "")) return "garage";
   // Other servers use the same S3 library as RustFS.
   const mayBeRustfs = minio?.includes("<Message>Signature is required<") === true;
   if (mayBeRustfs && (config.backend === "minio" || (await isRustfs(api)))) return "rustfs";
-  const ceph = await probe("/admin/user", { format: "json" });
+  const ceph = (await probe("/admin/user", { format: "json" }))?.body;
   if (isAdminError(ceph)) return "ceph";
   return minio === undefined || ceph === undefined ? undefined : "iam";
 }

@@ -41,7 +41,7 @@ export async function selectBackend(context: BackendContext): Promise<Backend> {
         "or, with only an S3 key, set S3_DRIVER_BACKEND=s3",
     );
   }
-  const matching = detected === "rustfs" ? "minio" : detected;
+  const matching = detected === "rustfs" || detected === "silo" ? "minio" : detected;
   if (backend !== undefined && backend !== matching) {
     throw new DriverError(
       "failed-precondition",
@@ -52,5 +52,6 @@ export async function selectBackend(context: BackendContext): Promise<Backend> {
   if (detected === "iam") return iamBackend(context);
   const api = new AdminApi(store, endpoint, "sigv4", log, detected === "rustfs" ? "xml" : "json");
   if (detected === "rustfs") return rustfsBackend(context, api);
-  return detected === "minio" ? minioBackend(context, new MinioApi(api)) : cephBackend(context, api);
+  if (detected === "ceph") return cephBackend(context, api);
+  return minioBackend(context, new MinioApi(api), detected === "silo" ? "Silo" : "MinIO");
 }

@@ -3,25 +3,30 @@ import type { KeyRights } from "./key-rights";
 import { isForEveryone, statementsOf } from "./policy";
 
 /** The stores that the driver recognizes. Messages name them, and some have such limits. */
-export const storeProducts = ["MinIO", "RustFS", "Amazon S3", "Ceph", "Garage"] as const;
+export const storeProducts = ["MinIO", "Silo", "RustFS", "Amazon S3", "Ceph", "Garage"] as const;
 export type StoreProduct = (typeof storeProducts)[number];
 
 /** The DriverGetInfo trailer with the {@link StoreProduct}. */
 export const productTrailer = "pulumi-cosi-product";
 
+/** Silo is a fork of MinIO, and is assumed to have the same limits. */
+function isMinio(product: StoreProduct | undefined): product is "MinIO" | "Silo" {
+  return product === "MinIO" || product === "Silo";
+}
+
 export function rightsWarnings(
   product: StoreProduct | undefined,
   permissions: readonly (KeyRights & { readonly mode: string | undefined })[],
 ): string[] {
-  if (product !== "MinIO" && product !== "RustFS") return [];
+  if (!isMinio(product) && product !== "RustFS") return [];
   const warnings: string[] = [];
   // MinIO accepts the header x-amz-bypass-governance-retention from any key that may set retention.
-  if (product === "MinIO" && permissions.some(({ allowRetention }) => allowRetention)) {
+  if (isMinio(product) && permissions.some(({ allowRetention }) => allowRetention)) {
     warnings.push(
-      "on MinIO, a key with allowRetention can also shorten GOVERNANCE retention, although it cannot delete a version; use the mode COMPLIANCE",
+      `on ${product}, a key with allowRetention can also shorten GOVERNANCE retention, although it cannot delete a version; use the mode COMPLIANCE`,
     );
   }
-  // Both accept the request header Prefix in the condition s3:prefix, and no policy can tell it from the query.
+  // All three accept the request header Prefix in the condition s3:prefix, and no policy can tell it from the query.
   if (
     permissions.some(
       ({ prefix, mode, allowBucketListing }) => prefix !== "" && mode !== "wo" && !allowBucketListing,
@@ -35,7 +40,7 @@ export function rightsWarnings(
 }
 
 export function policyWarnings(product: StoreProduct | undefined, policy: string): string[] {
-  if (product !== "MinIO") return [];
+  if (!isMinio(product)) return [];
   const statements = statementsOf(policy);
   const ignored = [
     statements.some(({ Effect }) => Effect === "Deny") && "Its Deny statements do not restrict any key.",
@@ -44,7 +49,7 @@ export function policyWarnings(product: StoreProduct | undefined, policy: string
   ].filter(Boolean);
   if (ignored.length === 0) return [];
   return [
-    `MinIO applies a bucket policy only to anonymous requests, not to keys. ${ignored.join(" ")} Set a key's permissions on its access.`,
+    `${product} applies a bucket policy only to anonymous requests, not to keys. ${ignored.join(" ")} Set a key's permissions on its access.`,
   ];
 }
 

@@ -12,7 +12,7 @@ import type { CaSecretArgs, S3SecretArgs, S3ServiceArgs } from "./s3-service";
  */
 export interface S3StoreArgs {
   /**
-   * Admin API of the store: `iam` (AWS, SeaweedFS), `minio` (also RustFS), `garage` or `ceph`. With `s3`, which is never
+   * Admin API of the store: `iam` (AWS, SeaweedFS), `minio` (also Silo and RustFS), `garage` or `ceph`. With `s3`, which is never
    * detected, the driver uses only the S3 API, and each access needs an `existingAccount`.
    *
    * @default Detected from the store.

@@ -69,13 +69,13 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
  */
 export async function validateGarage(admin: AdminApi, s3: AdminApi, region: string): Promise<void> {
   const invalid = (message: string) => new DriverError("failed-precondition", message);
-  const rejection = tryParseRecord(await admin.probe("/v2/GetClusterHealth"));
+  const rejection = tryParseRecord((await admin.probe("/v2/GetClusterHealth")).body);
   if (rejection?.["code"] !== "AccessDenied") {
     throw invalid(
       `${admin.endpoint} is not the admin API of Garage 2; check S3_DRIVER_ADMIN_ENDPOINT and S3_DRIVER_BACKEND`,
     );
   }
-  const [, actual] = /<Region>([^<]{1,64})</.exec(await s3.probe("/")) ?? [];
+  const [, actual] = /<Region>([^<]{1,64})</.exec((await s3.probe("/")).body) ?? [];
   if (actual === undefined)
     throw invalid(`${s3.endpoint} is not the S3 API of Garage; check S3_DRIVER_S3_ENDPOINT`);
   if (actual !== region)

@@ -22,8 +22,8 @@ import { MinioRoles } from "./roles";
 /** The groups of actions that only some releases know. */
 const NEWER_ACTIONS = [ATTRIBUTE_ACTIONS, [CHANGE_OWN_SECRET]];
 
-/** MinIO, through its admin API. */
-export function minioBackend(context: BackendContext, api: MinioApi, server: MinioServer = "MinIO"): Backend {
+/** MinIO and Silo, through their admin API. */
+export function minioBackend(context: BackendContext, api: MinioApi, server: MinioServer): Backend {
   const { driver, store } = context;
   const users = new MinioUsers(api, store, server);
   return {
@@ -34,11 +34,11 @@ export function minioBackend(context: BackendContext, api: MinioApi, server: Min
     listing: minioListing(store, api),
     product: server,
     unsupported: {
-      owner: "bucket owners are not supported on MinIO",
-      maxObjects: "MinIO has no object quota",
-      website: "MinIO has no website hosting",
-      corsRules: "MinIO configures CORS only for the whole server",
-      abortIncompleteMultipartUploadDays: "MinIO ignores this lifecycle action",
+      owner: `bucket owners are not supported on ${server}`,
+      maxObjects: `${server} has no object quota`,
+      website: `${server} has no website hosting`,
+      ...(server === "MinIO" && { corsRules: "MinIO configures CORS only for the whole server" }),
+      abortIncompleteMultipartUploadDays: `${server} ignores this lifecycle action`,
     },
     async instanceIds() {
       const reply = await api.call("GET", "info");
@@ -49,7 +49,7 @@ export function minioBackend(context: BackendContext, api: MinioApi, server: Min
     probeUnsupported: () =>
       api.call("GET", "kms/key/status").then(
         () => ({}),
-        (error: unknown) => (isUnsupported(error) ? { encryption: "MinIO has no KMS configured" } : {}),
+        (error: unknown) => (isUnsupported(error) ? { encryption: `${server} has no KMS configured` } : {}),
       ),
     async getQuota(bucket) {
       const quota = await api.call("GET", "get-bucket-quota", { bucket });

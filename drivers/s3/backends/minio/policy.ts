@@ -3,8 +3,8 @@ import { warnCaller } from "../../../common/calls/call-warnings";
 import type { Permission } from "../../core/backend";
 import { type Statement, accessPolicy, bucketArn } from "../access-policy";
 
-/** The servers that have MinIO's admin API. The driver does not distinguish Silo, a fork, from MinIO. */
-export type MinioServer = "MinIO" | "RustFS";
+/** The servers that have MinIO's admin API. Silo is a fork of MinIO. */
+export type MinioServer = "MinIO" | "Silo" | "RustFS";
 
 /** Silo checks this action when a user changes its own secret. MinIO and RustFS check `admin:CreateUser`. */
 export const CHANGE_OWN_SECRET = "admin:ChangeMyPassword";
