@@ -8,6 +8,7 @@ import { hiddenOrValue, isHidden, isUnknown, knownProperties, readable } from ".
 /** The access modes of this package and its bundled drivers. */
 const rightsOf: Readonly<Record<string, readonly string[]>> = {
   private: [],
+  connect: [],
   ro: ["read"],
   wo: ["write"],
   rw: ["read", "write"],

@@ -23,6 +23,14 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(findingsFor(mode("theirs"), mode("others")), []);
     });
 
+    it("reports a login that gets rights on tables", () => {
+      const login = (name: string) => ({ parameters: { mode: name } });
+      for (const wider of ["readonly", "readwrite", "admin"]) {
+        assert.match(findingsFor(login("connect"), login(wider)).join(), /^the account can read/);
+        assert.deepEqual(findingsFor(login(wider), login("connect")), []);
+      }
+    });
+
     it("names the parameter that narrows a key, unless the parameters are secret", () => {
       const reasons = (parameters: unknown) => {
         const replaced = step("replace", access, "a", mode("rw"), { parameters });
