@@ -1,4 +1,4 @@
-import { canonical, isRecord } from "../util/values";
+import { canonical, isRecord, readRecord } from "../util/values";
 import type { ExecStream } from "./exec-stream";
 import { listAt, fieldAt, stringAt } from "./fields";
 import { KubernetesError } from "./kubernetes-error";
@@ -14,6 +14,9 @@ import {
 import { SharedReads } from "./shared-reads";
 import type { ApiRequest, Transport } from "./transport";
 import { CosiError } from "../util/errors";
+
+/** Identifies the values that earlier releases wrote, so it must not change. */
+const defaultFieldManager = "pulumi-cosi";
 
 export interface ListOptions {
   /** @default all namespaces */
@@ -134,6 +137,16 @@ export class KubernetesClient {
       .map((time) => Date.parse(String(time)))
       .filter(Number.isFinite);
     return { object: asObject(response), writtenAt: times.length === 0 ? undefined : Math.max(...times) };
+  }
+
+  /** The data keys of a Secret whose values this package wrote last, according to its `managedFields`. */
+  async getWrittenKeys(reference: ObjectReference): Promise<string[]> {
+    const about = { verb: "get", kind: secretKind, reference } as const;
+    const path = objectPath(secretKind, reference);
+    return listAt(await this.#sendUnlessMissing({ method: "GET", path, about }), "metadata", "managedFields")
+      .filter((entry) => fieldAt(entry, "manager") === defaultFieldManager)
+      .flatMap((entry) => Object.keys(readRecord(fieldAt(entry, "fieldsV1", "f:data"))))
+      .flatMap((field) => (field.startsWith("f:") ? [field.slice(2)] : []));
   }
 
   /** The request is retried if the response is lost, so a 409 may refer to the object that this call created. */
@@ -403,7 +416,7 @@ async function readClusterUid(client: KubernetesClient): Promise<string | null> 
   }
 }
 
-function writeQuery(dryRun: boolean, fieldManager = "pulumi-cosi"): Record<string, string> {
+function writeQuery(dryRun: boolean, fieldManager = defaultFieldManager): Record<string, string> {
   return { fieldManager, ...(dryRun ? { dryRun: "All" } : {}) };
 }
 

@@ -44,6 +44,11 @@ export function isShared(found: KubernetesObject, { adoptSecret }: SharedContent
   return adoptSecret === true || isAdopted(found);
 }
 
+/** True if the component owns the whole Secret. Older state does not say whether the program had `adoptSecret`. */
+export function isExclusive(found: KubernetesObject, state: { readonly __exclusive?: boolean }): boolean {
+  return state.__exclusive === true && !isAdopted(found);
+}
+
 /** The content with which the Secret is created if it does not exist. */
 export function withCreationRecord<Content extends SharedContent>(content: Content): Content {
   if (content.adoptSecret !== true) return content;
@@ -60,12 +65,35 @@ export function managedPart(found: KubernetesObject, content: SharedContent): Ku
 
 /** The data that the component last wrote, even if the state is older. It has no value of anyone else. */
 export function writtenData(found: KubernetesObject, { data }: DataObjectContent): Record<string, string> {
-  return { ...data, ...ownValues(found, currentRecord(found, { data }), data) };
+  const record = adoptionOf(found);
+  return { ...data, ...(record && ownValues(found, record, data)) };
 }
 
-/** The record of a Secret that this stack has written. It has none until its first write with `adoptSecret`. */
-export function currentRecord(found: KubernetesObject, ...written: readonly Written[]): Adoption {
-  return adoptionOf(found) ?? recordOfOwnSecret(...written);
+/**
+ * The record of a Secret that this stack has written. Until this release writes it with `adoptSecret`, it has no digests,
+ * and the API server knows who wrote each value. The state does not: a refresh of release 0.5.0 stored those of others.
+ *
+ * @param written Decides only if `managedFields` were cleared, or the Secret was restored from a copy.
+ */
+export async function currentRecord(
+  client: KubernetesClient,
+  found: KubernetesObject,
+  ...written: readonly Written[]
+): Promise<Adoption> {
+  const record = adoptionOf(found) ?? recordOfOwnSecret(...written);
+  if (record.digests !== undefined) return record;
+  const ownKeys = await client.getWrittenKeys(found.metadata);
+  if (ownKeys.length === 0 && record.created !== true) return record;
+  // A write does not change the manager of a value that it leaves as it is.
+  const backup = record.created === true ? undefined : await readBackup(client, found);
+  const saved = backup === undefined ? {} : decoded(secretFormat, backup);
+  const isOwnValue = ([key, value]: [string, string]) =>
+    ownKeys.length === 0
+      ? written.some(({ data }) => data?.[key] === value)
+      : ownKeys.includes(key) || saved[key] === value;
+  const own = Object.fromEntries(Object.entries(decoded(secretFormat, found)).filter(isOwnValue));
+  const keys = record.created === true ? [...new Set([...record.keys, ...ownKeys])] : record.keys;
+  return { ...record, keys, digests: mapValues(own, digestOf) };
 }
 
 /** The record of a Secret that the stack does not own. If its backup remains, it has only lost its annotations. */
@@ -135,7 +163,9 @@ export async function prepareAdoptedWrite(
   // A rejected adoption leaves no resource that would delete the backup.
   await client.patch(secretKind, content, patch, { dryRun: true });
   await addToBackup(client, found, overwritten);
-  const edited = before.keys.filter((key) => key in overwritten);
+  const edited = Object.keys(overwritten).filter(
+    (key) => before.created === true || before.keys.includes(key),
+  );
   if (edited.length > 0) {
     const text = `Overwrites the edited values of ${edited.join(", ")}. The Secret ${backupOf(found).name} has them.`;
     log.warn("Secret", pathOf(content), text);

@@ -1,7 +1,7 @@
 // The stack id of an app component's Secret derives from its Driver, so a stack has one for each of its Drivers.
 import { isAdopted } from "../../kubernetes/adoption";
-import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
-import { fieldAt, stringAt } from "../../kubernetes/fields";
+import type { DataObjectContent } from "../../kubernetes/data-object-format";
+import { stringAt } from "../../kubernetes/fields";
 import { pathOf, type KubernetesObject } from "../../kubernetes/object";
 import {
   belongsToStack,
@@ -12,8 +12,6 @@ import {
 } from "../../kubernetes/ownership";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
-import { sameValue } from "../../util/values";
-import { isShared, type SharedContent } from "./adopted-secret";
 import type { AppSecretInputs } from "./app-secret";
 
 interface SecretResource {
@@ -21,7 +19,6 @@ interface SecretResource {
   readonly kubernetes: KubernetesTarget | null;
   readonly uid?: string | null;
   readonly adopted?: boolean;
-  readonly drift?: readonly string[] | null | undefined;
 }
 
 /** The content to write, with the annotations that prove its owner. */
@@ -54,25 +51,4 @@ export async function isOwnSecret(
     ctx.log.warn("Secret", pathOf(found.metadata), text);
   }
   return (entries ?? []).some((entry) => isWriter(stringAt(entry, "outputs", "seed")));
-}
-
-/**
- * Adds `adoptSecret` to a state that was last written without a record of it, if that decides over a value of others.
- * Only the stored inputs have it then, and a provider's `read` and `delete` do not receive them.
- *
- * @param ifUnknown Its value if the stored inputs cannot be read.
- */
-export async function withStoredAdoptSecret<State extends SharedContent & SecretResource>(
-  ctx: RunContext,
-  found: KubernetesObject,
-  state: State,
-  ifUnknown: boolean,
-): Promise<State> {
-  const isUntouched = sameValue(decoded(secretFormat, found), state.data) && !state.drift?.length;
-  if (isShared(found, state) || isUntouched) return state;
-  const isSet = (entry: unknown) =>
-    stringAt(entry, "outputs", "uid") === state.uid &&
-    (fieldAt(entry, "inputs", "adoptSecret") ?? false) !== false;
-  const adoptSecret = (await ctx.state.unconfirmedResources())?.some(isSet) ?? ifUnknown;
-  return adoptSecret ? { ...state, adoptSecret } : state;
 }

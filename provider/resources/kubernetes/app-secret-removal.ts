@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import { requireNoReadersSince } from "../../keys/revoke";
-import { backupOf } from "../../kubernetes/adoption";
+import { backupOf, type Adoption } from "../../kubernetes/adoption";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
@@ -18,6 +18,7 @@ import {
   editedKeys,
   endAdoption,
   isDispensable,
+  isExclusive,
   isShared,
   managedPart,
   overwrittenSince,
@@ -28,7 +29,7 @@ import {
   type Written,
 } from "./adopted-secret";
 import type { AppSecretOutputs } from "./app-secret";
-import { contentOf, isOwnSecret, withStoredAdoptSecret } from "./app-secret-owner";
+import { contentOf, isOwnSecret } from "./app-secret-owner";
 import { continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError } from "./foreign-secret";
 import { withKeyTimes } from "./key-annotations";
@@ -51,12 +52,10 @@ export async function removeSecret(
   const { declared } = ctx.accesses.secretOf(ctx.objectWriters.writerOf({ ...props, kind: secretKind }));
   if (declared !== undefined) return handBack(ctx, client, props, declared, found);
   if ((found.metadata.annotations?.[resourceAnnotation] ?? props.resource) !== props.resource) return;
-  const hasOtherValues =
-    isShared(found, await withStoredAdoptSecret(ctx, found, props, true)) &&
-    !(await isDispensable(client, found, currentRecord(found, props), props.data));
-  await (hasOtherValues
-    ? release(ctx, client, props, found)
-    : removeDataObject(client, secretFormat, props, found));
+  const record = isExclusive(found, props) ? undefined : await currentRecord(client, found, props);
+  await (record === undefined || (await isDispensable(client, found, record, props.data))
+    ? removeDataObject(client, secretFormat, props, found)
+    : release(ctx, client, props, [found, record]));
 }
 
 /**
@@ -99,10 +98,9 @@ async function release(
   ctx: RunContext,
   client: KubernetesClient,
   removed: AppSecretOutputs,
-  found: KubernetesObject,
+  [found, record]: readonly [KubernetesObject, Adoption],
 ): Promise<void> {
   const { namespace, name, data } = removed;
-  const record = currentRecord(found, removed);
   const edited = editedKeys(found, record, data);
   const annotations = ownAnnotations(found.metadata.annotations);
   const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found, record, data));
@@ -165,7 +163,7 @@ async function rewrite(
   const written = await writeDataObject(client, secretFormat, marked, former, async (found) => {
     if (!(await isOwnSecret(ctx, found, removed))) throw foreignSecretError(found);
     if (!isShared(found, content)) return undefined;
-    const record = currentRecord(found, removed, content);
+    const record = await currentRecord(client, found, removed, content);
     return prepareAdoptedWrite(ctx.log, client, [found, record], marked, former);
   });
   // Times have whole seconds, and a Pod that starts in the second of this write counts as holding the removed key.

@@ -28,6 +28,7 @@ import { otherClusterError, requireStacksCluster, settingsOf } from "../secret-t
 import { requireNoAdministratorEntry } from "./administrator-secret";
 import {
   currentRecord,
+  isExclusive,
   isShared,
   managedPart,
   prepareAdoptedWrite,
@@ -42,7 +43,7 @@ import {
   writtenChecksum,
   type ChecksumInputs,
 } from "./app-secret-checksum";
-import { contentOf, isOwnSecret, withStoredAdoptSecret } from "./app-secret-owner";
+import { contentOf, isOwnSecret } from "./app-secret-owner";
 import { removeSecret } from "./app-secret-removal";
 import { announceRestart, continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError, requireAdoptable } from "./foreign-secret";
@@ -58,14 +59,19 @@ export interface AppSecretInputs
   resource: string;
   isDefaultName?: boolean;
   restartWorkloads?: boolean;
-  /** Applies from the next write, and causes none. From then on, the Secret itself records the managed entries. */
+  /** Once it is written, the Secret itself records the managed entries. */
   adoptSecret?: boolean;
   /** The cluster that the program confirms. */
   clusterUid?: string | null;
 }
 
 /** `clusterUid` is the cluster that has the Secret, or `null` if the user may not read its UID. */
-export type AppSecretOutputs = AppSecretInputs & DataObjectRecord & { adopted?: boolean };
+export type AppSecretOutputs = AppSecretInputs &
+  DataObjectRecord & {
+    adopted?: boolean;
+    /** The last write was without `adoptSecret`. Release 0.5.0 did not record that. */
+    __exclusive?: boolean;
+  };
 
 const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName", "restartWorkloads"] as const;
 const inputKeys = [
@@ -112,6 +118,7 @@ export function createProvider(ctx: RunContext) {
       ...inputs,
       ...keyAnnotationRecord(content, olds),
       clusterUid: client.clusterUid ?? expected,
+      __exclusive: inputs.adoptSecret !== true,
     };
     let live: KubernetesObject | undefined;
     try {
@@ -123,7 +130,7 @@ export function createProvider(ctx: RunContext) {
         if (!isShared(found, inputs)) return undefined;
         const record = isForeign
           ? await recordOfForeignSecret(client, found, content, olds ?? {})
-          : currentRecord(found, content, olds ?? {});
+          : await currentRecord(client, found, content, olds ?? {});
         if (record.created !== true) await requireNoAdministratorEntry(ctx, found, content);
         return prepareAdoptedWrite(ctx.log, client, [found, record], content, olds);
       });
@@ -180,6 +187,7 @@ export function createProvider(ctx: RunContext) {
       const replaces = identityChanges<AppSecretInputs>(olds, news, ["namespace", "name"]);
       const isChanged =
         (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
+        (olds.__exclusive === true && Boolean(news.adoptSecret)) ||
         hasNextChecksum(olds, news) ||
         hasOutdatedKeyTimes(ctx, olds) ||
         updatedKeys.some((key) => !sameValue(olds[key], news[key]));
@@ -208,12 +216,11 @@ export function createProvider(ctx: RunContext) {
         ctx.log.warn("Secret", pathOf(props), text);
         return undefined;
       }
-      const state = await withStoredAdoptSecret(ctx, found, props, false);
-      const managed = managedPart(found, state);
+      const managed = managedPart(found, props);
       const live = Object.entries(decoded(secretFormat, found)).filter(([key]) => key in props.data);
       return outputsOf({
-        ...state,
-        data: isShared(found, state) ? writtenData(found, props) : Object.fromEntries(live),
+        ...props,
+        data: isExclusive(found, props) ? Object.fromEntries(live) : writtenData(found, props),
         ...recordOf(found),
         drift: [...driftOf(secretFormat, managed, contentOf(props)), ...restartDrift(found)],
       });
@@ -238,7 +245,7 @@ function recordOf(live: KubernetesObject | undefined): Pick<AppSecretOutputs, "u
 function outputsOf(outputs: AppSecretOutputs): AppSecretOutputs & { schemaVersion: number } {
   const { kubernetes, namespace, name, stack, resource, data, clusterUid = null, uid, drift } = outputs;
   return {
-    ...(outputs.adopted === true && { adopted: true }),
+    ...(outputs.adopted === true ? { adopted: true } : outputs.__exclusive === true && { __exclusive: true }),
     ...(outputs.adoptSecret === true && { adoptSecret: true }),
     ...select(outputs, [
       "labels",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { adoptedAnnotation } from "../../../../provider/kubernetes/adoption";
-import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { decoded, keyDrift, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { withNulls } from "../../../../provider/kubernetes/metadata";
 import { podKind, secretKind } from "../../../../provider/kubernetes/object";
 import { ownAnnotations } from "../../../../provider/resources/kubernetes/adopted-secret";
@@ -194,7 +194,7 @@ describe("the Secret of an AppBucket", function () {
     const original = { KEY: "original-value", OTHER: "other-value" };
     const ours = { KEY: "first-value", ADDED: "added-value" };
     const backup = () => ({ namespace: inputs.namespace, name: "photos-before-adoption" });
-    const edit = (patch: object) => kube.client.patch(secretKind, inputs, patch);
+    const edit = (patch: object) => kube.client.patch(secretKind, inputs, patch, { fieldManager: "kubectl" });
     const annotated = (annotations: object) => ({ metadata: { annotations } });
     const secrets = async () =>
       (await kube.client.list(secretKind, { namespace: inputs.namespace })).map(
@@ -294,12 +294,22 @@ describe("the Secret of an AppBucket", function () {
 
     /** Turns the Secret and its state into those of release 0.5.0. */
     async function asOfRelease5(outputs: Properties): Promise<Properties> {
-      const { adoptSecret: _, adopted, ...rest } = outputs;
-      const text = (await live())?.metadata.annotations?.[adoptedAnnotation] ?? "";
+      const { adoptSecret: _, __exclusive, adopted, ...rest } = outputs;
+      const text = (await live())?.metadata.annotations?.[adoptedAnnotation] ?? '{"created":true}';
       const { digests: __, created: isCreated, ...record } = JSON.parse(text) as Properties;
       await edit(annotated({ [adoptedAnnotation]: isCreated === true ? null : JSON.stringify(record) }));
       return { ...rest, ...(isCreated !== true && { adopted }), schemaVersion: 1 };
     }
+
+    /** Stores the live values, and only the drift from the previous state. No stored input has `adoptSecret` then. */
+    async function refreshOfRelease5(outputs: Properties): Promise<Properties> {
+      const before = outputs["data"] as Record<string, string>;
+      const isManaged = ([key]: [string, string]) => outputs["adopted"] !== true || key in before;
+      const data = Object.fromEntries(Object.entries(await liveData()).filter(isManaged));
+      return { ...outputs, data, drift: keyDrift("data key", data, before) };
+    }
+    const refresh = async (outputs: Properties) => (await secret.read(outputs)).outputs;
+    const session = { SESSION_KEY: "session-value" };
 
     for (const [release, stateOf] of Object.entries({
       "this release": () => created(),
@@ -319,12 +329,7 @@ describe("the Secret of an AppBucket", function () {
       });
 
       describe(`if ${release} has created the Secret`, () => {
-        const session = { SESSION_KEY: "session-value" };
         let outputs: Properties;
-        const storedInputs = (stored: object | undefined) => {
-          const entries = stored && [{ inputs: stored, outputs: { uid: outputs["uid"] } }];
-          ctx.state.resources = () => Promise.resolve(entries);
-        };
 
         beforeEach(async () => {
           await kube.client.delete(secretKind, inputs);
@@ -346,14 +351,14 @@ describe("the Secret of an AppBucket", function () {
           ]);
         });
 
-        for (const [title, stored] of Object.entries({ known: { adoptSecret: true }, unknown: undefined })) {
-          it(`keeps an added value in a removal without a write, if the stored inputs are ${title}`, async () => {
-            await edit({ stringData: session });
-            storedInputs(stored);
-            await secret.delete(outputs);
-            assert.deepEqual(await liveData(), session);
-          });
-        }
+        it("[DATA-007] backs up an added value that a new key overwrites, and warns", async () => {
+          await edit({ stringData: session });
+          const data = { KEY: "second-value", SESSION_KEY: "template-value" };
+          const lines = await printed(() => secret.update(outputs, { ...inputs, data }));
+          assert.match(lines.join(), /values of SESSION_KEY\./);
+          await remove(outputs);
+          assert.deepEqual(await liveData(), session);
+        });
 
         it("deletes it if it has only the component's values", async () => {
           await secret.update(outputs, { ...inputs, data: { KEY: "second-value" } });
@@ -362,6 +367,70 @@ describe("the Secret of an AppBucket", function () {
         });
       });
     }
+
+    for (const [title, refreshes] of Object.entries({
+      "no refresh": [],
+      "its refresh": [refreshOfRelease5],
+      "two of its refreshes": [refreshOfRelease5, refreshOfRelease5],
+      "its refresh and ours": [refreshOfRelease5, refresh],
+    })) {
+      describe(`[DATA-007] with the state of release 0.5.0 after ${title}`, () => {
+        async function editedState(stringData: object, changes: Properties = {}) {
+          let outputs = await asOfRelease5(await created(changes));
+          await edit({ stringData });
+          for (const step of refreshes) outputs = await step(outputs);
+          return outputs;
+        }
+        const rotation = () => ({ ...inputs, data: { KEY: "second-value" } });
+
+        it("keeps an added value in a rotation, and backs up none of its own", async () => {
+          await kube.client.delete(secretKind, inputs);
+          await secret.update(await editedState(session), rotation());
+          assert.deepEqual(
+            [await liveData(), (await secrets()).length],
+            [{ ...session, ...rotation().data }, 1],
+          );
+        });
+
+        it("keeps added and edited values in a removal", async () => {
+          await kube.client.delete(secretKind, inputs);
+          await remove(await editedState({ ...session, KEY: "own-key" }));
+          assert.deepEqual(await liveData(), { ...session, KEY: "own-key" });
+        });
+
+        it("backs up an edited value of an adopted Secret in a rotation", async () => {
+          await remove(await secret.update(await editedState({ KEY: "own-key" }), rotation()));
+          assert.deepEqual(await liveData(), { ...original, KEY: "own-key" });
+        });
+
+        it("previews no change for an untouched Secret without adoptSecret, and deletes it", async () => {
+          await kube.client.delete(secretKind, inputs);
+          const outputs = await editedState({}, { adoptSecret: false });
+          for (const adoptSecret of [false, true])
+            assert.equal((await secret.diff(outputs, { ...inputs, adoptSecret })).changes, false);
+          await remove(outputs);
+          assert.deepEqual(await secrets(), []);
+        });
+      });
+    }
+
+    it("[DATA-007] compares the values with the state of release 0.5.0 if managedFields are cleared", async () => {
+      await kube.client.delete(secretKind, inputs);
+      const outputs = await asOfRelease5(await created());
+      await edit({ stringData: { ...session, KEY: "own-key" } });
+      await edit({ metadata: { managedFields: [{}] } });
+      await remove(await refresh(outputs));
+      assert.deepEqual(await liveData(), { ...session, KEY: "own-key" });
+    });
+
+    it("[DATA-016] records the input when it is added, and owns the whole Secret until then", async () => {
+      await kube.client.delete(secretKind, inputs);
+      const outputs = await refresh(await created({ adoptSecret: false }));
+      assert.equal((await secret.diff(outputs, inputs)).changes, true);
+      await edit({ stringData: session });
+      await remove(outputs);
+      assert.deepEqual(await secrets(), []);
+    });
 
     it("backs up an edited value that a rotation overwrites, and never its own", async () => {
       const outputs = await created();
