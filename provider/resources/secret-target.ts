@@ -12,7 +12,7 @@ import type { DriverResource } from "../run/resource-id";
 import type { History } from "../run/steps";
 import { withCode } from "../util/errors";
 import { belowStack, dynamicPrefix, splitUrn } from "../util/type-token";
-import { canonical, readRecord, sha256 } from "../util/values";
+import { canonical, isRecord, readRecord, sha256 } from "../util/values";
 
 /** A Secret of the exported state. */
 interface StoredSecret extends ObjectReference {
@@ -21,6 +21,7 @@ interface StoredSecret extends ObjectReference {
   readonly clusterUid: string | null;
   /** `undefined` if it is encrypted. */
   readonly target: KubernetesTarget | undefined;
+  /** `undefined` if they are encrypted, and no run of this release has recorded them. */
   readonly settings: string | undefined;
 }
 
@@ -63,7 +64,9 @@ export async function requireStacksCluster(
 ): Promise<void> {
   const [, name] = splitUrn(component);
   const expected: ExpectedCluster =
-    typeof confirmed === "string" ? { clusterUid: confirmed } : await clusterInState(ctx, component, target);
+    typeof confirmed === "string"
+      ? { clusterUid: confirmed }
+      : await clusterInState(ctx, client, component, target);
   if (expected === undefined) return;
   if (typeof expected === "string" || client.clusterUid === null) {
     const reason = typeof expected === "string" ? expected : "its namespace kube-system may not be read";
@@ -77,6 +80,7 @@ export async function requireStacksCluster(
 
 async function clusterInState(
   ctx: RunContext,
+  client: KubernetesClient,
   component: string,
   target: KubernetesTarget,
 ): Promise<ExpectedCluster> {
@@ -90,7 +94,14 @@ async function clusterInState(
   if (own !== undefined) return own.clusterUid === null ? undefined : { clusterUid: own.clusterUid };
   const others = staying.filter(({ settings }) => settings === settingsOf(target));
   const [like] = others.filter(({ clusterUid }) => clusterUid !== null);
-  if (!like?.clusterUid) return others.length === 0 ? undefined : "no Secret has recorded its cluster";
+  if (others.length === 0) {
+    const mayDisagree = ({ settings, clusterUid }: StoredSecret) =>
+      settings === undefined && (clusterUid === null || clusterUid !== client.clusterUid);
+    return typeof target.kubeconfig === "string" && staying.some(mayDisagree)
+      ? "the state has only the encrypted kubeconfig of older Secrets. `pulumi refresh` makes it comparable"
+      : undefined;
+  }
+  if (!like?.clusterUid) return "no Secret has recorded its cluster";
   return others.every(({ clusterUid }) => (clusterUid ?? like.clusterUid) === like.clusterUid)
     ? { clusterUid: like.clusterUid, like }
     : "the Secrets with these cluster settings are in several clusters";
@@ -131,13 +142,14 @@ async function storedSecrets(ctx: RunContext): Promise<StoredSecret[] | undefine
     const outputs = decodeState(readRecord(fieldAt(entry, "outputs")));
     const stored = readRecord(outputs["kubernetes"]);
     const target: KubernetesTarget | undefined = "ciphertext" in stored ? undefined : stored;
+    const isReadable = target !== undefined && !isRecord(stored["kubeconfig"]);
     return {
       namespace: stringAt(outputs, "namespace") ?? "",
       name: stringAt(outputs, "name") ?? "",
       component: belowStack(stringAt(entry, "parent") ?? ""),
       clusterUid: stringAt(outputs, "clusterUid") ?? stringAt(stored, "clusterUid"),
       target,
-      settings: stringAt(outputs, "__clusterSettings") ?? (target && settingsOf(target)),
+      settings: stringAt(outputs, "__clusterSettings") ?? (isReadable ? settingsOf(target) : undefined),
     };
   });
 }

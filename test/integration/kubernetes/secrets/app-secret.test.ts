@@ -6,6 +6,7 @@ import { withNulls } from "../../../../provider/kubernetes/metadata";
 import { podKind, secretKind } from "../../../../provider/kubernetes/object";
 import { ownAnnotations } from "../../../../provider/resources/kubernetes/adopted-secret";
 import { createProvider } from "../../../../provider/resources/kubernetes/app-secret";
+import { dynamicPrefix } from "../../../../provider/util/type-token";
 import { assertCode, errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, ctx, inCurrentRun } from "../../../support/run";
@@ -538,6 +539,24 @@ describe("the Secret of an AppBucket", function () {
       await assert.rejects(moveFrom(before), errorWith("ClusterChanged"));
     assert.equal((await moveFrom("old"))["clusterUid"], kube.client.clusterUid);
   });
+
+  for (const [title, stored] of Object.entries({
+    kubeconfig: { kubeconfig: { ciphertext: "v1:" } },
+    target: { ciphertext: "v1:" },
+  })) {
+    it(`warns if release 0.5.0 wrote a Secret to another cluster, and its ${title} is encrypted`, async () => {
+      const warnings = async (clusterUid: string | null) => {
+        const entry = {
+          type: `${dynamicPrefix}cosi/kubernetes:Secret`,
+          outputs: { __kubernetes: stored, clusterUid },
+        };
+        ctx.state.resources = () => Promise.resolve([entry]);
+        return (await printed(created)).join();
+      };
+      assert.equal(await warnings(kube.client.clusterUid), "");
+      assertCode(await warnings(otherCluster), "ClusterChanged", "pulumi refresh");
+    });
+  }
 
   it("is written to another cluster only after confirmation", async () => {
     const elsewhere = { ...(await created()), clusterUid: otherCluster };
