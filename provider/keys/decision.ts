@@ -81,9 +81,7 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   if (facts.isNewer === true && isUnseen && cause !== "removal" && facts.forced !== true)
     return { action: "release", reason: "unseen" };
   if (facts.overlap === "cancelled" && facts.isNewer !== true) return revoke;
-  // After a move the old bucket may be deleted, and after a removal no state can list the key. So neither keeps it.
-  const canStay = cause !== "move" && cause !== "removal";
-  if (facts.overlap === "running" && listed && canStay) return { action: "keep", reason: "overlap" };
+  if (facts.overlap === "running" && listed && canStay(cause)) return { action: "keep", reason: "overlap" };
   if (replacement === "notInSecret") return { action: listed ? "keep" : "reject", reason: replacement };
   if (holders === undefined || holders === "forbidden" || facts.forced === true) return revoke;
 
@@ -94,8 +92,7 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   if (holders === "unknown") return waitFor("unknown");
   if (cause === "removal") return holders.leaving.length > 0 ? waitFor("leaving") : revoke;
 
-  // After a `trigger` the key may have leaked, so by default Pods that nothing restarts do not keep it valid.
-  const keeps = canStay && (facts.whenInUse ?? (cause === "trigger" ? "revoke" : "keep")) === "keep";
+  const keeps = staysForPods(facts);
   const isStaying = holders.staying.length > 0;
   if (cause === "reissue" && (isStaying || holders.upcoming.length > 0))
     return keeps ? { action: "reject", reason: "reissue" } : revoke;
@@ -103,6 +100,16 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   if (holders.upcoming.length > 0) return { action: "keep", reason: "upcoming" };
   if (holders.leaving.length > 0) return waitFor("leaving");
   return isStaying && mayWait && facts.mayCatchUp === true ? { action: "wait", reason: "catchUp" } : revoke;
+}
+
+/** After a move the old bucket may be deleted, and after a removal no state can list the key. So neither keeps it. */
+function canStay(cause: RevokeCause): boolean {
+  return cause !== "move" && cause !== "removal";
+}
+
+/** True if Pods that nothing restarts keep the key valid. After a `trigger` it may have leaked, so by default they do not. */
+export function staysForPods({ cause, whenInUse }: Pick<RevokeFacts, "cause" | "whenInUse">): boolean {
+  return canStay(cause) && (whenInUse ?? (cause === "trigger" ? "revoke" : "keep")) === "keep";
 }
 
 /** What a caller knows about a key whose Pods are not looked up. An absent fact does not apply. */

@@ -32,6 +32,8 @@ export interface GatheredFacts extends RevokeFacts {
   readonly secrets?: readonly WorkloadSecret[];
   /** The Secret had a newer key by then. Absent if it has none. */
   readonly overwrittenAt?: number | undefined;
+  /** The Pods that have `podAnnotations`, or that `restartWorkloads` covers. */
+  readonly expectedToMove?: readonly SecretUser[];
 }
 
 /** Gathers the facts about one key. */
@@ -66,10 +68,10 @@ export async function gatherRevokeFacts(
       const pods = await listSecretUsers(client, one);
       usage.push({ name: one.name, pods, overwrittenAt: one === found ? overwrittenAt : undefined });
     }
-    const hasLeftPods = live !== undefined && rules.hasLeftPods(situation, live);
-    const holders = rules.holdersOf({ ...situation, hasLeftPods }, usage, Date.now());
+    const holders = rules.holdersOf(rules.withSecretNotes(situation, live?.object), usage, Date.now());
+    const expectedToMove = rules.expectedToMove(situation, usage);
     const mayCatchUp = rules.mayCatchUp(situation, waited, Date.now() - (overwrittenAt ?? 0));
-    return { secret: found, secrets, overwrittenAt, holders, mayCatchUp };
+    return { secret: found, secrets, overwrittenAt, holders, expectedToMove, mayCatchUp };
   });
 }
 

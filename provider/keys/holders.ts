@@ -1,6 +1,6 @@
 // Pure rules for what the Secret and the Pods say about a key. Times are in milliseconds since the epoch.
 import { KubernetesError } from "../kubernetes/kubernetes-error";
-import { checksumAnnotation, leftBehindAnnotation } from "../kubernetes/names";
+import { checksumAnnotation, leftBehindAnnotation, writtenAtAnnotation } from "../kubernetes/names";
 import type { KubernetesObject } from "../kubernetes/object";
 import { isOwnedByUid, resourceAnnotation } from "../kubernetes/ownership";
 import { rollingKinds } from "../kubernetes/workloads";
@@ -67,10 +67,12 @@ export function hasNewerKey({ method, account, key, successor }: Situation, { va
   );
 }
 
-/** True if the delete that followed the grant of the newest account has found Pods that nothing moved. */
-export function hasLeftPods({ successor, replaced }: Situation, { object }: LiveSecret): boolean {
-  const marked = object.metadata.annotations?.[leftBehindAnnotation];
-  return marked !== undefined && [successor?.name, replaced?.account.name].includes(marked);
+/** Adds what earlier writes and deletes have recorded on the Secret. */
+export function withSecretNotes(situation: Situation, secret: KubernetesObject | undefined): Situation {
+  const { [leftBehindAnnotation]: marked, [writtenAtAnnotation]: dataChangedAt } =
+    secret?.metadata.annotations ?? {};
+  const newest = [situation.successor?.name, situation.replaced?.account.name];
+  return { ...situation, hasLeftPods: marked !== undefined && newest.includes(marked), dataChangedAt };
 }
 
 /** The Pods that hold the key. A `create` gets a prediction: the holders that will remain after the update. */
@@ -124,20 +126,16 @@ function mayHaveStarted(
 
 /** What moves a Pod to the new key. `undefined` if it has that key, or in a prediction will have it. */
 function groupOf(
-  { annotations, workload, readAt, terminatesAt }: SecretUser,
+  pod: SecretUser,
   situation: Situation,
   secretName: string,
   until: number,
 ): keyof Holders | undefined {
-  const { method, account, key, successor, declaredSecret, isDeclared, waitedMs = Infinity } = situation;
+  const { workload, readAt, terminatesAt } = pod;
+  const { method, account, key, successor, isDeclared, waitedMs = Infinity } = situation;
   if (terminatesAt !== undefined) return method === "create" ? undefined : "leaving";
   if (workload.obstacle !== undefined) return "staying";
-  const checksums = [key, ...account.waitingKeys, account.credentials?.key].map((one) => one?.checksum);
-  const isAnnotated =
-    checksumAnnotation(secretName) in annotations ||
-    Object.values(annotations).some((value) => checksums.includes(value));
-  const isRestarted =
-    declaredSecret?.restartWorkloads === true && rollingKinds.some(({ kind }) => kind === workload.kind);
+  const { isAnnotated, isRestarted } = meansOfRollout(pod, situation, secretName);
   const expectsRollout = (isAnnotated || isRestarted) && situation.hasLeftPods !== true;
   // During a `create` the Secret still has the old key, and a running rollout gives it to its new Pods. So only a
   // rollout that this update starts moves the Pod.
@@ -147,10 +145,10 @@ function groupOf(
   const mayBeRepaired = method === "update" && key.cause !== "trigger" && (isAnnotated || isRestarted);
   if (workload.isReplacingPod) return mayBeRepaired ? "upcoming" : "leaving";
   // A write that keeps the key, such as a new label, advances the Secret's time, and the Pods of a finished rollout
-  // then look old. So a Pod that started after the key was replaced has the new one.
+  // then look old. So a Pod that started after both the replacement and the last change of the data has the new key.
   const replacedAt = key === account.credentials?.key ? successor?.credentials?.key.grantedAt : key.since;
-  if (isAnnotated && successor !== undefined && Number.isFinite(until) && readAt > timeOf(replacedAt))
-    return undefined;
+  const isNewer = readAt > Math.max(timeOf(replacedAt), timeOf(situation.dataChangedAt, 0));
+  if (isAnnotated && successor !== undefined && Number.isFinite(until) && isNewer) return undefined;
   if (!expectsRollout) return "staying";
   // Once an update has finished, the annotations that it has not changed are those of another stack or of a copy.
   if (method === "update") return situation.isUnfinished === true ? "upcoming" : "staying";
@@ -158,6 +156,29 @@ function groupOf(
   if (!isAnnotated || (successor === undefined && isDeclared === true)) return "staying";
   // Pulumi has updated its workloads by now, but an operator may still have to pass the annotations on.
   return waitedMs < catchUpMs ? "leaving" : "staying";
+}
+
+/** Whether the Pod has `podAnnotations`, and whether `restartWorkloads` covers it. */
+function meansOfRollout({ annotations, workload }: SecretUser, situation: Situation, secretName: string) {
+  const { account, key, declaredSecret } = situation;
+  const checksums = [key, ...account.waitingKeys, account.credentials?.key].map((one) => one?.checksum);
+  return {
+    isAnnotated:
+      checksumAnnotation(secretName) in annotations ||
+      Object.values(annotations).some((value) => checksums.includes(value)),
+    isRestarted:
+      declaredSecret?.restartWorkloads === true && rollingKinds.some(({ kind }) => kind === workload.kind),
+  };
+}
+
+/** The Pods for which a `create` expects a rollout, unless the Secret records that one was missed. */
+export function expectedToMove(situation: Situation, secrets: readonly SecretUsage[]): SecretUser[] {
+  return secrets.flatMap(({ name, pods }) =>
+    pods.filter((pod) => {
+      const { isAnnotated, isRestarted } = meansOfRollout(pod, situation, name);
+      return (isAnnotated || isRestarted) && (pod.terminatesAt ?? pod.workload.obstacle) === undefined;
+    }),
+  );
 }
 
 /** The holders of a key that a grant may reissue, and that the Secret had in that period. Nothing moves them first. */

@@ -4,7 +4,7 @@ import { secretKind } from "../kubernetes/object";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { CosiError } from "../util/errors";
-import { holdersOf } from "./holders";
+import { holdersOf, withSecretNotes } from "./holders";
 import { isUnchecked, type Unknown } from "./lineage";
 import { isRunning, listSecretUsers, type SecretUser } from "./secret-users";
 
@@ -21,13 +21,15 @@ export async function observeSecret(
 ): Promise<SecretObservation> {
   const read = await readKeyIn(ctx, account, secret).catch(unknown);
   if (isUnchecked(read)) return { content: read, holders: read };
-  const { client, content, writtenAt } = read;
+  const { client, content, live } = read;
   const pods = await listSecretUsers(client, secret).catch(unknown);
   if (isUnchecked(pods)) return { content, holders: pods };
 
-  const usage = [{ name: secret.name, pods, overwrittenAt: content === "current" ? writtenAt : undefined }];
+  const usage = [
+    { name: secret.name, pods, overwrittenAt: content === "current" ? live.writtenAt : undefined },
+  ];
   const waiting = account.waitingKeys.map((key) => {
-    const situation = { method: "update", account, key, successor: account } as const;
+    const situation = withSecretNotes({ method: "update", account, key, successor: account }, live?.object);
     const { leaving, upcoming, staying } = holdersOf(situation, usage, Date.now());
     return [key.name, [...leaving, ...upcoming, ...staying]] as const;
   });
@@ -40,11 +42,11 @@ export async function observeSecret(
 export async function readKeyIn(ctx: RunContext, { credentials }: Account, secret: WorkloadSecret) {
   const client = await ctx.clusters.connect(secret.kubernetes ?? {});
   const live = await client.getWithWriteTime(secretKind, secret, "data");
-  if (live === undefined) return { client, content: "missing", writtenAt: undefined } as const;
+  if (live === undefined) return { client, content: "missing", live } as const;
   const values = Object.values(decoded(secretFormat, live.object));
   // A role has no values that identify it.
   const isCurrent = credentials?.login.length === 0 || credentials?.areIn(values) === true;
-  return { client, content: isCurrent ? "current" : "otherKey", writtenAt: live.writtenAt } as const;
+  return { client, content: isCurrent ? "current" : "otherKey", live } as const;
 }
 
 function unknown(error: unknown): Unknown {

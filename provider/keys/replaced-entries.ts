@@ -51,11 +51,14 @@ function isPendingDelete(entry: unknown, name: string): boolean {
 }
 
 /**
- * Records on the Secret that Pods have not followed it to the new key, so that the retry expects no rollout from
- * `podAnnotations` or `restartWorkloads`. If that fails, the retry fails like this run, and tries again.
+ * Records on the Secret that Pods have not followed it to the new key, so that the retry and the next rotation expect no
+ * rollout from `podAnnotations` or `restartWorkloads`. If that fails, the retry fails like this run, and tries again.
  */
-export async function markLeftBehind(ctx: RunContext, old: OldKey, { secret }: GatheredFacts): Promise<void> {
-  const { account, successor } = old;
+export async function markLeftBehind(ctx: RunContext, old: OldKey, facts: GatheredFacts): Promise<void> {
+  const { method, account, successor } = old;
+  const { secret, holders, expectedToMove = [] } = facts;
+  const staying = method === "delete" && typeof holders === "object" ? holders.staying : [];
+  if (!staying.some((pod) => expectedToMove.includes(pod))) return;
   const isControllers = (account.driver ?? account.record.secret ?? secret?.ownerUid) === undefined;
   if (secret === undefined || successor === undefined || isControllers) return;
   const patch = { metadata: { annotations: { [leftBehindAnnotation]: successor.name } } };

@@ -18,6 +18,7 @@ import { errorDetail, withCode, type ErrorCode } from "../util/errors";
 import {
   decideByEvidence,
   decideRevoke,
+  staysForPods,
   type Holders,
   type KeyEvidence,
   type RevokeDecision,
@@ -25,7 +26,7 @@ import {
 import { markLeftBehind } from "./replaced-entries";
 import { awaitRestart, isOutage, pendingRestartOf } from "./pending-restart";
 import { restartOldPods, workloadName } from "./restart";
-import type { SecretUser } from "./secret-users";
+import { isRunning, type SecretUser } from "./secret-users";
 import { waitVariable } from "./situation";
 import { isTriggered, type WaitingKey } from "./waiting-key";
 
@@ -57,8 +58,8 @@ export async function revokeKey(
     withRestarts(ctx, old, await gatherRevokeFacts(ctx, old, observed)),
   );
   ctx.log.secrets.forget(key.accountId);
+  if (decision.action !== "revoke") await markLeftBehind(ctx, old, facts);
   if (decision.action === "reject") {
-    if (decision.reason === "staying") await markLeftBehind(ctx, old, facts);
     const [code, reason] = explain(decision.reason, facts, successor?.name);
     throw new RejectedError(
       code,
@@ -226,7 +227,7 @@ async function settle(
     // Terminals cut the line, so it starts with what matters most.
     const key = `the old key of access ${access} (${wholeSeconds(elapsed)})`;
     const line = {
-      leaving: `${workloadsOf(facts, "leaving")}: waiting for the old Pods to exit before revoking ${key}`,
+      leaving: `${workloadsOf(facts, "leaving")}: waiting for the old Pods to exit before revoking ${key}${cutOffNotice(facts)}`,
       catchUp:
         `${workloadsOf(facts, "staying")}: will lose access within two minutes, unless the Pods restart or reload ` +
         `the Secret. Waiting before revoking ${key}.${isFirst ? preventionAdvice(facts) : ""}`,
@@ -235,6 +236,15 @@ async function settle(
     progress[isFirst ? "reportNow" : "report"](elapsed, line);
     await pause(pollMs);
   }
+}
+
+/** Pods that only seem to be leaving, as when another stack deploys their `podAnnotations`, have two minutes. */
+function cutOffNotice(facts: GatheredFacts): string {
+  const { holders, secret } = facts;
+  if (typeof holders !== "object" || secret?.restartWorkloads === true || staysForPods(facts)) return "";
+  const isIdle = (pod: SecretUser) =>
+    isRunning(pod) && pod.terminatesAt === undefined && !pod.workload.isReplacingPod;
+  return holders.leaving.some(isIdle) ? ". They lose access unless a rollout starts within two minutes." : "";
 }
 
 /** Why a key stays valid, and what to do. */

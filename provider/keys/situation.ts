@@ -31,6 +31,8 @@ export interface Situation {
   readonly isUnfinished?: boolean;
   /** That update has failed for Pods that nothing moved, even if they seemed to have a rollout. */
   readonly hasLeftPods?: boolean;
+  /** When the data of the Secret last changed, by our clock. Absent if only an earlier release has changed it. */
+  readonly dataChangedAt?: string | undefined;
   /** How long the call has waited for Pods. Absent at its limit. */
   readonly waitedMs?: number | undefined;
 }

@@ -4,7 +4,7 @@ import type { Account, KeyNotes, UnlistedKey } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { noted, restored, notesOf, withOverwrite, type ReplacedKey } from "./key-notes";
 import { gatherRevokeFacts, type Observations, type OldKey } from "./facts";
-import { decideRevoke } from "./decision";
+import { decideRevoke, staysForPods } from "./decision";
 import { describeUntracked } from "./lineage";
 import { withCode } from "../util/errors";
 import { pick } from "../util/select";
@@ -31,20 +31,21 @@ export async function announceWaitingKeys(ctx: RunContext, account: Account): Pr
   const isCancelled = rotation?.overlapHours === 0 && credentials !== undefined;
   const due = waitingKeys.filter((key) => !announceOverlap(ctx, account, key));
   // The last update may have revoked the key after it stored the list, so this does not call it valid.
-  for (const { accountId, untracked } of due) {
-    const condition = isCancelled && !untracked?.isNewer ? "" : ", unless Pods still use it";
-    ctx.log.info(`This update revokes the old account ${accountId} of access ${label}${condition}.`);
+  for (const key of due) {
+    const condition = isCancelled && !key.untracked?.isNewer ? "" : conditionOf(key, account);
+    ctx.log.info(`This update revokes the old account ${key.accountId} of access ${label}${condition}.`);
   }
   return (await findLateKeys(ctx, account)) || due.length > 0;
 }
 
+function conditionOf({ cause = "routine" }: WaitingKey, { rotation }: Account): string {
+  const stays = staysForPods({ cause, whenInUse: rotation?.whenInUse });
+  return `, ${stays ? "unless" : "even if"} Pods still use it`;
+}
+
 /** @returns False if the key's overlap has ended. */
-function announceOverlap(
-  ctx: RunContext,
-  { label, rotation }: Account,
-  key: WaitingKey,
-  workloads = "",
-): boolean {
+function announceOverlap(ctx: RunContext, account: Account, key: WaitingKey, workloads = ""): boolean {
+  const { label, rotation } = account;
   // Many stores use the access key ID as the account's ID. The Secret has masked it, so unmask it for the message.
   ctx.log.secrets.forget(key.accountId);
   const end = overlapEnd(key, rotation);
@@ -52,7 +53,7 @@ function announceOverlap(
   const until = Number.isFinite(end) ? new Date(end).toISOString() : "its overlap ends";
   const doubt = key.mayBeRevoked === true ? ", unless an earlier update has revoked it" : "";
   const text =
-    ` until ${until}${doubt}. The first update after that revokes it, unless it is kept for Pods that still use it.` +
+    ` until ${until}${doubt}. The first update after that revokes it${conditionOf(key, account)}.` +
     (workloads === "" ? "" : ` Restart the workloads that use it before its overlap ends: ${workloads}.`);
   warnOfValidKey(ctx, label, key, text);
   return true;

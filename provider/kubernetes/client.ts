@@ -115,8 +115,8 @@ export class KubernetesClient {
   }
 
   /**
-   * Like {@link get}, with the time in milliseconds of the last write by a manager of `field`, or of the last one that
-   * this package has recorded. The time is `undefined` if the object shows neither.
+   * Like {@link get}, with the time in milliseconds of the last write by a manager of `field`. If the object shows
+   * none, it is the time that this package has recorded, or `undefined`.
    */
   async getWithWriteTime(
     kind: KubernetesKind,
@@ -132,11 +132,11 @@ export class KubernetesClient {
     if (response === undefined) return undefined;
     const times = listAt(response, "metadata", "managedFields")
       .filter((entry) => fieldAt(entry, "fieldsV1", `f:${field}`) !== undefined)
-      .map((entry) => fieldAt(entry, "time"))
-      .concat(fieldAt(response, "metadata", "annotations", writtenAtAnnotation))
-      .map((time) => Date.parse(String(time)))
+      .map((entry) => Date.parse(String(fieldAt(entry, "time"))))
       .filter(Number.isFinite);
-    return { object: asObject(response), writtenAt: times.length === 0 ? undefined : Math.max(...times) };
+    const object = asObject(response);
+    const recorded = Date.parse(object.metadata.annotations?.[writtenAtAnnotation] ?? "") || undefined;
+    return { object, writtenAt: times.length === 0 ? recorded : Math.max(...times) };
   }
 
   /** The data keys of a Secret whose values this package wrote last, according to its `managedFields`. */

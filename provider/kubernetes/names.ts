@@ -32,7 +32,7 @@ export function labelValue(text: string): string {
     .replace(/[^a-zA-Z0-9]+$/, "");
 }
 
-/** When this package last changed the data of a Secret that has no `managedFields` to show it. */
+/** When this package last changed the data of a Secret. `managedFields` may be cleared, and date other writes too. */
 export const writtenAtAnnotation = "pulumi-cosi/written-at";
 
 /** The account whose key some Pods of a Secret did not pick up. */

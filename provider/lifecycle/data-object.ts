@@ -99,8 +99,8 @@ export async function writeDataObject(
   }
   const update = async (object: KubernetesObject): Promise<KubernetesObject | undefined> => {
     const partial = await prepare(object);
-    const write = async (patch: object) =>
-      client.patch(kind, inputs, kind === secretKind ? await withWriteTime(client, object, patch) : patch);
+    const write = (patch: object) =>
+      client.patch(kind, inputs, kind === secretKind ? withWriteTime(object, patch) : patch);
     if (partial !== undefined) return write(partial);
     if (object.metadata.deletionTimestamp === undefined && !isLocked(format, object, inputs))
       return write(patchOf(format, inputs, object, former));
@@ -114,20 +114,12 @@ export async function writeDataObject(
   );
 }
 
-/** The time of a write separates the Pods of the old data from the new ones. Cleared `managedFields` never show it again. */
-async function withWriteTime(
-  client: KubernetesClient,
-  found: KubernetesObject,
-  patch: object,
-): Promise<object> {
+/** The time of a write separates the Pods of the old data from the new ones. */
+function withWriteTime(found: KubernetesObject, patch: object): object {
   const changesData = Object.entries(readRecord(fieldAt(patch, "data"))).some(
     ([key, value]) => value !== (fieldAt(found, "data", key) ?? null),
   );
   if (!changesData) return patch;
-  const isDatedByServer =
-    found.metadata.annotations?.[writtenAtAnnotation] === undefined &&
-    (await client.getWithWriteTime(secretKind, found.metadata, "data"))?.writtenAt !== undefined;
-  if (isDatedByServer) return patch;
   const metadata = readRecord(fieldAt(patch, "metadata"));
   // Whole seconds, like the times of Pods.
   const time = new Date().toISOString().replace(/\.\d+/, "");

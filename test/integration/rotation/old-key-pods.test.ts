@@ -499,6 +499,33 @@ describe("the Pods that use an old key [DATA-015]", function () {
       });
     }
 
+    it("include one with another stack's podAnnotations that started between the grant and the write", async () => {
+      changeRights();
+      await access.upUntilRollout(program(unchanged));
+      await nextSecond();
+      await startDeployment(annotated);
+      await assert.rejects(update(unchanged), errorWith("OldKeyHeld", "Deployment"));
+      assertKept();
+    });
+
+    it("fail only the first of several rotations if another stack deploys their podAnnotations", async () => {
+      await startDeployment(annotated);
+      const rotation = (trigger: number) => ({ trigger, waitSeconds: 0, whenInUse: "keep" });
+      await assert.rejects(update(rotation(2)), errorWith("OldKeyHeld"));
+      for (const trigger of [2, 3, 4]) assert.match(await update(rotation(trigger)), /OldKeyValid/);
+      assert.ok(driver.liveKeys().includes(first));
+    });
+
+    it("hear how the wait after a trigger ends if another stack deploys their podAnnotations", async () => {
+      await startDeployment(annotated);
+      await writeKey({ trigger: 2 });
+      const { lines, done } = await waitingRevoke();
+      assert.match(lines.join(), /^Deployment .*lose access unless a rollout starts within two minutes/);
+      afterHours(2 / 60);
+      await done;
+      assertRevoked();
+    });
+
     for (const overlapHours of [undefined, 1]) {
       it(`lose a leaked key ${overlapHours ? "after its overlap" : "at once"} if another stack deploys their podAnnotations`, async () => {
         await startDeployment(annotated);
@@ -525,15 +552,16 @@ describe("the Pods that use an old key [DATA-015]", function () {
         await writeSecret();
         await access.deleteReplaced();
         return lines.map(
-          (line) => /stays valid( until|, because)|This update revokes|is revoked/.exec(line)?.[0] ?? line,
+          (line) =>
+            /stays valid( until|, because)|unless Pods still use it|is revoked/.exec(line)?.[0] ?? line,
         );
       };
       const rotation = { ...unchanged, overlapHours: 1 };
       for (let run = 0; run < 2; run++) assert.deepEqual(await linesOf(rotation), ["stays valid until"]);
       afterHours(2);
-      assert.deepEqual(await linesOf(rotation), ["This update revokes", "stays valid, because"]);
+      assert.deepEqual(await linesOf(rotation), ["unless Pods still use it", "stays valid, because"]);
       await web.exit();
-      assert.deepEqual(await linesOf(rotation), ["This update revokes", "is revoked"]);
+      assert.deepEqual(await linesOf(rotation), ["unless Pods still use it", "is revoked"]);
       assertRevoked();
     });
 

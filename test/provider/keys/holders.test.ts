@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Holders, RevokeFacts } from "../../../provider/keys/decision";
 import {
+  expectedToMove,
   hasNewerKey,
   holdersOf,
   isSecretOf,
@@ -244,6 +245,18 @@ describe("what moves a holder to the new key [DATA-015]", () => {
     assert.deepEqual([groupOf(updating, user, now), groupOf(deleting, user, now)], ["-", "-"]);
     assert.equal(groupOf(deleting, pod(annotated, startedAt(rotatedAt)), now), "staying");
     assert.equal(groupOf(deleting, user), "staying");
+  });
+
+  it("is not taken for finished if the Pod started between the grant and a later change of the data", () => {
+    const user = pod(annotated, startedAt(rotatedAt + 1000));
+    for (const situation of [updating, deleting])
+      assert.equal(groupOf({ ...situation, dataChangedAt: iso(rotatedAt + 1000) }, user, now), "staying");
+  });
+
+  it("is expected only of a Pod that podAnnotations or restartWorkloads can roll out", () => {
+    const pods = [pod(annotated), pod(), pod(annotated, job), pod(annotated, terminating)];
+    const expected = (fields = {}) => expectedToMove({ ...deleting, ...fields }, [{ name: "creds", pods }]);
+    assert.deepEqual([expected(), expected(restarts)], [pods.slice(0, 1), pods.slice(0, 2)]);
   });
 
   it("is timed by the successor's grant for an own key, and by the listing for a waiting key", () => {
