@@ -6,7 +6,7 @@ import { storeScope } from "../../driver/call/store-scope";
 import { isUnchecked } from "../../keys/lineage";
 import { revokeByEvidence } from "../../keys/revoke";
 import type { RunContext } from "../../run/context";
-import { addressOfStore } from "../driver/store-record";
+import { addressOfStore, isFormerStore } from "../driver/store-record";
 import type { KnownAccount } from "./account";
 import { hasFinding, warnOfAccess, warnOfFailedRepair } from "./findings";
 import type { CheckedInputs } from "./inputs";
@@ -53,17 +53,25 @@ export async function repairAccount(
   }
   // The refresh has found the store's proof in another account of the lineage.
   if (key === "missing" && olds.keyRejected === true && !isElsewhere()) scope.presence ??= "missing";
-  if (isUnchecked(key) && !key.isPermanent)
+  // In a store that a move has left, the key is dead even if no check can show that.
+  const isReverted = key !== "works" && key !== "missing" && isFormerStore(olds, scope.reported);
+  const isRepairable = !(isUnchecked(key) && key.isPermanent && isUnchecked(rights));
+  if (isReverted && (key === "disabled" || !isRepairable)) {
+    // The update then replaces the account, as in any other move.
+    scope.formerStore = addressOfStore(recorded);
+    return undefined;
+  }
+  if (isUnchecked(key) && !isReverted && (!key.isPermanent || (isElsewhere() && isRepairable)))
     warnOfAccess(ctx, olds, "KeyUnverified", `Could not check the key, so it is unchanged: ${key.reason}`);
 
   let issued: { keyId: string; secret: string } | undefined;
   const reset = async () => {
     issued = await repair({ resetKey: true });
   };
-  if (key === "dead" && (olds.__repairFailed !== true || isElsewhere())) {
+  if (isReverted || (key === "dead" && (olds.__repairFailed !== true || isElsewhere()))) {
     // A state that has been replaced since may have put a later secret of this account into the Secret.
     await guardReissue(ctx, inputs, olds);
-    await revokeByEvidence({ store: "rejectsKey" }, reset);
+    await revokeByEvidence({ store: isReverted ? "replaced" : "rejectsKey" }, reset);
     if (isElsewhere()) scope.formerStore = addressOfStore(recorded);
   } else if (
     key !== "missing" &&

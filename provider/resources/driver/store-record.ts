@@ -42,6 +42,8 @@ interface OwnedResource {
 interface RecordOutputs {
   /** Absent if the driver reported no store. Secret, because the store's address can be. */
   readonly __store?: string;
+  /** The stores in which moves have left an account of the same name, with a secret that the state no longer has. */
+  readonly __formerStores?: readonly string[];
   /** Owners from before the stack id changed, for example by `pulumi state move`. The store keeps the first one. */
   readonly __formerOwners?: readonly string[];
   /** The former owners have been tracked since the create. Only for owners that are derived from a stack id. */
@@ -156,7 +158,7 @@ export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredReso
     const scope: StoreScope = { ...scopeOf(this.expect(olds, news)), origin };
     const record = <T extends object>(outputs: T): T => ({
       ...outputs,
-      ...recordOutputs(olds, news, scope.reported),
+      ...recordOutputs(olds, news, scope.reported, scope.formerStore !== undefined),
     });
     try {
       const result = await storeScope.run(scope, () => operation(scope));
@@ -201,8 +203,11 @@ function recordOutputs(
   olds: StoredResource | undefined,
   news: OwnedResource | undefined,
   reported: string | undefined,
+  hasMoved = false,
 ): RecordOutputs {
   const identity = reported ?? olds?.__store;
+  const left = hasMoved && olds?.accountId !== undefined ? (olds.__store ?? []) : [];
+  const stores = [olds?.__formerStores ?? [], left].flat().filter((one) => !isSameLocation(one, identity));
   const current = news ?? olds;
   const former = olds && current && ownersOf(olds).filter((owner) => owner !== currentOwner(current));
   const isTracked =
@@ -211,6 +216,7 @@ function recordOutputs(
       : olds.__ownersTracked === true;
   return {
     ...(identity === undefined ? {} : { __store: secretOutput(identity) }),
+    ...(stores.length === 0 ? {} : { __formerStores: secretOutput(stores) }),
     ...(former === undefined || former.length === 0 ? {} : { __formerOwners: former }),
     ...(isTracked ? { __ownersTracked: true } : {}),
   };
@@ -313,6 +319,14 @@ export async function servesStoreOf(
     if (!(error instanceof CosiError)) throw error;
     return error.errorCode === "WrongStore" ? false : undefined;
   }
+}
+
+/** True if a driver reports a store from which the access was moved. */
+export function isFormerStore(
+  { __formerStores = [] }: StoredResource,
+  reported: string | undefined,
+): boolean {
+  return __formerStores.some((former) => isSameLocation(former, reported));
 }
 
 /** The address in a store's identity. */

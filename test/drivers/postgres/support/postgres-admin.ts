@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { Client, escapeIdentifier } from "pg";
+import { setTimeout } from "node:timers/promises";
+import { Client, escapeIdentifier, escapeLiteral } from "pg";
 import type { DriverGrantDeploymentAccessResponse } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import type { PostgresAccess } from "../../../../tools/local/postgres-access";
 
@@ -53,6 +54,22 @@ export class PostgresAdmin {
       (error: unknown) =>
         error instanceof Error && "code" in error ? String(error.code) : `no code: ${String(error)}`,
     );
+  }
+
+  /** Runs an action while pg_hba.conf rejects a login, as it does outside the Pods' network. Needs a local server. */
+  async rejecting<T>(login: Login, action: () => Promise<T>): Promise<T> {
+    const [{ file, rules } = {}] = await this.query(
+      "SELECT current_setting('hba_file') AS file, pg_read_file(current_setting('hba_file')) AS rules",
+    );
+    const load = async (text: string, isRejected: boolean) => {
+      await this.query(
+        `COPY (SELECT regexp_split_to_table(${escapeLiteral(text)}, '\\n')) TO ${escapeLiteral(String(file))};
+          SELECT pg_reload_conf()`,
+      );
+      while (((await this.errorCodeOf(login)) === "28000") !== isRejected) await setTimeout(50);
+    };
+    await load(`host all "${login.user}" all reject\n${String(rules)}`, true);
+    return action().finally(() => load(String(rules), false));
   }
 
   async databases(name: string): Promise<number> {

@@ -1,15 +1,21 @@
 import assert from "node:assert/strict";
-import { startPostgres } from "../../../../tools/local/postgres";
+import { fieldAt } from "../../../../provider/kubernetes/fields";
+import { readStringMap } from "../../../../provider/util/values";
+import { startLocalPostgres, startPostgres } from "../../../../tools/local/postgres";
+import type { PostgresAccess } from "../../../../tools/local/postgres-access";
 import { driverEnvironment, type LocalStore } from "../../../../tools/local/store-access";
 import { administratorOf } from "../../../../tools/local/stores/administrator";
 import { s3Client } from "../../../../tools/local/stores/clients";
+import { PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin";
 import { startStatementProxy } from "../../../drivers/postgres/support/statement-proxy";
 import { startFakeStore, storeError } from "../../../drivers/s3/support/fake-store";
 import { startFaultProxy } from "../../../drivers/s3/support/fault-proxy";
+import { AccessStack } from "../../../support/access-stack";
 import { withEnvironment } from "../../../support/environment";
 import { assertCode, errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
+import { disable } from "../../../support/stores/account-changes";
 import { assertDenied, assertWorks, keyOf } from "../../../support/stores/probes";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
 import {
@@ -25,6 +31,11 @@ const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);
 const wrongStore = errorWith("WrongStore", /PULUMI_COSI_ACCEPT_STORE.*=[0-9a-f]{8}\.$/m);
 const identity = { contract: "cosi.v1alpha1", driverName: "s3.pulumi-cosi.dev", seed: "seed" };
+const postgresIdentity = {
+  ...identity,
+  contract: "deployment.v1alpha1",
+  driverName: "postgres.pulumi-cosi.dev",
+};
 
 /** One run of `pulumi`, with its own driver process. */
 function run<T>(variables: Variables, action: () => Promise<T>): Promise<T> {
@@ -36,6 +47,14 @@ function run<T>(variables: Variables, action: () => Promise<T>): Promise<T> {
 
 function messageOf(action: Promise<unknown>): Promise<string> {
   return action.then(() => assert.fail("the action succeeded"), String);
+}
+
+/** Repeats a rejected action with the override from its error, and returns the warnings. */
+async function accepting(action: () => Promise<unknown>): Promise<string> {
+  const message = await messageOf(action());
+  wrongStore(message);
+  const accept = { PULUMI_COSI_ACCEPT_STORE: /STORE=(\w+)/.exec(message)?.[1] ?? "" };
+  return (await withEnvironment(accept, () => printed(action))).join("\n");
 }
 
 function bucketInputs(name: string, driver: Properties): Properties {
@@ -195,13 +214,6 @@ describe("the store of a resource", function () {
         await s3Client(other).createBucket({ Bucket });
         if (withTags) await s3Client(other).putBucketTagging({ Bucket, Tagging: { TagSet } });
       }
-      /** Repeats a rejected action with the override from its error, and returns the warnings. */
-      async function accepting(action: () => Promise<unknown>): Promise<string> {
-        const message = await messageOf(action());
-        wrongStore(message);
-        const accept = { PULUMI_COSI_ACCEPT_STORE: /STORE=(\w+)/.exec(message)?.[1] ?? "" };
-        return (await withEnvironment(accept, () => printed(action))).join("\n");
-      }
 
       for (const [name, contract, forgotten] of [
         ["copied", {}, {}],
@@ -238,6 +250,50 @@ describe("the store of a resource", function () {
             await assertDenied(keyOf(granted));
           }));
       }
+
+      for (const check of ["dead", "unknown", "disabled"]) {
+        it(`[DATA-014] reverts a move with a working key, and names the other, if the check says ${check}`, () =>
+          run({}, async () => {
+            const name = `reverted-${check}`;
+            const proxy = await started(startFaultProxy(home.endpoint));
+            const inputs = (store: LocalStore) => accessInputs(name, typed(store));
+            const first = { ...home, endpoint: proxy.endpoint };
+            await create(bucketInputs(name, typed(first)));
+            let { outputs } = await access.create(inputs(first));
+            const old = { ...keyOf(outputs), accountId: String(outputs["accountId"]) };
+            await copy(name);
+            beginRun();
+            await accepting(async () => (outputs = await access.update(outputs, inputs(other))));
+            outputs = (await access.read(outputs)).outputs;
+
+            if (check === "disabled") await disable(home, old);
+            if (check === "unknown")
+              proxy.actionFor = ({ url }) => (url.includes("list-type") ? "refuse" : "pass");
+            beginRun();
+            const warnings = await printed(
+              async () => (outputs = await access.update(outputs, inputs(first))),
+            );
+            proxy.actionFor = () => "pass";
+            await assertWorks(keyOf(outputs));
+            await assertDenied(old);
+            assertCode(warnings.join(), "WrongStore", `account ${old.accountId}`, other.endpoint);
+          }));
+      }
+
+      it("names the waiting keys that a move leaves valid", () =>
+        run({}, async () => {
+          await create(bucketInputs("waiting", typed(home)));
+          const rotation = (trigger: number) => ({ rotation: { trigger, overlapHours: 1 } });
+          const stack = new AccessStack({ ...accessInputs("waiting", typed(home)), ...rotation(1) });
+          await stack.up();
+          const waiting = stack.outputs;
+          await stack.up(rotation(2));
+          await copy("waiting");
+          await accepting(() => stack.up({ driver: typed(other) }));
+          const named = `account ${String(waiting["accountId"])} may still be valid`;
+          assertCode(stack.warnings.join(), "WrongStore", named, home.endpoint);
+          await assertWorks(keyOf(waiting));
+        }));
 
       it("applies the settings to an accepted copy without a record, and rejects a store without a copy", () =>
         run({}, async () => {
@@ -327,16 +383,55 @@ describe("the store of a resource", function () {
     });
   });
 
+  it("[DATA-014] reverts a move between PostgreSQL servers that admit only Pods, but keeps a password at another address", () =>
+    run({}, async () => {
+      const [home, other] = [await started(startLocalPostgres()), await started(startLocalPostgres())];
+      const proxy = await started(startStatementProxy(home.port));
+      const [admin, login] = [new PostgresAdmin(home), new Lifecycle(loginProvider)];
+      const driver = ({ host, port, user, password }: PostgresAccess) => ({
+        ...postgresIdentity,
+        postgres: { host, port, user, password, sslMode: "disable" },
+      });
+      const inputs = (server: PostgresAccess) => ({
+        driver: driver(server),
+        logicalName: "app",
+        deploymentName: "shop",
+        deploymentId: "shop",
+      });
+      for (const server of [home, other])
+        await new Lifecycle(databaseProvider).create(bucketInputs("shop", driver(server)));
+      beginRun();
+      let { outputs } = await login.create(inputs(home));
+      const key = () => {
+        const { PGUSER: user = "", PGPASSWORD: password = "" } = readStringMap(
+          fieldAt(outputs, "credentials", "postgres"),
+        );
+        return { database: "shop", user, password };
+      };
+      const moveTo = async (server: PostgresAccess) => {
+        beginRun();
+        outputs = await login.update(outputs, inputs(server));
+      };
+
+      await accepting(() => moveTo(other));
+      const named = await admin.rejecting(key(), () => accepting(() => moveTo(home)));
+      assertCode(named, "WrongStore", key().user, `:${other.port}`);
+      assert.equal(await admin.errorCodeOf(key()), undefined);
+
+      const reverted = key();
+      for (const server of [{ ...home, port: proxy.port }, home]) {
+        const warnings = (await admin.rejecting(key(), () => printed(() => moveTo(server)))).join();
+        assertCode(warnings, "KeyUnverified", "pg_hba.conf");
+        assert.doesNotMatch(warnings, /WrongStore/);
+        assert.deepEqual([key(), await admin.errorCodeOf(reverted)], [reverted, undefined]);
+      }
+    }));
+
   it("rejects another PostgreSQL server and accepts another address", async () => {
     const [home, other] = [await started(startPostgres()), await started(startPostgres())];
     const proxy = await started(startStatementProxy(home.port));
     const [database, login] = [new Lifecycle(databaseProvider), new Lifecycle(loginProvider)];
-    const driver = {
-      command: ["deployment-driver-postgres"],
-      contract: "deployment.v1alpha1",
-      driverName: "postgres.pulumi-cosi.dev",
-      seed: "seed",
-    };
+    const driver = { ...postgresIdentity, command: ["deployment-driver-postgres"] };
     const deletes = await run(home.environment, async () => {
       const { outputs } = await database.create(bucketInputs("shop", driver));
       const granted = await login.create({
