@@ -87,18 +87,24 @@ function reportAccount(ctx: RunContext, access: AccessOutputs, { key, rights }: 
       "AccountChanged",
       `The store has widened ${account}: ${rights.extra.join("; ")}. The next \`pulumi up\` removes that.`,
     );
-  if (rights.lost.length > 0) warnOfLostRights(ctx, access, rights.lost);
+  if (rights.lost.length > 0) warnOfLostRights(ctx, access, rights.lost, key === "dead");
 }
 
-export function warnOfLostRights(ctx: RunContext, access: AccessOutputs, lost: readonly string[]): void {
+export function warnOfLostRights(
+  ctx: RunContext,
+  access: AccessOutputs,
+  lost: readonly string[],
+  isKeyDead = false,
+): void {
   // The PostgreSQL driver does not rotate such a login, because it could not carry the restriction over.
   const rotation =
     access.driver.contract === "deployment.v1alpha1"
       ? ""
       : ", or change rotation.trigger to get a new account";
+  const unless = isKeyDead ? ", unless the store has erased the policy with the secret, as Ceph 16 does" : "";
   const text =
     `The store has restricted account ${access.accountId ?? ""}: ${lost.join("; ")}. That may have stopped a leak, so ` +
-    `it stays. Restore the rights in the store${rotation}.`;
+    `it stays${unless}. Restore the rights in the store${rotation}.`;
   warnOfAccess(ctx, access, "AccountChanged", text);
 }
 

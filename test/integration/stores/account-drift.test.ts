@@ -116,13 +116,19 @@ for (const name of STORE_NAMES) {
       await assertDenied({ ...key, bucket: "other" });
       assert.deepEqual(await objectPermissions(key), ["list", "get"]);
 
-      // Ceph 16 erases the policy with the change of the secret.
-      if (store.backend !== "ceph") {
-        await changeSecret(store, key);
+      await changeSecret(store, key);
+      await stack.refresh();
+      const announced = stack.warnings.join();
+      await stack.up();
+      if (name === "ceph") {
+        assertCode(announced, "AccountChanged", "erased the policy");
+        assert.match(stack.warnings.join(), /had no policy.*restrictions/);
+        await assertWorks(accountOf(stack));
+        await swapRights(store, accountOf(stack), "other");
         await stack.refresh();
         await stack.up();
-        assert.deepEqual(await objectPermissions(accountOf(stack)), ["list", "get"]);
       }
+      assert.deepEqual(await objectPermissions(accountOf(stack)), ["list", "get"]);
       await stack.refresh();
       assert.deepEqual([stack.warnings.length, await stack.hasChanges()], [1, false]);
       await stack.up({ rotation: { trigger: 1 } });

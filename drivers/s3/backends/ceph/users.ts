@@ -1,4 +1,5 @@
 import { GetUserPolicyCommand, ListUserPoliciesCommand, PutUserPolicyCommand } from "@aws-sdk/client-iam";
+import { warnCaller } from "../../../common/calls/call-warnings";
 import type { Access, AccessKey, Permission, UserState, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
 import { isUnroutedRequest, rejectionReason, unlessGone, unlessTaken } from "../../core/store-error";
@@ -79,12 +80,17 @@ export class CephUsers implements UserStore {
     await this.#putPolicy(uid, narrowedPolicy(actual, cephPolicy(permissions, [])));
   }
 
-  /** A user without any policy lost it with the change that ended its key. Only the new key gets it back. */
+  /** Ceph 16 erases a user's policies with the change that ends its key, so their restrictions cannot be kept. */
   async resetKey(user: string, permissions: readonly Permission[]): Promise<AccessKey> {
     const { uid = await this.#uid(user) } = (await this.#find(user)) ?? {};
     const policies = await this.#policiesOf(uid);
-    if (policies.size === 0)
+    if (policies.size === 0) {
       policies.set(POLICY_NAME, cephPolicy(permissions, [otherBucketsDenied(permissions)]));
+      warnCaller(
+        "The account had no policy, so its new key has all granted rights. Ceph 16 erases the policy when a key " +
+          "changes. If you had made restrictions in the store, make them again.",
+      );
+    }
     const key = await this.#replaceKeys(uid, await this.api.call("GET", "user", { uid }));
     for (const [name, document] of policies) await this.#putPolicy(uid, document, name);
     return key;
