@@ -1,4 +1,4 @@
-import { holdsSecret, isRecord, plain } from "../util/values";
+import { holdsSecret, isRecord, plain, readList, readRecord } from "../util/values";
 import { CosiError } from "../util/errors";
 
 /** The `schemaVersion` of a resource that every release can manage. */
@@ -17,9 +17,18 @@ export function stateFormatFor(needsNewRelease: boolean): number {
   return needsNewRelease ? newestStateFormat : stateFormat;
 }
 
-/** A refresh keeps the stored `schemaVersion`, because it writes nothing that an older release could misread. */
+/** Older releases would revoke an untracked waiting key like any other, although it may be the one in use. */
+export function withFormatOfKeys<Outputs extends object>(outputs: Outputs): Outputs {
+  const keys = readList(readRecord(outputs)["retiredAccounts"]);
+  const hasUntracked = keys.some((key) => readRecord(key)["untracked"] !== undefined);
+  return hasUntracked ? { ...outputs, schemaVersion: newestStateFormat } : outputs;
+}
+
+/** A refresh keeps the stored `schemaVersion`, unless it lists a key that an older release would misread. */
 export function withStoredFormat<Outputs extends object>(outputs: Outputs, stored: object = {}): Outputs {
-  return "schemaVersion" in stored ? { ...outputs, schemaVersion: stored.schemaVersion } : outputs;
+  return withFormatOfKeys(
+    "schemaVersion" in stored ? { ...outputs, schemaVersion: stored.schemaVersion } : outputs,
+  );
 }
 
 /** Returns the state unchanged, or rejects it if a newer release wrote it. */

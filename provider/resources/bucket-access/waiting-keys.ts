@@ -13,6 +13,7 @@ import {
 } from "../../keys/waiting-list";
 import { withProperties } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
+import { withFormatOfKeys } from "../../pulumi/state-format";
 import { firstAccountOf } from "../../run/resource-id";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
@@ -221,11 +222,11 @@ function withList<Outputs extends object>(
   const outputs = { ...given, ...notesOutput(notes) };
   if (waitingKeys.length === 0) return outputs;
   const parts = waitingKeys.map(({ terms, ...key }) => ({ key, terms }));
-  return {
+  return withFormatOfKeys({
     ...outputs,
     retiredAccounts: parts.map(({ key }) => key),
     __waitingTerms: secretOutput(Object.fromEntries(parts.map(({ key, terms }) => [key.name, terms]))),
-  };
+  });
 }
 
 /** A refresh keeps the stored form, so that it reports no change. */
