@@ -28,10 +28,11 @@ export class StoreAccountChecks implements AccountChecks {
   ) {}
 
   async list(accountIds: readonly string[]): ReturnType<AccountChecks["list"]> {
-    const { listing } = this.backend;
+    const { listing, users } = this.backend;
+    const isNamed = accountIds.length > 0;
     const entries: ListedEntry[] = accountIds.map((name) => ({ name }));
     let incomplete = "";
-    if (accountIds.length === 0) {
+    if (!isNamed) {
       for await (const page of listing.accounts?.() ?? listing.users()) {
         entries.push(...page.entries);
         incomplete = page.incomplete ?? incomplete;
@@ -41,7 +42,11 @@ export class StoreAccountChecks implements AccountChecks {
     // Garage lists each key of an account.
     const unique = new Map(entries.filter(({ name }) => isAccountName(name)).map((one) => [one.name, one]));
     const accounts = [...unique.values()].map(async ({ name, record }) => {
-      const tags = record ?? (await reads.run(() => accountStore(this.backend, name).recordOf(name))) ?? {};
+      const store = accountStore(this.backend, name);
+      // On MinIO the record outlives a deleted user. Only a request for named accounts pays for that check.
+      if (isNamed && store === users && (await reads.run(async () => users.exists?.(name))) === false)
+        return [];
+      const tags = record ?? (await reads.run(() => store.recordOf(name, isNamed))) ?? {};
       const account = tags[TAG.account];
       if (tags[TAG.driver] !== this.driver || account === undefined) return [];
       return {

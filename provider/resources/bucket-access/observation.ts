@@ -106,7 +106,7 @@ export async function findUntracked(
     )
     .map(({ accountId }) => accountId);
   if (accountIds.length === 0) return [];
-  // This run may have revoked some since the listing.
+  // This run may have revoked some since the listing, which also has the records of deleted users.
   const current = await accountClient(ctx, access).listAccounts({ accountIds }).catch(toUnknown);
   return isUnchecked(current) ? current : compareLineage(known, current.accounts, stack);
 }

@@ -6,7 +6,7 @@ import { ownerOf } from "../../../provider/contracts/metadata";
 import { STORE_NAMES } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
-import { s3Client } from "../../../tools/local/stores/clients";
+import { adminClient, s3Client } from "../../../tools/local/stores/clients";
 import { AccessStack } from "../../support/access-stack";
 import { assertCode } from "../../support/errors";
 import type { Properties } from "../../support/lifecycle";
@@ -219,6 +219,19 @@ for (const name of STORE_NAMES) {
       await run(2, false);
       await run(2, false, "destroy");
       await assertWorks(keyOf(outputs));
+    });
+
+    it("no longer names an account whose user was deleted, although its policy remains", async () => {
+      const stack = await deploy("advised", { rotation: { trigger: 0 } });
+      const older = stack.outputs;
+      await stack.up({ rotation: { trigger: 1 } });
+      const { accessKeyId: accessKey } = accountOf(stack);
+      stack.outputs = older;
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "UntrackedKey", "delete it in the store");
+      await adminClient(store, "minio")("DELETE", "remove-user", { accessKey });
+      await stack.refresh();
+      assert.doesNotMatch(stack.warnings.join(), /UntrackedKey/);
     });
 
     it("repairs a key only once if the new one fails in the same way", async () => {
