@@ -184,7 +184,7 @@ async function reissue(
 
 /**
  * Sends the list even if it is unchanged, because an interrupted update may have applied another one. That rewrites the
- * whole policy, so an unchanged list is not sent for an account that somebody has restricted.
+ * whole policy, so an unchanged list is sent only if the account is known to have all its rights.
  */
 async function updateAdditionalBuckets(
   ctx: RunContext,
@@ -196,13 +196,18 @@ async function updateAdditionalBuckets(
   if (additionalBuckets === undefined) return;
   await requireExtensionSupport(ctx, inputs);
   const { rights } = await inspectAccount(ctx, { ...olds, ...account, driver: inputs.driver });
-  if (!isUnchecked(rights) && rights.lost.length > 0 && !ctx.accesses.of(inputs).hasStaleBucketList) {
-    if (sameValue(inputs.additionalBuckets, olds.additionalBuckets)) {
-      warnOfLostRights(ctx, olds, rights.lost);
+  if ((isUnchecked(rights) || rights.lost.length > 0) && !ctx.accesses.of(inputs).hasStaleBucketList) {
+    if (sameValue(inputs.additionalBuckets, olds.additionalBuckets) && olds.__unconfirmedBuckets !== true) {
+      if (!isUnchecked(rights)) warnOfLostRights(ctx, olds, rights.lost);
       return;
     }
-    const text = `The change of its buckets ends these restrictions in the store: ${rights.lost.join("; ")}.`;
-    warnOfAccess(ctx, olds, "AccountChanged", text);
+    if (!isUnchecked(rights)) {
+      const text = `The change of its buckets ends these restrictions in the store: ${rights.lost.join("; ")}.`;
+      warnOfAccess(ctx, olds, "AccountChanged", text);
+    } else if (!rights.isPermanent) {
+      const text = `The change of its buckets ends any restriction in the store. Could not check the rights: ${rights.reason}`;
+      warnOfAccess(ctx, olds, "KeyUnverified", text);
+    }
   }
   try {
     await setAdditionalBuckets(ctx, inputs, account.accountId);

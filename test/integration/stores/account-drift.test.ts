@@ -234,6 +234,34 @@ for (const name of STORE_NAMES) {
       assert.doesNotMatch(stack.warnings.join(), /UntrackedKey/);
     });
 
+    it("returns no lost rights with an unchanged list of buckets if it cannot check them", async () => {
+      const flaky = await startStoreDriver(store, {
+        actionFor: ({ url }) => (url.includes("name=diagnostics") ? "refuse" : "pass"),
+      });
+      cleanup.unshift(() => flaky.stop());
+      const reference = (callTimeoutSeconds: number) => ({
+        driver: driverReference(flaky.endpoint, { driverName: "s3.pulumi-cosi.dev", callTimeoutSeconds }),
+      });
+      const additionalBuckets = [{ bucketName: "other", bucketId: "other" }];
+      const stack = await deploy("unchecked", { ...reference(60), additionalBuckets });
+      const key = accountOf(stack);
+      await s3Client(key).putObject({ Bucket: "unchecked", Key: "seed", Body: "seed" });
+      await swapRights(store, key, "other");
+      await stack.refresh();
+      await stack.up();
+      // The driver's own policy now has the restriction. The check fails at a second policy.
+      const policyName = `${key.accessKeyId},diagnostics`;
+      const query = { policyName, userOrGroup: key.accessKeyId, isGroup: "false" };
+      await adminClient(store, "minio")("PUT", "set-user-or-group-policy", query);
+      await stack.up(reference(61));
+      assert.deepEqual(await objectPermissions(key), ["list", "get"]);
+
+      await stack.up({ additionalBuckets: undefined });
+      assertCode(stack.warnings.join(), "KeyUnverified", "ends any restriction");
+      await assertWorks(key);
+      await assertDenied({ ...key, bucket: "other" });
+    });
+
     it("repairs a key only once if the new one fails in the same way", async () => {
       const stack = await deploy("pooled");
       const { accountId } = accountOf(stack);
