@@ -21,7 +21,7 @@ export function findingsOf(
     ...(observed ? [...ofUntracked(observed), ...ofRights(observed)] : []),
     ...ofUpdate(access),
     ...ofSchedule(status, now),
-    ...ofOldKeys(status.keys, now),
+    ...ofOldKeys(status.keys, Array.isArray(observed?.revoked), now),
   ];
 }
 
@@ -109,7 +109,8 @@ function ofSchedule({ rotatesAt }: Described, now: number): Finding[] {
   return [{ code: "overdue", summary: "overdue", message }];
 }
 
-function ofOldKeys(keys: readonly KeyStatus[], now: number): Finding[] {
+/** @param isInStore The store has confirmed that it has the keys. */
+function ofOldKeys(keys: readonly KeyStatus[], isInStore: boolean, now: number): Finding[] {
   const due = keys.filter(
     ({ role, overlapEndsAt }) => role === "waiting" && !(now < Date.parse(overlapEndsAt ?? "")),
   );
@@ -117,16 +118,16 @@ function ofOldKeys(keys: readonly KeyStatus[], now: number): Finding[] {
   return due.map((key) => {
     const alike = due.filter((other) => isUsed(other) === isUsed(key)).length;
     const summary = `${count(alike, "old key")} ${isUsed(key) ? "in use" : "to revoke"}`;
-    return { code: "old-key", summary, message: oldKeyMessage(key) };
+    return { code: "old-key", summary, message: oldKeyMessage(key, isInStore) };
   });
 }
 
-function oldKeyMessage({ replacedAt, holders }: KeyStatus): string {
+function oldKeyMessage({ replacedAt, holders }: KeyStatus, isInStore: boolean): string {
+  const state = isInStore ? "is still in the store" : "may still be valid";
   const key = `key from before ${dayOf(replacedAt)}`;
   if (holders === null)
-    return `The ${key} is still valid. Run \`pulumi up\`, which revokes it once no Pod uses it.`;
-  if (holders.length === 0)
-    return `The ${key} is still valid, and no Pod uses it. Run \`pulumi up\` to revoke it.`;
+    return `The ${key} ${state}. Run \`pulumi up\`, which revokes it once no Pod uses it.`;
+  if (holders.length === 0) return `The ${key} ${state}, and no Pod uses it. Run \`pulumi up\` to revoke it.`;
   const names = listed(holders.map(({ workload, namespace }) => workload.replace(" ", ` ${namespace}/`)));
   const [verb, pronoun] = holders.length === 1 ? ["uses", "it"] : ["use", "them"];
   return `${names} still ${verb} the ${key}. Restart ${pronoun}, then run \`pulumi up\`.`;

@@ -9,7 +9,7 @@ import type { Holder, KeyStatus } from "./report";
 import { shownText, type StoredAccess } from "./stored-access";
 
 export function keysOf({ entry, leftOvers }: StoredAccess, observed: Observation | undefined): KeyStatus[] {
-  const { key = "unknown", untracked = [], secret } = observed ?? {};
+  const { key = "unknown", untracked = [], revoked, secret } = observed ?? {};
   const holdersOfKey = (name: string) =>
     secret === undefined || isUnchecked(secret.holders) ? null : holdersOf(secret.holders.get(name) ?? []);
   const rotation = readRecord(entry.outputs["rotation"]);
@@ -20,6 +20,11 @@ export function keysOf({ entry, leftOvers }: StoredAccess, observed: Observation
   const replaced = leftOvers.filter(
     ({ outputs }) => !waiting.some(({ accountId }) => accountId === outputs["accountId"]),
   );
+  // The state lists a revoked key until the next update. It matters only while Pods hold it.
+  const remaining = waiting.filter(
+    ({ accountId, name }) =>
+      isUnchecked(revoked) || !revoked?.includes(accountId) || holdersOfKey(name)?.length,
+  );
   return [
     {
       role: "current",
@@ -28,7 +33,7 @@ export function keysOf({ entry, leftOvers }: StoredAccess, observed: Observation
       atStore: isUnchecked(key) ? "unknown" : key,
       holders: holdersOfKey(secret?.currentKey ?? ""),
     },
-    ...waiting.toReversed().map((old): KeyStatus => ({
+    ...remaining.toReversed().map((old): KeyStatus => ({
       role: "waiting",
       account: old.accountId,
       issuedAt: keyTimesOf(old).issuedAt,

@@ -1,13 +1,18 @@
 // The requests of `status`. All of them only read.
-import type { StoreScope } from "../../provider/driver/call/store-scope";
+import { storeScope, type StoreScope } from "../../provider/driver/call/store-scope";
 import { isUnchecked, type Unknown } from "../../provider/keys/lineage";
 import { observeSecret, type SecretObservation } from "../../provider/keys/observed-secret";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { objectBucketClaimKind } from "../../provider/models/objectbucket/kinds";
 import { bucketAccessKind, bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
-import { observeAccess, type AccessObservation } from "../../provider/resources/bucket-access/observation";
+import {
+  findRevoked,
+  observeAccess,
+  type AccessObservation,
+} from "../../provider/resources/bucket-access/observation";
 import { accountOf } from "../../provider/resources/bucket-access/replacement";
 import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
+import { accessGuard } from "../../provider/resources/bucket-access/store-record";
 import { accountOf as controlledAccountOf } from "../../provider/resources/controller/account";
 import type { ControlledOutputs } from "../../provider/resources/controller/state";
 import { tryStore } from "../../provider/resources/driver/store-presence";
@@ -26,6 +31,8 @@ import { WorkloadIndex } from "./workload-index";
 export interface Observation extends AccessObservation {
   /** Indices in the access's buckets, of which the main one is the first. */
   readonly missingBuckets: readonly number[] | Unknown;
+  /** The IDs of the waiting keys that the store no longer has. Absent if it was not asked. */
+  readonly revoked?: readonly string[] | Unknown;
   /** Absent if the access has no Secret. */
   readonly secret?: SecretObservation & {
     /** The name under which `holders` lists the current key. */
@@ -73,7 +80,12 @@ export class Observer {
       };
     }
     const observed = await observeAccess(this.ctx, outputs, this.resources);
-    return { ...observed, missingBuckets: await this.#missingBuckets(access) };
+    // An absent account means nothing unless this is the right store, which a result for the account proves.
+    const revoked =
+      isUnchecked(observed.key) && isUnchecked(observed.rights)
+        ? observed.key
+        : await storeScope.run(accessGuard(this.ctx).scopeOf(outputs), () => findRevoked(this.ctx, outputs));
+    return { ...observed, revoked, missingBuckets: await this.#missingBuckets(access) };
   }
 
   /** Asks on behalf of the account, whose record identifies the store even if the bucket is gone. */

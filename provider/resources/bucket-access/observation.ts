@@ -111,6 +111,18 @@ export async function findUntracked(
   return isUnchecked(current) ? current : compareLineage(known, current.accounts, stack);
 }
 
+/** The IDs of the waiting keys that the store no longer has. Call it in the store scope of the access. */
+export async function findRevoked(
+  ctx: RunContext,
+  access: AccessOutputs,
+): Promise<readonly string[] | Unknown> {
+  const accountIds = (access.retiredAccounts ?? []).map(({ accountId }) => accountId);
+  if (accountIds.length === 0) return [];
+  const found = await accountClient(ctx, access).listAccounts({ accountIds }).catch(toUnknown);
+  if (isUnchecked(found)) return found;
+  return accountIds.filter((id) => !found.accounts.some(({ accountId }) => accountId === id));
+}
+
 /** Reads one record. Returns `undefined` if the store has no such account. */
 export async function recordedLineage(
   ctx: RunContext,

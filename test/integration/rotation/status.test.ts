@@ -130,6 +130,23 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
     assert.equal(await verdict(), "0 ok");
   });
 
+  it("does not report a waiting key that is already revoked, nor call it valid without the store", async () => {
+    const overlapping = (trigger: number) => photos({ rotation: { trigger, overlapHours: 1 } });
+    await up(overlapping(1));
+    const { AWS_ACCESS_KEY_ID: accessKey = "" } = await secret();
+    await up(overlapping(2));
+    const ended = JSON.stringify(await state()).replace(/"since":"\d{4}/, '"since":"2020');
+    const later = (...args: string[]) =>
+      withEnvironment({ ...store().variables, ...cluster().variables }, () =>
+        runStatus(JSON.parse(ended) as object[], ...args),
+      );
+    assert.match((await later()).out, /is still in the store, and no Pod uses it/);
+    await admin()("DELETE", "remove-user", { accessKey });
+    const revoked = await later();
+    assert.deepEqual([revoked.code, rowOf(revoked, "photos")["STATUS"]], [0, "ok"]);
+    assert.match((await later("--offline")).out, /may still be valid/);
+  });
+
   for (const [summary, change] of Object.entries({
     "key dead": async () =>
       admin()("DELETE", "remove-user", { accessKey: (await secret())["AWS_ACCESS_KEY_ID"] ?? "" }),
