@@ -9,11 +9,11 @@ const introduction = `# Applications
 
 <!-- Generated from tools/applications/table.ts by \`npm run generate:applications\`. -->
 
-Each client below writes and reads with the Secret of an [AppBucket](app-bucket.md) and the settings shown here. Load the Secret with \`envFrom\`. Where an example uses \`$SECRET_DIR\`, also mount the Secret there. \`BUCKET_PREFIX\` is set only for a key with a \`prefix\`. For CloudNativePG, Loki, Thanos, Velero and Harbor, see the [recipes](recipes.md#operators-and-helm-charts).
+Each client below writes and reads with the Secret of an [AppBucket](app-bucket.md) and the settings shown here. Load the Secret with \`envFrom\`. Where an example uses \`$SECRET_DIR\`, also mount the Secret there. For CloudNativePG, Loki, Thanos, Velero and Harbor, see the [recipes](recipes.md#operators-and-helm-charts).
 
 The last two columns list the inputs that a [narrow key](least-privilege.md#narrow-keys) also needs. Every client can read with \`accessMode: "ro"\`.`;
 
-const program = `The declarations continue this program:
+const program = `A client needs no further inputs unless its section has a declaration. Those continue this program:
 
 \`\`\`ts
 import * as cosi from "pulumi-cosi";
@@ -50,10 +50,11 @@ function section({ name, title, inputs = {}, language, setup, write, read, note 
   const args = ["namespace", "driver", ...properties(inputs)];
   const inline = `{ ${args.join(", ")} }`;
   const literal = inline.length < 80 ? inline : `{\n${args.map((each) => `  ${each},\n`).join("")}}`;
+  const declaration = `\`\`\`ts\nnew cosi.AppBucket("${name}", ${literal});\n\`\`\``;
   const script = [setup, `# Write\n${write}\n# Read\n${read}`].filter((part) => part !== undefined);
   return [
     `## ${title}`,
-    `\`\`\`ts\nnew cosi.AppBucket("${name}", ${literal});\n\`\`\``,
+    ...(Object.keys(inputs).length === 0 ? [] : [declaration]),
     `\`\`\`${language}\n${script.join("\n")}\n\`\`\``,
     ...(note === undefined ? [] : [note]),
   ];
