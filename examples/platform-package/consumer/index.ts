@@ -1,4 +1,4 @@
-import { AppBucket, StoragePlatform, type Environment } from "@acme/platform-storage";
+import { AcmeAppBucket, StoragePlatform, type Environment } from "@acme/platform-storage";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { Driver } from "pulumi-cosi/core";
@@ -9,7 +9,7 @@ const shop = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" } });
 // The driver's endpoint comes from COSI_ENDPOINT.
 const platform = new StoragePlatform("storage", { environment, driver: new Driver("store", {}) });
 
-const photos = new AppBucket("photos", {
+const photos = new AcmeAppBucket("photos", {
   platform,
   team: "web",
   namespace: shop.metadata.name,

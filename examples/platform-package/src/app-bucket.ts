@@ -3,7 +3,7 @@ import { BucketAccess, BucketClaim } from "pulumi-cosi/objectstorage";
 import { claimName, environments, secretNames, type Size } from "./policy";
 import type { StoragePlatform } from "./storage-platform";
 
-export interface AppBucketArgs {
+export interface AcmeAppBucketArgs {
   readonly platform: StoragePlatform;
   /** The team that owns the data. */
   readonly team: string;
@@ -24,10 +24,10 @@ export interface AppBucketArgs {
  *
  * @example
  * ```ts
- * const photos = new AppBucket("photos", { platform, team: "shop", namespace: "shop" });
+ * const photos = new AcmeAppBucket("photos", { platform, team: "shop", namespace: "shop" });
  * ```
  */
-export class AppBucket extends pulumi.ComponentResource {
+export class AcmeAppBucket extends pulumi.ComponentResource {
   readonly claim: BucketClaim;
   readonly bucketId: pulumi.Output<string>;
   /** Name of the Secret for `envFrom`. Resolves once the Secret exists. */
@@ -35,8 +35,8 @@ export class AppBucket extends pulumi.ComponentResource {
   /** Name of the read-only Secret, if `readers` is set. */
   readonly readerSecretName: pulumi.Output<string> | undefined;
 
-  constructor(name: string, args: AppBucketArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("acme:storage:AppBucket", name, {}, opts);
+  constructor(name: string, args: AcmeAppBucketArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("acme:storage:AcmeAppBucket", name, {}, opts);
     const { platform, team, namespace, size = "small", readers = false } = args;
     const { protect } = environments[platform.environment];
 

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { Driver } from "pulumi-cosi/core";
-import { AppBucket, StoragePlatform, type AppBucketArgs, type Environment } from "../src";
+import { AcmeAppBucket, StoragePlatform, type AcmeAppBucketArgs, type Environment } from "../src";
 import { run, valueOf, type ProgramRun, type Registered } from "./program";
 
 /** Runs a team's program with the given arguments. */
 function program(
   environment: Environment,
-  args: Partial<AppBucketArgs> = {},
-): Promise<ProgramRun<AppBucket>> {
+  args: Partial<AcmeAppBucketArgs> = {},
+): Promise<ProgramRun<AcmeAppBucket>> {
   return run(() => {
     const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
     const platform = new StoragePlatform("storage", { environment, driver });
-    return new AppBucket("photos", { platform, team: "web", namespace: "shop", ...args });
+    return new AcmeAppBucket("photos", { platform, team: "web", namespace: "shop", ...args });
   });
 }
 
@@ -32,7 +32,7 @@ const secretsOf = (ran: ProgramRun<unknown>): string[] =>
     .map(({ inputs }) => `${String(inputs["namespace"])}/${String(inputs["name"])}`)
     .sort();
 
-describe("AppBucket", () => {
+describe("AcmeAppBucket", () => {
   it("keeps the data in production, and deletes it with the bucket in development", async () => {
     for (const [environment, policy] of [
       ["production", "Retain"],
@@ -52,7 +52,7 @@ describe("AppBucket", () => {
   });
 
   it("has the quota of its size", async () => {
-    const quotaOf = async (args: Partial<AppBucketArgs>): Promise<unknown> =>
+    const quotaOf = async (args: Partial<AcmeAppBucketArgs>): Promise<unknown> =>
       only(await program("development", args), "pulumi-nodejs:dynamic/cosi:Bucket").inputs["parameters"];
     assert.deepEqual(await quotaOf({}), { maxSize: "10G" });
     assert.deepEqual(await quotaOf({ size: "large" }), { maxSize: "1T", versioning: "true" });
