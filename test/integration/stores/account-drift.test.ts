@@ -262,6 +262,35 @@ for (const name of STORE_NAMES) {
       await assertDenied({ ...key, bucket: "other" });
     });
 
+    it("refreshes, rotates and destroys with an administrator that may not list accounts", async () => {
+      const limited = await administratorOf(store).createUser("unlisting", "unlisted");
+      const Statement = [
+        { Effect: "Allow", Action: ["s3:*"], Resource: ["arn:aws:s3:::*"] },
+        { Effect: "Allow", Action: ["admin:*"] },
+        { Effect: "Deny", Action: ["admin:ListUserPolicies", "admin:ListUsers"] },
+      ];
+      const policy = JSON.stringify({ Version: "2012-10-17", Statement });
+      await adminClient(store, "minio")("PUT", "add-canned-policy", { name: "unlisting" }, policy);
+      const unlisting = await startStoreDriver({ ...store, ...limited });
+      cleanup.unshift(() => unlisting.stop());
+      const stack = await deploy("unlisted", {
+        driver: driverReference(unlisting.endpoint, {
+          driverName: "s3.pulumi-cosi.dev",
+          callTimeoutSeconds: 60,
+        }),
+      });
+      const first = accountOf(stack);
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "KeyUnverified", "Could not look for keys");
+      assert.equal(await stack.hasChanges(), false);
+      await stack.up({ rotation: { trigger: 1 } });
+      await assertDenied(first);
+      await assertWorks(accountOf(stack));
+      await stack.destroy();
+      assertCode(stack.warnings.join(), "KeyUnverified", "Could not look for keys");
+      await assertDenied(accountOf(stack));
+    });
+
     it("repairs a key only once if the new one fails in the same way", async () => {
       const stack = await deploy("pooled");
       const { accountId } = accountOf(stack);

@@ -38,4 +38,29 @@ describe("additionalBuckets, on a fake store", () => {
     assert.deepEqual(await permitted(list("logs")), ["photos", "logs"]);
     assert.deepEqual(await permitted({ additionalBuckets: undefined }), ["photos"]);
   });
+
+  it("keeps a restriction, rotates and destroys, although this driver has no AccountService", async () => {
+    const { store, reference } = driver;
+    for (const name of ["main", "extra"]) store.buckets.set(name, { isVersioned: false, keys: [] });
+    const users = [...store.users.keys()];
+    const stack = new AccessStack({
+      driver: reference,
+      logicalName: "older",
+      bucketName: "main",
+      bucketId: "main",
+      additionalBuckets: [{ bucketName: "extra", bucketId: "extra" }],
+    });
+    await stack.up();
+    await stack.refresh();
+    assert.deepEqual([stack.warnings, await stack.hasChanges()], [[], false]);
+
+    const { policies } = store.users.get(String(stack.outputs["accountId"])) ?? assert.fail();
+    policies.clear();
+    await stack.up({ driver: { ...reference, callTimeoutSeconds: 31 } });
+    assert.equal(policies.size, 0);
+
+    await stack.up({ rotation: { trigger: 1 } });
+    await stack.destroy();
+    assert.deepEqual([stack.warnings, [...store.users.keys()]], [[], users]);
+  });
 });
