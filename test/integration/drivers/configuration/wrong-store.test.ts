@@ -251,14 +251,21 @@ describe("the store of a resource", function () {
           }));
       }
 
-      for (const check of ["dead", "unknown", "disabled"]) {
-        it(`[DATA-014] reverts a move with a working key, and names the other, if the check says ${check}`, () =>
+      for (const check of ["dead", "unknown", "disabled", "unsupported"]) {
+        it(`[DATA-014] reverts a move with a working key, and names the other, if the check is ${check}`, () =>
           run({}, async () => {
             const name = `reverted-${check}`;
             const proxy = await started(startFaultProxy(home.endpoint));
-            const inputs = (store: LocalStore) => accessInputs(name, typed(store));
+            // No account of a 2020 contract is compared or repaired.
+            const isJuly = check === "unsupported";
+            const july = isJuly && { contract: "cosi-2020-07", driverName: `cosi/${identity.driverName}` };
+            const driver = (store: LocalStore) => ({ ...typed(store), ...july });
             const first = { ...home, endpoint: proxy.endpoint };
-            await create(bucketInputs(name, typed(first)));
+            const { bucketInfo } = await create({
+              ...bucketInputs(name, driver(first)),
+              ...(isJuly && { protocol: "S3" }),
+            });
+            const inputs = (store: LocalStore) => ({ ...accessInputs(name, driver(store)), bucketInfo });
             let { outputs } = await access.create(inputs(first));
             const old = { ...keyOf(outputs), accountId: String(outputs["accountId"]) };
             await copy(name);
