@@ -16,6 +16,7 @@ import { PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin"
 import { PluginProcess } from "../../../provider/plugin/support/plugin-process";
 import { RecordingEngine } from "../../../provider/plugin/support/recording-engine";
 import { CertificateAuthority } from "../../../support/certificate-authority";
+import { rowOf, runStatus } from "../../../support/cli/status";
 import { assertCode } from "../../../support/errors";
 import { FakeKubelet } from "../../../support/fake-kubelet";
 import { PostgresContents } from "../../../support/drivers/postgres-query";
@@ -185,6 +186,40 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       await destroy();
     });
 
+    it("revokes an older login that a restore has revived", async () => {
+      await run(driver());
+      const { login } = await secret();
+      const [{ record } = {}] = await admin.query(
+        `SELECT quote_literal(shobj_description(oid, 'pg_authid')) AS record FROM pg_roles WHERE rolname = '${login.user}'`,
+      );
+      await run(driver(), { trigger: 2 });
+      await admin.queryAs(
+        { ...manager, database: "postgres" },
+        `CREATE ROLE "${login.user}" LOGIN PASSWORD '${login.password}'
+          IN ROLE "${deploymentRoles(postgresDriverName, login.database).admin}";
+          GRANT "${login.user}" TO manager;
+          COMMENT ON ROLE "${login.user}" IS ${String(record)}`,
+      );
+      assert.equal(await admin.errorCodeOf(login), undefined);
+      assertCode(await refreshed(2), "UntrackedKey", login.user, "earlier key");
+      assert.equal(await admin.errorCodeOf(login), "28P01");
+      assert.equal(await admin.errorCodeOf((await secret()).login), undefined);
+      await destroy();
+    });
+
+    it("leaves a login that pg_hba.conf rejects unknown, and the exit code of status at 0", async () => {
+      await run(driver());
+      const { login } = await secret();
+      const status = await admin.rejecting(login, async () => {
+        assert.equal(await refreshed(), "");
+        return runStatus(await stack.state());
+      });
+      assert.deepEqual([status.code, rowOf(status, "orders")["STATUS"]], [0, "unknown"], status.out);
+      assert.match(status.out, /Cannot check key: .*pg_hba.conf/);
+      assert.deepEqual((await secret()).login, login);
+      await destroy();
+    });
+
     it("finds the login of a later rotation in an older state, and destroys it without a refresh", async () => {
       await run(driver());
       await stack.state();
@@ -194,6 +229,7 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       const { login } = await secret();
       await importOlder();
       assertCode(await run(driver(), { command: "refresh" }), "UntrackedKey", login.user, "later key");
+      assert.ok((await stack.state()).some(({ outputs }) => decodeState(outputs)["schemaVersion"] === 2));
       await importOlder();
       await destroy();
     });
