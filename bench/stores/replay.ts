@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { encryptBody } from "../../drivers/s3/backends/minio/encryption";
 import type { StoreRequest } from "../../test/drivers/s3/support/fake-store";
+import { directFetch } from "../../tools/local/direct-fetch";
 import type { LocalStore } from "../../tools/local/store-access";
 import { s3Client } from "../../tools/local/stores/clients";
 
@@ -29,7 +30,7 @@ export function replayer(
       : Buffer.from(text);
     const init = { method, body: body.length === 0 ? null : body };
     if (store.admin !== undefined)
-      return fetch(url, { ...init, headers: { authorization: `Bearer ${store.admin.token}` } });
+      return directFetch(url, { ...init, headers: { authorization: `Bearer ${store.admin.token}` } });
     const { protocol, hostname, host, pathname: path, searchParams } = url;
     const content =
       action === undefined
@@ -49,7 +50,7 @@ export function replayer(
       },
       { signingService: action === undefined ? "s3" : "iam" },
     );
-    return fetch(url, { ...init, headers });
+    return directFetch(url, { ...init, headers });
   }
 
   return async (name) => {

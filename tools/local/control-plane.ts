@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { provideTool } from "../toolchain/toolchain";
 import { CertificateAuthority } from "../../test/support/certificate-authority";
 import type { ControlPlane } from "./control-plane-access";
+import { directFetch } from "./direct-fetch";
 import { withFreePorts } from "./free-ports";
 import { givenControlPlane } from "./given-control-plane";
 import { startProcess, type ManagedProcess } from "./managed-process";
@@ -132,7 +133,7 @@ async function startEtcd(folder: string, url: string, peerUrl: string): Promise<
       "--unsafe-no-fsync",
     ],
     folder,
-    ready: async () => (await fetch(`${url}/health`)).ok,
+    ready: async () => (await directFetch(`${url}/health`)).ok,
   });
 }
 

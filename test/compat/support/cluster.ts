@@ -9,6 +9,7 @@ import {
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
 import { startLocalControlPlane, type LocalControlPlane } from "../../../tools/local/control-plane";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { ctx } from "../../support/run";
 import { TokenIssuer } from "../../support/stores/token-issuer";
 
@@ -102,7 +103,7 @@ export class Cluster {
 
   async #etcd(method: string, request: object): Promise<unknown> {
     const body = JSON.stringify(request);
-    const response = await fetch(`${this.plane.etcdUrl}/v3/kv/${method}`, { method: "POST", body });
+    const response = await directFetch(`${this.plane.etcdUrl}/v3/kv/${method}`, { method: "POST", body });
     const text = await response.text();
     if (!response.ok) throw new Error(`etcd rejected the ${method} ${body}: ${text}`);
     return JSON.parse(text);

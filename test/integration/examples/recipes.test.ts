@@ -5,6 +5,7 @@ import * as path from "node:path";
 import type { S3 } from "@aws-sdk/client-s3";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../provider/kubernetes/object";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { storeCredentials, withEndpoint } from "../../../tools/local/example-store";
 import { startLocalStore } from "../../../tools/local/store";
 import { driverEnvironment } from "../../../tools/local/store-access";
@@ -137,16 +138,18 @@ describe("docs/recipes.md", function () {
     const url = await presign("PUT", "incoming/cat.jpg");
     const allowedOrigin = async (origin: string) => {
       const headers = { origin, "access-control-request-method": "PUT" };
-      return (await fetch(url, { method: "OPTIONS", headers })).headers.get("access-control-allow-origin");
+      return (await directFetch(url, { method: "OPTIONS", headers })).headers.get(
+        "access-control-allow-origin",
+      );
     };
     assert.equal(await allowedOrigin("https://shop.example.org"), "https://shop.example.org");
     assert.equal(await allowedOrigin("https://other.example.org"), null);
 
     const upload = { method: "PUT", body: "meow" };
-    assert.equal((await fetch(url, upload)).status, 200);
+    assert.equal((await directFetch(url, upload)).status, 200);
     assert.equal(await textOf(reader, { Bucket, Key: "incoming/cat.jpg" }), "meow");
-    assert.equal((await fetch(await presign("PUT", "cat.jpg"), upload)).status, 403);
-    assert.equal((await fetch(await presign("GET", "incoming/cat.jpg"))).status, 403);
+    assert.equal((await directFetch(await presign("PUT", "cat.jpg"), upload)).status, 403);
+    assert.equal((await directFetch(await presign("GET", "incoming/cat.jpg"))).status, 403);
   }
 
   it("limits a browser's presigned upload to the origin and the prefix on MinIO", () =>
@@ -159,9 +162,9 @@ describe("docs/recipes.md", function () {
     const { s3, key, Bucket } = await workload("assets");
     await s3.putObject({ Bucket, Key: "logo.svg", Body: "<svg/>" });
     const url = `${key.endpoint}/${Bucket}`;
-    assert.equal(await (await fetch(`${url}/logo.svg`)).text(), "<svg/>");
-    assert.equal((await fetch(url)).status, 403);
-    assert.equal((await fetch(`${url}/logo.svg`, { method: "PUT", body: "defaced" })).status, 403);
+    assert.equal(await (await directFetch(`${url}/logo.svg`)).text(), "<svg/>");
+    assert.equal((await directFetch(url)).status, 403);
+    assert.equal((await directFetch(`${url}/logo.svg`, { method: "PUT", body: "defaced" })).status, 403);
   });
 
   it("takes over existing buckets without changing or deleting them", async () => {

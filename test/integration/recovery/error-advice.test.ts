@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { AppStack } from "../../support/recovery/advice/app-stack";
 import { bucket, database, request, type Kind, type Server } from "../../support/recovery/advice/servers";
 import { assertCode } from "../../support/errors";
@@ -343,9 +344,9 @@ describe("following an error's advice, with a simulated engine", function () {
         const url = `${(await other.secret())["S3_ENDPOINT_URL"] ?? ""}/photos/orders`;
         const args = { ...adopted, settings: { publicRead: true } };
         await app.fails(args, "DataProtected", advice);
-        assert.equal((await fetch(url)).status, 403);
+        assert.equal((await directFetch(url)).status, 403);
         await app.up({ ...args, ...unprotected });
-        assert.equal((await fetch(url)).status, 200);
+        assert.equal((await directFetch(url)).status, 200);
         await app.assertApplication("has its data");
         await app.up(null, destroy);
         await other.assertApplication("has its data");

@@ -6,6 +6,7 @@ import { status } from "@grpc/grpc-js";
 import { encodeRecord } from "../../../drivers/s3/backends/record-text";
 import { accountUserName } from "../../../drivers/s3/core/user-names";
 import type { Settings } from "../../../provider/contracts/extension/settings";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { STORE_NAMES } from "../../../tools/local/store";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
@@ -202,7 +203,7 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
       const object = { Bucket: inputs.name, Key: "seed" };
       const { outputs } = await bucket.create(program(driver, inputs, { publicRead: true }));
       await s3Client(await driver.grant(inputs.name, "publisher")).putObject({ ...object, Body: "data" });
-      const anonymous = async () => (await fetch(`${store.endpoint}/${inputs.name}/seed`)).status;
+      const anonymous = async () => (await directFetch(`${store.endpoint}/${inputs.name}/seed`)).status;
       assert.equal(await anonymous(), 200);
       beginRun();
       assert.deepEqual(await printed(() => bucket.read(outputs)), []);

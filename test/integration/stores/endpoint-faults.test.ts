@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { withFreePorts } from "../../../tools/local/free-ports";
 import { startLocalStore } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
@@ -48,7 +49,7 @@ describe("a wrong store endpoint", function () {
       });
       minio = await skipIfUnavailable(this, "minio", started);
       // The console listens after the API.
-      while (!(await fetch(consoleUrl).catch(() => undefined)))
+      while (!(await directFetch(consoleUrl).catch(() => undefined)))
         await new Promise((next) => setTimeout(next, 100));
     });
     after(() => minio?.stop());

@@ -7,6 +7,7 @@ import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import type { S3 } from "@aws-sdk/client-s3";
 import type { Settings } from "../../../provider/contracts/extension/settings";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { STORE_NAMES, startLocalStore } from "../../../tools/local/store";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
@@ -58,7 +59,7 @@ async function send(
   const type = `application/${method === "POST" ? "x-www-form-urlencoded" : "xml"}`;
   const request = { method, protocol, hostname, path, query, headers: { host, "content-type": type }, body };
   const { headers } = await (await s3Client(store).config.signer()).sign(request);
-  const response = await fetch(`${store.endpoint}${path}?${new URLSearchParams(query).toString()}`, {
+  const response = await directFetch(`${store.endpoint}${path}?${new URLSearchParams(query).toString()}`, {
     method,
     headers,
     body,

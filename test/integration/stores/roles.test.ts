@@ -6,6 +6,7 @@ import { unlessGone } from "../../../drivers/s3/core/store-error";
 import { accountRoleName } from "../../../drivers/s3/core/user-names";
 import { AuthenticationType } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { bundledDriverName } from "../../../provider/contracts/driver-name";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { STORE_NAMES } from "../../../tools/local/store";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { adminClient, iamClient } from "../../../tools/local/stores/clients";
@@ -371,7 +372,7 @@ describe("access for a ServiceAccount", function () {
         const { headers } = await (
           await s3.config.signer()
         ).sign({ ...request, protocol, hostname, headers: { host } });
-        const response = await fetch(store.endpoint + request.path, { ...request, headers });
+        const response = await directFetch(store.endpoint + request.path, { ...request, headers });
         assert.match(await response.text(), /"AccessDenied"/);
         await revoke(role);
       });

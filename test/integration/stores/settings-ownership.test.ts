@@ -3,6 +3,7 @@ import type { S3 } from "@aws-sdk/client-s3";
 import type { Settings } from "../../../provider/contracts/extension/settings";
 import { isSecretOutput } from "../../../provider/util/values";
 import { ownerOf } from "../../../provider/contracts/metadata";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { assertCode } from "../../support/errors";
@@ -322,7 +323,7 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
     it("is named with the settings that stay after its id is corrected, and the advice removes them [DATA-013]", async () => {
       await s3.createBucket({ Bucket });
       await s3.putObject({ Bucket, Key: "photo", Body: "data" });
-      const anonymousRead = async () => (await fetch(`${store.endpoint}/${Bucket}/photo`)).status;
+      const anonymousRead = async () => (await directFetch(`${store.endpoint}/${Bucket}/photo`)).status;
       const settings = { lifecycleRules, policy, tags: {} };
       const [wrong] = await apply(undefined, adopter(settings));
       beginRun();

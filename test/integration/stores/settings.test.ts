@@ -6,6 +6,7 @@ import { PutBucketLifecycleConfigurationCommand } from "@aws-sdk/client-s3";
 import { extensionClient } from "../../../provider/contracts/extension/client";
 import type { Settings } from "../../../provider/contracts/extension/settings";
 import { connect } from "../../../provider/resources/driver/driver-reference";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { STORE_NAMES, type StoreName } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
@@ -365,7 +366,10 @@ for (const storeName of STORE_NAMES) {
       });
       const allowed = async (from: string) => {
         const headers = { origin: from, "access-control-request-method": "PUT" };
-        const response = await fetch(`${store.endpoint}/${name}/upload`, { method: "OPTIONS", headers });
+        const response = await directFetch(`${store.endpoint}/${name}/upload`, {
+          method: "OPTIONS",
+          headers,
+        });
         return response.ok && response.headers.get("access-control-allow-origin");
       };
 
@@ -419,7 +423,7 @@ for (const storeName of STORE_NAMES) {
         // A reused connection can be reset after a denied request, and fetch does not retry.
         const headers = { connection: "close" };
         const status = async (path: string, method = "GET") =>
-          (await fetch(`${store.endpoint}/${name}${path}`, { method, headers })).status;
+          (await directFetch(`${store.endpoint}/${name}${path}`, { method, headers })).status;
         assert.deepEqual(
           [await status("/a"), await status("/private/a"), await status("/"), await status("/b", "PUT")],
           [200, 403, 403, 403],

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { assertCode } from "../../support/errors";
 import { expiringObjects, seedObjects } from "../../support/sequences/stores/test-store";
 import { useSimulatedStack } from "../../support/simulated-stack";
@@ -17,7 +18,7 @@ describe("dropping publicRead beside a rejected setting, on a store without tags
     },
   ];
   const anonymousRead = async () =>
-    (await fetch(`${store().server.endpoint}/photos/${seedObjects[0]}`, { method: "HEAD" })).status;
+    (await directFetch(`${store().server.endpoint}/photos/${seedObjects[0]}`, { method: "HEAD" })).status;
   const expiring = async () => expiringObjects(await store().view("photos"));
 
   async function publish(program: Parameters<typeof up>[0]): Promise<void> {

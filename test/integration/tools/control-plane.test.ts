@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
+import { directFetch } from "../../../tools/local/direct-fetch";
 
 const START_TIMEOUT_MS = 120_000;
 
@@ -110,7 +111,7 @@ describe("a control plane", function () {
   it("stops responding and leaves no files after it is stopped", async () => {
     const { kubeconfig, server, stop } = plane(1);
     await stop();
-    await assert.rejects(fetch(`${server}/readyz`), (error) => {
+    await assert.rejects(directFetch(`${server}/readyz`), (error) => {
       assert.ok(error instanceof Error && error.cause instanceof Error && "code" in error.cause);
       assert.equal(error.cause.code, "ECONNREFUSED");
       return true;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import * as path from "node:path";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { requireNode } from "../../../tools/local/node/node";
 import { storeTools, toolsOfDemo } from "../../../tools/setup/required-tools";
 import { providedToolsVariable } from "../../../tools/toolchain/inside-tests";
@@ -115,7 +116,7 @@ describe("npm run demo", function () {
     assert.equal(code, 130, text);
     const server = /^aws --endpoint-url (\S+) s3 ls$/m.exec(text)?.[1];
     assert.ok(server !== undefined);
-    await assert.rejects(fetch(server), "the store has ended");
+    await assert.rejects(directFetch(server), "the store has ended");
     assert.match(text, /^export PULUMI_BACKEND_URL='file:/m);
   });
 

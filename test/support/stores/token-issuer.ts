@@ -7,6 +7,7 @@ import { request } from "node:https";
 import { json } from "node:stream/consumers";
 import { S3 } from "@aws-sdk/client-s3";
 import { startLocalControlPlane, type LocalControlPlane } from "../../../tools/local/control-plane";
+import { directFetch } from "../../../tools/local/direct-fetch";
 import { startLocalStore, type StoreName } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { adminClient, iamClient } from "../../../tools/local/stores/clients";
@@ -108,7 +109,7 @@ export async function openSession(
     WebIdentityToken: token,
     ...more,
   });
-  const response = await fetch(stsEndpoint, { method: "POST", body });
+  const response = await directFetch(stsEndpoint, { method: "POST", body });
   const text = await response.text();
   if (response.status === 400 || response.status === 403) return undefined;
   const field = (name: string) => new RegExp(`<${name}>([^<]+)<`).exec(text)?.[1] ?? assert.fail(text);

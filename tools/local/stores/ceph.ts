@@ -6,6 +6,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
+import { directFetch } from "../direct-fetch";
 import { provideCeph, type CephRelease } from "./ceph-programs";
 import type { StoreRecipe } from "./recipe";
 
@@ -70,7 +71,7 @@ export const ceph = (release: CephRelease): StoreRecipe => ({
     await run("ceph", "osd", "new", osd);
     await run("ceph-osd", "-i", "0", "--mkfs", "--osd-uuid", osd);
     await serve("ceph-osd", ["-i", "0"]);
-    await serve("radosgw", ["-n", "client.rgw"], async () => (await fetch(access.endpoint)).ok);
+    await serve("radosgw", ["-n", "client.rgw"], async () => (await directFetch(access.endpoint)).ok);
     await run(
       "radosgw-admin",
       "user",

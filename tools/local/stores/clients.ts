@@ -1,6 +1,7 @@
 import { IAM } from "@aws-sdk/client-iam";
 import { S3 } from "@aws-sdk/client-s3";
 
+import { directFetch } from "../direct-fetch";
 import type { StoreAccess } from "../store-access";
 
 export function s3Client(access: StoreAccess): S3 {
@@ -33,7 +34,7 @@ export function adminClient(access: StoreAccess, backend: "minio" | "ceph"): Adm
       await signer
     ).sign({ method, protocol, hostname, path, query, headers: { host }, body });
     const url = `${access.endpoint}${path}?${new URLSearchParams(query).toString()}`;
-    const response = await fetch(url, { method, headers, body: body ?? null });
+    const response = await directFetch(url, { method, headers, body: body ?? null });
     const text = await response.text();
     if (!response.ok) throw new Error(`${method} ${path} failed with status ${response.status}: ${text}`);
     return text;

@@ -3,6 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 import { provideTool } from "../../toolchain/toolchain";
+import { directFetch } from "../direct-fetch";
 import type { AdminAccess, StoreAccess } from "../store-access";
 import type { StoreRecipe } from "./recipe";
 
@@ -50,7 +51,7 @@ export const garage: StoreRecipe = {
       args: ["-c", config, "server"],
       env: { HOME: folder, RUST_LOG: "warn" },
       ready: async () =>
-        (await nodes()).length > 0 && (await fetch(access.endpoint, { method: "HEAD" })).status < 500,
+        (await nodes()).length > 0 && (await directFetch(access.endpoint, { method: "HEAD" })).status < 500,
     });
     const roles = (await nodes()).map(({ id }) => ({ id, zone: "local", capacity: 2 ** 30, tags: [] }));
     await garageCall(admin, "UpdateClusterLayout", { roles });
@@ -75,7 +76,7 @@ export const garage: StoreRecipe = {
  * @param call - The operation and its query, such as `GetBucketInfo?globalAlias=photos`.
  */
 export async function garageCall<T>(admin: AdminAccess, call: string, body?: object): Promise<T> {
-  const response = await fetch(`${admin.endpoint}/v2/${call}`, {
+  const response = await directFetch(`${admin.endpoint}/v2/${call}`, {
     method: /^(Get|List)/.test(call) ? "GET" : "POST",
     headers: { authorization: `Bearer ${admin.token}` },
     body: body === undefined ? null : JSON.stringify(body),

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 
 import { provideTool } from "../../toolchain/toolchain";
+import { directFetch } from "../direct-fetch";
 import type { StoreRecipe } from "./recipe";
 
 export const minio: StoreRecipe = {
@@ -23,7 +24,7 @@ export const minio: StoreRecipe = {
         MINIO_CALLHOME_ENABLE: "off",
         MINIO_BROWSER: "off",
       },
-      ready: async () => (await fetch(`${access.endpoint}/minio/health/cluster`)).ok,
+      ready: async () => (await directFetch(`${access.endpoint}/minio/health/cluster`)).ok,
     });
     return { version };
   },

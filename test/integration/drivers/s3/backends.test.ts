@@ -6,6 +6,7 @@ import type { StoreConfig } from "../../../../drivers/s3/config";
 import { createDriver, type Driver } from "../../../../drivers/s3/core/driver";
 import { RecentWrites } from "../../../../drivers/s3/core/recent-writes";
 import { isRejection, kindOf, reasonOf } from "../../../../drivers/s3/core/store-error";
+import { directFetch } from "../../../../tools/local/direct-fetch";
 import type { LocalStore } from "../../../../tools/local/store-access";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
 
@@ -200,7 +201,7 @@ for (const [name, unsupported] of STORES) {
         const s3 = await client(isCoarse ? "wo" : "rw");
         await s3.putObject({ Bucket, Key: "a", Body: "a" });
         const anonymousRead = async () =>
-          (await fetch(`${store.endpoint}/${Bucket}/a`, { method: "HEAD" })).status;
+          (await directFetch(`${store.endpoint}/${Bucket}/a`, { method: "HEAD" })).status;
         assert.equal(await anonymousRead(), 200);
         await create({ bucketPolicy: "" });
         assert.equal(await anonymousRead(), 403);

@@ -10,6 +10,7 @@ import {
   type S3Client,
 } from "@aws-sdk/client-s3";
 import assert from "node:assert/strict";
+import { directFetch } from "../../../../tools/local/direct-fetch";
 import { ControllerClient } from "../../../drivers/s3/support/controller-client";
 import { type DriverClient, type Params, refusal } from "../../../drivers/s3/support/driver-client";
 import type { StoreRequest } from "../../../drivers/s3/support/fake-store";
@@ -112,7 +113,7 @@ describe("ObjectBucketClaim settings, with the S3 driver on a real store", funct
         Contents.map(({ Key }) => Key),
         ["mine", owner.name],
       );
-      const open = await fetch(`${fixture.store.endpoint}/${bucket}/mine`);
+      const open = await directFetch(`${fixture.store.endpoint}/${bucket}/mine`);
       assert.equal(await open.text(), "text", "the policy opens the bucket");
     });
 

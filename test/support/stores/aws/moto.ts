@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { provideMoto } from "../../../../tools/languages/provide-packages";
+import { directFetch } from "../../../../tools/local/direct-fetch";
 import { withFreePorts } from "../../../../tools/local/free-ports";
 import { startProcess } from "../../../../tools/local/managed-process";
 import { createRunFolder } from "../../../../tools/local/run-folder";
@@ -31,7 +32,7 @@ export async function startMoto(region: string): Promise<Moto> {
       env: { HOME: folder.path, AWS_EC2_METADATA_DISABLED: "true" },
       folder: folder.path,
       stopSignal: "SIGKILL",
-      ready: async () => (await fetch(`${endpoint}/moto-api/data.json`)).ok,
+      ready: async () => (await directFetch(`${endpoint}/moto-api/data.json`)).ok,
     }).catch(async (error: unknown) => {
       await folder.remove();
       throw error;
@@ -44,7 +45,7 @@ export async function startMoto(region: string): Promise<Moto> {
       return { accessKeyId: key?.AccessKeyId ?? "", secretAccessKey: key?.SecretAccessKey ?? "" };
     }
     const [administrator, driverKey] = [await createUser("administrator"), await createUser("driver")];
-    assert.ok((await fetch(`${endpoint}/moto-api/reset-auth`, { method: "POST", body: "0" })).ok);
+    assert.ok((await directFetch(`${endpoint}/moto-api/reset-auth`, { method: "POST", body: "0" })).ok);
     return {
       ...administrator,
       driverKey,

@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { provideAzurite } from "../../../../tools/azurite/provide-azurite";
+import { directFetch } from "../../../../tools/local/direct-fetch";
 import { freePorts } from "../../../../tools/local/free-ports";
 import { startProcess } from "../../../../tools/local/managed-process";
 
@@ -59,7 +60,7 @@ export async function startAzurite(): Promise<Azurite> {
     env: { HOME: folder, AZURITE_ACCOUNTS: `${account}:${key}` },
     cwd: folder,
     folder,
-    ready: async () => (await fetch(endpoint)).status < 500,
+    ready: async () => (await directFetch(endpoint)).status < 500,
   });
   const credential = new sdk.StorageSharedKeyCredential(account, key);
   return {
