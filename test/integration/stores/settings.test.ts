@@ -12,6 +12,7 @@ import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { CEPH_KMS_KEY } from "../../../tools/local/stores/ceph";
 import { s3Client } from "../../../tools/local/stores/clients";
+import { garageCall } from "../../../tools/local/stores/garage";
 import type { FaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
@@ -226,10 +227,18 @@ for (const storeName of STORE_NAMES) {
       bucketLifecycle: JSON.stringify({ Rules: [{ Status: "Enabled", Expiration: { Days: 1 }, ...rule }] }),
     });
 
-    /** The rules as the store returns them. Garage's administrator has no key for the driver's buckets. */
+    /** The rules as the store returns them. Garage 2.5 shows them only to a key that owns the bucket. */
     async function storedRules() {
-      const s3 = s3Client(storeName === "garage" ? await server.grant(name, name) : store);
-      return (await s3.getBucketLifecycleConfiguration({ Bucket: name })).Rules ?? [];
+      const { admin, accessKeyId } = store;
+      if (admin !== undefined) {
+        const { id: bucketId } = await garageCall<{ id: string }>(admin, `GetBucketInfo?globalAlias=${name}`);
+        await garageCall(admin, "AllowBucketKey", {
+          bucketId,
+          accessKeyId,
+          permissions: { read: true, owner: true },
+        });
+      }
+      return (await s3Client(store).getBucketLifecycleConfiguration({ Bucket: name })).Rules ?? [];
     }
 
     it("keeps the prefix of a bucketLifecycle rule that has no filter [DATA-012]", async () => {
