@@ -58,7 +58,8 @@ export function replayer(
     const adapt = (text: string) =>
       [...replacements].reduce((result, [from, to]) => result.replace(from, to), text);
     for (const request of requests) {
-      const url = new URL(adapt(request.url), store.admin?.endpoint ?? store.endpoint);
+      const ownPort = request.action === undefined ? store.admin?.endpoint : store.iamEndpoint;
+      const url = new URL(adapt(request.url), ownPort ?? store.endpoint);
       const response = await send(request, url, adapt(request.body));
       const text = await response.text();
       const operation = request.action ?? `${request.method} ${url.pathname}`;

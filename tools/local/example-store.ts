@@ -24,11 +24,13 @@ export function withEndpoint(program: string, { endpoint }: StoreAccess): string
   return program.replaceAll(/https:\/\/(?:s3|minio)\.example\.com/g, endpoint);
 }
 
-/** Adds the `s3` inputs that a TypeScript example omits: the region, Garage's admin API, and the address for a workload on this machine. */
-export function withStoreInputs(program: string, { endpoint, region, admin }: ExampleStore): string {
+/** Adds the `s3` inputs that a TypeScript example omits: the region, a separate admin or IAM API, and the address for a workload on this machine. */
+export function withStoreInputs(program: string, store: ExampleStore): string {
+  const { endpoint, region, admin, iamEndpoint } = store;
   const garage = admin === undefined ? "" : `adminEndpoint: "${admin.endpoint}", `;
+  const iam = iamEndpoint === undefined ? "" : `iamEndpoint: "${iamEndpoint}", `;
   return program.replace(
     "credentialsFromEnv:",
-    `region: "${region}", clientEndpoint: "${endpoint}", ${garage}$&`,
+    `region: "${region}", clientEndpoint: "${endpoint}", ${garage}${iam}$&`,
   );
 }

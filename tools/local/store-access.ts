@@ -2,6 +2,8 @@
 export interface StoreAccess {
   /** URL; buckets are addressed by path. */
   readonly endpoint: string;
+  /** Only if the IAM API has its own port. */
+  readonly iamEndpoint?: string;
   readonly region: string;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
@@ -49,6 +51,7 @@ export function driverEnvironment(
   return {
     AWS_REGION: store.region,
     S3_DRIVER_S3_ENDPOINT: store.endpoint,
+    ...(store.iamEndpoint !== undefined && { S3_DRIVER_IAM_ENDPOINT: store.iamEndpoint }),
     ...(store.admin === undefined
       ? { AWS_ACCESS_KEY_ID: store.accessKeyId, AWS_SECRET_ACCESS_KEY: store.secretAccessKey }
       : { S3_DRIVER_ADMIN_ENDPOINT: store.admin.endpoint, S3_DRIVER_ADMIN_TOKEN: store.admin.token }),

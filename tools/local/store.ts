@@ -10,7 +10,9 @@ import type { LocalStore, Store, StoreAccess } from "./store-access";
 import { ceph } from "./stores/ceph";
 import { garage } from "./stores/garage";
 import { minio } from "./stores/minio";
+import { rustfs } from "./stores/rustfs";
 import { seaweedfs, seaweedfs418 } from "./stores/seaweedfs";
+import { versitygw } from "./stores/versitygw";
 
 const RECIPES = {
   seaweedfs,
@@ -20,6 +22,8 @@ const RECIPES = {
   ceph: ceph("ceph"),
   "ceph-18": ceph("ceph-18"),
   "ceph-20": ceph("ceph-20"),
+  versitygw,
+  rustfs,
 };
 
 export type StoreName = keyof typeof RECIPES;

@@ -9,6 +9,7 @@ import {
 import { provideContainerRuntime } from "../local/node/runtime-programs";
 import { providePgBouncer } from "../local/pgbouncer";
 import { isCephRelease, provideCeph } from "../local/stores/ceph-programs";
+import { provideRustfs } from "../local/stores/rustfs";
 import type { Tool } from "../toolchain/tool";
 import type { Report } from "../toolchain/tool-source";
 import { provideTool, ToolUnavailableError } from "../toolchain/toolchain";
@@ -100,8 +101,10 @@ async function provide(name: Requirement, report: Report, build: boolean): Promi
     ? provideContainerRuntime(report)
     : name === "pgbouncer"
       ? providePgBouncer()
-      : isCephRelease(name)
-        ? provideCeph(name, report)
-        : provideTool(name, { report, build }));
+      : name === "rustfs"
+        ? provideRustfs()
+        : isCephRelease(name)
+          ? provideCeph(name, report)
+          : provideTool(name, { report, build }));
   return `${name} ${version}${source === "cache" ? "" : ` (${source})`}`;
 }

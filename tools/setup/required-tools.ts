@@ -7,6 +7,7 @@ import type { ToolName } from "../toolchain/toolchain";
 export type Requirement =
   | ToolName
   | CephRelease
+  | "rustfs"
   | "azurite"
   | "containerd"
   | "pgbouncer"
@@ -26,20 +27,28 @@ export const storeTools = {
   ceph: "ceph",
   "ceph-18": "ceph-18",
   "ceph-20": "ceph-20",
+  versitygw: "versitygw",
+  rustfs: "rustfs",
 } as const satisfies Record<StoreName, Requirement>;
 
 /** Selects the stores of the store suite, separated by commas. */
 export const storesVariable = "PULUMI_COSI_TEST_STORES";
 
+/** The path of the `rustfs` program. It adds RustFS to the store suite. */
+export const rustfsVariable = "PULUMI_COSI_TEST_RUSTFS";
+
 const DEFAULT_STORES: readonly StoreName[] = ["seaweedfs", "minio", "garage", "ceph"];
 
 /** `test:full` also runs these. */
-const OTHER_VERSIONS: readonly StoreName[] = ["seaweedfs-4.18", "ceph-20"];
+const FULL_SUITE_STORES: readonly StoreName[] = ["seaweedfs-4.18", "ceph-20", "versitygw"];
 
 /** The stores that the store suite runs on. */
 export function storesOfTests(tier: Tier, environment: Environment): readonly StoreName[] {
   const selected = environment[storesVariable] ?? "";
-  if (selected === "") return tier === "test:full" ? [...DEFAULT_STORES, ...OTHER_VERSIONS] : DEFAULT_STORES;
+  if (selected === "") {
+    const named = (environment[rustfsVariable] ?? "") === "" ? [] : (["rustfs"] as const);
+    return [...DEFAULT_STORES, ...(tier === "test:full" ? FULL_SUITE_STORES : []), ...named];
+  }
   const known = Object.keys(storeTools) as StoreName[];
   return selected.split(",").map((value) => {
     const name = known.find((other) => other === value.trim());

@@ -192,6 +192,17 @@ export const tools = {
     release: () => ({ absent: "no download with a checksum is pinned" }),
     conda: { package: "garage", version: "2.2.0" },
   },
+  versitygw: {
+    name: "versitygw",
+    version: "1.8.0",
+    user: { kind: "path", versionArguments: ["--version"], minimum: "1.8.0" },
+    release: () => ({ absent: "no download with a checksum is pinned" }),
+    go: {
+      module: "versitygw",
+      package: "github.com/versity/versitygw/cmd/versitygw",
+      ldflags: "-s -w -X main.Version=v1.8.0",
+    },
+  },
   // Reads the generated rclone.conf. `override.ca_cert` requires 1.71.
   rclone: {
     name: "rclone",

@@ -244,12 +244,13 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       assert.deepEqual(await inventory(admin), before);
     });
 
-    // SeaweedFS and moto cannot list such keys.
-    if (!name.startsWith("seaweedfs") && name !== "moto") {
+    // SeaweedFS, versitygw and moto cannot list such keys.
+    if (!/^(seaweedfs|versitygw|moto)/.test(name)) {
       it("deletes objects and uploads whose keys XML cannot represent", async () => {
         const Bucket = "control";
         const s3 = s3Client(await seeded(Bucket, EMPTY_ON_DELETE));
-        for (const Key of ["a\x01b", "c\rd", "e\nf", " g "])
+        // RustFS rejects line breaks in a key.
+        for (const Key of ["a\x01b", ...(name === "rustfs" ? [] : ["c\rd", "e\nf"]), " g "])
           await s3.putObject({ Bucket, Key, Body: "data" });
         for (const Key of ["h\x01i", "j k+l%20"]) await s3.createMultipartUpload({ Bucket, Key });
         await client.deleteUntilDone(Bucket);

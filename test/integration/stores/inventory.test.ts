@@ -64,7 +64,7 @@ for (const storeName of STORE_NAMES) {
       };
       servers.unshift((server = await startStoreDriver(store, { actionFor: observe })));
       environment = driverEnvironment(store);
-      for (const name of ["S3_DRIVER_S3_ENDPOINT", "S3_DRIVER_ADMIN_ENDPOINT"]) {
+      for (const name of ["S3_DRIVER_S3_ENDPOINT", "S3_DRIVER_IAM_ENDPOINT", "S3_DRIVER_ADMIN_ENDPOINT"]) {
         if (environment[name] === undefined) continue;
         const proxy = Object.assign(await startFaultProxy(environment[name]), { actionFor: observe });
         servers.unshift(proxy);
@@ -85,8 +85,8 @@ for (const storeName of STORE_NAMES) {
     });
 
     it("takes the store from the stack's Driver, and ignores the shell's other keys", async () => {
-      const { endpoint, region, admin, accessKeyId, secretAccessKey } = store;
-      const address = { endpoint, region, adminEndpoint: admin?.endpoint };
+      const { endpoint, iamEndpoint, region, admin, accessKeyId, secretAccessKey } = store;
+      const address = { endpoint, iamEndpoint, region, adminEndpoint: admin?.endpoint };
       const file = path.join(folder, "credentials");
       fs.writeFileSync(
         file,
@@ -246,14 +246,14 @@ for (const storeName of STORE_NAMES) {
       ];
       const lifecycleRules = [{ id: '"); throw 1; // `${x}` \\', prefix: "logs/", expirationDays: 3 }];
       const settings: Settings = {
-        lifecycleRules,
+        ...(storeName !== "versitygw" && { lifecycleRules }),
         ...(storeName !== "garage" && {
           versioning: true,
           tags: { "cost center": "42" },
           policy: JSON.stringify({ Version: "2012-10-17", Statement }),
         }),
         ...(storeName !== "minio" && { corsRules: [{ allowedMethods: ["GET"], allowedOrigins: ["*"] }] }),
-        ...(storeName !== "seaweedfs-4.18" && { quota: { maxSize: "1Mi" } }),
+        ...(storeName !== "seaweedfs-4.18" && storeName !== "versitygw" && { quota: { maxSize: "1Mi" } }),
       };
       const admin = administratorOf(store);
       await Promise.all([admin.createBucket("configured"), admin.createBucket("plain")]);
@@ -271,7 +271,7 @@ for (const storeName of STORE_NAMES) {
       assert.deepEqual(buckets["plain"], { existingBucketId: "plain" });
       const declared = buckets["configured"]?.["settings"] as Settings;
       assert.deepEqual(Object.keys(declared).sort(), Object.keys(settings).sort());
-      assert.deepEqual([declared.lifecycleRules, declared.tags], [lifecycleRules, settings.tags]);
+      assert.deepEqual([declared.lifecycleRules, declared.tags], [settings.lifecycleRules, settings.tags]);
 
       beginRun();
       writes = [];

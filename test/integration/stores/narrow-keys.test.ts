@@ -89,7 +89,7 @@ for (const name of STORE_NAMES) {
         const additionalBuckets = [{ ...(await bucket("shared")), accessMode: "ro" }];
         const stack = stackOf({ ...(await bucket("teams")), parameters: { prefix }, additionalBuckets });
         await stack.up();
-        if (name !== "minio") assert.deepEqual(stack.warnings, []);
+        if (store.backend !== "minio") assert.deepEqual(stack.warnings, []);
         const key = keyOf(stack.outputs);
         assert.deepEqual(await folderRights(key, store, "teams", prefix), [...READ, ...WRITE, ...DELETE]);
         assert.deepEqual(await folderRights(key, store, "shared", `${prefix}deep/`), READ);

@@ -78,10 +78,14 @@ const features: [string, Settings, StoreName[]][] = [
   [
     "website",
     { website: { indexDocument: "index.html" } },
-    ["minio", "ceph", "ceph-18", "ceph-20", "seaweedfs", "seaweedfs-4.18"],
+    ["minio", "ceph", "ceph-18", "ceph-20", "seaweedfs", "seaweedfs-4.18", "versitygw", "rustfs"],
   ],
   ["maxSize", { quota: { maxSize: "1M" } }, ["seaweedfs-4.18"]],
-  ["maxObjects", { quota: { maxObjects: 5 } }, ["minio", "seaweedfs", "seaweedfs-4.18"]],
+  [
+    "maxObjects",
+    { quota: { maxObjects: 5 } },
+    ["minio", "seaweedfs", "seaweedfs-4.18", "versitygw", "rustfs"],
+  ],
   ["tags", { tags: { team: "web shop" } }, ["garage"]],
   ["policy", { policy: JSON.stringify({ Version: "2012-10-17", Statement: [publicRead] }) }, ["garage"]],
   ["emptyOnDelete", { emptyOnDelete: true }, []],
@@ -92,7 +96,10 @@ const encryptionOf = (store: StoreName) =>
   store.startsWith("ceph")
     ? ({ algorithm: "aws:kms", kmsKeyId: CEPH_KMS_KEY } as const)
     : ({ algorithm: "AES256" } as const);
-const withoutEncryption: StoreName[] = ["minio", "garage", "ceph"];
+const withoutEncryption: StoreName[] = ["minio", "garage", "ceph", "rustfs"];
+
+/** The driver does not recognize versitygw, so the store itself rejects these, after the bucket is created. */
+const rejectedByVersitygw = /^(lifecycle|abortIncomplete|maxSize|encryption)/;
 
 const tag = { Key: "keep", Value: "no" };
 
@@ -110,6 +117,8 @@ for (const storeName of STORE_NAMES) {
     let store: LocalStore, server: StoreDriver, name: string, inputs: Properties;
     let actionFor: FaultProxy["actionFor"] = () => "pass";
     let count = 0;
+    const hasLifecycle = storeName !== "versitygw";
+    const someSetting = hasLifecycle ? expiry(7) : { tags: { team: "shop" } };
 
     const driver = () =>
       driverReference(server.endpoint, {
@@ -168,7 +177,7 @@ for (const storeName of STORE_NAMES) {
       for (const running of servers) await running.stop();
     });
 
-    if (!/^(minio|ceph)/.test(storeName)) {
+    if (!/^(minio|rustfs|ceph)/.test(storeName)) {
       it("rejects notifications in the preview", async () => {
         const { endpoint } = server;
         const resource = new Lifecycle(driverProvider);
@@ -195,6 +204,13 @@ for (const storeName of STORE_NAMES) {
         });
         continue;
       }
+      if (storeName === "versitygw" && rejectedByVersitygw.test(feature)) {
+        it(`reports that the store rejects ${feature} [DATA-012]`, async () => {
+          const failed = await failedResource(update(await create(), settings));
+          assertCode(failed, "SettingRejected", name, "NotImplemented");
+        });
+        continue;
+      }
       it(`adds, removes and restores ${feature} in place, without a diff from the store's defaults [CASE-P20]`, async () => {
         const applied = await update(await create(), settings);
         await assertNoDrift(applied);
@@ -207,21 +223,6 @@ for (const storeName of STORE_NAMES) {
         await destroy(applied);
       });
     }
-
-    it("changes the expiry from 7 to 30 days and keeps the data until emptyOnDelete", async () => {
-      const week = await create(expiry(7));
-      const s3 = s3Client(await server.grant(name, name));
-      const object = { Bucket: name, Key: "seed" };
-      await s3.putObject({ ...object, Body: "data" });
-      let month = week;
-      const warnings = await printed(async () => (month = await update(week, expiry(30))));
-      assert.equal(warnings.join().includes("still expire"), storeName === "seaweedfs-4.18");
-      assert.deepEqual((await refresh(week)).state["settings"], expiry(30));
-      await assert.rejects(destroy(month), /not empty/);
-      assert.equal(await (await s3.getObject(object)).Body?.transformToString(), "data");
-      await destroy(await update(month, { emptyOnDelete: true }));
-      assert.equal(await exists(), false);
-    });
 
     const lifecycle = (rule: object) => ({
       bucketLifecycle: JSON.stringify({ Rules: [{ Status: "Enabled", Expiration: { Days: 1 }, ...rule }] }),
@@ -241,64 +242,81 @@ for (const storeName of STORE_NAMES) {
       return (await s3Client(store).getBucketLifecycleConfiguration({ Bucket: name })).Rules ?? [];
     }
 
-    it("keeps the prefix of a bucketLifecycle rule that has no filter [DATA-012]", async () => {
-      inputs["parameters"] = lifecycle({ Prefix: "tmp/", Expiration: { Date: "2100-01-01T00:00:00Z" } });
-      await create();
-      assert.deepEqual(
-        (await storedRules()).map(({ Status, Filter }) => [Status, Filter?.Prefix]),
-        [["Enabled", "tmp/"]],
-      );
-    });
+    if (hasLifecycle) {
+      it("changes the expiry from 7 to 30 days and keeps the data until emptyOnDelete", async () => {
+        const week = await create(expiry(7));
+        const s3 = s3Client(await server.grant(name, name));
+        const object = { Bucket: name, Key: "seed" };
+        await s3.putObject({ ...object, Body: "data" });
+        let month = week;
+        const warnings = await printed(async () => (month = await update(week, expiry(30))));
+        assert.equal(warnings.join().includes("still expire"), storeName === "seaweedfs-4.18");
+        assert.deepEqual((await refresh(week)).state["settings"], expiry(30));
+        await assert.rejects(destroy(month), /not empty/);
+        assert.equal(await (await s3.getObject(object)).Body?.transformToString(), "data");
+        await destroy(await update(month, { emptyOnDelete: true }));
+        assert.equal(await exists(), false);
+      });
 
-    for (const [condition, rule, dropping] of conditions) {
-      const isDropped = dropping.includes(storeName);
-      it(`${isDropped ? "never enables" : "stores"} a bucketLifecycle rule with ${condition} [DATA-012]`, async () => {
-        await server.client.create(name, lifecycle({ ID: "old", Filter: { Prefix: "old/" } }));
-        const before = await storedRules();
-        const written: string[] = [];
-        actionFor = ({ method, url, body }) => {
-          if (method === "PUT" && url.includes("lifecycle")) written.push(body);
-          return "pass";
-        };
-        const changing = server.client.create(name, lifecycle({ ID: "new", Filter: {}, ...rule }));
-        if (!isDropped) {
-          await changing;
-          assert.match(JSON.stringify(await storedRules()), /"Key":"keep"|"ObjectSizeGreaterThan":1000/);
-          return;
-        }
-        await assert.rejects(changing, /key "bucketLifecycle": (Garage has no|.*dropped)/);
-        assert.deepEqual(await storedRules(), before);
-        const tried = written.filter((body) => body.includes("<ID>new<"));
+      it("keeps the prefix of a bucketLifecycle rule that has no filter [DATA-012]", async () => {
+        inputs["parameters"] = lifecycle({ Prefix: "tmp/", Expiration: { Date: "2100-01-01T00:00:00Z" } });
+        await create();
         assert.deepEqual(
-          tried.map((body) => /<Status>(\w+)/.exec(body)?.[1]),
-          storeName === "garage" ? [] : ["Disabled"],
+          (await storedRules()).map(({ Status, Filter }) => [Status, Filter?.Prefix]),
+          [["Enabled", "tmp/"]],
         );
       });
-    }
 
-    for (const [member, rule, lacking] of [
-      [
-        "ObjectSizeLessThan",
-        { prefix: "a/", objectSizeGreaterThan: 5, objectSizeLessThan: 9, expirationDays: 1 },
-        [],
-      ],
-      [
-        "NewerNoncurrentVersions",
-        { noncurrentVersionExpirationDays: 1, newerNoncurrentVersions: 9 },
-        ["garage"],
-      ],
-    ] as const) {
-      it(`stores ${member} from lifecycleRules, or leaves the bucket without the rule [DATA-012]`, async () => {
-        const creating = create({ lifecycleRules: [{ id: "narrow", ...rule }] });
-        if (lacking.some((other) => other === storeName))
-          return assert.rejects(creating, errorWith("UnsupportedFeature", "newerNoncurrentVersions"));
-        if (storeName === "ceph" || storeName === "ceph-18") {
-          await assert.rejects(creating, errorWith("SettingRejected", "dropped", member));
-          return assert.rejects(storedRules(), { name: "NoSuchLifecycleConfiguration" });
-        }
-        await assertNoDrift(await creating);
-        assert.match(JSON.stringify(await storedRules()), new RegExp(`"${member}":9`));
-      });
+      for (const [condition, rule, dropping] of conditions) {
+        const isDropped = dropping.includes(storeName);
+        it(`${isDropped ? "never enables" : "stores"} a bucketLifecycle rule with ${condition} [DATA-012]`, async () => {
+          await server.client.create(name, lifecycle({ ID: "old", Filter: { Prefix: "old/" } }));
+          const before = await storedRules();
+          const written: string[] = [];
+          actionFor = ({ method, url, body }) => {
+            if (method === "PUT" && url.includes("lifecycle")) written.push(body);
+            return "pass";
+          };
+          const changing = server.client.create(name, lifecycle({ ID: "new", Filter: {}, ...rule }));
+          if (!isDropped) {
+            await changing;
+            assert.match(JSON.stringify(await storedRules()), /"Key":"keep"|"ObjectSizeGreaterThan":1000/);
+            return;
+          }
+          await assert.rejects(changing, /key "bucketLifecycle": (Garage has no|.*dropped)/);
+          assert.deepEqual(await storedRules(), before);
+          const tried = written.filter((body) => body.includes("<ID>new<"));
+          assert.deepEqual(
+            tried.map((body) => /<Status>(\w+)/.exec(body)?.[1]),
+            storeName === "garage" ? [] : ["Disabled"],
+          );
+        });
+      }
+
+      for (const [member, rule, lacking] of [
+        [
+          "ObjectSizeLessThan",
+          { prefix: "a/", objectSizeGreaterThan: 5, objectSizeLessThan: 9, expirationDays: 1 },
+          [],
+        ],
+        [
+          "NewerNoncurrentVersions",
+          { noncurrentVersionExpirationDays: 1, newerNoncurrentVersions: 9 },
+          ["garage"],
+        ],
+      ] as const) {
+        it(`stores ${member} from lifecycleRules, or leaves the bucket without the rule [DATA-012]`, async () => {
+          const creating = create({ lifecycleRules: [{ id: "narrow", ...rule }] });
+          if (lacking.some((other) => other === storeName))
+            return assert.rejects(creating, errorWith("UnsupportedFeature", "newerNoncurrentVersions"));
+          if (storeName === "ceph" || storeName === "ceph-18") {
+            await assert.rejects(creating, errorWith("SettingRejected", "dropped", member));
+            return assert.rejects(storedRules(), { name: "NoSuchLifecycleConfiguration" });
+          }
+          await assertNoDrift(await creating);
+          assert.match(JSON.stringify(await storedRules()), new RegExp(`"${member}":9`));
+        });
+      }
     }
 
     for (const route of storeName === "garage" ? [] : ["setting", "parameter"]) {
@@ -339,7 +357,7 @@ for (const storeName of STORE_NAMES) {
       });
     }
 
-    if (!storeName.startsWith("seaweedfs")) {
+    if (!/^(seaweedfs|versitygw)/.test(storeName)) {
       it("rejects an upload above maxSize until the quota is removed", async () => {
         const limited = await create({ quota: { maxSize: "8Ki" } });
         const s3 = s3Client(await server.grant(name, name));
@@ -497,7 +515,7 @@ for (const storeName of STORE_NAMES) {
       });
     }
 
-    if (!withoutEncryption.includes(storeName)) {
+    if (!withoutEncryption.includes(storeName) && storeName !== "versitygw") {
       it("encrypts uploads while encryption is declared", async () => {
         const encrypted = await create({ encryption });
         const s3 = s3Client(await server.grant(name, name));
@@ -529,7 +547,9 @@ for (const storeName of STORE_NAMES) {
       const before = await inventory(admin);
       inputs = { existingBucketId: name };
       let state: Properties = {};
-      const lines = await printed(async () => (state = await create({ ...expiry(7), emptyOnDelete: true })));
+      const lines = await printed(
+        async () => (state = await create({ ...someSetting, emptyOnDelete: true })),
+      );
       assert.match(lines.join(), /emptyOnDelete has no effect/);
       await destroy(state);
       await assertNoDrift(state);
@@ -538,19 +558,19 @@ for (const storeName of STORE_NAMES) {
 
     it("reports a missing bucket and does not recreate it", async () => {
       inputs["parametersChange"] = "resend";
-      const created = await create(expiry(7));
+      const created = await create(someSetting);
       await destroy(created);
       const { state, warnings } = await refresh(created);
       assertCode(warnings, "BucketMissing", name);
-      await assert.rejects(update(state, expiry(7)), errorWith("BucketMissing", name));
-      const resent = { ...program(expiry(7)), parameters: { bucketLifecycle: "" } };
+      await assert.rejects(update(state, someSetting), errorWith("BucketMissing", name));
+      const resent = { ...program(someSetting), parameters: { bucketLifecycle: "" } };
       await assert.rejects(bucket.update(created, resent), errorWith("BucketMissing", name));
       assert.equal(await exists(), false);
 
       await administratorOf(store).createBucket(name);
-      const restored = await update(state, expiry(7));
+      const restored = await update(state, someSetting);
       await assertNoDrift(restored);
-      assert.equal(await hasChanges(restored, expiry(7)), false);
+      assert.equal(await hasChanges(restored, someSetting), false);
     });
 
     it("changes the buckets of one key, and revokes all of them", async () => {

@@ -53,12 +53,15 @@ export interface ForwardedStore {
   stop(): Promise<void>;
 }
 
-export function startForwardedStore(product: "minio" | "garage" | "postgres"): Promise<ForwardedStore> {
+export function startForwardedStore(
+  product: "minio" | "rustfs" | "garage" | "postgres",
+): Promise<ForwardedStore> {
   return product === "postgres" ? startDatabaseServer() : startObjectStore(product);
 }
 
-async function startObjectStore(product: "minio" | "garage"): Promise<ForwardedStore> {
-  const started = await startLocalStore(product, undefined, undefined, { MINIO_ROOT_USER: "root-user" });
+async function startObjectStore(product: "minio" | "rustfs" | "garage"): Promise<ForwardedStore> {
+  const root = { MINIO_ROOT_USER: "root-user", RUSTFS_ACCESS_KEY: "root-user" };
+  const started = await startLocalStore(product, undefined, undefined, root);
   const { admin } = started;
   const store = admin ? started : { ...started, accessKeyId: "root-user" };
   const through = (port: LocalPort, url: string) =>

@@ -54,7 +54,8 @@ export function objectPermissions(key: BucketKey): Promise<string[]> {
 }
 
 /** The calls with which a key can create more keys or users. */
-export function keyPermissions({ backend, admin }: LocalStore, key: Grant): Promise<string[]> {
+export function keyPermissions(store: LocalStore, key: Grant): Promise<string[]> {
+  const { backend, admin } = store;
   if (admin !== undefined) {
     return allowed({
       createKey: () => garageCall({ ...admin, token: key.secretAccessKey }, "CreateKey", {}),
@@ -81,7 +82,7 @@ export function keyPermissions({ backend, admin }: LocalStore, key: Grant): Prom
       createUser: () => call("PUT", "user", { uid: "extra", "display-name": "extra" }),
     });
   }
-  const iam = iamClient(key);
+  const iam = iamClient({ ...store, ...key });
   return allowed({
     createKey: () => iam.createAccessKey({ UserName: key.accountId }),
     createUser: () => iam.createUser({ UserName: "extra" }),

@@ -34,7 +34,7 @@ export async function startStoreDriver(
     folders.remove();
   };
   const variables = { ...driverEnvironment(store), ...env };
-  for (const name of ["S3_DRIVER_S3_ENDPOINT", "S3_DRIVER_ADMIN_ENDPOINT"]) {
+  for (const name of ["S3_DRIVER_S3_ENDPOINT", "S3_DRIVER_IAM_ENDPOINT", "S3_DRIVER_ADMIN_ENDPOINT"]) {
     const endpoint = variables[name];
     if (actionFor === undefined || endpoint === undefined) continue;
     const proxy = Object.assign(await startFaultProxy(endpoint), { actionFor });

@@ -52,6 +52,13 @@ describe("the tools installed before the tests", () => {
     assert.throws(() => storesOfTests("test", { PULUMI_COSI_TEST_STORES: "ceph-19" }), /"ceph-19".*ceph-20/);
   });
 
+  it("include versitygw only for test:full, and RustFS only if its program is named", () => {
+    const others = (names: readonly string[]) => names.filter((name) => /versitygw|rustfs/.test(name));
+    assert.deepEqual(others(toolsOfTests("test")), []);
+    assert.deepEqual(others(storesOfTests("test:full", {})), ["versitygw"]);
+    assert.deepEqual(others(toolsOfTests("test", { PULUMI_COSI_TEST_RUSTFS: "/opt/rustfs" })), ["rustfs"]);
+  });
+
   it("announce the builds", () => {
     assert.match(buildNotice(["pulumi", "minio", "weed"]) ?? "", /^Building pulumi, weed with Go\./);
     assert.equal(buildNotice(["minio", "ceph"]), undefined);

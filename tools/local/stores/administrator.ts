@@ -64,7 +64,7 @@ function minioAdministrator(store: LocalStore): Administrator {
   const call = adminClient(store, "minio");
   // Read from disk: decrypting the response of list-users requires Argon2, which Node 22 lacks.
   const stored = (kind: string) => {
-    const folder = join(store.folder, "data", ".minio.sys", "config", "iam", kind);
+    const folder = join(store.folder, "data", `.${store.product.toLowerCase()}.sys`, "config", "iam", kind);
     return Promise.resolve(existsSync(folder) ? readdirSync(folder) : []);
   };
   return {

@@ -9,7 +9,7 @@ export function s3Client(access: StoreAccess): S3 {
 }
 
 export function iamClient(access: StoreAccess): IAM {
-  return new IAM(clientConfig(access));
+  return new IAM({ ...clientConfig(access), endpoint: access.iamEndpoint ?? access.endpoint });
 }
 
 function clientConfig({ endpoint, region, accessKeyId, secretAccessKey }: StoreAccess) {

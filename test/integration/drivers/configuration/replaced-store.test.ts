@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { STORE_NAMES } from "../../../../tools/local/store";
 import { assertCode } from "../../../support/errors";
 import type { Executor, Invocation, StackExecutor } from "../../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
@@ -20,7 +21,12 @@ function advisedCommand(output: string): Partial<Invocation> {
   return { replace, variables: advisedVariable(prefix) };
 }
 
-for (const product of ["minio", "garage", "postgres"] as const) {
+for (const product of [
+  "minio",
+  "garage",
+  "postgres",
+  ...STORE_NAMES.filter((name) => name === "rustfs"),
+] as const) {
   describe(`${product} behind a forwarded port, with the simulated engine`, function () {
     this.timeout(180_000);
     const [command, type] =

@@ -66,6 +66,10 @@ garage linux-x64: no download with a checksum is pinned
 garage linux-arm64: no download with a checksum is pinned
 garage darwin-x64: no download with a checksum is pinned
 garage darwin-arm64: no download with a checksum is pinned
+versitygw linux-x64: no download with a checksum is pinned
+versitygw linux-arm64: no download with a checksum is pinned
+versitygw darwin-x64: no download with a checksum is pinned
+versitygw darwin-arm64: no download with a checksum is pinned
 rclone linux-x64: no download with a checksum is pinned
 rclone linux-arm64: no download with a checksum is pinned
 rclone darwin-x64: no download with a checksum is pinned
