@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import type { ScenarioName } from "./measure/scenario";
 
-const allScenarios: readonly ScenarioName[] = ["plain", "checkpoints", "large", "yaml"];
+const allScenarios: readonly ScenarioName[] = ["plain", "checkpoints", "large", "single", "yaml"];
 
 export interface BenchArguments {
   /** Number of buckets in the comparison. */

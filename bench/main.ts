@@ -11,7 +11,7 @@ import type { Parts } from "./measure/step";
 import { ApiReader } from "./parts/api-reader";
 import { DriverProcess } from "./parts/driver-process";
 import { profileOf } from "./profile/profile";
-import { tableOf, yamlTableOf } from "./report/table";
+import { singleTableOf, tableOf, yamlTableOf } from "./report/table";
 import { toolBuilds } from "./report/tool-builds";
 
 async function main({ n, large, repeats, results, profile, scenarios }: BenchArguments): Promise<void> {
@@ -22,7 +22,7 @@ async function main({ n, large, repeats, results, profile, scenarios }: BenchArg
   fs.mkdirSync(path.dirname(results), { recursive: true });
   const samples: Sample[] = [];
   for (const scenario of scenarios) {
-    const size = scenario === "large" ? large : n;
+    const size = { plain: n, checkpoints: n, large, single: 1, yaml: n }[scenario];
     for (let run = 0; run < repeats; run++) {
       console.log(`${size} buckets, ${scenario}`);
       samples.push(...(await withServers((parts) => measureScenario(parts, scenario, size))));
@@ -32,7 +32,8 @@ async function main({ n, large, repeats, results, profile, scenarios }: BenchArg
   const machine = `${os.availableParallelism()} cores (${os.cpus()[0]?.model ?? os.arch()})`;
   const runs = repeats === 1 ? "Single runs" : `Medians of ${repeats} runs`;
   const tables = [
-    ...(scenarios.every((name) => name === "yaml") ? [] : [tableOf(samples)]),
+    ...(scenarios.every((name) => name === "yaml" || name === "single") ? [] : [tableOf(samples)]),
+    ...(scenarios.includes("single") ? [singleTableOf(samples)] : []),
     ...(scenarios.includes("yaml") ? [yamlTableOf(samples)] : []),
   ];
   console.log(`Raw measurements: ${results}\n\n${tables.join("\n\n")}\n`);

@@ -19,6 +19,7 @@ export const scenarios = {
     commands: ["up"],
     variables: withoutCheckpoints,
   },
+  single: { programs: ["app-buckets", "baseline"], commands: ["up", "preview"], variables: {} },
   yaml: { programs: ["app-buckets", "yaml"], commands: ["up", "preview"], variables: withoutCheckpoints },
 } as const satisfies Record<string, Scenario>;
 

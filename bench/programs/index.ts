@@ -4,7 +4,7 @@ import * as path from "node:path";
 /** The measured programs. Each becomes the `index.ts` of a separate project. */
 export const programNames = ["app-buckets", "claims", "floor", "untraced-floor"] as const;
 
-export type ProgramName = (typeof programNames)[number];
+export type ProgramName = (typeof programNames)[number] | "baseline";
 
 export function sourceOf(name: ProgramName): string {
   return fs.readFileSync(path.join(__dirname, `${name === "untraced-floor" ? "floor" : name}.ts`), "utf8");

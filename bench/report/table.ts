@@ -18,6 +18,7 @@ interface Figure {
 }
 
 const seconds = ({ wallSeconds }: Sample): number => wallSeconds;
+const cpu = ({ cpuSeconds }: Sample): number => cpuSeconds;
 const memory = ({ byRole }: Sample): number => byRole.program.peakMegabytes;
 const requests = (sample: Sample): number =>
   Object.values(sample.requests).reduce((sum, count) => sum + count, 0);
@@ -33,7 +34,9 @@ const figures: readonly Figure[] = [
     mostOverFloor: 1.5,
   },
   { title: "`up` with checkpoints, seconds", scenario: "checkpoints", value: seconds, leastRatio: 3.5 },
-  { title: "`up`, CPU seconds", scenario: "plain", value: ({ cpuSeconds }) => cpuSeconds },
+  { title: "`up`, CPU seconds", scenario: "plain", value: cpu },
+  { title: "Unchanged preview, CPU seconds", scenario: "plain", command: "preview", value: cpu },
+  { title: "`up` with checkpoints, CPU seconds", scenario: "checkpoints", value: cpu },
   { title: "API requests per bucket", scenario: "plain", value: (sample) => requests(sample) / sample.n },
   { title: "State per bucket, KB", scenario: "plain", value: ({ stateBytes, n }) => stateBytes / 1000 / n },
   { title: "Program memory in `up`, MB", scenario: "plain", value: memory, digits: 0 },
@@ -75,6 +78,19 @@ function rowOf(figure: Figure, samples: readonly Sample[]): string | undefined {
     verdicts.flat().join("; "),
   ];
   return `| ${cells.map((cell) => cell ?? "–").join(" | ")} |`;
+}
+
+/** A Markdown table that compares a program of one AppBucket with a program without this package. */
+export function singleTableOf(samples: readonly Sample[]): string {
+  const titles = { up: "`up`", preview: "Unchanged preview" };
+  const rows = Object.entries(titles).map(([command, title]) => {
+    const group = samples.filter((sample) => sample.scenario === "single" && sample.command === command);
+    const medians = ["app-buckets", "baseline"].map((name) =>
+      median(group.filter(({ program }) => program === name).map(cpu)).toFixed(1),
+    );
+    return `| ${[title, ...medians].join(" | ")} |`;
+  });
+  return ["| CPU seconds | One AppBucket | Without this package |", "|---|--:|--:|", ...rows].join("\n");
 }
 
 /** Target: YAML takes at most this many times as long as TypeScript. */

@@ -17,7 +17,7 @@ describe("benchmark arguments", () => {
   it("select scenarios", () => {
     assert.deepEqual(
       [[], ["--only", "large,plain"], ["--yaml"]].map((args) => benchArguments(args).scenarios.join()),
-      ["plain,checkpoints,large,yaml", "large,plain", "yaml"],
+      ["plain,checkpoints,large,single,yaml", "large,plain", "yaml"],
     );
   });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Sample } from "../../../bench/measure/scenario";
 import { median } from "../../../bench/report/median";
-import { tableOf, yamlTableOf } from "../../../bench/report/table";
+import { singleTableOf, tableOf, yamlTableOf } from "../../../bench/report/table";
 
 /** An `up` of ten buckets whose program uses ten MB for each second. */
 function sample(scenario: Sample["scenario"], program: Sample["program"], wallSeconds: number): Sample {
@@ -61,6 +61,24 @@ describe("the benchmark table", () => {
       rows.filter((row) => row.includes("per bucket")).map((row) => row.split(" | ")[2]),
       ["4.0", "3.0"],
     );
+  });
+});
+
+describe("the table of one AppBucket", () => {
+  it("has the median CPU time beside that of a program without it", () => {
+    const runs = (program: Sample["program"], command: Sample["command"], ...times: number[]) =>
+      times.map((cpuSeconds) => ({ ...sample("single", program, 99), command, cpuSeconds }));
+    const table = singleTableOf([
+      ...runs("app-buckets", "up", 9, 4, 5),
+      ...runs("baseline", "up", 2),
+      ...runs("app-buckets", "preview", 3),
+      ...runs("baseline", "preview", 1),
+      sample("plain", "app-buckets", 1),
+    ]);
+    assert.deepEqual(table.split("\n").slice(2), [
+      "| `up` | 5.0 | 2.0 |",
+      "| Unchanged preview | 3.0 | 1.0 |",
+    ]);
   });
 });
 
