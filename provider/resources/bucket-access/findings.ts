@@ -24,6 +24,22 @@ export function warnOfAccess(ctx: RunContext, access: AccessOutputs, code: Error
   ctx.log.warn("access", access.logicalName, withCode(code, text));
 }
 
+/** Call before a change of an account's buckets, which rewrites its whole policy. */
+export function warnOfEndedRestrictions(
+  ctx: RunContext,
+  access: AccessOutputs,
+  rights: AccountObservation["rights"],
+): void {
+  const change = `The change of the buckets of account ${access.accountId ?? access.name}`;
+  if (isUnchecked(rights)) {
+    const text = `${change} ends any restriction in the store. Could not check the rights: ${rights.reason}`;
+    if (!rights.isPermanent) warnOfAccess(ctx, access, "KeyUnverified", text);
+  } else if (rights.lost.length > 0) {
+    const text = `${change} may end these restrictions in the store: ${rights.lost.join("; ")}.`;
+    warnOfAccess(ctx, access, "AccountChanged", text);
+  }
+}
+
 /**
  * A check without a result keeps its earlier finding.
  *

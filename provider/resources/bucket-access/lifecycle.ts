@@ -23,7 +23,7 @@ import {
 } from "./calls";
 import { adopted, adoptedAccount, retainedAccount } from "./existing-account";
 import { issuedFields, warnOfSharedAccount, type KnownAccount } from "./account";
-import { findings, warnOfAccess, warnOfLostRights, withFindings } from "./findings";
+import { findings, warnOfEndedRestrictions, warnOfLostRights, withFindings } from "./findings";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs, type CheckedInputs } from "./inputs";
 import {
@@ -201,13 +201,7 @@ async function updateAdditionalBuckets(
       if (!isUnchecked(rights)) warnOfLostRights(ctx, olds, rights.lost);
       return;
     }
-    if (!isUnchecked(rights)) {
-      const text = `The change of its buckets ends these restrictions in the store: ${rights.lost.join("; ")}.`;
-      warnOfAccess(ctx, olds, "AccountChanged", text);
-    } else if (!rights.isPermanent) {
-      const text = `The change of its buckets ends any restriction in the store. Could not check the rights: ${rights.reason}`;
-      warnOfAccess(ctx, olds, "KeyUnverified", text);
-    }
+    warnOfEndedRestrictions(ctx, olds, rights);
   }
   try {
     await setAdditionalBuckets(ctx, inputs, account.accountId);

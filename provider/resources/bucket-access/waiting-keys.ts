@@ -20,11 +20,11 @@ import { CosiError } from "../../util/errors";
 import { plain, secretOutput } from "../../util/values";
 import { accessLifecycle } from "../model-registry";
 import { isUsedElsewhere, sendRevoke, setAdditionalBuckets } from "./calls";
-import { nameUntracked, waitingKeyOf, warnOfAccess } from "./findings";
+import { nameUntracked, waitingKeyOf, warnOfAccess, warnOfEndedRestrictions } from "./findings";
 import { maskGranted } from "./granted-secrets";
 import type { AccessInputs } from "./inputs";
 import { isSameLogin, loginOf } from "./login";
-import { findUntracked, recordedLineage } from "./observation";
+import { findUntracked, inspectAccount, recordedLineage } from "./observation";
 import { revokeWaitingTokens } from "./renewal";
 import { accountOf, bucketsOf } from "./replacement";
 import type { AccessOutputs, WaitingAccount } from "./state";
@@ -159,7 +159,10 @@ export async function narrowWaitingKeys(
   for (const key of keys) {
     const { additionalBuckets = [] } = limitedTo(key, buckets);
     if (additionalBuckets.length === (key.additionalBuckets?.length ?? 0)) continue;
-    const access = { ...accessOf(ctx, stored, key), additionalBuckets };
+    const before = { ...accessOf(ctx, stored, key), additionalBuckets: key.additionalBuckets ?? [] };
+    const found = await inspectAccount(ctx, { ...before, granted: null });
+    if (found.key !== "missing") warnOfEndedRestrictions(ctx, before, found.rights);
+    const access = { ...before, additionalBuckets };
     await setAdditionalBuckets(ctx, access, key.accountId).catch(async (error: unknown) => {
       if (!hasCode(error, status.NOT_FOUND)) throw error;
       // Either a remaining bucket is missing, or the account is already revoked.

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
-import { errorWith } from "../../support/errors";
+import { assertCode, errorWith } from "../../support/errors";
 import type { Properties } from "../../support/lifecycle";
 import { bucketAccessProvider } from "../../support/providers";
 import { ReplacedResource } from "../../support/replaced-resource";
 import { closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { swapRights } from "../../support/stores/account-changes";
 import { assertDenied, assertWorks, keyOf } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
@@ -56,11 +57,20 @@ describe("a waiting key on MinIO [DATA-015]", function () {
   ] as const) {
     it(`loses an additional bucket that ${title} removes, and gains none`, async () => {
       await access.up(program(earlier, ["logs", "rules"]));
-      await access.up(program(trigger, ["rules", "audit"]));
+      const warnings = await access.up(program(trigger, ["rules", "audit"]));
+      assert.doesNotMatch(warnings.join(), /restriction/);
       for (const bucket of ["photos", "rules"]) await assertWorks({ ...old, bucket });
       for (const bucket of ["logs", "audit"]) await assertDenied({ ...old, bucket });
     });
   }
+
+  it("is named if the loss of a bucket may end a restriction that was made in the store", async () => {
+    const accountId = String(access.outputs["accountId"]);
+    await access.up(program(2, ["logs", "rules"]));
+    await swapRights(store, { ...old, accountId }, "audit");
+    const warnings = await access.up(program(2, ["rules"]));
+    assertCode(warnings.join(), "AccountChanged", `account ${accountId} may end these restrictions`);
+  });
 
   it("has to end before a bucket is removed, if the state does not have its buckets", async () => {
     await access.up(program(2, ["logs", "rules"]));
