@@ -23,7 +23,7 @@ import {
 } from "./calls";
 import { adopted, adoptedAccount, retainedAccount } from "./existing-account";
 import { issuedFields, warnOfSharedAccount, type KnownAccount } from "./account";
-import { findings, warnOfEndedRestrictions, warnOfLostRights, withFindings } from "./findings";
+import { findings, warnOfAccess, warnOfEndedRestrictions, warnOfLostRights, withFindings } from "./findings";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs, type CheckedInputs } from "./inputs";
 import {
