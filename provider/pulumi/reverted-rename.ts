@@ -21,7 +21,7 @@ import type { Aliased } from "./aliased";
 import { decodeState } from "./state-properties";
 
 /** A resource as the user declares it: a component, or else a core resource. */
-interface Rename {
+interface StoredResource {
   /** Its first URN, below the stack. */
   readonly createdAs: string;
   /** Its complete URN in the state. */
@@ -84,7 +84,8 @@ export async function rejectMissingAlias(
 
 /**
  * Call before protected data is deleted. Completes a `rejectMissingAlias` that could not read the state, in this run or
- * in an earlier one.
+ * in an earlier one. It also stops an alias that comes too late: if a failed update has already created the resource
+ * under its new name, Pulumi ignores the alias and deletes the old one.
  *
  * @param firstUrn The URN, below the stack, under which the deleted resource or its component was created.
  */
@@ -97,20 +98,21 @@ export async function rejectDeletionByRevert(
     [...ctx.state.declared].find(([, one]) => one.namesNewData && one.aliases.includes(firstUrn)) ?? [];
   if (urn === undefined) return;
   const kept = `${subject} was not deleted: it was created as "${firstUrn}", which is an alias of "${urn}".`;
-  const renames = await renamesIn(ctx);
-  if (renames === undefined)
+  const resources = await resourcesIn(ctx);
+  if (resources === undefined)
     throw new CosiError(
       "DataProtected",
       `${kept} This update may be the revert of a rename. ${unknownState(ctx)}`,
     );
-  const renamed = renames.find(
+  const deleted = resources.find(
     ({ createdAs, current }) => createdAs === firstUrn && belowStack(current) !== urn,
   );
-  if (renamed === undefined) return;
+  const hasOwnEntry = resources.some(({ current }) => belowStack(current) === urn);
+  if (deleted === undefined || !(isRenamed(deleted) || hasOwnEntry)) return;
   throw new CosiError(
     "DataProtected",
-    `${kept} That resource started empty, because a rename was reverted without an alias. To return to the data, ` +
-      `save anything written since, rename the resource to "${belowStack(renamed.current)}", remove its aliases and ` +
+    `${kept} That resource started empty, because it got its name without an alias. To return to the data, ` +
+      `save anything written since, rename the resource to "${belowStack(deleted.current)}", remove its aliases and ` +
       "run pulumi up. To delete the data instead, only remove the aliases.",
   );
 }
@@ -123,7 +125,7 @@ function warnOfSkippedCheck(ctx: RunContext, urn: string): void {
   ctx.log.warn("resource", urn, `skipped the check for a reverted rename, because ${ctx.state.failure}.`);
 }
 
-function explain({ createdAs, current }: Rename, urn: string): string {
+function explain({ createdAs, current }: StoredResource, urn: string): string {
   const [type, name] = splitUrn(belowStack(current));
   // The reverted program may not have the parent any more.
   const option = type === splitUrn(urn)[0] ? aliasInError({ name }) : `aliases: [${JSON.stringify(current)}]`;
@@ -133,8 +135,16 @@ function explain({ createdAs, current }: Rename, urn: string): string {
   );
 }
 
-/** `undefined` if the state is unknown. */
-async function renamesIn(ctx: RunContext): Promise<Rename[] | undefined> {
+function isRenamed({ createdAs, current }: StoredResource): boolean {
+  return createdAs !== belowStack(current);
+}
+
+async function renamesIn(ctx: RunContext): Promise<StoredResource[] | undefined> {
+  return (await resourcesIn(ctx))?.filter(isRenamed);
+}
+
+/** The resources of the state that no new or replaced one has as an alias. `undefined` if the state is unknown. */
+async function resourcesIn(ctx: RunContext): Promise<StoredResource[] | undefined> {
   return (await ctx.state.resources())?.flatMap((entry) => {
     const [type, parent] = [stringAt(entry, "type") ?? "", stringAt(entry, "parent") ?? ""];
     if (!isOwnDynamicType(type)) return [];
@@ -147,8 +157,6 @@ async function renamesIn(ctx: RunContext): Promise<Rename[] | undefined> {
     const current = isChild ? parent : (stringAt(entry, "urn") ?? "");
     const createdAs = belowStack(first ?? current);
     const isContinued = ctx.state.aliases.has(belowStack(current));
-    return isContinued || createdAs === belowStack(current)
-      ? []
-      : [{ createdAs, current, name: stringAt(inputs, "name") }];
+    return isContinued ? [] : [{ createdAs, current, name: stringAt(inputs, "name") }];
   });
 }

@@ -134,6 +134,23 @@ describe("the revert of a renamed resource's removal, on a simulated engine [DAT
     }
   });
 
+  const emptying = { driver, deletionPolicy: "Delete", settings: { emptyOnDelete: true } };
+  for (const [type, args] of Object.entries({ Bucket: emptying, AppBucket: { namespace, ...emptying } })) {
+    it(`keeps the data of a renamed ${type} whose alias is added only after a failed update`, async () => {
+      const program = (name: string, options = {}) => [{ type, name, args, options }];
+      const buckets = () => stack.store().buckets();
+      await stack.up(program("first"));
+      const original = await buckets();
+      await stack.failingUp(program("second"), { stepFault: { at: 1, on: "delete" } });
+      const output = await stack.failingUp(program("second", alias));
+      assertCode(output, "DataProtected");
+      assert.equal((await buckets()).length, 2);
+      const [, name = ""] = /rename the resource to ".*?::(\w+)", remove its aliases/.exec(output) ?? [];
+      await stack.up(program(name));
+      assert.deepEqual(await buckets(), original);
+    });
+  }
+
   it("gives the current names to a component that never had its alias, also when it is restored", async () => {
     const program = appBucket({ secretName: "second" })("second", {}, alias);
     assert.doesNotMatch(await stack.up(appBucket()("second", {}, alias)), /NameRequired/);

@@ -212,4 +212,8 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 };
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
-export const searchSequences: Readonly<Record<string, string>> = {};
+export const searchSequences: Readonly<Record<string, string>> = {
+  "an alias that is added only after the failed move to a parent": `minio minio
+    staging add slot=b delete; staging up; staging wrap slot=b; staging up-in-outage at=3 then=retry
+    staging wrap slot=b alias; staging up`,
+};

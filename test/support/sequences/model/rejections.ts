@@ -191,6 +191,14 @@ const reasons: Readonly<Record<string, Reason>> = {
       !isDeepStrictEqual(withReverseAliases(program, inForce), program),
   },
 
+  "an alias is added after a failed update has created the resource under its new name": {
+    error: /\[DataProtected\] .*it got its name without an alias/,
+    applies: (run) =>
+      wanted(run).some(({ bucket: { name, aliases } }) =>
+        earlier(run).some(({ bucket }) => bucket.name === name && bucket.aliases.length < aliases.length),
+      ),
+  },
+
   "the imported state is older than the stack's first claim, so it lacks the id on the objects": {
     error: /\[ForeignObject\] .*install\(\{ stackId/,
     applies: ({
