@@ -44,7 +44,8 @@ export function standardKeys({ serviceAccountName }: AppAccessArgs): string[] {
 }
 
 /** An access that `--target` skips keeps its earlier kind of credentials. */
-const targetAdvice = "If you changed serviceAccountName, run the update without --target.";
+const targetAdvice =
+  "If you changed serviceAccountName, first apply that with `pulumi up`, without --target.";
 
 /**
  * Validates the Secret's arguments, and returns the function that declares it for a key of any source.

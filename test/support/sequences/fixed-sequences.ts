@@ -216,4 +216,13 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "an alias that is added only after the failed move to a parent": `minio minio
     staging add slot=b delete; staging up; staging wrap slot=b; staging up-in-outage at=3 then=retry
     staging wrap slot=b alias; staging up`,
+  "a destroy that runs a program whose change to a role was never applied": `minio minio
+    staging add slot=a app; staging up; staging use-role slot=a name=jobs; staging destroy run-program`,
+  "the removal of a bucket whose imported state still has emptyOnDelete": `minio minio
+    staging add slot=a delete=emptying; staging up; staging unset slot=a; staging up-failing-rollout
+    staging remove slot=a; staging import-state age=1`,
+  "a request for the name that another bucket has kept in a revert": `minio minio
+    staging add slot=a app; staging add slot=b unprotected app; staging up-once
+    staging change-bucket slot=b bucket=photos; staging up-failing-step at=1 of=access then=revert
+    staging change-bucket slot=a bucket=photos; staging up-once`,
 };

@@ -133,14 +133,14 @@ const reasons: Readonly<Record<string, Reason>> = {
       ),
   },
 
-  "--target skips an AppBucket that changes between a key and a role": {
+  "--target or --run-program skips an AppBucket that changes between a key and a role": {
     error: /\[InvalidSecretContent\] .*without --target/,
     applies: (run) => {
       const roles = (bucket: BucketSpec) =>
         accessesOf(bucket).map((each) => each.serviceAccount !== undefined);
-      return wanted(run).some(
-        ({ bucket }) =>
-          ![undefined, bucket.slot].includes(run.command.target) &&
+      return run.stack.program.buckets.some(
+        (bucket) =>
+          (run.command.runProgram === true || ![undefined, bucket.slot].includes(run.command.target)) &&
           earlier(run).some(
             (each) => continues(bucket, each.bucket) && !isDeepStrictEqual(roles(bucket), roles(each.bucket)),
           ),
@@ -227,9 +227,12 @@ const reasons: Readonly<Record<string, Reason>> = {
   "a revert keeps an explicit name that another resource requests again": {
     error: /\[DuplicateName\] (bucketName|name) /,
     applies: (run) =>
-      keptNames(run).some(({ bucket }) =>
-        run.stack.program.buckets.some((other) => other.bucket === bucket.bucket),
-      ),
+      [
+        ...keptNames(run).map(({ bucket }) => bucket.bucket),
+        ...wanted(run).flatMap(({ bucket, address }) =>
+          !bucket.bucket && address ? partsOf(address)[1] : [],
+        ),
+      ].some((name) => run.stack.program.buckets.some((other) => other.bucket === name)),
   },
 
   "the imported state has an account that was revoked since": {
@@ -309,6 +312,20 @@ const reasons: Readonly<Record<string, Reason>> = {
         ({ bucket }) =>
           bucket.policy === "Delete" && !bucket.settings.includes("empty") && !isKept(run, bucket),
       ),
+  },
+
+  "the imported state has an emptyOnDelete that a later update removed from the store": {
+    error: /\[DriverCallFailed\] .*not empty/,
+    applies: (run) =>
+      run.stack.hasImported &&
+      earlier(run).some(({ bucket, address }) => {
+        const tags = address && run.before.buckets.get(address)?.documents.tagging;
+        return (
+          bucket.policy === "Delete" &&
+          !isKept(run, bucket) &&
+          !tags?.includes("empty-on-delete</Key><Value>true")
+        );
+      }),
   },
 
   "an update created a bucket or took it over, and failed before it applied emptyOnDelete": {
