@@ -221,6 +221,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "the removal of a bucket whose imported state still has emptyOnDelete": `minio minio
     staging add slot=a delete=emptying; staging up; staging unset slot=a; staging up-failing-rollout
     staging remove slot=a; staging import-state age=1`,
+  "the import of a state that still has a released Secret": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a absent; staging up-once
+    staging admin-edit-secret slot=a writes=value; staging remove slot=a; staging up-once; staging import-state age=1`,
   "a request for the name that another bucket has kept in a revert": `minio minio
     staging add slot=a app; staging add slot=b unprotected app; staging up-once
     staging change-bucket slot=b bucket=photos; staging up-failing-step at=1 of=access then=revert

@@ -221,7 +221,8 @@ export class InvariantChecker {
         keyLocations.push({ access: spec.access, place: "workload", key });
       } else if (urn.includes(":Secret::")) {
         const data = secrets.get(`${String(outputs["namespace"])}/${String(outputs["name"])}`);
-        if (data === undefined || (isForeign(data["AWS_ACCESS_KEY_ID"]) && !("AWS_ROLE_ARN" in data)))
+        const id = data?.["AWS_ACCESS_KEY_ID"];
+        if (data === undefined || ((id === undefined || isForeign(id)) && !("AWS_ROLE_ARN" in data)))
           continue;
         const key = this.#key(stack, access, {
           endpoint: data["AWS_ENDPOINT_URL_S3"],

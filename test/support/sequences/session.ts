@@ -144,6 +144,12 @@ export class Session {
     if (command.unreachable !== undefined && variable !== undefined) {
       const unreachable = command.returns ? undefined : command.unreachable;
       run = await this.#runOnce({ ...command, unreachable, confirmsLoss: true }, {}, { [variable]: value });
+      // A deleted cluster has no Pods.
+      if (unreachable === "cluster")
+        this.changeTimeline((timeline) => {
+          for (const application of timeline.applications) application.delete();
+          timeline.advance(120_000);
+        });
       failed.push(run);
     }
     const { status } = run.result;
@@ -352,7 +358,18 @@ export class Session {
     return true;
   }
 
-  #applies({ command, target, replace, role, wrongShell, refresh, killAfter }: Command): boolean {
+  #applies({
+    command,
+    target,
+    replace,
+    role,
+    wrongShell,
+    refresh,
+    killAfter,
+    unreachable,
+  }: Command): boolean {
+    // Only `declare-drivers` shortens the retry budget. The default one would never end on the fake clock.
+    if ((unreachable ?? "cluster") !== "cluster" && !this.program.hasAllDrivers) return false;
     const { program, inForce } = this.model;
     if (!this.isDeployed) return command === "up" && !target && !replace && !wrongShell;
     if (wrongShell) {

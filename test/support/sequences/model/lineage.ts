@@ -21,13 +21,20 @@ export const lineageInvariants: Readonly<Record<string, (run: Run) => Iterable<s
     }
   },
 
-  *"`status` agrees with the keys that work"({ result: { reported }, after, stack, keyLocations, backends }) {
+  *"`status` agrees with the keys that work"({ result, after, stack, keyLocations, backends }) {
+    const { reported } = result;
     for (const [key, rights] of reported === undefined ? [] : after.rights) {
       // Only on MinIO is the access key ID the account's.
       if (key.stack !== stack.name || key.role || backends[partsOf(key.account)[0]] !== "minio") continue;
       const works = Object.keys(rights).length > 0;
       const listed = reported?.find(({ account }) => account === key.accessKeyId);
-      if (works && listed === undefined && !key.isOrphaned && !key.isLeftToUser)
+      if (
+        works &&
+        listed === undefined &&
+        !key.isOrphaned &&
+        !key.isLeftToUser &&
+        !isLeftToUser({ result }, key)
+      )
         yield `it omits ${key.account}`;
       if (!keyLocations.some((handout) => handout.key === key) || key.lostBuckets.size > 0) continue;
       if (listed?.atStore !== "unknown" && works !== (listed?.atStore === "works"))
