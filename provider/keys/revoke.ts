@@ -75,7 +75,8 @@ export async function revokeKey(
   ) {
     const isLast = successor?.rotation?.overlapHours === 0;
     const deadline = isLast ? " The next update revokes it, because rotation.overlapHours is 0." : "";
-    warnOfValidKey(ctx, account.label, key, `, ${explain(decision.reason, facts)[1]}${deadline}`);
+    const doubt = decision.reason === "notInSecret" ? doubtOf(key) : "";
+    warnOfValidKey(ctx, account.label, key, `${doubt}, ${explain(decision.reason, facts)[1]}${deadline}`);
   }
   if (decision.action !== "revoke") return decision;
   if (!mayHaveLeaked(old, facts)) await requireAvailable(ctx, old);
@@ -97,6 +98,11 @@ export function warnOfValidKey(
 ): void {
   const text = withCode("OldKeyValid", `The old account ${accountId} stays valid${detail}`);
   ctx.log.warn("access", access, text, `OldKeyValid ${access} ${name}`);
+}
+
+/** Qualifies the statement that a key stays valid, where no Pod shows that it still is. */
+export function doubtOf({ mayBeRevoked }: WaitingKey): string {
+  return mayBeRevoked === true ? ", unless an earlier update has revoked it" : "";
 }
 
 function mayHaveLeaked({ account, successor }: OldKey, { cause }: GatheredFacts): boolean {

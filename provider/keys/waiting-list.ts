@@ -9,7 +9,7 @@ import { describeUntracked } from "./lineage";
 import { withCode } from "../util/errors";
 import { pick } from "../util/select";
 import { overlapEnd, type WaitingKey } from "./waiting-key";
-import { revokeKey, warnOfValidKey, workloadsOf, type RevokePermit } from "./revoke";
+import { doubtOf, revokeKey, warnOfValidKey, workloadsOf, type RevokePermit } from "./revoke";
 import type { DeleteStep } from "../run/steps";
 
 /** How a mode revokes a waiting key. */
@@ -51,9 +51,8 @@ function announceOverlap(ctx: RunContext, account: Account, key: WaitingKey, wor
   const end = overlapEnd(key, rotation);
   if (Date.now() >= end) return false;
   const until = Number.isFinite(end) ? new Date(end).toISOString() : "its overlap ends";
-  const doubt = key.mayBeRevoked === true ? ", unless an earlier update has revoked it" : "";
   const text =
-    ` until ${until}${doubt}. The first update after that revokes it${conditionOf(key, account)}.` +
+    ` until ${until}${doubtOf(key)}. The first update after that revokes it${conditionOf(key, account)}.` +
     (workloads === "" ? "" : ` Restart the workloads that use it before its overlap ends: ${workloads}.`);
   warnOfValidKey(ctx, label, key, text);
   return true;
@@ -124,13 +123,13 @@ async function predict<Key extends WaitingKey>(
   // If the Pods cannot be read, the delete may find some. It can still revoke a listed key, so assume that one stays.
   const assumed = facts.holders === "unknown" ? { leaving: [], upcoming: [], staying: [{}] } : facts.holders;
   // An earlier delete may have revoked an unlisted key, so only Pods that are seen to hold it keep it.
-  const expected = isFromNotes ? { overlap: isInOverlap ? undefined : facts.overlap } : { holders: assumed };
-  if (decideRevoke({ ...facts, ...expected }).action !== "keep") return { facts };
+  if (isFromNotes && workloadsOf(facts, "staying") === "") return { facts };
+  if (decideRevoke({ ...facts, holders: assumed }).action !== "keep") return { facts };
   const listed: Key = {
     secrets: (facts.secrets ?? []).map((secret) => pick(secret, ["namespace", "name"])),
     ...withOverwrite(withOverlap(key, successor), facts),
     cause: facts.cause === "trigger" ? "trigger" : "routine",
-    ...(!isInOverlap && { mayBeRevoked: true }),
+    ...((isFromNotes || !isInOverlap) && { mayBeRevoked: true }),
   };
   return { listed, facts };
 }

@@ -32,6 +32,9 @@ export function labelValue(text: string): string {
     .replace(/[^a-zA-Z0-9]+$/, "");
 }
 
+/** When the key that this package last wrote to a Secret was issued. */
+export const issuedAnnotation = "pulumi-cosi/key-issued-at";
+
 /** When this package last changed the data of a Secret. `managedFields` may be cleared, and date other writes too. */
 export const writtenAtAnnotation = "pulumi-cosi/written-at";
 

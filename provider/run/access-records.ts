@@ -210,11 +210,20 @@ export class AccessRecords {
     return uid === "" ? undefined : this.#records.get(uid);
   }
 
-  /** `--replace` can give a component an unrelated account. Its Secret stays, so that account is the successor. */
+  /** The record of a deleted entry's successor, even if the calls do not connect the two. Otherwise its own. */
   ofDeleted(account: Account, history: History): AccessRecord {
-    const { record, component = "" } = account;
+    const { record, name, driver, component = "" } = account;
+    if (isDeclared(history)) return record;
+    // A failed update that renamed the access and changed its Driver has left two entries with nothing in common. So
+    // only the notes of the new one connect them.
+    const isThis = (old: UnlistedKey) => old.name === name && old.formerDriver === driver?.reference.seed;
+    const moved = [...this.#records.values()].find(
+      ({ current, earlierUpdate }) => earlierUpdate !== undefined && current?.notes?.unlisted.some(isThis),
+    );
+    if (moved !== undefined) return moved;
+    // `--replace` can give a component an unrelated account. Its Secret stays, so that account is the successor.
     const declared = this.#records.get(belowStack(component));
-    if (isDeclared(history) || declared?.current === undefined) return record;
+    if (declared?.current === undefined) return record;
     return this.deletedSecretOf(account) === undefined ? declared : record;
   }
 

@@ -8,6 +8,7 @@ import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
 import { listAt, fieldAt, stringAt } from "../../kubernetes/fields";
+import { issuedAnnotation } from "../../kubernetes/names";
 import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
 import { isWrittenFor } from "../../keys/holders";
 import { readKeyIn } from "../../keys/observed-secret";
@@ -128,6 +129,9 @@ export async function guardReissue(
     // MinIO keeps the access key ID of a user that gets a new secret.
     if (credentials.areIn(values, olds?.keyRejected === true ? [credentials.key.accountId] : []))
       return undefined;
+    // The last key that we wrote is the state's. So someone has edited the Secret, and no Pod has a later account's key.
+    const issuedAt = secret.object.metadata.annotations?.[issuedAnnotation];
+    if (account.name !== previous.name && issuedAt === (previous.times?.issuedAt ?? null)) return undefined;
     const grantedAt = Date.parse(credentials.key.grantedAt ?? "");
     if (writtenAt === undefined) return grantedAt || 0;
     return writtenAt > grantedAt ? writtenAt : undefined;

@@ -3,10 +3,10 @@
  * and gets them with its next write.
  */
 import type { DataObjectContent } from "../../kubernetes/data-object-format";
+import { issuedAnnotation } from "../../kubernetes/names";
 import type { DataObjectRecord } from "../../lifecycle/data-object";
 import type { RunContext } from "../../run/context";
 
-const issuedAnnotation = "pulumi-cosi/key-issued-at";
 const rotationAnnotation = "pulumi-cosi/next-rotation";
 
 type KeyAnnotationRecord = Pick<DataObjectRecord, "__nextRotation">;

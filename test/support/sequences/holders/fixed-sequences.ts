@@ -46,6 +46,27 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `declare-drivers; ${app}; start-pods of=a kind=plain; change-driver slot=a to=next copy; up-without-store store=second`,
     "failed 0, succeeded 1",
   ),
+  "keep a held key when a failed rotation and a failed move are reverted during an overlap": staging(
+    `declare-drivers; add slot=a unprotected app; set-rotation of=a overlap=48; up; start-pods of=a kind=job
+    change-driver slot=a to=first copy; change-trigger of=a; up-without-store store=first
+    change-driver slot=a to=other copy; up-without-store store=first`,
+    "failed 0, failed 0, failed 0, succeeded 1",
+  ),
+  "keep the key of a stalled rollout in the retry of a move that also renamed the access": staging(
+    `declare-drivers; ${app}; start-pods of=a kind=annotated stalls; change-driver slot=a to=next
+    rename slot=a alias; up-once; up-once; repair-pods; up`,
+    "failed 1, failed 1, succeeded 0",
+  ),
+  "rotate a key although Pods have started with one that the team wrote into the Secret": staging(
+    `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=reloader
+    admin-edit-secret slot=a writes=key; change-trigger of=a; up-once`,
+    "succeeded 0",
+  ),
+  "call no revoked key valid because the team wrote its own into the Secret": staging(
+    `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=reloader
+    change-limit slot=a limit=prefix; up; admin-edit-secret slot=a writes=key; up-once`,
+    "succeeded 0, succeeded 0",
+  ),
   "wait for the Pods of a swapped access whose imported entry has an older key than its Secret": staging(
     `add slot=a app bucket=logs; set-rotation of=a days=1; toggle-restart of=a; up; start-pods of=a kind=plain
     wait hours=25; up; wait hours=25; rename slot=a; import-state age=1; restart-pods; import-state age=1`,
