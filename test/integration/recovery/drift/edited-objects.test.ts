@@ -146,7 +146,10 @@ describe("manual changes to objects, on a real API server without a controller",
     });
 
     it("are reverted by the next up without a call [OS1-079]", async () => {
-      assert.deepEqual(await contents("edited"), original);
+      // The repair changes the Secret's data, so it records the time.
+      const expected = structuredClone(original) as { Secret: { metadata: { annotations: string[] } } };
+      expected.Secret.metadata.annotations.push("pulumi-cosi/written-at");
+      assert.deepEqual(await contents("edited"), expected);
       assert.deepEqual(workflow.driver.fake.paths(), []);
       assert.deepEqual(await uids("edited"), sameUids);
     });
