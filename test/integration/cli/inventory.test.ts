@@ -76,7 +76,7 @@ describe("docs/inventory.md", function () {
       [
         "managed program/test/logs",
         "orphaned program/test/photos",
-        "managed program/test/provider/plugin",
+        "managed program/test/plugin",
         "managed program/test/reader",
       ],
     );
