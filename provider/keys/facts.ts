@@ -68,6 +68,12 @@ export async function gatherRevokeFacts(
       const pods = await listSecretUsers(client, one);
       usage.push({ name: one.name, pods, overwrittenAt: one === found ? overwrittenAt : undefined });
     }
+    for (const one of ctx.accesses.notedSecretsOf(account, secrets)) {
+      const pods = await listRemainingUsers(client, situation, one).catch(unlessForbidden);
+      if (pods === undefined || pods.length === 0) continue;
+      secrets.push(one);
+      usage.push({ name: one.name, pods });
+    }
     const holders = rules.holdersOf(rules.withSecretNotes(situation, live?.object), usage, Date.now());
     const expectedToMove = rules.expectedToMove(situation, usage);
     const mayCatchUp = rules.mayCatchUp(situation, waited, Date.now() - (overwrittenAt ?? 0));
@@ -150,13 +156,22 @@ async function findSecret(
   const live = await readSecret(client, secret);
   if (live !== undefined || secret !== account?.record.secret) return [secret, live];
   for (const name of await listUsedSecrets(client, secret.namespace)) {
-    const other = await readSecret(client, { ...secret, name }).catch((error: unknown) => {
-      if (error instanceof KubernetesError && error.forbidden) return undefined;
-      throw error;
-    });
+    const other = await readSecret(client, { ...secret, name }).catch(unlessForbidden);
     if (other !== undefined && rules.isSecretOf(account, other)) return [{ ...secret, name }, other];
   }
   return [secret, undefined];
+}
+
+/** The Pods that still use a Secret which an earlier update has deleted or released. */
+async function listRemainingUsers(client: KubernetesClient, situation: Situation, secret: WorkloadSecret) {
+  const live = await client.get(secretKind, secret);
+  return rules.mayHaveHolders(situation, live) ? listSecretUsers(client, secret) : [];
+}
+
+/** The stack needs no rights for a Secret that it does not declare, so a denial must not hide the Pods of its own. */
+function unlessForbidden(error: unknown): undefined {
+  if (error instanceof KubernetesError && error.forbidden) return undefined;
+  throw error;
 }
 
 async function readSecret(client: KubernetesClient, secret: WorkloadSecret) {

@@ -50,6 +50,15 @@ export function isSecretOf(account: Entry, live: LiveSecret): boolean {
   return isWrittenFor(account, live) || account.credentials?.areIn(live.values) === true;
 }
 
+/**
+ * Whether the Pods of an earlier Secret count. Those of a deleted one cannot have read anything newer. A released one
+ * has Pods of others too, which would keep a key valid for good, so only a removal waits for them.
+ */
+export function mayHaveHolders({ successor }: Situation, earlier: KubernetesObject | undefined): boolean {
+  if (earlier === undefined) return true;
+  return successor === undefined && earlier.metadata.annotations?.[resourceAnnotation] === undefined;
+}
+
 /** True if the new key should be in the Secret by now but is not, as after `--target`. */
 export function lacksNewKey(situation: Situation, { ownerUid }: WorkloadSecret, live?: LiveSecret): boolean {
   if (situation.successor === undefined || situation.method === "create") return false;

@@ -3,6 +3,7 @@ import type { ExpectedStore } from "../contracts/metadata";
 import type { DriverReference } from "../driver/reference";
 import type { KeyTimes, RotationSchedule, WaitingKey } from "../keys/waiting-key";
 import type { DataObjectContent } from "../kubernetes/data-object-format";
+import { pathOf } from "../kubernetes/object";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { belowStack } from "../util/type-token";
 import { containsUnknown } from "../util/values";
@@ -176,6 +177,8 @@ interface ComponentSecret {
   readonly declared?: DataObjectContent;
   /** The Secret that has left the state, for the delete of its access, which follows. */
   readonly deleted?: (WorkloadSecret & Pick<DataObjectContent, "data">) | undefined;
+  /** The Secret whose delete has restored earlier values, and has checked its Pods itself. */
+  readonly restored?: WorkloadSecret;
   /** The cluster of the deleted Secret. */
   readonly cluster?: KubernetesTarget;
 }
@@ -260,13 +263,18 @@ export class AccessRecords {
 
   /**
    * The Secrets of an access that has left the program. If an earlier run has deleted one, or nothing connects it to
-   * this entry, only the entry's notes name it. The delete of a restored Secret has checked its Pods itself.
+   * this entry, only the entry's notes name it.
    */
   removedSecretsOf(account: Account): readonly WorkloadSecret[] {
     const deleted = this.deletedSecretOf(account);
     if (deleted !== undefined) return [deleted];
-    const isKnown = (account.record.secret ?? this.secretOf(account.component).cluster) !== undefined;
-    return isKnown ? [] : (account.notes?.secrets ?? []);
+    return account.record.secret === undefined ? this.notedSecretsOf(account) : [];
+  }
+
+  /** A change of `secretName` keeps the key, so Pods may have read it under any name in the entry's notes. */
+  notedSecretsOf({ notes, component }: Account, except: readonly WorkloadSecret[] = []): WorkloadSecret[] {
+    const paths = [...except, this.secretOf(component).restored].map((one) => one && pathOf(one));
+    return (notes?.secrets ?? []).filter((one) => !paths.includes(pathOf(one)));
   }
 
   /** The account that the program uses, and whose key is in the data of its Secret. */

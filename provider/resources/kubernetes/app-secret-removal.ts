@@ -178,6 +178,6 @@ async function waitForReaders(
   since: string,
   advice?: string,
 ): Promise<void> {
-  ctx.accesses.recordSecret(removed.resource, { deleted: undefined });
+  ctx.accesses.recordSecret(removed.resource, { deleted: undefined, restored: removed });
   await requireNoReadersSince(ctx, removed, Date.parse(since), advice);
 }

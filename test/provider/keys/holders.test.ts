@@ -7,6 +7,7 @@ import {
   isSecretOf,
   lacksNewKey,
   mayCatchUp,
+  mayHaveHolders,
   reissueHolders,
   revertHolders,
   unknownHolders,
@@ -16,6 +17,7 @@ import type { SecretUser } from "../../../provider/keys/secret-users";
 import type { Entry, Situation } from "../../../provider/keys/situation";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { podKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { resourceAnnotation } from "../../../provider/kubernetes/ownership";
 import { CosiError } from "../../../provider/util/errors";
 import { belowStack } from "../../../provider/util/type-token";
 import { entry, hour, iso, key, ownKey, rotatedAt, waitingKey } from "./support/situations";
@@ -392,4 +394,23 @@ describe("the holders after a failed request [DATA-015]", () => {
     const error = new KubernetesError({ ...failure, code: 403, reason: "Forbidden" });
     assert.deepEqual(unknownHolders({ cause: "routine" }, error, false), { holders: "forbidden" });
   });
+});
+
+describe("the Pods of an earlier Secret [DATA-015]", () => {
+  const secret = (annotations = {}) => ({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "earlier", annotations },
+  });
+  const rows: [string, KubernetesObject | undefined, inRotation: boolean, inRemoval: boolean][] = [
+    ["always count if it was deleted", undefined, true, true],
+    ["count only in a removal if it was released", secret(), false, true],
+    ["never count if another component has it now", secret({ [resourceAnnotation]: "other" }), false, false],
+  ];
+  for (const [title, earlier, inRotation, inRemoval] of rows) {
+    it(title, () => {
+      assert.equal(mayHaveHolders(deleting, earlier), inRotation);
+      assert.equal(mayHaveHolders({ ...deleting, successor: undefined }, earlier), inRemoval);
+    });
+  }
 });

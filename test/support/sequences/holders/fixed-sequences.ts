@@ -32,6 +32,19 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     up-failing-step at=1 of=access on=delete then=retry`,
     "failed 1, succeeded 0",
   ),
+  "keep a key for Pods that still name the Secret of an earlier update": staging(
+    `${app}; start-pods of=a kind=job; toggle-adopted-secret slot=a; up; change-mode slot=a mode=ro; up`,
+    "succeeded 0, succeeded 1",
+  ),
+  "wait for Pods that still name the Secret of an earlier update when their access is removed": staging(
+    `${app}; start-pods of=a kind=plain; toggle-adopted-secret slot=a; up; restart-pods; remove slot=a; up`,
+    "succeeded 0, succeeded 0",
+  ),
+  "wait for the Pods of a Secret that an earlier update released when their access is removed": staging(
+    `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=reloader stalls
+    toggle-adopted-secret slot=a; up; remove slot=a; up`,
+    "succeeded 0, succeeded 0",
+  ),
   "blame no Pod for a waiting key that it never had, in the retry of a second change of rights": staging(
     `${app}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up; restart-pods
     change-mode slot=a mode=wo; up-failing-rollout retry`,
