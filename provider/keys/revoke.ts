@@ -75,7 +75,7 @@ export async function revokeKey(
   ) {
     const isLast = successor?.rotation?.overlapHours === 0;
     const deadline = isLast ? " The next update revokes it, because rotation.overlapHours is 0." : "";
-    const doubt = decision.reason === "notInSecret" ? doubtOf(key) : "";
+    const doubt = decision.reason === "notInSecret" || hasOnlyLaterPods(old, facts) ? doubtOf(key) : "";
     warnOfValidKey(ctx, account.label, key, `${doubt}, ${explain(decision.reason, facts)[1]}${deadline}`);
   }
   if (decision.action !== "revoke") return decision;
@@ -103,6 +103,12 @@ export function warnOfValidKey(
 /** Qualifies the statement that a key stays valid, where no Pod shows that it still is. */
 export function doubtOf({ mayBeRevoked }: WaitingKey): string {
   return mayBeRevoked === true ? ", unless an earlier update has revoked it" : "";
+}
+
+/** Another write of the Secret makes its Pods look old. So those that started after the replacement prove nothing. */
+function hasOnlyLaterPods({ method, key }: OldKey, { holders }: GatheredFacts): boolean {
+  if (method !== "update" || typeof holders !== "object") return false;
+  return [...holders.upcoming, ...holders.staying].every(({ readAt }) => readAt > Date.parse(key.since));
 }
 
 function mayHaveLeaked({ account, successor }: OldKey, { cause }: GatheredFacts): boolean {

@@ -216,6 +216,10 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "an alias that is added only after the failed move to a parent": `minio minio
     staging add slot=b delete; staging up; staging wrap slot=b; staging up-in-outage at=3 then=retry
     staging wrap slot=b alias; staging up`,
+  "a failed destroy that rewrites a Secret while a revoked key is still listed": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging start-pods of=a kind=reloader; staging change-limit slot=a limit=prefix; staging up
+    staging start-pods of=a kind=recreate; staging destroy`,
   "a destroy that runs a program whose change to a role was never applied": `minio minio
     staging add slot=a app; staging up; staging use-role slot=a name=jobs; staging destroy run-program`,
   "the removal of a bucket whose imported state still has emptyOnDelete": `minio minio
