@@ -84,7 +84,7 @@ export interface DeleteStep<Inputs = unknown, Outputs = Inputs> {
   readonly removal: "removed" | "deleteFirst" | "superseded" | "unknown";
   /** The order that `diff` has planned for this entry. The option `deleteBeforeReplace` can override it. */
   readonly planned: "createFirst" | "deleteFirst" | undefined;
-  /** A flag or an option replaces it, although `diff` has planned nothing. */
+  /** A flag or an option replaces it, although `diff` has planned nothing. `--replace` covers all entries of a resource. */
   readonly isForced: boolean;
 }
 

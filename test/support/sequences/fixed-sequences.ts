@@ -220,6 +220,15 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
     staging start-pods of=a kind=reloader; staging change-limit slot=a limit=prefix; staging up
     staging start-pods of=a kind=recreate; staging destroy`,
+  "--replace of a bucket whose last replacement failed": `minio minio
+    staging add slot=a unprotected app; staging up-once; staging start-pods of=a kind=annotated stalls
+    staging change-bucket slot=a bucket=logs; staging up; staging up-replace slot=a`,
+  "two refreshes of a state from before a move to another store": `minio minio
+    staging declare-drivers; staging add slot=a app; staging up-once; staging change-driver slot=a to=next
+    staging up; staging change-trigger of=a; staging import-state age=1; staging up refresh`,
+  "a rotation to the name of a renamed access, and the rename that the error advises": `minio minio
+    staging add slot=a access=ro; staging reuse-name slot=a; staging rotate slot=a role=second; staging up-once
+    staging rename-access slot=a role=second; staging up`,
   "a destroy that runs a program whose change to a role was never applied": `minio minio
     staging add slot=a app; staging up; staging use-role slot=a name=jobs; staging destroy run-program`,
   "the removal of a bucket whose imported state still has emptyOnDelete": `minio minio

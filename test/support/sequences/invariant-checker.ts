@@ -14,6 +14,7 @@ import {
   addressOf,
   changedOwner,
   declarationsFor,
+  partsOf,
   isAccountOf,
   isConclusive,
   isFullUpdate,
@@ -125,7 +126,10 @@ export class InvariantChecker {
     }
     this.#recordChanges(stack.name, run);
     recordHazards(run);
-    for (const key of this.#keys.values()) key.isLeftToUser ||= isLeftToUser(run, key);
+    for (const key of this.#keys.values()) {
+      key.isLeftToUser ||= isLeftToUser(run, key);
+      if (key.stack === stack.name && canFind(keyLocations, key)) key.isOrphaned = false;
+    }
     recordPolicies(run);
     for (const account of after.accounts) {
       // The user now knows about the account and must delete it.
@@ -180,7 +184,7 @@ export class InvariantChecker {
     for (const key of this.#keys.values()) {
       if (key.stack !== stack.name) continue;
       key.isForgotten = !known.some((handout) => handout.key === key);
-      key.isOrphaned = !known.some((handout) => handout.key.lineage === key.lineage);
+      key.isOrphaned = !canFind(known, key);
     }
     for (const account of accounts) {
       if (this.creators.get(account) === stack.name && !known.some(({ key }) => key.account === account))
@@ -341,4 +345,12 @@ function recordPolicies(run: Run): void {
     if (bucket.policy === "Delete") stack.retained.delete(address);
     else if (isFullUpdate(run)) stack.retained.add(address);
   }
+}
+
+/** An access looks for the other keys of its lineage only in its own store. */
+function canFind(known: readonly KeyLocation[], { lineage, account }: Key): boolean {
+  return known.some(
+    ({ key, place }) =>
+      place !== "Secret" && key.lineage === lineage && partsOf(key.account)[0] === partsOf(account)[0],
+  );
 }

@@ -36,6 +36,8 @@ export function checkSteps(steps: Steps, currentCall: () => EngineCall): string[
 function isCorrect(answer: DeleteStep, { id }: Identity, { entry, step, forcedBy }: EngineCall): boolean {
   const { removal, isForced, history } = answer;
   if (removal === step && isForced === (forcedBy !== undefined)) return true;
+  // `--replace` hides which entry it replaces, so one that a failed update has left behind looks forced too.
+  if (removal === step && step === "superseded" && isForced && history.entry === undefined) return true;
   // The state keeps the name of the create, so only a `check` with the state connects a renamed entry to its resource.
   const isRenamed = entry.createdAs !== entry.urn;
   if (removal === "unknown") return isRenamed || forcedBy === "flag" || forcedBy === "replaceWith";

@@ -235,6 +235,12 @@ const reasons: Readonly<Record<string, Reason>> = {
       ].some((name) => run.stack.program.buckets.some((other) => other.bucket === name)),
   },
 
+  "an access has the first name of a renamed one, and rotates to the same generation": {
+    error: /\[DuplicateName\] name "\S+-r\d+-\w+" .*by the access \S+-renamed/,
+    applies: ({ stack }) =>
+      stack.program.buckets.some(({ slot, accesses: { second } }) => second?.name === `${slot}-main`),
+  },
+
   "the imported state has an account that was revoked since": {
     error: /\[DriverCallFailed\] .*no such account/,
     applies: ({ stack, before }) =>

@@ -41,7 +41,7 @@ export interface Key extends AccessKey {
   isReissued?: boolean;
   /** It was issued after the state that the stack has imported. */
   isForgotten?: boolean;
-  /** It is forgotten, and so is its whole access, so no resource can look for it. */
+  /** It is forgotten, and so is its whole access or its move to this store, so no resource can look for it. */
   isOrphaned?: boolean;
   /** A run has asked the user to delete its account. */
   isLeftToUser?: boolean;
