@@ -3,6 +3,7 @@ import { pathOf } from "../kubernetes/object";
 import type { Account, KeyNotes, UnlistedKey, WorkloadSecret } from "../run/access-records";
 import { select } from "../util/select";
 import { plain, secretOutput } from "../util/values";
+import { staysForPods } from "./decision";
 import type { GatheredFacts } from "./facts";
 import type { WaitingKey } from "./waiting-key";
 
@@ -51,7 +52,7 @@ export function noted<Key extends WaitingKey>(
   return {
     name,
     buckets,
-    key: withOverwrite(key, facts),
+    key: { ...withOverwrite(key, facts), ...(!staysForPods(facts) && { wasDueDespitePods: true }) },
     wasWaiting: waitingKeys.includes(key),
     rotation: select(rotation, ["trigger"]),
     formerDriver: hasMoved ? driver.reference.seed : null,

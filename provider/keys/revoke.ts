@@ -27,7 +27,7 @@ import { markLeftBehind } from "./replaced-entries";
 import { awaitRestart, isOutage, pendingRestartOf } from "./pending-restart";
 import { restartOldPods, workloadName } from "./restart";
 import { isRunning, type SecretUser } from "./secret-users";
-import { waitVariable } from "./situation";
+import { listingOf, waitVariable } from "./situation";
 import { isTriggered, type WaitingKey } from "./waiting-key";
 
 const pollMs = 1000;
@@ -75,7 +75,8 @@ export async function revokeKey(
   ) {
     const isLast = successor?.rotation?.overlapHours === 0;
     const deadline = isLast ? " The next update revokes it, because rotation.overlapHours is 0." : "";
-    const doubt = decision.reason === "notInSecret" || hasOnlyLaterPods(old, facts) ? doubtOf(key) : "";
+    const listed = listingOf(old) ?? key;
+    const doubt = isProvenByPods(old, listed, facts) ? "" : doubtOf(listed);
     warnOfValidKey(ctx, account.label, key, `${doubt}, ${explain(decision.reason, facts)[1]}${deadline}`);
   }
   if (decision.action !== "revoke") return decision;
@@ -105,10 +106,12 @@ export function doubtOf({ mayBeRevoked }: WaitingKey): string {
   return mayBeRevoked === true ? ", unless an earlier update has revoked it" : "";
 }
 
-/** Another write of the Secret makes its Pods look old. So those that started after the replacement prove nothing. */
-function hasOnlyLaterPods({ method, key }: OldKey, { holders }: GatheredFacts): boolean {
-  if (method !== "update" || typeof holders !== "object") return false;
-  return [...holders.upcoming, ...holders.staying].every(({ readAt }) => readAt > Date.parse(key.since));
+/** Whether its Pods show that a listed key is still valid. */
+function isProvenByPods({ method }: OldKey, key: WaitingKey, { holders }: GatheredFacts): boolean {
+  if (typeof holders !== "object" || key.wasDueDespitePods === true) return false;
+  // Another write of the Secret makes its Pods look old, so those that started after the replacement prove nothing.
+  const pods = [...holders.upcoming, ...holders.staying];
+  return method !== "update" || pods.some(({ readAt }) => readAt <= Date.parse(key.since));
 }
 
 function mayHaveLeaked({ account, successor }: OldKey, { cause }: GatheredFacts): boolean {

@@ -53,7 +53,7 @@ export function situationFacts(situation: Situation, now: number): Omit<RevokeFa
 }
 
 /** A `create` or an `update` can still list any key. By the time of a `delete`, the successor's list is stored. */
-function listingOf({ method, key, successor }: Situation): WaitingKey | undefined {
+export function listingOf({ method, key, successor }: Situation): WaitingKey | undefined {
   return method === "delete" ? successor?.waitingKeys.find(({ name }) => name === key.name) : key;
 }
 

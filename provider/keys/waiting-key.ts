@@ -43,6 +43,8 @@ export interface WaitingKey {
   readonly overwrittenAt?: string;
   /** It was listed only for Pods. If they left sooner than expected, the same update has revoked it. */
   readonly mayBeRevoked?: boolean;
+  /** A failed update was to revoke it even if Pods used it, and the retry's program keeps it. */
+  readonly wasDueDespitePods?: boolean;
 }
 
 const hourInMilliseconds = 3_600_000;

@@ -229,6 +229,10 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a rotation to the name of a renamed access, and the rename that the error advises": `minio minio
     staging add slot=a access=ro; staging reuse-name slot=a; staging rotate slot=a role=second; staging up-once
     staging rename-access slot=a role=second; staging up`,
+  "the removal of a trigger whose failed update has already cut off a Job": `minio minio
+    staging add slot=a app; staging toggle-restart of=a; staging up-once
+    staging start-pods of=a kind=recreate stalls; staging start-pods of=a kind=job; staging change-trigger of=a
+    staging up-once; staging set-rotation of=a; staging up-once; staging repair-pods; staging up`,
   "a destroy that runs a program whose change to a role was never applied": `minio minio
     staging add slot=a app; staging up; staging use-role slot=a name=jobs; staging destroy run-program`,
   "the removal of a bucket whose imported state still has emptyOnDelete": `minio minio
