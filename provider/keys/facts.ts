@@ -96,19 +96,21 @@ function situationOf(ctx: RunContext, old: OldKey): Situation {
  * Gathers the facts about a grant that may reissue the key in the Secret.
  *
  * @param heldSince Returns the time since which, or until which, Pods can have read that account's key, or `undefined` if they cannot.
+ * @param earlier The account that may have written the Secret under another name.
  */
 export async function gatherReissueFacts(
   ctx: RunContext,
   { record, rotation, secrets }: Account,
   heldSince: (secret: rules.LiveSecret) => Promise<rules.HeldPeriod | undefined>,
+  earlier = record.replaced?.account,
 ): Promise<GatheredFacts> {
   const secret = record.secret ?? secrets[0];
   const { whenInUse, forced } = limitsOf(rotation, 0, process.env[waitVariable]);
   const facts = { cause: "reissue", whenInUse, forced, secret } as const;
   if (secret === undefined) return facts;
   return withCluster(ctx, facts, async (client) => {
-    const [found, live] = await findSecret(client, secret, record.replaced?.account);
-    if (live === undefined) return {};
+    const [found, live] = await findSecret(client, secret, earlier);
+    if (live === undefined || (secret === record.secret && rules.awaitsAdoption(earlier, live))) return {};
     const pods = await listSecretUsers(client, found);
     return { holders: rules.reissueHolders(pods, pods.some(isRunning) ? await heldSince(live) : undefined) };
   });
@@ -146,7 +148,7 @@ async function withCluster(
 
 /**
  * Until an app component's Secret is checked, only its declared name is known. After an alias or a change of
- * `secretName` no Secret has that name yet, so this searches the Secrets that Pods use for the account's.
+ * `secretName` it has not written a Secret of that name yet, so this searches those that Pods use for the account's.
  */
 async function findSecret(
   client: KubernetesClient,
@@ -154,12 +156,13 @@ async function findSecret(
   account: Account | undefined,
 ): Promise<[WorkloadSecret, rules.LiveSecret | undefined]> {
   const live = await readSecret(client, secret);
-  if (live !== undefined || secret !== account?.record.secret) return [secret, live];
+  const isWritten = live !== undefined && !rules.awaitsAdoption(account, live);
+  if (isWritten || secret !== account?.record.secret) return [secret, live];
   for (const name of await listUsedSecrets(client, secret.namespace)) {
     const other = await readSecret(client, { ...secret, name }).catch(unlessForbidden);
     if (other !== undefined && rules.isSecretOf(account, other)) return [{ ...secret, name }, other];
   }
-  return [secret, undefined];
+  return [secret, live];
 }
 
 /** The Pods that still use a Secret which an earlier update has deleted or released. */

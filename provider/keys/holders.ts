@@ -50,6 +50,12 @@ export function isSecretOf(account: Entry, live: LiveSecret): boolean {
   return isWrittenFor(account, live) || account.credentials?.areIn(live.values) === true;
 }
 
+/** True if no component has written the Secret, and the account's key is not in it. */
+export function awaitsAdoption(account: Entry | undefined, live: LiveSecret): boolean {
+  const hasWriter = live.object.metadata.annotations?.[resourceAnnotation] !== undefined;
+  return account !== undefined && !hasWriter && !isSecretOf(account, live);
+}
+
 /**
  * Whether the Pods of an earlier Secret count. Those of a deleted one cannot have read anything newer. A released one
  * has Pods of others too, which would keep a key valid for good, so only a removal waits for them.
@@ -68,8 +74,15 @@ export function lacksNewKey(situation: Situation, { ownerUid }: WorkloadSecret, 
 
 /** True if the Secret has a later key than the one in question. */
 export function hasNewerKey({ method, account, key, successor }: Situation, { values }: LiveSecret): boolean {
-  if (key === account.credentials?.key)
-    return method === "delete" && !account.credentials.areIn(values, successor?.credentials?.login);
+  if (key === account.credentials?.key) {
+    // Before the delete, only a later state can have written another key. A role has no values that would show it.
+    const { login } = account.credentials;
+    const hasLaterState = login.length > 0 && account.waitingKeys.some(({ untracked }) => untracked?.isNewer);
+    return (
+      (method === "delete" || hasLaterState) &&
+      !account.credentials.areIn(values, successor?.credentials?.login)
+    );
+  }
   // The state has no credentials of a waiting key, so only those of a later account prove that it was overwritten.
   return [account.credentials, successor?.credentials].some(
     (later) => later !== undefined && (later.login.length === 0 || later.areIn(values)),

@@ -166,8 +166,9 @@ export async function permitReissue(
   ctx: RunContext,
   account: Account,
   heldSince: Parameters<typeof gatherReissueFacts>[2],
+  earlier?: Account,
 ): Promise<void> {
-  const facts = await gatherReissueFacts(ctx, account, heldSince);
+  const facts = await gatherReissueFacts(ctx, account, heldSince, earlier);
   const decision = decideRevoke(facts);
   if (decision.action === "reject") {
     const [code, reason] = explain(decision.reason, facts);

@@ -10,7 +10,7 @@ import type { Account } from "../../run/access-records";
 import { listAt, fieldAt, stringAt } from "../../kubernetes/fields";
 import { issuedAnnotation } from "../../kubernetes/names";
 import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
-import { isWrittenFor } from "../../keys/holders";
+import { isWrittenFor, type LiveSecret } from "../../keys/holders";
 import { readKeyIn } from "../../keys/observed-secret";
 import { permitReissue } from "../../keys/revoke";
 import { notesIn } from "../../keys/key-notes";
@@ -112,7 +112,7 @@ export async function guardReissue(
   // A refresh has listed the keys of a later state, so it is known whose key the Secret has.
   const hasNewerKey = previous?.waitingKeys.some(({ untracked }) => untracked?.isNewer) === true;
   if (hasNewerKey && (olds === undefined || olds.keyRejected === true)) return;
-  await permitReissue(ctx, account, async (secret) => {
+  const heldSince = async (secret: LiveSecret) => {
     if (previous === undefined) {
       // A state from before the access was added does not have the account, but its Secret is there.
       const isOwn =
@@ -135,7 +135,11 @@ export async function guardReissue(
     const grantedAt = Date.parse(credentials.key.grantedAt ?? "");
     if (writtenAt === undefined) return grantedAt || 0;
     return writtenAt > grantedAt ? writtenAt : undefined;
-  });
+  };
+  // `--replace` also hides a change of `secretName`, so the Secret with the key has to be searched.
+  const mayBeForced = previous === undefined && record.secret !== undefined && !isNewBucket;
+  const earlier = mayBeForced && (await mayBeInState(ctx, inputs)) ? account : undefined;
+  await permitReissue(ctx, account, heldSince, earlier);
 }
 
 /**

@@ -233,6 +233,30 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging toggle-restart of=a; staging up-once
     staging start-pods of=a kind=recreate stalls; staging start-pods of=a kind=job; staging change-trigger of=a
     staging up-once; staging set-rotation of=a; staging up-once; staging repair-pods; staging up`,
+  "--replace of an access in the update that moves it to an adopted Secret": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=annotated
+    staging toggle-adopted-secret slot=a; staging up-replace slot=a role=main`,
+  "a change of rights in the update that adopts a Secret with Pods": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging start-pods of=a kind=slow-reloader; staging toggle-adopted-secret slot=a; staging up-once
+    staging toggle-adopted-secret slot=a; staging change-mode slot=a mode=ro; staging up-once`,
+  "--replace of an access in the update that gives it a new Secret": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging start-pods of=a kind=annotated; staging toggle-adopted-secret slot=a
+    staging up-replace slot=a role=main`,
+  "the import of a state whose key no Pod has any more": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=slow-reloader
+    staging change-limit slot=a limit=prefix; staging up-once; staging import-state age=1`,
+  "a trigger under a stuck rollout whose Pods have the team's key": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging admin-edit-secret slot=a writes=key; staging start-pods of=a kind=slow-reloader stalls
+    staging change-trigger of=a; staging up-once`,
+  "the revert of a removal whose revoke lost its response under a stuck rollout": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=reloader stalls
+    staging change-trigger of=a; staging up-once; staging remove slot=a
+    staging up-in-outage at=1 lost-reply then=revert`,
+  "a killed create with an expiry on a store without tags": `plain plain
+    staging add slot=b setting=expire-all; staging up-killed after=2`,
   "a destroy that runs a program whose change to a role was never applied": `minio minio
     staging add slot=a app; staging up; staging use-role slot=a name=jobs; staging destroy run-program`,
   "the removal of a bucket whose imported state still has emptyOnDelete": `minio minio

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Holder } from "../holders/fake-application";
 import type { KeyEvents, OldKey } from "../holders/key-history";
 import { accountOf, type Ending } from "../holders/timeline";
+import { isForeign } from "./adopted-secrets";
 import { namesWithGap } from "./gaps";
 import { accessAt, bucketIn, driverOf, placesOf, type Program, type RotationSpec } from "./program";
 import {
@@ -150,7 +151,12 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | 
   if (whenInUse === undefined ? isLeaked : whenInUse === "revoke") return "although it had to be revoked";
   if (run.command.failsPodLists) return undefined;
   const holders = holding([...events.holdersBefore, ...events.holdersAfter]);
-  if (holders.length === 0) return "although no Pod held it";
+  if (holders.length === 0) {
+    // No Pod shows which key it has read, so one with the team's key from an adopted Secret counts as a holder.
+    const lookAlike = events.holdersBefore.filter(({ login }) => isForeign(accountOf(login)));
+    const isNamed = lookAlike.some((holder) => objectionToSilence(run, [holder]) === undefined);
+    return isNamed ? undefined : "although no Pod held it";
+  }
   if (isJustReplaced && holders.every((holder) => isRolledByUpdate(run, key, holder)))
     return `although the update rolls out ${names(holders)}`;
   return objectionToSilence(run, staying);
@@ -164,6 +170,11 @@ export function mayFailForHolders({ keys, command, stack, result: { output } }: 
   );
   if (output.includes("granting the same account again"))
     return named.length > 0 && (stack.hasImported || command.replace !== undefined || hasLostEntry(stack));
+  // A stuck rollout also counts if its Pods have the team's key, or one that a failed update has revoked unnoticed.
+  const isUnseen = (account: string) =>
+    isForeign(account) ||
+    (stack.inForce.length > 1 && !keys.validBefore.includes(account) && output.includes(account));
+  if (named.some(({ login, isLeaving }) => isLeaving && isUnseen(accountOf(login)))) return true;
   const isReverted = output.includes("[RevertedKeyInUse]") && (stack.inForce.length > 1 || stack.hasImported);
   return named.some(({ login, isLeaving }) => keys.replaced.includes(login) && (isLeaving || isReverted));
 }

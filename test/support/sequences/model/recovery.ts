@@ -123,9 +123,14 @@ export function recordHazards(run: Run): void {
       stack.hazards.get(address)?.has(hazard) === true || !earlier.includes(hazard);
     // After a failed replacement, the state still has the name of the released bucket.
     const isReleased = run.result.output.includes(`${partsOf(address)[1]}: is released and keeps`);
+    // Without tags, nothing proves that a killed run has created the bucket. So its retry leaves it to the user.
+    const isLeftToUser = run.result.output.includes(
+      `"${partsOf(address)[1]}": it already exists, and no ownership record`,
+    );
     const isNamed = (hazard: string) =>
-      isReported(run, address) &&
-      ((isReleased && run.result.status === "failed") || !declaredHazards(run, address).includes(hazard));
+      isLeftToUser ||
+      (isReported(run, address) &&
+        ((isReleased && run.result.status === "failed") || !declaredHazards(run, address).includes(hazard)));
     const own = hazardsOf(after.buckets.get(address)).filter((hazard) => isOwn(hazard) && !isNamed(hazard));
     stack.hazards.set(address, new Set(own));
   }
