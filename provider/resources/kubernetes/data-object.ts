@@ -71,7 +71,9 @@ export function dataObjectProvider<
   async function write(inputs: Inputs, former?: Outputs): Promise<Outputs> {
     kind.remember?.(inputs.data);
     const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-    const annotated = withKeyTimes(ctx, inputs);
+    // An adopted key has no known time, and may come with its Secret, which the adoption must leave unchanged.
+    const isAdoption = former === undefined && ctx.accesses.accountIn(inputs)?.times?.issuedAt === null;
+    const annotated = isAdoption ? inputs : withKeyTimes(ctx, inputs);
     let written: KubernetesObject | undefined;
     try {
       const hooks = kind.hooks?.(inputs);
