@@ -58,7 +58,7 @@ export function awaitsAdoption(account: Entry | undefined, live: LiveSecret): bo
 
 /**
  * Whether the Pods of an earlier Secret count. Those of a deleted one cannot have read anything newer. A released one
- * has Pods of others too, which would keep a key valid for good, so only a removal waits for them.
+ * has Pods of others too, which would keep a key valid indefinitely, so only a removal waits for them.
  */
 export function mayHaveHolders({ successor }: Situation, earlier: KubernetesObject | undefined): boolean {
   if (earlier === undefined) return true;
