@@ -67,8 +67,7 @@ const advice: Readonly<Record<number, Partial<Record<RpcName, RegExp>>>> = {
 /** Settings of the matrix, in milliseconds and seconds. */
 const firstPause = 10;
 const shortBudget = 0.15;
-/** Also the deadline of the last attempt, so it ends well after that attempt begins, at about 0.63 s. */
-const shortConnect = 1;
+const shortConnect = 0.3;
 
 /** The result of one fault. */
 interface CallOutcome {
@@ -141,6 +140,7 @@ describe("a driver that returns an error code", function () {
         const unknown = unknownOutcome.includes(code);
 
         it(`${status[code] ?? text}, before or after the effect, once, three times or for ever: ${reaction} [GRPC-063]`, async () => {
+          useFakeClock();
           for (const stage of stages) {
             for (const times of Object.keys(number) as Times[]) {
               const brief = reaction === "retry" && times === "for ever";
