@@ -30,6 +30,8 @@ export interface GatheredFacts extends RevokeFacts {
   readonly secret?: WorkloadSecret | undefined;
   /** All Secrets whose Pods were listed. */
   readonly secrets?: readonly WorkloadSecret[];
+  /** The former Secrets whose Pods the user may not see. */
+  readonly deniedSecrets?: readonly WorkloadSecret[];
   /** The Secret had a newer key by then. Absent if it has none. */
   readonly overwrittenAt?: number | undefined;
   /** The Pods that have `podAnnotations`, or that `restartWorkloads` covers. */
@@ -68,8 +70,10 @@ export async function gatherRevokeFacts(
       const pods = await listSecretUsers(client, one);
       usage.push({ name: one.name, pods, overwrittenAt: one === found ? overwrittenAt : undefined });
     }
+    const deniedSecrets: WorkloadSecret[] = [];
     for (const one of ctx.accesses.notedSecretsOf(account, secrets)) {
       const pods = await listRemainingUsers(client, situation, one).catch(unlessForbidden);
+      if (pods === undefined) deniedSecrets.push(one);
       if (pods === undefined || pods.length === 0) continue;
       secrets.push(one);
       usage.push({ name: one.name, pods });
@@ -77,7 +81,7 @@ export async function gatherRevokeFacts(
     const holders = rules.holdersOf(rules.withSecretNotes(situation, live?.object), usage, Date.now());
     const expectedToMove = rules.expectedToMove(situation, usage);
     const mayCatchUp = rules.mayCatchUp(situation, waited, Date.now() - (overwrittenAt ?? 0));
-    return { secret: found, secrets, overwrittenAt, holders, expectedToMove, mayCatchUp };
+    return { secret: found, secrets, deniedSecrets, overwrittenAt, holders, expectedToMove, mayCatchUp };
   });
 }
 

@@ -346,6 +346,12 @@ function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFacts): v
     const text = `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}. ${advice}`;
     ctx.log.warn("access", access, withCode("OldKeyInUse", text));
   }
+  for (const former of facts.deniedSecrets ?? []) {
+    const text =
+      `Could not check whether Pods still use the old key in the former ${describe(secretKind, former)}. ` +
+      `If any may, allow getting that Secret and listing Pods in ${former.namespace}.`;
+    ctx.log.warn("access", access, withCode("PodsUnchecked", text));
+  }
   if (error === undefined || (holders === "forbidden" && cause === "removal")) return;
   const advice =
     holders === "forbidden"

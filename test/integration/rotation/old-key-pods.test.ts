@@ -11,6 +11,7 @@ import {
 import { replicaSetKind } from "../../../provider/kubernetes/workloads";
 import { CosiError } from "../../../provider/util/errors";
 import { createProvider } from "../../../provider/resources/kubernetes/app-secret";
+import { until } from "../../../tools/load/traffic";
 import { errorWith } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { bucketAccessProvider } from "../../support/providers";
@@ -18,7 +19,13 @@ import { ReplacedResource } from "../../support/replaced-resource";
 import { beginRun, closeConnections, ctx, inCurrentRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
-import { asNobody, cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
+import {
+  allowNobody,
+  asNobody,
+  cluster,
+  newNamespace,
+  type Cluster,
+} from "../../support/kubernetes/shared-cluster";
 
 describe("the Pods that use an old key [DATA-015]", function () {
   this.timeout(120_000);
@@ -628,6 +635,37 @@ describe("the Pods that use an old key [DATA-015]", function () {
     const lines = await access.up(program({ trigger: 2 }, { kubeconfig: asNobody(api) }));
     assert.match(lines.join(), /PodsUnchecked.*allow listing Pods/);
     assert.deepEqual(driver.liveKeys(), [currentKey()]);
+  });
+
+  it("says that it may not check a former Secret, and finds its Pods once that is allowed", async () => {
+    const kubernetes = { ...api.target, kubeconfig: asNobody(api) };
+    const allowSecret = async (name: string) => {
+      await allowNobody(api, namespace, [
+        { apiGroups: [""], resources: ["secrets"], resourceNames: [name], verbs: ["get", "patch"] },
+        { apiGroups: [""], resources: ["pods"], verbs: ["list"] },
+      ]);
+      const client = await ctx.clusters.connect(kubernetes);
+      await until(
+        "the Role",
+        async () => (await client.get(secretKind, { namespace, name }).catch(() => false)) !== false,
+      );
+    };
+    const rotate = (trigger: number) => update({ trigger, whenInUse: "keep" }, "pictures");
+    await allowSecret("pictures");
+    edits = { workloadSecret: { kubernetes, namespace, name: "pictures" } };
+    const former = written ?? {};
+    await rotate(1);
+    await secret.delete(former);
+    secretEdits = { kubernetes };
+
+    assert.match(await rotate(2), /PodsUnchecked.*former Secret \S+\/photos.*allow getting that Secret/);
+    assertRevoked();
+
+    await allowSecret("photos");
+    await startPod("web");
+    first = currentKey();
+    assert.doesNotMatch(await rotate(3), /PodsUnchecked/);
+    assertKept();
   });
 
   it("does not revoke a key that the Secret still has, as after --target", async () => {

@@ -18,13 +18,15 @@ import { ReplacedResource } from "../../support/replaced-resource";
 import { beginRun, closeConnections, ctx, inCurrentRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
-import { asNobody, cluster, newNamespace, type Cluster } from "../../support/kubernetes/shared-cluster";
+import {
+  allowNobody,
+  asNobody,
+  cluster,
+  newNamespace,
+  type Cluster,
+} from "../../support/kubernetes/shared-cluster";
 
-const kindOf = (kind: string, apiVersion = "apps/v1") => ({
-  apiVersion,
-  kind,
-  plural: `${kind.toLowerCase()}s`,
-});
+const kindOf = (kind: string) => ({ apiVersion: "apps/v1", kind, plural: `${kind.toLowerCase()}s` });
 const ownedBy = (kind: string, name: string, apiVersion = "apps/v1") => ({
   ownerReferences: [{ apiVersion, kind, name, uid: "1", controller: true }],
 });
@@ -292,13 +294,7 @@ describe("restartWorkloads [DATA-015]", function () {
           ([, verb, plural, group = ""]) => ({ apiGroups: [group], resources: [plural], verbs: [verb] }),
         ),
       ];
-      const [metadata, rbac] = [{ namespace, name: "deploy" }, "rbac.authorization.k8s.io/v1"];
-      await api.client.create(kindOf("Role", rbac), { metadata, rules });
-      await api.client.create(kindOf("RoleBinding", rbac), {
-        metadata,
-        roleRef: { kind: "Role", name: "deploy" },
-        subjects: [{ kind: "User", name: "nobody" }],
-      });
+      await allowNobody(api, namespace, rules);
       await until("the Role", () =>
         closeConnections()
           .then(() => secret.up(restricted))

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { namespaceKind, type ObjectMetadata } from "../../../provider/kubernetes/object";
@@ -52,4 +53,19 @@ export function asNobody({ kubeconfig }: Cluster): string {
   const config = JSON.parse(kubeconfig) as { users: { user: object }[] };
   const users = config.users.map((entry) => ({ ...entry, user: { ...entry.user, as: "nobody" } }));
   return JSON.stringify({ ...config, users });
+}
+
+/** Adds RBAC rules for the user of {@link asNobody}. They take effect a moment later. */
+export async function allowNobody({ client }: Cluster, namespace: string, rules: readonly object[]) {
+  const apiVersion = "rbac.authorization.k8s.io/v1";
+  const metadata = { namespace, name: randomUUID() };
+  await client.create({ apiVersion, kind: "Role", plural: "roles" }, { metadata, rules });
+  await client.create(
+    { apiVersion, kind: "RoleBinding", plural: "rolebindings" },
+    {
+      metadata,
+      roleRef: { kind: "Role", name: metadata.name },
+      subjects: [{ kind: "User", name: "nobody" }],
+    },
+  );
 }
