@@ -14,6 +14,7 @@ import { CosiError } from "../../util/errors";
 import { identifyBucket } from "../../run/resource-id";
 import type { DeleteStep } from "../../run/steps";
 import { nameInputOf } from "../../util/type-token";
+import { wouldKeepName } from "../deployment/identity";
 import { servesStoreOf } from "../driver/store-record";
 import { modelNamed } from "../model-registry";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
@@ -106,19 +107,21 @@ function retentionReason(
 }
 
 /**
- * True, with a warning, if a failed update replaced this bucket and the program has since returned to its inputs. The
- * replacement then stays in use, because removing a name keeps it.
+ * True, with a warning, if a failed update replaced this bucket and the program has since returned to its inputs,
+ * without a name. Removing a name keeps it, so such a program does not lead back to this bucket.
  */
 function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: BucketHistory): boolean {
   const { name, driver, parent, nameComputed, nothingMade } = outputs;
   const { name: successor = name, existingBucketId } = history.stored ?? {};
-  if (nameComputed !== true || nothingMade === true || ctx.records.of(history).nextName !== name)
-    return false;
-  if (successor === name || existingBucketId !== undefined || ctx.records.ofDriver(driver, name).createdBy)
-    return false;
+  if (successor === name || nothingMade === true) return false;
+  const isDeclared =
+    nameComputed === true
+      ? existingBucketId === undefined && ctx.records.of(history).nextName === name
+      : wouldKeepName(outputs, history.inputs);
+  if (!isDeclared || ctx.records.ofDriver(driver, name).createdBy) return false;
   const input = nameInputOf(parent);
   const text =
-    `A failed update replaced it with ${successor}, which stays in use because removing ${input} keeps the name. ` +
+    `A failed update replaced it with ${successor}, and without ${input} the program does not lead back to it. ` +
     `It was retained. To return to it, set ${input}: "${name}".`;
   ctx.log.warn(contractTerms(driver).object, name, text);
   return true;

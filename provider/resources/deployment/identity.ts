@@ -57,6 +57,12 @@ export function formerNamesAfter(stored: BucketInputs, news: BucketInputs): Buck
   return Object.keys(names).length === 0 ? undefined : names;
 }
 
+/** True if the program gives no name, and would keep this bucket if it were still the resource's. */
+export function wouldKeepName(bucket: BucketOutputs, program: BucketInputs | undefined): boolean {
+  if (program === undefined || (bucket.objects ?? bucket.existingBucketId) !== undefined) return false;
+  return (program.name ?? program.existingBucketId) === undefined && keyOf(program) === keyOf(bucket);
+}
+
 function keyOf(inputs: Identity): string {
   return digest([inputs.driver.seed, fixedParameters(inputs), inputs.protocol, inputs.accessMode]);
 }

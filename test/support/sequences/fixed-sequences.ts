@@ -265,6 +265,16 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "the import of a state that still has a released Secret": `minio minio
     staging add slot=a app; staging toggle-adopted-secret slot=a absent; staging up-once
     staging admin-edit-secret slot=a writes=value; staging remove slot=a; staging up-once; staging import-state age=1`,
+  "the revert of a move of a bucket that has kept a removed name": `minio minio
+    staging declare-drivers; staging add slot=a delete=emptying unprotected app; staging up-once
+    staging change-bucket slot=a bucket=logs; staging up-in-outage at=1 lost-reply then=revert
+    staging change-driver slot=a to=other; staging up-in-outage at=3 then=revert
+    staging change-bucket slot=a bucket=logs; staging up-once`,
+  "the revert of a new name for a bucket that has kept a removed one": `minio minio
+    staging add slot=a delete=emptying unprotected app; staging up-once
+    staging change-bucket slot=a bucket=logs; staging up-in-outage at=1 lost-reply then=revert
+    staging change-bucket slot=a bucket=photos; staging up-in-outage at=3 then=revert
+    staging change-bucket slot=a bucket=logs; staging up-once`,
   "a request for the name that another bucket has kept in a revert": `minio minio
     staging add slot=a app; staging add slot=b unprotected app; staging up-once
     staging change-bucket slot=b bucket=photos; staging up-failing-step at=1 of=access then=revert
