@@ -303,12 +303,9 @@ function explain(
       return [
         "OldKeyHeld",
         `because these workloads still use it: ${workloadsOf(facts, reason)}. Restart them or let them finish, ` +
-          `then run \`pulumi up\` again.${preventionAdvice(facts)} ${revokeNow}` +
-          (facts.listed === true
-            ? ' If they reload the Secret, set rotation.whenInUse to "revoke".'
-            : successor === ""
-              ? ""
-              : lateAdvice),
+          `then run \`pulumi up\` again.${facts.listed === true || successor === "" ? "" : lateAdvice}` +
+          `${preventionAdvice(facts)} ${revokeNow}` +
+          (facts.listed === true ? ' If they reload the Secret, set rotation.whenInUse to "revoke".' : ""),
       ];
     case "reissue":
       return [
