@@ -275,6 +275,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging change-bucket slot=a bucket=logs; staging up-in-outage at=1 lost-reply then=revert
     staging change-bucket slot=a bucket=photos; staging up-in-outage at=3 then=revert
     staging change-bucket slot=a bucket=logs; staging up-once`,
+  "a refresh between a failed grant and its retry": `minio minio
+    staging add slot=b app; staging up-once; staging change-mode slot=b mode=ro
+    staging up-in-outage at=1 lost-reply then=edit; staging refresh; staging up refresh`,
   "a request for the name that another bucket has kept in a revert": `minio minio
     staging add slot=a app; staging add slot=b unprotected app; staging up-once
     staging change-bucket slot=b bucket=photos; staging up-failing-step at=1 of=access then=revert
