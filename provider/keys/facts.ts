@@ -72,11 +72,11 @@ export async function gatherRevokeFacts(
     }
     const deniedSecrets: WorkloadSecret[] = [];
     for (const one of ctx.accesses.notedSecretsOf(account, secrets)) {
-      const pods = await listRemainingUsers(client, situation, one).catch(unlessForbidden);
-      if (pods === undefined) deniedSecrets.push(one);
-      if (pods === undefined || pods.length === 0) continue;
+      const former = await formerUsage(client, situation, one, live).catch(unlessForbidden);
+      if (former === undefined) deniedSecrets.push(one);
+      if (former === undefined || former.pods.length === 0) continue;
       secrets.push(one);
-      usage.push({ name: one.name, pods });
+      usage.push(former);
     }
     const holders = rules.holdersOf(rules.withSecretNotes(situation, live?.object), usage, Date.now());
     const expectedToMove = rules.expectedToMove(situation, usage);
@@ -170,9 +170,15 @@ async function findSecret(
 }
 
 /** The Pods that still use a Secret which an earlier update has deleted or released. */
-async function listRemainingUsers(client: KubernetesClient, situation: Situation, secret: WorkloadSecret) {
-  const live = await client.get(secretKind, secret);
-  return rules.mayHaveHolders(situation, live) ? listSecretUsers(client, secret) : [];
+async function formerUsage(
+  client: KubernetesClient,
+  situation: Situation,
+  secret: WorkloadSecret,
+  current?: rules.LiveSecret,
+): Promise<rules.SecretUsage> {
+  const overwrittenAt = rules.formerlyHeldUntil(situation, await readSecret(client, secret), current);
+  const pods = overwrittenAt === undefined ? [] : await listSecretUsers(client, secret);
+  return { name: secret.name, overwrittenAt, pods };
 }
 
 /** The stack needs no rights for a Secret that it does not declare, so a denial must not hide the Pods of its own. */

@@ -1,4 +1,5 @@
 // Pure rules for what the Secret and the Pods say about a key. Times are in milliseconds since the epoch.
+import { stringAt } from "../kubernetes/fields";
 import { KubernetesError } from "../kubernetes/kubernetes-error";
 import { checksumAnnotation, leftBehindAnnotation, writtenAtAnnotation } from "../kubernetes/names";
 import type { KubernetesObject } from "../kubernetes/object";
@@ -28,7 +29,7 @@ export interface LiveSecret {
   readonly object: KubernetesObject;
 }
 
-/** The Pods that use a Secret, and when that Secret got a newer key. A former Secret never got one. */
+/** The Pods that use a Secret, and when the key left it. Absent for a deleted Secret. */
 export interface SecretUsage {
   readonly name: string;
   readonly overwrittenAt?: number | undefined;
@@ -57,12 +58,23 @@ export function awaitsAdoption(account: Entry | undefined, live: LiveSecret): bo
 }
 
 /**
- * Whether the Pods of an earlier Secret count. Those of a deleted one cannot have read anything newer. A released one
- * has Pods of others too, which would keep a key valid indefinitely, so only a removal waits for them.
+ * Until when Pods can have read the key from a Secret that an earlier update has left for the `current` one.
+ * `undefined` if it belongs to another component now.
  */
-export function mayHaveHolders({ successor }: Situation, earlier: KubernetesObject | undefined): boolean {
-  if (earlier === undefined) return true;
-  return successor === undefined && earlier.metadata.annotations?.[resourceAnnotation] === undefined;
+export function formerlyHeldUntil(
+  { successor }: Situation,
+  former: LiveSecret | undefined,
+  current: LiveSecret | undefined,
+): number | undefined {
+  if (former?.object.metadata.annotations?.[resourceAnnotation] !== undefined) return undefined;
+  // The Pods of a deleted Secret cannot have read anything newer, and a removal only waits for Pods.
+  if (former === undefined || successor === undefined) return Infinity;
+  // Others keep using a released Secret, and their later Pods must not keep a key valid. A release that only removes
+  // values leaves no time, but it follows the creation of the current Secret.
+  return Math.max(
+    former.writtenAt ?? 0,
+    timeOf(stringAt(current?.object, "metadata", "creationTimestamp"), 0),
+  );
 }
 
 /** True if the new key should be in the Secret by now but is not, as after `--target`. */

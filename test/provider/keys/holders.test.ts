@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import type { Holders, RevokeFacts } from "../../../provider/keys/decision";
 import {
   expectedToMove,
+  formerlyHeldUntil,
   hasNewerKey,
   holdersOf,
   isSecretOf,
   lacksNewKey,
   mayCatchUp,
-  mayHaveHolders,
   reissueHolders,
   revertHolders,
   unknownHolders,
@@ -397,20 +397,23 @@ describe("the holders after a failed request [DATA-015]", () => {
 });
 
 describe("the Pods of an earlier Secret [DATA-015]", () => {
-  const secret = (annotations = {}) => ({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: "earlier", annotations },
+  const secret = (writtenAt?: number, metadata = {}): LiveSecret => ({
+    values: [],
+    writtenAt,
+    object: { apiVersion: "v1", kind: "Secret", metadata: { name: "any", ...metadata } },
   });
-  const rows: [string, KubernetesObject | undefined, inRotation: boolean, inRemoval: boolean][] = [
-    ["always count if it was deleted", undefined, true, true],
-    ["count only in a removal if it was released", secret(), false, true],
-    ["never count if another component has it now", secret({ [resourceAnnotation]: "other" }), false, false],
+  const current = secret(9000, { creationTimestamp: new Date(5000).toISOString() });
+  const taken = secret(6000, { annotations: { [resourceAnnotation]: "other" } });
+  const rows: [string, LiveSecret | undefined, inRotation?: number, inRemoval?: number][] = [
+    ["always count if it was deleted", undefined, Infinity, Infinity],
+    ["count in a rotation if they started before its values were restored", secret(6000), 6000, Infinity],
+    ["count in a rotation if they are older than the current Secret", secret(1000), 5000, Infinity],
+    ["never count if another component has it now", taken],
   ];
   for (const [title, earlier, inRotation, inRemoval] of rows) {
     it(title, () => {
-      assert.equal(mayHaveHolders(deleting, earlier), inRotation);
-      assert.equal(mayHaveHolders({ ...deleting, successor: undefined }, earlier), inRemoval);
+      assert.equal(formerlyHeldUntil(deleting, earlier, current), inRotation);
+      assert.equal(formerlyHeldUntil({ ...deleting, successor: undefined }, earlier, current), inRemoval);
     });
   }
 });

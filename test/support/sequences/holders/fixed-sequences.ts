@@ -40,6 +40,11 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; start-pods of=a kind=plain; toggle-adopted-secret slot=a; up; restart-pods; remove slot=a; up`,
     "succeeded 0, succeeded 0",
   ),
+  "keep a key for the Pods of a Secret that an earlier update released": staging(
+    `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=plain
+    toggle-adopted-secret slot=a; up; change-mode slot=a mode=ro; up`,
+    "succeeded 0, succeeded 1",
+  ),
   "wait for the Pods of a Secret that an earlier update released when their access is removed": staging(
     `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=reloader stalls
     toggle-adopted-secret slot=a; up; remove slot=a; up`,
