@@ -112,16 +112,18 @@ function retentionReason(
  */
 function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: BucketHistory): boolean {
   const { name, driver, parent, nameComputed, nothingMade } = outputs;
-  const { name: successor = name, existingBucketId } = history.stored ?? {};
-  if (successor === name || nothingMade === true) return false;
+  const { stored, inputs } = history;
+  if (stored === undefined || nothingMade === true) return false;
+  const { name: successor = name, existingBucketId } = stored;
+  // A replacement can have the same explicit name, as a copy in another store does.
   const isDeclared =
     nameComputed === true
-      ? existingBucketId === undefined && ctx.records.of(history).nextName === name
-      : wouldKeepName(outputs, history.inputs);
+      ? successor !== name && existingBucketId === undefined && ctx.records.of(history).nextName === name
+      : wouldKeepName(outputs, inputs) && (successor !== name || !wouldKeepName(stored, inputs));
   if (!isDeclared || ctx.records.ofDriver(driver, name).createdBy) return false;
   const input = nameInputOf(parent);
   const text =
-    `A failed update replaced it with ${successor}, and without ${input} the program does not lead back to it. ` +
+    `A failed update replaced it, and without ${input} the program does not lead back to it. ` +
     `It was retained. To return to it, set ${input}: "${name}".`;
   ctx.log.warn(contractTerms(driver).object, name, text);
   return true;

@@ -58,7 +58,10 @@ export function formerNamesAfter(stored: BucketInputs, news: BucketInputs): Buck
 }
 
 /** True if the program gives no name, and would keep this bucket if it were still the resource's. */
-export function wouldKeepName(bucket: BucketOutputs, program: BucketInputs | undefined): boolean {
+export function wouldKeepName(
+  bucket: Identity & Pick<BucketInputs, "objects" | "existingBucketId">,
+  program: BucketInputs | undefined,
+): boolean {
   if (program === undefined || (bucket.objects ?? bucket.existingBucketId) !== undefined) return false;
   return (program.name ?? program.existingBucketId) === undefined && keyOf(program) === keyOf(bucket);
 }
