@@ -278,6 +278,19 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a refresh between a failed grant and its retry": `minio minio
     staging add slot=b app; staging up-once; staging change-mode slot=b mode=ro
     staging up-in-outage at=1 lost-reply then=edit; staging refresh; staging up refresh`,
+  "the revert of the adoption of a bucket that has kept a removed name": `minio minio
+    staging declare-drivers; staging add slot=a setting=notify app; staging up-once
+    staging change-bucket slot=a bucket=photos; staging up-failing-step at=2 then=revert
+    staging change-driver slot=a to=first copy; staging up-in-outage at=1 then=revert`,
+  "a killed destroy that runs a program with a new alias": `minio minio
+    staging add slot=b access=ro delete=emptying; staging up; staging rename slot=b alias
+    staging destroy kill=1 run-program`,
+  "the revert of a move whose failed update named the old account": `minio minio
+    staging add-claim slot=a access=rw bucket=logs; staging add-claim slot=b delete=emptying; staging up
+    staging change-bucket slot=a bucket=photos; staging move-store; staging up-accepting-store`,
+  "the adoption of a shared bucket with a setting that its owner has too": `minio minio
+    staging add slot=b setting=expire-tmp; staging up; staging share slot=c of=b; staging up
+    staging readopt slot=c setting=expire-all; staging up`,
   "a request for the name that another bucket has kept in a revert": `minio minio
     staging add slot=a app; staging add slot=b unprotected app; staging up-once
     staging change-bucket slot=b bucket=photos; staging up-failing-step at=1 of=access then=revert

@@ -135,9 +135,12 @@ export class InvariantChecker {
       // The user now knows about the account and must delete it.
       const isAbandoned =
         isReported(run, account) && !keyLocations.some(({ key }) => key.account === account);
+      const isLeftByMove = result.output.includes(
+        `has moved, and the keys of account ${partsOf(account)[1]} `,
+      );
       if (
         isAbandoned &&
-        (isConclusive(run) || command.confirmsLoss) &&
+        (isConclusive(run) || command.confirmsLoss || isLeftByMove) &&
         this.creators.get(account) === stack.name
       )
         this.creators.delete(account);

@@ -278,7 +278,11 @@ function asksForDeletion(run: Run, address: Address): boolean {
   // An older state does not take back what the user has declared since.
   if (stack.retained.has(address) && !declaresDeletion(run, address)) return false;
   // A moved Driver does not change which bucket a resource stands for.
-  const programs = stack.inForce.map((program) => ({ ...program, store: partsOf(address)[0] }));
+  const programs = stack.inForce.map((program) => ({
+    // An interrupted destroy that ran the program has applied its aliases to the state.
+    ...withReverseAliases(program, command.runProgram ? [stack.program] : []),
+    store: partsOf(address)[0],
+  }));
   return declarationsFor(address, programs, stack.state).some((earlier) => {
     if (earlier.policy !== "Delete" || !earlier.settings.includes("empty")) return false;
     const later = successorOf(run, earlier);

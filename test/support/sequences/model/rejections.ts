@@ -37,6 +37,16 @@ const reasons: Readonly<Record<string, Reason>> = {
     applies: ({ command }) => command.wrongShell === true,
   },
 
+  "two resources declare the same setting of one bucket": {
+    error: /\[InvalidArgument\] .* is also set by the resource/,
+    applies(run) {
+      const fields = wanted(run).flatMap(({ bucket, address = bucket.slot }) =>
+        bucket.settings.map((name) => `${address} ${fieldOf(name)}`),
+      );
+      return new Set(fields).size < fields.length;
+    },
+  },
+
   "a rollout fails": { error: /the rollout failed/, applies: ({ command }) => command.failsRollout === true },
 
   "Pods cannot be listed": {
