@@ -1,4 +1,5 @@
 import { isRecord } from "../../../../provider/util/values";
+import { writtenAtAnnotation } from "../../../../provider/kubernetes/names";
 import { secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
 import { hasOwnerAnnotation } from "../../../../provider/kubernetes/ownership";
 import { accountsOf } from "../../../../provider/lifecycle/account-record";
@@ -93,7 +94,10 @@ function essence(object: KubernetesObject): Essence {
     name,
     uid,
     finalizers: [...finalizers].sort(),
-    marks: Object.keys(annotations).sort(),
+    // A Secret gets the time of its write only with a second key, which a recovery may grant.
+    marks: Object.keys(annotations)
+      .filter((key) => key !== writtenAtAnnotation)
+      .sort(),
     owners: metadata.ownerReferences ?? [],
     terminating: deletionTimestamp !== undefined,
     spec,
