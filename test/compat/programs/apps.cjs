@@ -81,7 +81,9 @@ function existingBuckets() {
 function plainS3() {
   const hosted = new cosi.AppBucket("hosted", {
     ...app,
-    driver: new cosi.Driver("hosted", { s3: { ...address, backend: "s3", credentialsFromEnv: "PLAIN" } }),
+    driver: new cosi.Driver("hosted", {
+      s3: { ...address, backend: "s3", credentialsFromEnv: "PLAIN", caBundle },
+    }),
     settings: { lifecycleRules: [{ id: "old", prefix: "tmp/", expirationDays: 7 }] },
     existingAccount: {
       accountId: "plain",
@@ -147,6 +149,7 @@ function typedPostgres() {
   deploy("invoices", invoices);
   const rotation = { trigger: isFirstUpdate ? "first" : "second" };
   new cosi.AppDatabaseAccess("analyst", { database: invoices, accessMode: "ro" });
+  new cosi.AppDatabaseAccess("auditor", { database: invoices, accessMode: "connect" });
   new cosi.AppDatabaseAccess("importer", { database: invoices, namespace: "stores", rotation });
 }
 
@@ -156,6 +159,7 @@ function services() {
     s3: {
       service: { ...minio, port: "api" },
       credentialsFromSecret: { ...minio, accessKeyIdKey: "username", secretAccessKeyKey: "password" },
+      caFromSecret: minio,
     },
   });
   const server = new cosi.Driver("cluster-server", {

@@ -1,5 +1,6 @@
 import { serviceKind } from "../../../provider/driver/service/endpoints";
 import { secretKind } from "../../../provider/kubernetes/object";
+import { CertificateAuthority } from "../../support/certificate-authority";
 import { FakeKubelet } from "../../support/fake-kubelet";
 import type { Cluster } from "./cluster";
 import type { DatabaseServer } from "./database-server";
@@ -16,6 +17,7 @@ export async function startServices(
 ): Promise<FakeKubelet> {
   const client = await cluster.client();
   const kubelet = await FakeKubelet.start(client);
+  const { cert } = new CertificateAuthority();
   for (const [name, port, localPort, username, password] of [
     ["minio", 9000, new URL(store.endpoint).port, store.accessKeyId, store.secretAccessKey],
     ["postgres", 5432, postgres["PGPORT"], postgres["PGUSER"], postgres["PGPASSWORD"]],
@@ -25,7 +27,7 @@ export async function startServices(
       metadata,
       spec: { selector: labels, ports: [{ name: "api", port }] },
     });
-    await client.create(secretKind, { metadata, stringData: { username, password } });
+    await client.create(secretKind, { metadata, stringData: { username, password, "ca.crt": cert } });
     await kubelet.addPod({ ...metadata, labels, ports: { [port]: Number(localPort) } });
   }
   return kubelet;
