@@ -70,9 +70,9 @@ export function formerlyHeldUntil(
   // The Pods of a deleted Secret cannot have read anything newer, and a removal only waits for Pods.
   if (former === undefined || successor === undefined) return Infinity;
   // Others keep using a released Secret, and their later Pods must not keep a key valid. A release that only removes
-  // values leaves no time, but it follows the creation of the current Secret.
+  // values does not advance its time, but follows the creation of the current Secret.
   return Math.max(
-    former.writtenAt ?? 0,
+    former.writtenAt ?? Infinity,
     timeOf(stringAt(current?.object, "metadata", "creationTimestamp"), 0),
   );
 }

@@ -408,6 +408,7 @@ describe("the Pods of an earlier Secret [DATA-015]", () => {
     ["always count if it was deleted", undefined, Infinity, Infinity],
     ["count in a rotation if they started before its values were restored", secret(6000), 6000, Infinity],
     ["count in a rotation if they are older than the current Secret", secret(1000), 5000, Infinity],
+    ["always count if the time of its last write is unknown", secret(), Infinity, Infinity],
     ["never count if another component has it now", taken],
   ];
   for (const [title, earlier, inRotation, inRemoval] of rows) {
