@@ -124,7 +124,10 @@ function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: Bucke
   const input = nameInputOf(parent);
   const text =
     `A failed update replaced it, and without ${input} the program does not lead back to it. ` +
-    `It was retained. To return to it, set ${input}: "${name}".`;
+    `It was retained. To return to it, set ${input}: "${name}".` +
+    (inputs?.deletionPolicy === "Delete"
+      ? ' Also set deletionPolicy to "Retain" for that update, or it deletes the data that is in use now.'
+      : "");
   ctx.log.warn(contractTerms(driver).object, name, text);
   return true;
 }

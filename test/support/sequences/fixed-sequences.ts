@@ -274,7 +274,7 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a delete=emptying unprotected app; staging up-once
     staging change-bucket slot=a bucket=logs; staging up-in-outage at=1 lost-reply then=revert
     staging change-bucket slot=a bucket=photos; staging up-in-outage at=3 then=revert
-    staging change-bucket slot=a bucket=logs; staging up-once`,
+    staging change-bucket slot=a bucket=logs; staging toggle-policy slot=a; staging up-once`,
   "a refresh between a failed grant and its retry": `minio minio
     staging add slot=b app; staging up-once; staging change-mode slot=b mode=ro
     staging up-in-outage at=1 lost-reply then=edit; staging refresh; staging up refresh`,
