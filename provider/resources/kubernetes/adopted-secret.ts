@@ -33,6 +33,8 @@ import { select } from "../../util/select";
 import { canonical, isRecord, mapValues, sha256 } from "../../util/values";
 
 const backupAnnotation = "pulumi-cosi/backup-of";
+/** Marks a backup that an edit has caused, so it is younger than the component's values. */
+const afterEditAnnotation = "pulumi-cosi/after-edit";
 
 export type SharedContent = DataObjectContent & { readonly adoptSecret?: boolean };
 
@@ -162,10 +164,10 @@ export async function prepareAdoptedWrite(
   if (Object.keys(overwritten).length === 0) return patch;
   // A rejected adoption leaves no resource that would delete the backup.
   await client.patch(secretKind, content, patch, { dryRun: true });
-  await addToBackup(client, found, overwritten);
   const edited = Object.keys(overwritten).filter(
     (key) => before.created === true || before.keys.includes(key),
   );
+  await addToBackup(client, found, overwritten, edited.length > 0);
   if (edited.length > 0) {
     const text = `Overwrites the edited values of ${edited.join(", ")}. The Secret ${backupOf(found).name} has them.`;
     log.warn("Secret", pathOf(content), text);
@@ -192,7 +194,7 @@ export function editedKeys(found: KubernetesObject, record: Adoption, written: W
   return record.keys.filter((key) => key in dataOf(found) && own[key] === undefined);
 }
 
-/** The time of the backup, if restoring it would change a value. */
+/** Since when Pods can have read the component's values, if restoring the backup would change one. */
 export async function overwrittenSince(
   client: KubernetesClient,
   found: KubernetesObject,
@@ -204,7 +206,8 @@ export async function overwrittenSince(
   const saved = decoded(secretFormat, backup);
   const own = Object.entries(ownValues(found, record, written));
   const differs = own.some(([key, value]) => (saved[key] ?? value) !== value);
-  return differs ? (stringAt(backup.metadata, "creationTimestamp") ?? undefined) : undefined;
+  const { metadata } = backup.metadata.annotations?.[afterEditAnnotation] === undefined ? backup : found;
+  return differs ? (stringAt(metadata, "creationTimestamp") ?? undefined) : undefined;
 }
 
 /** Call once the Secret has no managed entries. */
@@ -294,7 +297,12 @@ function isBackupOf(secret: KubernetesObject, { metadata }: KubernetesObject): b
   return metadata.annotations?.[backupAnnotation] === secret.metadata.name;
 }
 
-async function addToBackup(client: KubernetesClient, secret: KubernetesObject, data: Entries): Promise<void> {
+async function addToBackup(
+  client: KubernetesClient,
+  secret: KubernetesObject,
+  data: Entries,
+  isEdit: boolean,
+): Promise<void> {
   const { name, uid = "" } = secret.metadata;
   const backup = backupOf(secret);
   const found = await client.get(secretKind, backup);
@@ -311,7 +319,8 @@ async function addToBackup(client: KubernetesClient, secret: KubernetesObject, d
   }
   if (found !== undefined) await deleteBackup(client, found);
   const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name, uid }];
-  const metadata = { ...backup, annotations: { [backupAnnotation]: name }, ownerReferences };
+  const annotations = { [backupAnnotation]: name, ...(isEdit && { [afterEditAnnotation]: "true" }) };
+  const metadata = { ...backup, annotations, ownerReferences };
   await client.create(secretKind, { metadata, data });
 }
 
