@@ -249,10 +249,11 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       it("deletes objects and uploads whose keys XML cannot represent", async () => {
         const Bucket = "control";
         const s3 = s3Client(await seeded(Bucket, EMPTY_ON_DELETE));
-        // RustFS rejects line breaks in a key.
+        // RustFS rejects line breaks in a key, and cannot list an upload with a control character.
         for (const Key of ["a\x01b", ...(name === "rustfs" ? [] : ["c\rd", "e\nf"]), " g "])
           await s3.putObject({ Bucket, Key, Body: "data" });
-        for (const Key of ["h\x01i", "j k+l%20"]) await s3.createMultipartUpload({ Bucket, Key });
+        for (const Key of [...(name === "rustfs" ? [] : ["h\x01i"]), "j k+l%20"])
+          await s3.createMultipartUpload({ Bucket, Key });
         await client.deleteUntilDone(Bucket);
         assert.ok(!(await admin.buckets()).includes(Bucket));
       });

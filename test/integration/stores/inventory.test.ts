@@ -228,7 +228,9 @@ for (const storeName of STORE_NAMES) {
         await s3Client(store).putBucketTagging({ Bucket: "tagged", Tagging: { TagSet } });
         const limit = storeName === "seaweedfs-4.18" ? 10 : 50;
         await bucket.update(outputs, program(limit - 5));
-        assert.equal((await keys()).filter((key) => key !== "cosi-origin").length, limit);
+        // RustFS accepts more tags, so it also keeps the recorded policy.
+        const expected = storeName === "rustfs" ? limit + 1 : limit;
+        assert.equal((await keys()).filter((key) => key !== "cosi-origin").length, expected);
       });
     }
 

@@ -270,8 +270,10 @@ for (const name of STORE_NAMES) {
         await stack.up();
         assert.match(stack.warnings.join(), /shorten GOVERNANCE/);
       });
+    }
 
-      it("warns that MinIO lets a key with a prefix list other objects, but not read them", async () => {
+    if (name === "minio" || name === "rustfs") {
+      it("warns that the store lets a key with a prefix list other objects, but not read them", async () => {
         const stack = stackOf({ ...(await bucket("listed")), parameters: { prefix: "team-a/" } });
         await stack.up();
         assert.match(stack.warnings.join(), /can still list the names of other objects/);

@@ -20,7 +20,7 @@ const NONE = new Map<string, string>();
 const ok = (body = ""): Answer => ({ status: 200, body });
 const internal = (message: string) => storeError(500, "InternalError", message);
 
-/** A fake of the admin API, written from the source of RustFS 1.0. No tier of the tests has RustFS itself. */
+/** A fake of the admin API, written from the source of RustFS 1.0. The store suite runs RustFS itself only on request. */
 class FakeRustfs {
   readonly s3 = new SmallStore();
   readonly policies = new Map<string, string>();
