@@ -3,7 +3,7 @@ import { extentOf } from "./extent";
 import { Fixtures } from "./fixtures";
 
 describe("the stacks that npm test runs past their preview", () => {
-  it("are those of the newest release, two of 0.4.0, and one destroy of the oldest", () => {
+  it("are those of the newest release, two of 0.4.0, one of 0.5.0, and one destroy of the oldest", () => {
     const releases = ["0.1.0", "0.4.0", "0.5.0", "0.6.0"].map((version) => new Fixtures(version));
     const names = ["complete", "apps", "controller", "plugin"] as const;
     assert.deepEqual(
@@ -11,7 +11,7 @@ describe("the stacks that npm test runs past their preview", () => {
       [
         "destroy preview preview preview",
         "preview whole whole preview",
-        "preview preview preview preview",
+        "preview whole preview preview",
         "whole whole whole whole",
       ],
     );

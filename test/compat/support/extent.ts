@@ -8,5 +8,7 @@ export function extentOf(version: string, name: StackName, releases = Fixtures.a
   if (version === releases.at(-1)?.version) return "whole";
   // They hold the first format of waiting keys.
   if (version === "0.4.0" && (name === "apps" || name === "controller")) return "whole";
+  // Its adopted Secret has no digests, and its accounts have no lineage.
+  if (version === "0.5.0" && name === "apps") return "whole";
   return version === releases[0]?.version && name === "complete" ? "destroy" : "preview";
 }
