@@ -103,13 +103,12 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; start-pods of=a kind=reloader stalls; change-trigger of=a; up-once; up-once; repair-pods; up`,
     "failed 1, failed 1, succeeded 0",
   ),
-  "keep the key for a Pod that is older than an edit of its shared Secret, until the team has moved it":
-    staging(
-      `add slot=a app; toggle-adopted-secret slot=a absent; up; start-pods of=a kind=plain
+  "keep the key for a Pod that is older than an edit of its shared Secret": staging(
+    `add slot=a app; toggle-adopted-secret slot=a absent; up; start-pods of=a kind=plain
     admin-edit-secret slot=a writes=key; up refresh; remove slot=a; up
     admin-edit-secret slot=a writes=key; restart-pods; remove slot=a; up`,
-      "succeeded 0, failed 0, succeeded 0, succeeded 0",
-    ),
+    "succeeded 0, failed 0, succeeded 0, succeeded 0",
+  ),
   "keep the key in an adopted Secret whose removal fails under a Pod, until the team has moved it": staging(
     `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=plain; remove slot=a; up
     admin-edit-secret slot=a writes=key; restart-pods; remove slot=a; up`,
