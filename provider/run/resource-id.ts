@@ -29,6 +29,8 @@ export interface Identity {
   readonly name: string | undefined;
   /** Values that all state entries of an access share, even after a rename. Any one of them identifies it. */
   readonly lineage?: readonly (readonly unknown[])[];
+  /** False for a core resource of the plugin. Its URN has another type, so a dynamic resource can have the same ID. */
+  readonly isDynamic: boolean;
 }
 
 /** A bucket, a deployment or an access in direct mode. */
@@ -53,17 +55,19 @@ export interface ObjectResource {
   readonly name: string;
 }
 
-export function identifyBucket({ driver, logicalName, parent, name }: DriverResource): Identity {
+export function identifyBucket(bucket: DriverResource): Identity {
+  const { driver, logicalName, parent, name } = bucket;
   const type = traitsOf(driver.contract)?.terms.object ?? "bucket";
-  return { type, id: resourceId(type, logicalName, parent), name };
+  return { type, id: resourceId(type, logicalName, parent), name, isDynamic: "__provider" in bucket };
 }
 
 export function identifyAccess(access: DriverAccess): Identity {
   const { driver, logicalName, parent, name } = access;
-  const type = `${identifyBucket(access).type} access`;
+  const { type: object, isDynamic } = identifyBucket(access);
+  const type = `${object} access`;
   const [id, first] = [resourceId(type, logicalName, parent), firstAccountOf(access)];
   // An alias changes the ID of the next account, and a rename of the Driver changes the seed.
-  return { type, id, name, lineage: [driver.seed, id].map((scope) => [scope, first]) };
+  return { type, id, name, isDynamic, lineage: [driver.seed, id].map((scope) => [scope, first]) };
 }
 
 /** The name of the first account identifies an access across its rotations and replacements. */
@@ -73,7 +77,7 @@ export function firstAccountOf({ name, rotation, lineage }: Partial<DriverAccess
 
 /** Identifies the one child of this type that a component has. */
 export function identifyChild(type: string, { resource, namespace, name }: ObjectResource): Identity {
-  return { type, id: resourceId(type, resource), name: `${namespace ?? ""}/${name}` };
+  return { type, id: resourceId(type, resource), name: `${namespace ?? ""}/${name}`, isDynamic: true };
 }
 
 export const controlledClaim = "controlled claim";

@@ -43,6 +43,8 @@ interface Entry<Inputs = unknown, Outputs = Inputs> {
   readonly type: string;
   /** In the program, once it is declared. */
   id: ResourceId;
+  /** Known once it is declared. */
+  isDynamic?: boolean;
   /**
    * - `undeclared`: no call has shown it in the program.
    * - `kept`: it was checked with its state.
@@ -102,6 +104,8 @@ export function isNew({ phase }: History): boolean {
 export class Steps {
   /** By the ID in the program, by state entry and by lineage. */
   readonly #histories = new Map<string, Entry>();
+  /** The declared ones again, by `isDynamic` and the same keys, because the plugin and the package can both use a key. */
+  readonly #declared = new Map([true, false].map((isDynamic) => [isDynamic, new Map<string, Entry>()]));
 
   /** Call before a `check`. @param stored Absent if it has no state. */
   check<Inputs, Outputs>(
@@ -109,12 +113,13 @@ export class Steps {
     stored: Call<Inputs> | undefined,
     options: Options = {},
   ): History<Inputs, Outputs> {
-    const { id } = identity;
-    const found = stored === undefined ? this.#histories.get(id) : this.#find(stored[0]);
+    const { id, isDynamic } = identity;
+    const found = stored === undefined ? this.#get(identity, id) : this.#find(stored[0]);
     // After a rename, another resource of the program can have the same stored name.
-    const history = found !== undefined && (!isDeclared(found) || found.id === id) ? found : start(identity);
-    Object.assign(history, { id, inputs, options, phase: stored === undefined ? "new" : "kept" });
-    this.#histories.set(id, history);
+    const isOwn = found?.id === id && found.isDynamic === isDynamic;
+    const history = found !== undefined && (!isDeclared(found) || isOwn) ? found : start(identity);
+    Object.assign(history, { id, isDynamic, inputs, options, phase: stored === undefined ? "new" : "kept" });
+    this.#set(id, history);
     if (stored !== undefined) {
       [history.entry, history.stored] = stored;
       this.#index(stored[0], history);
@@ -131,7 +136,7 @@ export class Steps {
   /** Call before a `diff`. */
   diff<Inputs, Outputs>(entry: Identity, [identity, news]: Call<Inputs>): DiffStep<Inputs, Outputs> {
     // Only the program's resource is diffed with the result of a `check`.
-    const checked = this.#histories.get(entryKey(identity));
+    const checked = this.#get(identity, entryKey(identity));
     if (checked !== undefined && isDeclared(checked))
       return { history: this.#index(entry, checked) as History<Inputs, Outputs>, reason: "program" };
     const history = this.of<Inputs, Outputs>(entry);
@@ -159,7 +164,7 @@ export class Steps {
   create<Inputs, Outputs>(identity: Identity): History<Inputs, Outputs> {
     const found = this.of(identity);
     // After a rename, two resources can have the same stored ID and name at different drivers.
-    const history = found.phase === "new" ? found : (this.#histories.get(identity.id) ?? found);
+    const history = found.phase === "new" ? found : (this.#get(identity, identity.id) ?? found);
     return Object.assign(history, { phase: "created" }) as History<Inputs, Outputs>;
   }
 
@@ -176,7 +181,7 @@ export class Steps {
       return { history, removal: isEarly ? "deleteFirst" : "superseded", planned, isForced };
     // Removals follow all creates, so an earlier delete is part of a replacement. After an alias, `--replace` checks
     // the new name and deletes the old one. It can also give an access a new lineage under the same name.
-    const sameName = this.#histories.get(identity.id);
+    const sameName = this.#get(identity, identity.id);
     const mayBeReplaced =
       this.all(identity.type).some((other) => other.phase === "new") ||
       (sameName !== undefined && isNew(sameName) && sameName.entry === undefined);
@@ -191,21 +196,22 @@ export class Steps {
 
   /** The histories of all resources, or of those of one type. A history can appear several times. */
   all<Inputs = unknown>(type?: string): History<Inputs>[] {
-    const all = [...this.#histories.values()] as History<Inputs>[];
+    const maps = [this.#histories, ...this.#declared.values()];
+    const all = maps.flatMap((map) => [...map.values()]) as History<Inputs>[];
     return type === undefined ? all : all.filter((history) => history.type === type);
   }
 
   /** Connects a state entry to the ID that it has in the program. Only the plugin learns that ID, from the URN. */
   followAlias(identity: Identity, id: ResourceId): void {
-    const history = this.#histories.get(id);
+    const history = this.#get(identity, id);
     if (history !== undefined && isNew(history) && history.entry === undefined)
       this.#index(identity, history);
   }
 
   #find(identity: Identity): Entry | undefined {
-    const found = keysOf(identity).map((key) => this.#histories.get(key));
+    const found = keysOf(identity).map((key) => this.#get(identity, key));
     // Without a lineage, an unchecked entry belongs to the resource of its name, unless that has another's state.
-    const named = identity.lineage === undefined ? this.#histories.get(identity.id) : undefined;
+    const named = identity.lineage === undefined ? this.#get(identity, identity.id) : undefined;
     if ((named?.entry ?? identity).id === identity.id) found.push(named);
     return (
       found.find((history) => history !== undefined && history.phase !== "undeclared") ?? found.find(Boolean)
@@ -213,8 +219,18 @@ export class Steps {
   }
 
   #index(identity: Identity, history: Entry): Entry {
-    for (const key of keysOf(identity)) this.#histories.set(key, history);
+    for (const key of keysOf(identity)) this.#set(key, history);
     return history;
+  }
+
+  /** An alias can move a state entry between the package and the plugin, so the other's history is the fallback. */
+  #get({ isDynamic }: Identity, key: string): Entry | undefined {
+    return this.#declared.get(isDynamic)?.get(key) ?? this.#histories.get(key);
+  }
+
+  #set(key: string, history: Entry): void {
+    this.#histories.set(key, history);
+    if (history.isDynamic !== undefined) this.#declared.get(history.isDynamic)?.set(key, history);
   }
 }
 

@@ -53,6 +53,31 @@ describe("Steps", () => {
   const next = named("a", "a2");
   const unknown = { ...a, name: pulumi.runtime.unknownValue };
 
+  for (const identify of [identifyBucket, identifyAccess])
+    for (const name of ["a", "other"]) {
+      const dynamic = named("a", name, { __provider: "code" });
+      const { type } = identify(a);
+
+      it(`keeps the options of the dynamic ${type} "${name}" apart from those of the plugin's with the same ID`, () => {
+        const steps = new Steps();
+        steps.check([identify(dynamic), dynamic], [identify(dynamic), dynamic], { sharedSettings: ["tags"] });
+        steps.check([identify(a), a], [identify(a), a]);
+        assert.deepEqual(steps.of(identify(dynamic)).options, { sharedSettings: ["tags"] });
+        assert.deepEqual(steps.of(identify(a)).options, {});
+      });
+
+      it(`follows --replace of the dynamic ${type} "${name}" beside the plugin's with the same ID`, () => {
+        const engine = new FakeEngine(identify).check(dynamic).check(a, a);
+        assert.equal(engine.delete(dynamic), "deleteFirst, forced");
+        assert.equal(engine.steps.of(identify(a)).phase, "kept");
+      });
+    }
+
+  it("connects a dynamic resource's entry to the plugin's resource that replaces it", () => {
+    const dynamic = named("a", "a", { __provider: "code" });
+    assert.equal(new FakeEngine().replace(a, next, "deleteFirst").delete(dynamic), "deleteFirst");
+  });
+
   const deletes: [string, (engine: FakeEngine) => unknown, string][] = [
     ["without a program", () => undefined, "removed"],
     ["after another resource was created", (engine) => engine.check(b).create(b), "removed"],
