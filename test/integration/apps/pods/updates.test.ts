@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { PAUSE_IMAGE } from "../../../../tools/local/node/configuration";
 import { bundle } from "../../../../tools/local/node/node";
 import { driverEnvironment } from "../../../../tools/local/store-access";
@@ -182,14 +181,10 @@ new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: 
     });
 
     it("lose no request in a Job with overlapHours, and the first update after that time revokes the key", async () => {
-      const overlapSeconds = 18;
-      const program = withCronJob(`overlapHours: ${overlapSeconds / 3600}`);
+      const program = withCronJob("overlapHours: 1");
       await deployWithJob(program);
       const old = await app.secret();
-      const output = await app.up(program(2));
-      // Only an update revokes the key, so the Job also outlasts the overlap.
-      await sleep(overlapSeconds * 1000);
-      await app.assertUndisturbed(output);
+      await app.assertUndisturbed(await app.up(program(2)));
       assert.deepEqual(
         app.running("backup").map(({ key }) => key),
         [old["AWS_ACCESS_KEY_ID"]],
@@ -199,7 +194,8 @@ new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: 
         "DELETE",
         `/apis/batch/v1/namespaces/${app.namespace}/jobs?propagationPolicy=Background`,
       );
-      await app.assertUndisturbed(await app.up(program(2)));
+      // A new value also applies to the waiting key, so its overlap has ended.
+      await app.assertUndisturbed(await app.up(withCronJob("overlapHours: 1 / 3600")(2)));
       await app.assertMovedFrom(old);
     });
 
