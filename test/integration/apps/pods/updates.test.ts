@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { PAUSE_IMAGE } from "../../../../tools/local/node/configuration";
 import { bundle } from "../../../../tools/local/node/node";
 import { driverEnvironment } from "../../../../tools/local/store-access";
@@ -181,10 +182,15 @@ new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: 
     });
 
     it("lose no request in a Job with overlapHours, and the first update after that time revokes the key", async () => {
-      const program = withCronJob("overlapHours: 1");
+      // Longer than the rotation takes on a busy machine.
+      const overlapSeconds = 90;
+      const program = withCronJob(`overlapHours: ${overlapSeconds / 3600}`);
       await deployWithJob(program);
       const old = await app.secret();
-      await app.assertUndisturbed(await app.up(program(2)));
+      const output = await app.up(program(2));
+      // Only an update revokes the key, so the Job also outlasts the overlap.
+      await sleep(overlapSeconds * 1000);
+      await app.assertUndisturbed(output);
       assert.deepEqual(
         app.running("backup").map(({ key }) => key),
         [old["AWS_ACCESS_KEY_ID"]],
@@ -194,8 +200,7 @@ new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: 
         "DELETE",
         `/apis/batch/v1/namespaces/${app.namespace}/jobs?propagationPolicy=Background`,
       );
-      // A new value also applies to the waiting key, so its overlap has ended.
-      await app.assertUndisturbed(await app.up(withCronJob("overlapHours: 1 / 3600")(2)));
+      await app.assertUndisturbed(await app.up(program(2)));
       await app.assertMovedFrom(old);
     });
 
