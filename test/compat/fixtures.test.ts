@@ -154,3 +154,31 @@ describe("the fixtures of release 0.5.0", () => {
     );
   });
 });
+
+describe("the fixtures of release 0.6.0", () => {
+  const fixtures = new Fixtures("0.6.0");
+  const apps = fixtures.read("apps");
+
+  it("include schemaVersion 2 for an adopted Secret and for a Driver with caFromSecret", () => {
+    for (const end of [":Secret::legacy", ":Driver::cluster-store"]) {
+      const resource = apps.state.deployment.resources.find(({ urn }) => urn.endsWith(end));
+      assert.match(String(resource?.outputs?.["__recorded"]), /'schemaVersion':2/, end);
+    }
+  });
+
+  it("include lineages in the state and in the records of both drivers", () => {
+    const { state, store, databases } = fixtures.read("complete");
+    assert.match(JSON.stringify(state), /"__lineageId"/);
+    assert.match(JSON.stringify(store.users), /"cosi-lineage"/);
+    assert.ok(databases.some(({ sql }) => sql.includes('"lineageId"')));
+  });
+
+  it("include the digests and the key's times on an adopted Secret", () => {
+    const secret = apps.cluster["/registry/secrets/shop/legacy"];
+    const annotation = (name: string) =>
+      String(fieldAt(secret, "metadata", "annotations", `pulumi-cosi/${name}`));
+    assert.match(annotation("adopted"), /"digests":/);
+    for (const name of ["key-issued-at", "next-rotation", "written-at"])
+      assert.match(annotation(name), /^\d{4}-.*Z$/, name);
+  });
+});
