@@ -1,20 +1,29 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
-import { exceptions, tierOf } from "./tiers";
+import { basename } from "node:path";
+import { testFiles, tierOf } from "./tiers";
 
 describe("the test tiers", () => {
-  it("name only files and folders that exist", () => {
-    const entries = Object.values(exceptions).flat();
+  it("follow from a file's name, and otherwise from its folder", () => {
+    assert.equal(tierOf("test/provider/new.test.ts"), "test:unit");
+    assert.equal(tierOf("test/provider/new.integration.test.ts"), "test:integration");
+    assert.equal(tierOf("test/provider/new.full.test.ts"), "test:full");
+    assert.equal(tierOf("test/integration/recovery/new.smoke.test.ts"), "test");
+    assert.equal(tierOf("test/integration/recovery/new.test.ts"), "test:integration");
+    assert.equal(tierOf("test/compat/integration/new.full.test.ts"), "test:full");
+  });
+
+  it("have no file with a misspelled tier in its name", () => {
+    const names = /^[^.]+(\.(smoke|integration|full))?\.test\.ts$/;
     assert.deepEqual(
-      entries.filter((entry) => !existsSync(`test/${entry}`) && !existsSync(`test/${entry}.test.ts`)),
+      testFiles("test:full").filter((file) => !names.test(basename(file))),
       [],
     );
   });
 
-  it("assign a file by the most specific entry", () => {
-    assert.equal(tierOf("test/provider/new.test.ts"), "test:unit");
-    assert.equal(tierOf("test/integration/recovery/kills-new.test.ts"), "test");
-    assert.equal(tierOf("test/integration/recovery/kills/new.test.ts"), "test:full");
-    assert.equal(tierOf("test/integration/recovery/kills/basic.test.ts"), "test");
+  it("give the gate every file that is not named .full, once", () => {
+    assert.deepEqual(
+      [...testFiles("test"), ...testFiles("test:integration")].sort(),
+      testFiles("test:full").filter((file) => !file.endsWith(".full.test.ts")),
+    );
   });
 });

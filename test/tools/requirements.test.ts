@@ -15,11 +15,11 @@ describe("requirement IDs in test titles", () => {
     assert.match(report, /^deployment-interface\.md: 97 of 97 covered/m);
     assert.match(
       report,
-      /^ {2}test:unit adds \d+: .*DEP-085.*\n {2}test adds \d+: .*DEP-093.*\n {2}test:full adds /m,
+      /^ {2}test:unit adds \d+: .*DEP-085.*\n {2}test adds .*\n {2}test:integration adds \d+: .*DEP-093.*\n {2}test:full adds /m,
     );
   });
 
   it("cover every data-protection rule without test:full", () => {
-    assert.match(report, /^data-protection\.md: 17 of 17 covered.*\n.*\n.*\n {2}test:full adds 0:/m);
+    assert.match(report, /^data-protection\.md: 17 of 17 covered(.*\n){4} {2}test:full adds 0:/m);
   });
 });

@@ -29,7 +29,7 @@ const RECIPES = {
 export type StoreName = keyof typeof RECIPES;
 
 /** The stores that the store suite and the benchmark run on. */
-export const STORE_NAMES = storesOfTests("test", process.env);
+export const STORE_NAMES = storesOfTests("test:integration", process.env);
 
 /** Validates the value of a `--store` option. */
 export function parseStoreName(value: string): StoreName {

@@ -12,7 +12,7 @@ import { staticChecks } from "./static-checks";
 import { runPlan, scheduled } from "./test-command";
 
 /**
- * Runs the checks and the tests of `npm test` that the changes since a commit can affect, and says what it left out.
+ * Runs the checks and the tests of `.ci/run` that the changes since a commit can affect, and says what it left out.
  *
  * @param args - The commit, `--list` to run nothing, and `--verbose` to print every test.
  */
@@ -36,10 +36,10 @@ export async function runChanged(root: string, args: readonly string[]): Promise
   if (stores !== undefined) process.env[storesVariable] ??= stores.join(",");
 
   const list = (items: readonly string[]) => items.map((item) => `\n  ${item}`).join("");
-  const unaffected = testFiles("test").filter((file) => !tests.includes(file));
+  const unaffected = sources.tests.filter((file) => tierOf(file) !== "test:full" && !tests.includes(file));
   const slow = tests.filter((file) => !isRun(file));
   const leftOut = `Left out:${list([
-    `${unaffected.length} files of npm test that the changes do not reach`,
+    `${unaffected.length} files of .ci/run that the changes do not reach`,
     `${slow.length} affected files of test:full${values.list ? list(slow.map((file) => `  ${file}`)) : " (--list names them)"}`,
     ...(stores === undefined ? [] : [`the store suite on stores other than ${process.env[storesVariable]}`]),
     ...allChecks.filter((check) => !checks.includes(check)).map(({ title }) => title),

@@ -26,6 +26,7 @@ export async function runCommand(command: string, args: readonly string[], root:
       return 0;
     case "test:unit":
     case "test":
+    case "test:integration":
     case "test:full":
       return runTests(root, () => runTier(root, command, args));
     case "test:changed":

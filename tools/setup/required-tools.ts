@@ -87,9 +87,13 @@ export const optionalTools: readonly Requirement[] = [
   ...nodeTools,
 ];
 
-/** The tools that a test tier uses. Some tests start their own servers even if the user supplies a cluster or store. */
+/**
+ * The tools that a test tier uses. Some tests start their own servers even if the user supplies a cluster or store.
+ * `npm test` also uses the store that `storeOfDemo` chooses.
+ */
 export function toolsOfTests(tier: Tier, environment: Environment = {}): readonly Requirement[] {
   if (tier === "test:unit") return [];
+  if (tier === "test") return toolsOfDemo({});
   // Some tests name their stores, whatever is selected.
   const stores = new Set([...DEFAULT_STORES, "seaweedfs-4.18" as const, ...storesOfTests(tier, environment)]);
   const always: Requirement[] = [
@@ -104,7 +108,7 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
     "python3",
     "moto",
   ];
-  if (tier === "test") return always;
+  if (tier === "test:integration") return always;
   return [
     ...always,
     ...nodeTools,

@@ -18,6 +18,7 @@ const COMMANDS = [
   "demo",
   "test:unit",
   "test",
+  "test:integration",
   "test:full",
   "test:changed",
   "build",

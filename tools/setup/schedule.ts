@@ -1,4 +1,4 @@
-import { exceptions, tierOf } from "../../test/tiers";
+import { tierOf } from "../../test/tiers";
 import { closureOf, type ImportGraph } from "./import-graph";
 
 /** Test files that run in one mocha process, in this order. */
@@ -15,7 +15,7 @@ export interface Shard {
   readonly count: number;
 }
 
-type Kind = "unit" | "sharedServer" | "pulumi" | "stores" | "integration" | "full";
+type Kind = "unit" | "sharedServer" | "pulumi" | "stores" | "integration";
 
 interface Grouping {
   /** The number of batches for a number of files. */
@@ -31,16 +31,16 @@ const GROUPINGS: Readonly<Record<Kind, Grouping>> = {
   pulumi: { batches: (files) => files, seconds: 150 },
   stores: { batches: (files) => files / 4, seconds: 60 },
   integration: { batches: (files) => files / 8, seconds: 25 },
-  full: { batches: (files) => files / 5, seconds: 100 },
 };
 
 function kindOf(file: string, graph: ImportGraph): Kind {
   const tier = tierOf(file);
-  if (tier !== "test") return tier === "test:unit" ? "unit" : "full";
+  if (tier === "test:unit") return "unit";
+  // These take minutes each, so an interrupted run loses less if each has its own process.
+  if (tier === "test:full") return "pulumi";
   const loaded = closureOf(file, (each) => graph.get(each));
-  const isListed = exceptions.test.some((entry) => file === `test/${entry}.test.ts`);
   // Many of these load the helpers for Pulumi without running it.
-  if (loaded.has("test/support/kubernetes/shared-cluster.ts") && !isListed) return "sharedServer";
+  if (loaded.has("test/support/kubernetes/shared-cluster.ts")) return "sharedServer";
   if (loaded.has("tools/toolchain/pulumi-environment.ts")) return "pulumi";
   return file.startsWith("test/integration/stores/") ? "stores" : "integration";
 }
@@ -56,8 +56,9 @@ export function batchesOf(
   graph: ImportGraph,
   durations: ReadonlyMap<string, number>,
 ): Batch[] {
-  const kinds = Map.groupBy(all.toSorted(), (file) => kindOf(file, graph));
-  const batches = [...kinds].flatMap(([kind, files]) => {
+  const tiers = Map.groupBy(all.toSorted(), tierOf).values();
+  const kinds = [...tiers].flatMap((files) => [...Map.groupBy(files, (file) => kindOf(file, graph))]);
+  const batches = kinds.flatMap(([kind, files]) => {
     const { batches: countFor, seconds } = GROUPINGS[kind];
     const count = Math.ceil(countFor(files.length));
     // Neighbouring files load the same modules and use the same CRDs.

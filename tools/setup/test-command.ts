@@ -84,7 +84,8 @@ export async function runTier(root: string, tier: Tier, args: readonly string[])
   const files = testFiles(tier);
   const batches = shardOf(await scheduled(root, files, await importGraph(root, files)), shard);
   // The last shard gets the shortest of the first batches.
-  const checks = tier !== "test:unit" && shard.index === shard.count ? await staticChecks(root) : [];
+  const hasChecks = tier === "test" || tier === "test:full";
+  const checks = hasChecks && shard.index === shard.count ? await staticChecks(root) : [];
   return runPlan(root, { checks, batches, listOnly: values.list, verbose: values.verbose, tier });
 }
 
@@ -171,7 +172,7 @@ async function downloadForTests(
   needed: readonly Tier[],
 ): Promise<{ missing: Requirement[]; variables: Record<string, string> }> {
   const names = [...new Set(needed.flatMap((tier) => toolsOfTests(tier, process.env)))];
-  const stores = storesOfTests(needed.includes("test:full") ? "test:full" : "test", process.env);
+  const stores = storesOfTests(needed.includes("test:full") ? "test:full" : "test:integration", process.env);
   return {
     missing: await downloadTools(names, process.env["CI"] === "true" ? [] : optionalTools),
     variables: { [providedToolsVariable]: names.join(","), [storesVariable]: stores.join(",") },

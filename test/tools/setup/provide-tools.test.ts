@@ -30,33 +30,40 @@ describe("the tools installed before the tests", () => {
     );
   });
 
-  it("are none for test:unit, and need no Go build for npm test", () => {
+  it("are none for test:unit, and need no Go build for the gate", () => {
     assert.deepEqual(toolsOfTests("test:unit"), []);
     const withoutRelease = Object.values(tools)
       .filter((tool) => "absent" in tool.release("linux-x64"))
       .map(({ name }) => name);
     assert.deepEqual(
-      withoutRelease.filter((name) => toolsOfTests("test").includes(name) && !optionalTools.includes(name)),
+      withoutRelease.filter(
+        (name) => toolsOfTests("test:integration").includes(name) && !optionalTools.includes(name),
+      ),
       [],
     );
   });
 
   it("include Ceph 20 only for test:full, and Ceph 18 only if it is selected", () => {
     const cephs = (names: readonly string[]) => names.filter((name) => name.startsWith("ceph"));
-    assert.deepEqual(cephs(toolsOfTests("test")), ["ceph"]);
-    assert.deepEqual(cephs(storesOfTests("test", {})), ["ceph"]);
+    assert.deepEqual(cephs(toolsOfTests("test:integration")), ["ceph"]);
+    assert.deepEqual(cephs(storesOfTests("test:integration", {})), ["ceph"]);
     assert.deepEqual(cephs(storesOfTests("test:full", {})), ["ceph", "ceph-20"]);
     const selected = { PULUMI_COSI_TEST_STORES: "ceph-18" };
     assert.deepEqual(storesOfTests("test:full", selected), ["ceph-18"]);
-    assert.deepEqual(cephs(toolsOfTests("test", selected)), ["ceph", "ceph-18"]);
-    assert.throws(() => storesOfTests("test", { PULUMI_COSI_TEST_STORES: "ceph-19" }), /"ceph-19".*ceph-20/);
+    assert.deepEqual(cephs(toolsOfTests("test:integration", selected)), ["ceph", "ceph-18"]);
+    assert.throws(
+      () => storesOfTests("test:integration", { PULUMI_COSI_TEST_STORES: "ceph-19" }),
+      /"ceph-19".*ceph-20/,
+    );
   });
 
   it("include versitygw only for test:full, and RustFS only if its program is named", () => {
     const others = (names: readonly string[]) => names.filter((name) => /versitygw|rustfs/.test(name));
-    assert.deepEqual(others(toolsOfTests("test")), []);
+    assert.deepEqual(others(toolsOfTests("test:integration")), []);
     assert.deepEqual(others(storesOfTests("test:full", {})), ["versitygw"]);
-    assert.deepEqual(others(toolsOfTests("test", { PULUMI_COSI_TEST_RUSTFS: "/opt/rustfs" })), ["rustfs"]);
+    assert.deepEqual(others(toolsOfTests("test:integration", { PULUMI_COSI_TEST_RUSTFS: "/opt/rustfs" })), [
+      "rustfs",
+    ]);
   });
 
   it("announce the builds", () => {

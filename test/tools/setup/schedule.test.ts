@@ -8,7 +8,8 @@ const filesOf = (batches: readonly Batch[]) => batches.flatMap(({ files }) => fi
 describe("the schedule of a test run", function () {
   this.timeout(120_000);
   let graph: ImportGraph;
-  const schedule = (durations = "") => batchesOf(testFiles("test"), graph, parseDurations(durations));
+  const schedule = (durations = "") =>
+    batchesOf(testFiles("test:integration"), graph, parseDurations(durations));
 
   before(async () => {
     graph = await importGraph(process.cwd(), testFiles("test:full"));

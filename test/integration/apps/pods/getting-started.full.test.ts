@@ -71,7 +71,7 @@ describe("docs/getting-started.md, on an empty cluster", function () {
       ...npm.variables,
       PATH: PATH.join(path.delimiter),
       KUBECONFIG: plane.kubeconfig,
-      // Packs the current build. packaging/fresh-clone.test.ts runs the build.
+      // Packs the current build. packaging/fresh-clone.full.test.ts runs the build.
       PULUMI_COSI_SKIP_PREPARE: "1",
     };
   });
