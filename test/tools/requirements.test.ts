@@ -15,7 +15,7 @@ describe("requirement IDs in test titles", () => {
     assert.match(report, /^deployment-interface\.md: 97 of 97 covered/m);
     assert.match(
       report,
-      /^ {2}test:unit adds \d+: .*DEP-085.*\n {2}test adds .*\n {2}test:integration adds \d+: .*DEP-093.*\n {2}test:full adds /m,
+      /^ {2}test:unit adds \d+: .*DEP-086.*\n {2}test adds .*\n {2}test:integration adds \d+: .*DEP-093.*\n {2}test:full adds /m,
     );
   });
 

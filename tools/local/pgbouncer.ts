@@ -6,7 +6,7 @@ import { machine } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-import { unpackPackages } from "../toolchain/apt-packages";
+import { aptRemedy, unpackPackages } from "../toolchain/apt-packages";
 import { addEntry } from "../toolchain/cache-entry";
 import { cacheFolder } from "../toolchain/cache-folder";
 import { mayInstall } from "../toolchain/inside-tests";
@@ -35,7 +35,8 @@ export async function providePgBouncer(): Promise<PgBouncerProgram & { readonly 
   const find = () => programIn(entry).catch(() => undefined);
   const cached = await find();
   if (cached !== undefined) return { ...cached, source: "cache" };
-  if (!mayDownload) throw new ToolUnavailableError("PgBouncer is not in the cache.");
+  const tool = { name: "PgBouncer", remedy: aptRemedy };
+  if (!mayDownload) throw new ToolUnavailableError(tool, "PgBouncer is not in the cache.");
   try {
     await addEntry(entry, {
       find: async () => (await find())?.command,
@@ -45,7 +46,7 @@ export async function providePgBouncer(): Promise<PgBouncerProgram & { readonly 
     return { ...(await programIn(entry)), source: "apt" };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new ToolUnavailableError(`PgBouncer needs Debian, and could not be unpacked: ${reason}`, {
+    throw new ToolUnavailableError(tool, `PgBouncer needs Debian, and could not be unpacked: ${reason}`, {
       cause: error,
     });
   }

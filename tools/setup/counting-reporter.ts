@@ -39,6 +39,16 @@ function recordTimes(runner: Mocha.Runner, output: string): void {
   });
 }
 
+/** Counts the passed tests of each file, by its path from the working directory. */
+function countByFile(runner: Mocha.Runner): Record<string, number> {
+  const counts: Record<string, number> = {};
+  runner.on(Mocha.Runner.constants.EVENT_TEST_PASS, ({ file = "" }) => {
+    const path = relative(".", file);
+    counts[path] = (counts[path] ?? 0) + 1;
+  });
+  return counts;
+}
+
 /**
  * Mocha's `spec` reporter, which also sends each failure to the parent process at once, and the counts at the end. If a
  * test leaks a handle that keeps mocha running, the reporter sends the open handles and exits with code 70.
@@ -49,12 +59,14 @@ class CountingReporter extends Mocha.reporters.Spec {
     const { endWithinMs: given, times } = (options.reporterOptions ?? {}) as Record<string, unknown>;
     if (typeof times === "string") recordTimes(runner, times);
     const failures: string[] = [];
+    const passedByFile = countByFile(runner);
     runner.on(Mocha.Runner.constants.EVENT_TEST_FAIL, (test, error: Error) => {
       failures.push(failureOf(test, error));
-      process.send?.({ failure: failures.at(-1) });
+      // A hook outside any `describe` belongs to every file of the batch.
+      process.send?.({ failure: failures.at(-1), file: test.parent?.root === false ? test.file : undefined });
     });
     runner.once(Mocha.Runner.constants.EVENT_RUN_END, () => {
-      process.send?.({ passed: this.stats.passes, failed: this.stats.failures, failures });
+      process.send?.({ passed: this.stats.passes, failed: this.stats.failures, failures, passedByFile });
       const end = (): void => {
         const hang = `mocha did not exit after the last test (open handles: ${process.getActiveResourcesInfo().join(", ")})`;
         console.error(hang);

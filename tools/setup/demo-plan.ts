@@ -38,6 +38,11 @@ export async function planDemo(
   return { args, tools };
 }
 
+/** The store of a demo without `--store`. After a demo, it needs no download and no build. */
+export async function storeOfDemo(): Promise<StoreName> {
+  return (await prebuiltStore(providePrebuilt)) ?? "seaweedfs";
+}
+
 async function prebuiltStore(isPrebuilt: typeof providePrebuilt): Promise<StoreName | undefined> {
   for (const name of candidates) if (await isPrebuilt(storeTools[name])) return name;
   return undefined;

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 
+import type { MissingTool } from "../toolchain/provide-tool";
 import { runVariable, stopLeakedProcesses } from "./leaked-processes";
 import type { Outcome } from "./outcome";
 import { step } from "./progress.mjs";
@@ -27,38 +28,54 @@ export interface MochaRun {
   readonly verbose?: boolean;
   /** Called once, when mocha has exited. Returns the progress of the whole run, for the closing line. */
   readonly progress?: () => string;
+  /** Fails a test that skips. */
+  readonly forbidsSkips?: boolean;
+  /** Called after mocha has exited by itself, for each file that had no failure and lacked no tool. */
+  readonly onPassed?: (file: string, tests: number) => void;
 }
+
+/** The counts that the reporter sends at the end. */
+interface Report extends Outcome {
+  readonly passedByFile: Readonly<Record<string, number>>;
+}
+
+/** A failure, or a skip by `skipIfUnavailable`. Without `file`, an absolute path, it concerns every file. */
+type Problem = ({ readonly failure: string } | { readonly missing: MissingTool }) & {
+  readonly file?: string;
+};
 
 /**
  * Runs mocha in a process of its own.
  *
  * @throws Error if mocha exits without reporting its counts, or fails without a failed test.
  */
-export async function runMocha(
-  root: string,
-  { title, files, variables, times, log, verbose = false, progress }: MochaRun,
-): Promise<Outcome> {
+export async function runMocha(root: string, options: MochaRun): Promise<Outcome> {
+  const { title, files, variables, log, verbose = false, progress, onPassed } = options;
   return step(
     title,
     async ({ detail }) => {
-      let outcome: Outcome | undefined;
+      let outcome: Report | undefined;
+      const problems: Problem[] = [];
       let hang: string | undefined;
       const run = randomUUID();
       // runChild does not return after a signal. Cleanups run in reverse order, so mocha has exited by then.
       const unregister = onShutdown(async () => {
         await stopLeakedProcesses(run, 0);
       });
-      const end = await runChild(process.execPath, mochaArguments(root, files, times), {
+      const end = await runChild(process.execPath, mochaArguments(root, options), {
         cwd: root,
         env: { ...process.env, ...variables, [runVariable]: run },
         ownsChildren: true,
         // Leaves time for the cleanup above before run.mjs kills this process.
         killAfterMs: 20_000,
         ...(log === undefined ? {} : { log }),
-        onMessage: (message) => {
-          outcome = outcomeOf(message) ?? outcome;
-          if (hasText(message, "hang")) hang = message.hang;
-          if (log !== undefined && hasText(message, "failure"))
+        onMessage: (received) => {
+          if (received === null || typeof received !== "object") return;
+          const message = received as Report | Problem | { readonly hang: string };
+          if ("passedByFile" in message) outcome = message;
+          else if ("hang" in message) hang = message.hang;
+          else problems.push(message);
+          if (log !== undefined && "failure" in message)
             console.log(`\n✗ ${message.failure.replaceAll("\n", "\n  ")}\n`);
         },
       });
@@ -75,33 +92,27 @@ export async function runMocha(
         const crash = `mocha crashed (exit code ${end.code ?? "none"}, signal ${end.signal ?? "none"})`;
         throw new Error([`${hang ?? crash} in:`, ...files].join("\n"));
       }
-      if (outcome.passed + outcome.failed === 0) throw new Error("mocha found no test to run.");
-      const output = log !== undefined && outcome.failed > 0 ? `, output in ${relative(root, log)}` : "";
-      detail(`${outcome.passed} passed, ${outcome.failed} failed${output}${position}`);
-      return { ...outcome, leaks };
+      const { passed, failed, failures, passedByFile } = outcome;
+      for (const path of hang === undefined ? files : []) {
+        if (problems.every(({ file }) => file !== undefined && relative(root, file) !== path))
+          onPassed?.(path, passedByFile[path] ?? 0);
+      }
+      const missing = problems.flatMap((problem) => ("missing" in problem ? [problem.missing] : []));
+      const output = log !== undefined && failed > 0 ? `, output in ${relative(root, log)}` : "";
+      detail(`${passed} passed, ${failed} failed${output}${position}`);
+      return { passed, failed, failures, leaks, missing };
     },
     { writes: true, failed: ({ failed }) => failed > 0 },
   );
 }
 
-function mochaArguments(root: string, files: readonly string[], times: string | undefined): string[] {
+function mochaArguments(root: string, { files, times, forbidsSkips }: MochaRun): string[] {
   return [
     join(root, "node_modules", "mocha", "bin", "mocha.js"),
     "--reporter",
     join(__dirname, "counting-reporter.ts"),
     ...(times === undefined ? [] : ["--reporter-option", `times=${times}`]),
+    ...(forbidsSkips === true ? ["--forbid-pending"] : []),
     ...files,
   ];
-}
-
-function hasText<Key extends string>(message: unknown, key: Key): message is Record<Key, string> {
-  return message !== null && typeof message === "object" && key in message;
-}
-
-function outcomeOf(message: unknown): Outcome | undefined {
-  if (message === null || typeof message !== "object") return undefined;
-  if (!("passed" in message) || typeof message.passed !== "number") return undefined;
-  if (!("failed" in message) || typeof message.failed !== "number") return undefined;
-  if (!("failures" in message) || !Array.isArray(message.failures)) return undefined;
-  return { passed: message.passed, failed: message.failed, failures: message.failures.map(String) };
 }

@@ -20,33 +20,41 @@ import type { Requirement } from "./required-tools";
 /**
  * Installs tools before a command starts. Downloads come first, so that all builds are announced together.
  *
- * @param optional - Tools whose absence is only reported.
- * @throws ToolUnavailableError for the first other tool that cannot be installed.
+ * @throws ToolUnavailableError for the first tool that cannot be installed.
  */
-export async function provideTools(
-  names: readonly Requirement[],
-  optional: readonly Requirement[] = [],
-): Promise<void> {
-  await buildTools(await downloadTools(names, optional));
+export async function provideTools(names: readonly Requirement[]): Promise<void> {
+  await buildTools(await downloadTools(names, []), []);
 }
 
-/** Installs the tools that need no build. @returns The others, without the optional ones. */
+/** Installs the tools that need no build. @returns The others, without the optional ones that cannot be built. */
 export async function downloadTools(
   names: readonly Requirement[],
   optional: readonly Requirement[],
 ): Promise<Requirement[]> {
   const missing = names.length === 0 ? [] : await unavailablePrebuilt(names);
-  return missing.filter((name) => !optional.includes(name));
+  return missing.filter((name) => !optional.includes(name) || isBuildable(name));
 }
 
-/** @throws ToolUnavailableError for the first tool that cannot be built. */
-export async function buildTools(missing: readonly Requirement[]): Promise<void> {
+/**
+ * @param optional - Tools whose absence is only reported.
+ * @throws ToolUnavailableError for the first other tool that cannot be built.
+ */
+export async function buildTools(
+  missing: readonly Requirement[],
+  optional: readonly Requirement[],
+): Promise<void> {
   const notice = buildNotice(missing);
   if (notice !== undefined) console.log(`\n${notice}\n`);
   for (const name of missing) {
     await step("tools", async ({ note, detail }) => {
       detail(name);
-      detail(await provide(name, note, true));
+      try {
+        detail(await provide(name, note, true));
+      } catch (error) {
+        if (!(error instanceof ToolUnavailableError && optional.includes(name))) throw error;
+        note(error.message);
+        detail(`not available: ${name}`);
+      }
     });
   }
 }

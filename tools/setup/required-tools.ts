@@ -67,25 +67,18 @@ const fullSuiteClients: readonly Requirement[] = ["python-clients", "s5cmd", "li
 
 const postgresTools: readonly Requirement[] = ["pgbouncer", "postgres-15", "postgres-pgvector"];
 
-/** Some platforms cannot provide these. Outside CI, the tests that use them are then skipped. */
-export const optionalTools: readonly Requirement[] = [
-  "weed-4.18",
-  "minio",
-  "garage",
-  "ceph",
-  "ceph-18",
-  "ceph-20",
-  "socat",
-  "rclone",
-  "restic",
-  "psql",
-  "python3",
-  "moto",
-  "kubectl",
-  ...fullSuiteClients,
-  ...postgresTools,
-  ...nodeTools,
+/** Most integration tests use these, so a run without them would say little. Each has an official release. */
+const essentialTools: readonly Requirement[] = [
+  ...toolsOfDemo({}),
+  kubernetesPlugin,
+  "pulumi-language-yaml",
+  "weed",
 ];
+
+/** Outside CI, the larger tiers skip the tests of such a tool if the machine cannot provide it. */
+export function isOptional(name: Requirement): boolean {
+  return !essentialTools.includes(name);
+}
 
 /**
  * The tools that a test tier uses. Some tests start their own servers even if the user supplies a cluster or store.
@@ -97,14 +90,12 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
   // Some tests name their stores, whatever is selected.
   const stores = new Set([...DEFAULT_STORES, "seaweedfs-4.18" as const, ...storesOfTests(tier, environment)]);
   const always: Requirement[] = [
-    ...toolsOfDemo({}),
-    kubernetesPlugin,
-    ...[...stores].map((name) => storeTools[name]),
+    ...essentialTools,
+    ...[...stores].map((name) => storeTools[name]).filter(isOptional),
     "socat",
     "rclone",
     "restic",
     "psql",
-    "pulumi-language-yaml",
     "python3",
     "moto",
   ];

@@ -3,7 +3,7 @@ const NAMES = 4;
 
 /** Names some test files by their common folder and its entries, such as `provider/driver (call, connect)`. */
 export function subjectOf(files: readonly string[]): string {
-  const paths = files.map((file) => file.replace(/^test\/|\.test\.ts$/g, "").split("/"));
+  const paths = files.map((file) => file.replace(/^test\/|(\.\w+)?\.test\.ts$/g, "").split("/"));
   const [first = []] = paths;
   const depth = first.findIndex((part, at) =>
     paths.some((path) => path[at] !== part || path.length === at + 1),

@@ -4,21 +4,14 @@ import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
 
 import { testFiles, tierOf, type Tier } from "../../test/tiers";
-import { providedToolsVariable } from "../toolchain/inside-tests";
 import { importGraph, type ImportGraph } from "./import-graph";
 import { runMocha } from "./mocha-run";
-import { NOTHING_RAN, sumOf, type Outcome } from "./outcome";
-import { buildTools, downloadTools } from "./provide-tools";
-import {
-  optionalTools,
-  storesOfTests,
-  storesVariable,
-  toolsOfTests,
-  type Requirement,
-} from "./required-tools";
+import { lastLinesOf, NOTHING_RAN, sumOf, type Outcome } from "./outcome";
+import { PassedFiles } from "./passed-files";
 import { batchesOf, parseDurations, parseShard, shardOf, type Batch } from "./schedule";
 import { runCheck, staticChecks, type Check } from "./static-checks";
 import { subjectOf } from "./subject";
+import { prepareTools } from "./test-tools";
 
 /** What a test command runs. */
 export interface Plan {
@@ -29,6 +22,8 @@ export interface Plan {
   readonly listOnly: boolean;
   /** Prints every test. */
   readonly verbose: boolean;
+  /** Leaves out the files that have passed on the same sources. */
+  readonly resume?: boolean;
   /** The tier whose tools and stores are used. @default those of the files */
   readonly tier?: Tier;
 }
@@ -48,34 +43,26 @@ export async function runTests(root: string, command: () => Promise<Outcome>): P
   return outcome.failed === 0 ? 0 : 1;
 }
 
-/** Lines per failure in the summary. The whole failure was printed when it happened. */
-const LINES_OF_FAILURE = 5;
-
-/** What failed, and the counts. */
-export function lastLinesOf({ passed, failed, failures, leaks = [] }: Outcome): string {
-  const lines = failures.map((failure) => `✗ ${failure.split("\n", LINES_OF_FAILURE).join("\n  ")}\n`);
-  return [
-    ...leaks.map((leak) => `Warning: ${leak.replaceAll("\n", "\n  ")}`),
-    ...(lines.length > 0 ? ["", "What failed:", ""] : []),
-    ...lines,
-    `${passed} passed, ${failed} failed`,
-  ].join("\n");
-}
+/** The line before the total of `npm test`. */
+const COVERAGE =
+  "npm test covers the static checks, the unit tests, one lifecycle of each API model and one Pulumi program. " +
+  "npm run test:integration covers the stores, upgrades and recovery.";
 
 /**
  * Runs a tier, or a shard of it.
  *
- * @param args - `--shard I/N`, `--list` and `--verbose`. Or test files and mocha options, which run without the static
+ * @param args - `--shard I/N`, `--resume`, `--list` and `--verbose`. Or test files and mocha options, which run without the static
  * checks and print every test.
  */
 export async function runTier(root: string, tier: Tier, args: readonly string[]): Promise<Outcome> {
   const named = args.filter((arg) => arg !== "--verbose");
-  if (named.length > 0 && !named.some((arg) => /^--(shard|list)(=|$)/.test(arg)))
+  if (named.length > 0 && !named.some((arg) => /^--(shard|resume|list)(=|$)/.test(arg)))
     return runNamed(root, named);
   const { values } = parseArgs({
     args: [...args],
     options: {
       shard: { type: "string", default: "1/1" },
+      resume: { type: "boolean", default: false },
       list: { type: "boolean", default: false },
       verbose: { type: "boolean", default: false },
     },
@@ -86,7 +73,8 @@ export async function runTier(root: string, tier: Tier, args: readonly string[])
   // The last shard gets the shortest of the first batches.
   const hasChecks = tier === "test" || tier === "test:full";
   const checks = hasChecks && shard.index === shard.count ? await staticChecks(root) : [];
-  return runPlan(root, { checks, batches, listOnly: values.list, verbose: values.verbose, tier });
+  const { list: listOnly, verbose, resume } = values;
+  return runPlan(root, { checks, batches, listOnly, verbose, resume, tier });
 }
 
 /** The batches of some files, ordered by the committed durations, which all shards of a run agree on. */
@@ -100,7 +88,7 @@ export async function scheduled(
 
 export async function runPlan(
   root: string,
-  { checks, batches, listOnly, verbose, tier }: Plan,
+  { checks, batches, listOnly, verbose, resume, tier }: Plan,
 ): Promise<Outcome> {
   if (listOnly) {
     for (const { title } of checks) console.log(title);
@@ -108,26 +96,47 @@ export async function runPlan(
       console.log([`${subjectOf(files)}, about ${Math.round(seconds)} s`, ...files].join("\n  "));
     return NOTHING_RAN;
   }
-  const { missing, variables } = await downloadForTests(
-    tier === undefined ? batches.flatMap(({ files }) => files.map(tierOf)) : [tier],
-  );
-  const times = join(root, ".setup", "test-times.tsv");
-  await writeFile(times, "");
+  const files = batches.flatMap((batch) => batch.files);
+  const { build, variables } = await prepareTools(tier === undefined ? files.map(tierOf) : [tier]);
+  const passed = await PassedFiles.open(root, Object.values(variables));
+  if (resume !== true) for (const file of files) passed.forget(file);
+  const earlier = files.flatMap((file) => passed.testsOf(file) ?? []);
+  const remaining = batches
+    .map((batch) => ({ ...batch, files: batch.files.filter((file) => passed.testsOf(file) === undefined) }))
+    .filter((batch) => batch.files.length > 0);
+  const resumed = `Resumed: ${earlier.length} of ${files.length} files have passed on these sources, and count in the total.`;
+  if (resume === true) console.log(resumed);
+
+  // Each command has its own files, so that the second command of .ci/run keeps the logs of the first.
+  const prefix = (tier ?? "test:changed").replace(":", "-");
+  const times = join(root, ".setup", `${prefix}-times.tsv`);
+  await writeFile(times, "", { flag: resume === true ? "a" : "w" });
   let finished = 0;
-  const progress = () => `${++finished}/${batches.length}`;
-  const steps = batches.map(({ files, isUnit }, index) => {
-    const log = join(root, ".setup", `mocha-${index + 1}.log`);
-    const title = subjectOf(files);
-    return { isUnit, run: () => runMocha(root, { title, files, variables, times, log, verbose, progress }) };
+  const shared = {
+    variables,
+    times,
+    verbose,
+    progress: () => `${++finished}/${remaining.length}`,
+    forbidsSkips: tier === "test",
+    onPassed: (file: string, tests: number) => {
+      passed.record(file, tests);
+    },
+  };
+  const steps = remaining.map((batch, index) => {
+    const log = join(root, ".setup", `${prefix}-${index + 1}.log`);
+    const title = subjectOf(batch.files);
+    return { isUnit: batch.isUnit, run: () => runMocha(root, { ...shared, title, files: batch.files, log }) };
   });
-  return runSteps(
+  const outcome = await runSteps(
     {
       checks: checks.map((check) => () => runCheck(root, check)),
       unit: steps.flatMap(({ isUnit, run }) => (isUnit ? [run] : [])),
       others: steps.flatMap(({ isUnit, run }) => (isUnit ? [] : [run])),
     },
-    missing.length === 0 ? undefined : () => buildTools(missing),
+    build,
   );
+  const notes = [...(resume === true ? [resumed] : []), ...(tier === "test" ? [COVERAGE] : [])];
+  return sumOf([outcome, { ...NOTHING_RAN, passed: earlier.reduce((sum, tests) => sum + tests, 0), notes }]);
 }
 
 /** The steps of a run. Only `others` use tools. */
@@ -141,9 +150,10 @@ export async function runSteps(
 ): Promise<Outcome> {
   if (build === undefined) return runInParallel(steps);
   const early = await runInParallel({ ...steps, others: [] });
-  report(
-    `\nWithout tools: ${early.passed} passed, ${early.failed} failed. The other tests need a build first.`,
-  );
+  if (early.passed + early.failed > 0)
+    report(
+      `\nWithout tools: ${early.passed} passed, ${early.failed} failed. The other tests need a build first.`,
+    );
   const remaining = async () => {
     await build();
     return runInParallel({ ...steps, checks: [], unit: [] });
@@ -163,29 +173,13 @@ async function runInParallel(steps: Steps): Promise<Outcome> {
   return sumOf(await Promise.all([quickWorker(), ...Array.from({ length: workers }, worker)]));
 }
 
-/**
- * Installs the prebuilt tools of the tiers.
- *
- * @returns the tools that remain to be built, and the variables that restrict the tests to the tiers' tools and stores.
- */
-async function downloadForTests(
-  needed: readonly Tier[],
-): Promise<{ missing: Requirement[]; variables: Record<string, string> }> {
-  const names = [...new Set(needed.flatMap((tier) => toolsOfTests(tier, process.env)))];
-  const stores = storesOfTests(needed.includes("test:full") ? "test:full" : "test:integration", process.env);
-  return {
-    missing: await downloadTools(names, process.env["CI"] === "true" ? [] : optionalTools),
-    variables: { [providedToolsVariable]: names.join(","), [storesVariable]: stores.join(",") },
-  };
-}
-
 async function runNamed(root: string, files: readonly string[]): Promise<Outcome> {
-  const needed = files
-    .filter((file) => file.includes("integration"))
-    .map((file) => tierOf(relative(root, file)));
-  const { missing, variables } = await downloadForTests(needed);
-  await buildTools(missing);
-  return runMocha(root, { title: "tests (mocha)", files, variables });
+  const { build, variables } = await prepareTools(files.map((file) => tierOf(relative(root, file))));
+  await build?.();
+  const outcome = await runMocha(root, { title: "tests (mocha)", files, variables });
+  const { passed, failed, missing = [] } = outcome;
+  if (passed + failed + missing.length === 0) throw new Error("mocha found no test to run.");
+  return outcome;
 }
 
 /** Runs steps in order and adds up their outcomes. A step that throws is reported and counts as one failure. */

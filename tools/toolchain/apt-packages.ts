@@ -7,6 +7,9 @@ import { lastLines, runChild } from "../setup/run-child.mjs";
 
 const DEBIAN_KEYS = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
+/** How to get a program that comes from Debian's packages. */
+export const aptRemedy = "use Debian with access to its mirror";
+
 /** Another Debian release than the system's, and the version of the first package that it must have. */
 export interface Suite {
   readonly name: string;

@@ -14,9 +14,24 @@ export interface ProvidedTool {
   readonly profile?: GoProfile;
 }
 
+/** A tool that this machine lacks, for the line that lists what a test run has skipped. */
+export interface MissingTool {
+  readonly name: string;
+  /** How to get it, in a few words. Tools with the same remedy are listed together. */
+  readonly remedy: string;
+}
+
 /** No source has the tool. The message lists each failure and its remedy. */
 export class ToolUnavailableError extends Error {
   override readonly name = "ToolUnavailableError";
+
+  constructor(
+    readonly tool: MissingTool,
+    message: string,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
 }
 
 /**
@@ -40,6 +55,7 @@ export async function provideFrom(
     if (answer.remedy !== undefined) remedies.push(answer.remedy);
   }
   throw new ToolUnavailableError(
+    { name: tool.name, remedy: tool.conda === undefined ? "install Go" : "install micromamba" },
     [
       `${tool.name} ${tool.version} is unavailable. Tried, in this order:`,
       ...tried,

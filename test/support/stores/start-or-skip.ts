@@ -6,7 +6,7 @@ export function startStoreOrSkip(context: Mocha.Context, name: StoreName): Promi
   return skipIfUnavailable(context, name, startLocalStore(name));
 }
 
-/** If the platform cannot provide a tool, skips the tests and prints why, or fails when `CI=true`. */
+/** If the machine cannot provide a tool, skips the tests and reports the tool to the runner. Fails when `CI=true`. */
 export async function skipIfUnavailable<T>(
   context: Mocha.Context,
   name: string,
@@ -17,6 +17,7 @@ export async function skipIfUnavailable<T>(
   } catch (error) {
     if (!(error instanceof ToolUnavailableError) || process.env["CI"] === "true") throw error;
     process.stderr.write(`Skipping the tests on ${name}: ${error.message}\n`);
+    process.send?.({ missing: error.tool, file: context.runnable().file });
     return context.skip();
   }
 }

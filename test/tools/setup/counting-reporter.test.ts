@@ -46,8 +46,9 @@ describe("a mocha run", () => {
     child.on("message", (message) => told.push(message));
     await once(child, "close");
     const { failures, ...counts } = told.pop() as { failures: string[] };
-    assert.deepEqual(told, [{ failure: failures[0] }]);
-    assert.deepEqual(counts, { passed: 1, failed: 1 });
+    const file = fs.realpathSync(path.join(folder, "some.test.js"));
+    assert.deepEqual(told, [{ failure: failures[0], file }]);
+    assert.deepEqual(counts, { passed: 1, failed: 1, passedByFile: { [path.relative(root, file)]: 1 } });
     assert.equal(failures.length, 1);
     assert.match(
       failures[0] ?? "",

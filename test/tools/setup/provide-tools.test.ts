@@ -5,7 +5,8 @@ import { readDemoOptions } from "../../../tools/demo/options";
 import { provideCeph } from "../../../tools/local/stores/ceph-programs";
 import { planDemo } from "../../../tools/setup/demo-plan";
 import { buildNotice } from "../../../tools/setup/provide-tools";
-import { optionalTools, storesOfTests, toolsOfTests } from "../../../tools/setup/required-tools";
+import { isOptional, storesOfTests, toolsOfTests } from "../../../tools/setup/required-tools";
+import { needsOf } from "../../../tools/setup/test-tools";
 import { mayInstall, providedToolsVariable } from "../../../tools/toolchain/inside-tests";
 import { provideTool, ToolUnavailableError } from "../../../tools/toolchain/toolchain";
 import { tools } from "../../../tools/toolchain/tools";
@@ -36,11 +37,25 @@ describe("the tools installed before the tests", () => {
       .filter((tool) => "absent" in tool.release("linux-x64"))
       .map(({ name }) => name);
     assert.deepEqual(
-      withoutRelease.filter(
-        (name) => toolsOfTests("test:integration").includes(name) && !optionalTools.includes(name),
-      ),
+      withoutRelease.filter((name) => toolsOfTests("test:integration").includes(name) && !isOptional(name)),
       [],
     );
+  });
+
+  it("are those of the demo for npm test, on the demo's store, and none is optional", async () => {
+    const needs = await needsOf(["test:unit", "test"], {}, () => Promise.resolve("minio"));
+    const demo = await planDemo(readDemoOptions(["--store", "minio"]), {}, () => Promise.resolve(false));
+    assert.deepEqual(needs, { tools: demo.tools, optional: [], stores: ["minio"] });
+    const selected = await needsOf(["test"], { PULUMI_COSI_TEST_STORES: "garage" }, () => assert.fail());
+    assert.deepEqual(selected.stores, ["garage"]);
+  });
+
+  it("are optional in the larger tiers if they need micromamba, Go or Debian, except in CI", async () => {
+    const { optional } = await needsOf(["test", "test:full"], {});
+    for (const name of ["minio", "reloader", "ceph", "moto"] as const)
+      assert.ok(optional.includes(name), name);
+    assert.ok(!optional.includes("pulumi"));
+    assert.deepEqual((await needsOf(["test:full"], { CI: "true" })).optional, []);
   });
 
   it("include Ceph 20 only for test:full, and Ceph 18 only if it is selected", () => {

@@ -42,7 +42,7 @@ describe("the schedule of a test run", function () {
     );
     assert.equal(batches.length, 4);
     for (const file of [
-      "test/integration/cli/review/review.test.ts",
+      "test/integration/packaging/install.test.ts",
       "test/integration/programs/languages/yaml.test.ts",
     ])
       assert.deepEqual(schedule().find(({ files }) => files.includes(file))?.files, [file]);

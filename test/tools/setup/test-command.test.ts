@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 
-import { collect, lastLinesOf, runSteps } from "../../../tools/setup/test-command";
+import { lastLinesOf } from "../../../tools/setup/outcome";
+import { collect, runSteps } from "../../../tools/setup/test-command";
 
 describe("the order of a test run", () => {
   let events: string[];
@@ -56,6 +57,23 @@ describe("the counts of a test run", () => {
     const outcomes = [clean, { ...clean, leaks: ["sleep 9\na.test.ts"] }, clean];
     const outcome = await collect(outcomes.map((each) => () => Promise.resolve(each)));
     assert.equal(lastLinesOf(outcome), "Warning: sleep 9\n  a.test.ts\n3 passed, 0 failed");
+  });
+
+  it("follow one line with the missing tools of all batches, and how to get them", async () => {
+    const lacking = (...missing: [string, string][]) => ({
+      passed: 1,
+      failed: 0,
+      failures: [],
+      missing: missing.map(([name, remedy]) => ({ name, remedy })),
+    });
+    const outcomes = [
+      lacking(["minio", "install micromamba"], ["reloader", "install Go"]),
+      lacking(["garage", "install micromamba"], ["minio", "install micromamba"]),
+    ];
+    assert.equal(
+      lastLinesOf(await collect(outcomes.map((each) => () => Promise.resolve(each)))),
+      "Skipped the tests that need garage, minio (install micromamba); reloader (install Go).\n2 passed, 0 failed",
+    );
   });
 
   it("follow only the first lines of a long failure", () => {

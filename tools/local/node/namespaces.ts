@@ -36,7 +36,8 @@ export const SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** @throws ToolUnavailableError with the reason if this platform or user cannot create the node's namespaces. */
 export async function requireNamespaces(): Promise<void> {
-  if (process.platform !== "linux") throw new ToolUnavailableError("The local node needs Linux.");
+  const tool = { name: "user namespaces", remedy: "allow them on Linux, and install uidmap" };
+  if (process.platform !== "linux") throw new ToolUnavailableError(tool, "The local node needs Linux.");
   const mapping = nodeOwner === undefined ? SUBORDINATE_IDS : ["--map-root-user"];
   const probe = ["mount", "-t", "sysfs", "-o", "ro", "sysfs", "/sys"];
   try {
@@ -44,6 +45,7 @@ export async function requireNamespaces(): Promise<void> {
     await promisify(execFile)("unshare", [...mapping, ...NAMESPACES, ...probe], options);
   } catch (error) {
     throw new ToolUnavailableError(
+      tool,
       "The local node needs unprivileged user namespaces and util-linux 2.38. A user other than root also needs " +
         `newuidmap and entries in /etc/subuid and /etc/subgid.\n${error instanceof Error ? error.message : String(error)}`,
       { cause: error },

@@ -3,7 +3,7 @@ import { machine } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-import { unpackPackages } from "../../toolchain/apt-packages";
+import { aptRemedy, unpackPackages } from "../../toolchain/apt-packages";
 import { addEntry } from "../../toolchain/cache-entry";
 import { cacheFolder } from "../../toolchain/cache-folder";
 import { mayInstall } from "../../toolchain/inside-tests";
@@ -37,7 +37,8 @@ export async function provideContainerRuntime(report: Report = () => undefined):
   const entry = join(cacheFolder(), "tools", "containerd", machine());
   const cached = await unpackedIn(entry).catch(() => undefined);
   if (cached !== undefined) return { ...cached, source: "cache" };
-  if (!mayDownload) throw new ToolUnavailableError("containerd is not in the cache.");
+  const tool = { name: "containerd", remedy: aptRemedy };
+  if (!mayDownload) throw new ToolUnavailableError(tool, "containerd is not in the cache.");
   try {
     await addEntry(entry, {
       find: () =>
@@ -57,6 +58,7 @@ export async function provideContainerRuntime(report: Report = () => undefined):
     return { ...(await unpackedIn(entry)), source: "apt" };
   } catch (error) {
     throw new ToolUnavailableError(
+      tool,
       "containerd is not in the cache, and its packages could not be unpacked: " +
         `${error instanceof Error ? error.message : String(error)}\nThe local node needs Debian.`,
       { cause: error },

@@ -15,7 +15,10 @@ import type { StoreRecipe } from "./recipe";
 export async function provideRustfs(): Promise<{ path: string; version: string; source: string }> {
   const named = process.env[rustfsVariable] ?? "";
   if (named === "")
-    throw new ToolUnavailableError(`Set ${rustfsVariable} to the path of the rustfs program.`);
+    throw new ToolUnavailableError(
+      { name: "RustFS", remedy: `set ${rustfsVariable}` },
+      `Set ${rustfsVariable} to the path of the rustfs program.`,
+    );
   const path = resolve(named);
   const version = await versionOf(path, ["--version"]);
   if (version === undefined)
