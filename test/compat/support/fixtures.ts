@@ -67,6 +67,13 @@ export class Fixtures {
     return settledStacks.filter((name) => this.has(name));
   }
 
+  stacks(): StackName[] {
+    return [
+      ...this.settledStacks(),
+      ...(["interrupted", "plugin"] as const).filter((name) => this.has(name)),
+    ];
+  }
+
   /** The modules that Pulumi loads to refresh or delete the recorded dynamic resources. */
   providers(): string[] {
     const specifiers = this.settledStacks()
