@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { errorText } from "../../../provider/util/error-text";
 import { buildPackage } from "../../../tools/setup/build-package";
 import { ToolUnavailableError } from "../../../tools/toolchain/toolchain";
 import { Checkout } from "./checkout";
@@ -9,7 +10,7 @@ import { Fixtures } from "./fixtures";
 /**
  * Builds a release from its commit, with this checkout's dependencies.
  *
- * @throws ToolUnavailableError if the git history lacks the commit.
+ * @throws ToolUnavailableError if git cannot read the commit.
  */
 export async function buildRelease(version: string, folder: string): Promise<Checkout> {
   const repository = Checkout.current.root;
@@ -19,9 +20,11 @@ export async function buildRelease(version: string, folder: string): Promise<Che
   const archive = path.join(root, ".setup", "release.tar");
   try {
     execFileSync("git", ["archive", "--output", archive, commit], { cwd: repository, stdio: "pipe" });
-  } catch {
+  } catch (error) {
+    const { stderr } = error as { stderr?: Buffer | null };
     throw new ToolUnavailableError(
-      `The git history lacks the commit ${commit}. Run "git fetch --unshallow".`,
+      `Cannot read the commit ${commit} of release ${version}. If the clone is shallow, run ` +
+        `"git fetch --unshallow". git failed with: ${stderr?.toString().trim() ?? errorText(error)}`,
     );
   }
   execFileSync("tar", ["-xf", archive], { cwd: root });
