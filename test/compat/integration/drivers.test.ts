@@ -17,11 +17,28 @@ import { ObjectStore } from "../support/object-store";
 
 const otherOwner = "b".repeat(32);
 
-// Each test restores the fixture, so that it never sees a record that the current driver has rewritten.
-for (const fixtures of Fixtures.all()) {
-  const recorded = fixtures.read("drivers");
+const recordings = Fixtures.all().map((fixtures) => ({
+  version: fixtures.version,
+  ...fixtures.read("drivers"),
+}));
 
-  describe(`buckets and users of cosi-driver-s3 ${fixtures.version}`, function () {
+/** One recording for each group of releases that wrote the same records. */
+function distinct(recordsOf: (recording: (typeof recordings)[number]) => string) {
+  return [...Map.groupBy(recordings, recordsOf).values()].map((group) => ({
+    versions: group.map(({ version }) => version).join(", "),
+    recorded: group.at(-1) ?? assert.fail(),
+  }));
+}
+
+// The server's address and administrator, and the hashes of random passwords, differ in every recording.
+const stores = distinct(({ store }) => JSON.stringify({ ...store, identity: undefined }));
+const servers = distinct(({ databases }) =>
+  JSON.stringify(databases).replace(/(?<=SCRAM-SHA-256\$\d+:)[^']+/g, ""),
+);
+
+// Each test restores the fixture, so that it never sees a record that the current driver has rewritten.
+for (const { versions, recorded } of stores) {
+  describe(`buckets and users of cosi-driver-s3 ${versions}`, function () {
     this.timeout(180_000);
     let store: ObjectStore;
     let driver: S3Driver;
@@ -70,8 +87,10 @@ for (const fixtures of Fixtures.all()) {
       assert.deepEqual(await store.inventory(), ["user alice (keys: 0, policies: 0)"]);
     });
   });
+}
 
-  describe(`databases and roles of deployment-driver-postgres ${fixtures.version}`, function () {
+for (const { versions, recorded } of servers) {
+  describe(`databases and roles of deployment-driver-postgres ${versions}`, function () {
     this.timeout(180_000);
     let databases: DatabaseServer;
     let driver: PostgresDriver;
