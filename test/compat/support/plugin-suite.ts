@@ -1,21 +1,23 @@
 import assert from "node:assert/strict";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+import { withoutNewAnchors } from "./anchors";
 import { Checkout } from "./checkout";
 import { extentOf } from "./extent";
 import { Fixtures } from "./fixtures";
 import { Sandbox } from "./sandbox";
 import { sharedCluster } from "./shared-cluster";
-import { storedValues, withoutNewAnchors } from "./stack-suite";
+import { storedValues } from "./stack-suite";
 
 const releases = Fixtures.all().filter((fixtures) => fixtures.has("plugin"));
 const isWhole = ({ version }: Fixtures) => extentOf(version, "plugin") === "whole";
 
-/** Declares the tests of `npm test` for the plugin's stack of every release. */
+/** Declares the tests of `test:integration` for the plugin's stacks. */
 export function describePluginStacks(): void {
-  for (const fixtures of releases) describePluginStack(fixtures, isWhole(fixtures));
+  for (const fixtures of releases)
+    if (extentOf(fixtures.version, "plugin") !== "none") describePluginStack(fixtures, isWhole(fixtures));
 }
 
-/** Declares the whole test for the stacks that {@link describePluginStacks} only previews. */
+/** Declares the whole test for the stacks that {@link describePluginStacks} does not run whole. */
 export function describeOtherPluginStacks(): void {
   for (const fixtures of releases) if (!isWhole(fixtures)) describePluginStack(fixtures, true);
 }

@@ -3,6 +3,7 @@ import * as path from "node:path";
 import { accessesIn } from "../../support/cli/status";
 import { runProgram } from "../../support/packaging/installed-package";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+import { withoutNewAnchors } from "./anchors";
 import { Checkout } from "./checkout";
 import { extentOf, type Extent } from "./extent";
 import { Fixtures, type StackName } from "./fixtures";
@@ -10,16 +11,19 @@ import { Sandbox, type State } from "./sandbox";
 import { sharedCluster } from "./shared-cluster";
 import { waitingKeys, waitingKeysIn, withOverlapsSince } from "./waiting-keys";
 
-/** The file in ../integration that runs each stack. Several files spread the work over the workers. */
+/** The file in ../integration that runs each stack. Files of similar length spread the work over the workers. */
 const files = {
   complete: "complete",
-  controller: "apps",
+  controller: "controller",
   apps: "apps",
   minio: "stores",
   garage: "stores",
   ceph: "stores",
   interrupted: "interrupted",
 } as const satisfies Record<Exclude<StackName, "plugin">, string>;
+
+/** An apps stack takes as long as the other files, so these have their own. */
+const ownFiles = ["apps-0.4.0", "apps-0.5.0"] as const;
 
 /** The recorded stacks. Those of one name are neighbours, because they can share an API server. */
 const stacks = (Object.keys(files) as (keyof typeof files)[]).flatMap((name) =>
@@ -28,10 +32,12 @@ const stacks = (Object.keys(files) as (keyof typeof files)[]).flatMap((name) =>
     .map((fixtures) => ({ fixtures, name, extent: extentOf(fixtures.version, name) })),
 );
 
-/** Declares the tests of `npm test` for one file's stacks of every release. */
-export function describeStacks(file: (typeof files)[keyof typeof files]): void {
-  for (const { fixtures, name, extent } of stacks)
-    if (files[name] === file) describeStack(fixtures, name, extent);
+/** Declares the tests of `test:integration` for one file's stacks. */
+export function describeStacks(file: (typeof files)[keyof typeof files] | (typeof ownFiles)[number]): void {
+  for (const { fixtures, name, extent } of stacks) {
+    const assigned = ownFiles.find((own) => own === `${name}-${fixtures.version}`) ?? files[name];
+    if (assigned === file && extent !== "none") describeStack(fixtures, name, extent);
+  }
 }
 
 /** Declares all tests for the stacks that {@link describeStacks} does not run whole. */
@@ -152,14 +158,6 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
 
 function accountsIn(inventory: readonly string[]): string[] {
   return inventory.flatMap((entry) => /^(?:user|role) (\S+)/.exec(entry)?.[1] ?? []);
-}
-
-/** An upgrade from a release without anchors may create them. They exist only in the state. */
-export function withoutNewAnchors(fixtures: Fixtures, steps: string[]): string[] {
-  if (!fixtures.isBefore("0.4.0")) return steps;
-  return steps.filter(
-    (step) => !/^create \S+\$pulumi-nodejs:dynamic\/cosi\/kubernetes:WorkloadAnchor::/.test(step),
-  );
 }
 
 /** Lists the outputs of the package's resources as `path = value`. The path of a secret contains `plaintext`. */

@@ -1,0 +1,3 @@
+import { describeStacks } from "../support/stack-suite";
+
+describeStacks("apps-0.4.0");

@@ -1,0 +1,3 @@
+import { describeStacks } from "../support/stack-suite";
+
+describeStacks("controller");
