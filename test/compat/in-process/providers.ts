@@ -125,7 +125,7 @@ function call<Request, Reply>(
   request: Request,
 ): Promise<Reply> {
   return new Promise((resolve, reject) => {
-    handler({ request } as grpc.ServerUnaryCall<Request, Reply>, (error, reply) => {
+    handler({ request } as unknown as grpc.ServerUnaryCall<Request, Reply>, (error, reply) => {
       if (error === null) resolve(reply as Reply);
       else reject(new Error(error.details));
     });
