@@ -8,9 +8,9 @@ import { Fixtures } from "./support/fixtures";
 describe("the public API", function () {
   this.timeout(180_000);
   let current: Report;
-  before(() => {
+  before(async () => {
     const providers = new Set(Fixtures.all().flatMap((fixtures) => fixtures.providers()));
-    current = describeApi(Checkout.current, [...providers]);
+    current = await describeApi(Checkout.current, [...providers]);
   });
 
   for (const fixtures of Fixtures.all()) {

@@ -20,7 +20,7 @@ import { Fixtures, type StackFixture } from "./support/fixtures";
 import { ObjectStore } from "./support/object-store";
 import { Sandbox } from "./support/sandbox";
 
-const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => Promise<void> | void>> = {
+const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => Promise<void>>> = {
   async complete(release, fixtures) {
     const sandbox = await startSandbox(release, "complete");
     await createClasses(release, sandbox, { platform: "Delete" }, "platform");
@@ -106,10 +106,10 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     for (const running of [s3, postgres, proxy, store, databases]) await running.stop();
   },
 
-  api(release, fixtures) {
+  async api(release, fixtures) {
     fs.writeFileSync(
       fixtures.apiReport,
-      formatReport(describeApi(release, fixtures.providers(), { compact: true })),
+      formatReport(await describeApi(release, fixtures.providers(), { compact: true })),
     );
   },
 };

@@ -1,6 +1,7 @@
-import { spawnSync } from "node:child_process";
+import { createRequire } from "node:module";
 import * as path from "node:path";
 import ts from "typescript";
+import type * as commands from "../../../cli/commands";
 import type { Checkout } from "../support/checkout";
 import { exists, type Direction, type Report } from "./report";
 import { TypeWalker } from "./type-walker";
@@ -22,11 +23,11 @@ const fixedName =
  * @param providers Module specifiers of dynamic providers, as states store them.
  * @param options `compact` omits repetitions, for a report that is checked in.
  */
-export function describeApi(
+export async function describeApi(
   checkout: Checkout,
   providers: readonly string[],
   { compact = false } = {},
-): Report {
+): Promise<Report> {
   const { exports, bin } = checkout.manifest;
   const source = (built: string): string =>
     path.join(checkout.root, path.relative(path.join(checkout.root, "dist"), built).replace(/\.js$/, ".ts"));
@@ -50,7 +51,7 @@ export function describeApi(
   const { report } = walker;
   for (const name of Object.keys(bin)) report.set(`bin:${name}`, exists);
   for (const name of fixedNames(program)) report.set(`name:${name}`, exists);
-  addCommands(report, checkout);
+  await addCommands(report, checkout);
   addPluginSchema(report, checkout.readJson("provider/plugin/schema.json") as PluginSchema);
   return report;
 }
@@ -66,12 +67,23 @@ function fixedNames(program: ts.Program): string[] {
 }
 
 /** Adds the commands and flags in the help text, after checking that the parser accepts them. */
-function addCommands(report: Report, checkout: Checkout): void {
-  const run = (...args: string[]) =>
-    spawnSync(process.execPath, [checkout.bin("pulumi-cosi"), ...args], { encoding: "utf8" });
-  for (const [, command = ""] of run("--help").stdout.matchAll(/^ {2}([a-z][a-z-]*) {2}/gm)) {
+async function addCommands(report: Report, checkout: Checkout): Promise<void> {
+  const { runCommandLine } = createRequire(checkout.bin("pulumi-cosi"))("./commands") as typeof commands;
+  const run = async (...args: string[]) => {
+    const printed = { stdout: "", stderr: "" };
+    await runCommandLine(args, {
+      out: (text) => (printed.stdout += text),
+      err: (text) => (printed.stderr += text),
+      input: undefined,
+      interactive: false,
+      environment: {},
+      interrupt: new AbortController().signal,
+    });
+    return printed;
+  };
+  for (const [, command = ""] of (await run("--help")).stdout.matchAll(/^ {2}([a-z][a-z-]*) {2}/gm)) {
     const args: string[] = [];
-    const flags = run(command, "--help").stdout.matchAll(/^ {2}(?:(-\w), )?(--[\w-]+)(?: (\S+))?/gm);
+    const flags = (await run(command, "--help")).stdout.matchAll(/^ {2}(?:(-\w), )?(--[\w-]+)(?: (\S+))?/gm);
     for (const [, short, flag = "", value] of flags) {
       const types = value === undefined ? ["switch"] : /^\w+\|/.test(value) ? value.split("|") : ["value"];
       for (const name of short === undefined ? [flag] : [short, flag]) {
@@ -81,7 +93,7 @@ function addCommands(report: Report, checkout: Checkout): void {
       }
     }
     // The parser reports the first flag that it rejects.
-    const { stderr } = run(command, ...args, "--end-of-flags");
+    const { stderr } = await run(command, ...args, "--end-of-flags");
     if (!stderr.includes("--end-of-flags")) throw new Error(`A documented flag is rejected: ${stderr}`);
   }
 }
