@@ -23,6 +23,7 @@ export async function buildRelease(version: string, folder: string): Promise<Che
   } catch (error) {
     const { stderr } = error as { stderr?: Buffer | null };
     throw new ToolUnavailableError(
+      { name: "the commits of older releases", remedy: "clone the whole history" },
       `Cannot read the commit ${commit} of release ${version}. If the clone is shallow, run ` +
         `"git fetch --unshallow". git failed with: ${stderr?.toString().trim() ?? errorText(error)}`,
     );
