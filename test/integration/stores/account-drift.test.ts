@@ -14,6 +14,7 @@ import { closeConnections } from "../../support/run";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { driverReference } from "../../support/settings";
 import { changeSecret, disable, swapRights } from "../../support/stores/account-changes";
+import { cephLacks } from "../../support/stores/ceph-features";
 import { assertDenied, assertWorks, inventory, keyOf, objectPermissions } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
@@ -120,7 +121,7 @@ for (const name of STORE_NAMES) {
       await stack.refresh();
       const announced = stack.warnings.join();
       await stack.up();
-      if (name === "ceph") {
+      if (cephLacks(name, "policySurvivesKeyChange")) {
         assertCode(announced, "AccountChanged", "erased the policy");
         assert.match(stack.warnings.join(), /had no policy.*restrictions/);
         await assertWorks(accountOf(stack));

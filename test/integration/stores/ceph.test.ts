@@ -18,6 +18,7 @@ import { Lifecycle, printed } from "../../support/lifecycle";
 import { bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { cephHas } from "../../support/stores/ceph-features";
 import { inventoryReport } from "../../support/stores/inventory";
 import { assertDenied, assertWorks, inventory, objectPermissions } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -108,7 +109,7 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
       assert.equal((await stranger.listObjectsV2({ Bucket })).KeyCount, 2);
     });
 
-    if (release === "ceph-20") {
+    if (cephHas(release, "tenantNeedsMetadataCapability")) {
       it("names the capability that an administrator in a tenant lacks, and leaves no account", async () => {
         const { client } = await start(await user("other$admin", CAPABILITIES));
         await client.create("photos");
@@ -245,7 +246,7 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
       assert.deepEqual(await bucketsOf(dave), ["moved"]);
     });
 
-    if (release !== "ceph") {
+    if (cephHas(release, "encryption")) {
       it("rejects encryption whose key the gateway cannot get, so that uploads still work [DATA-012]", async () => {
         for (const encryption of [
           { algorithm: "AES256" },

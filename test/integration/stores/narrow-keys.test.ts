@@ -15,6 +15,7 @@ import { errorWith } from "../../support/errors";
 import type { Properties } from "../../support/lifecycle";
 import { closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { cephLacks } from "../../support/stores/ceph-features";
 import { folderRights } from "../../support/stores/key-rights";
 import { allowed, assertWorks, inventory, keyOf } from "../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -227,8 +228,7 @@ for (const name of STORE_NAMES) {
         assert.equal((await reader.getBucketVersioning({ Bucket })).Status, "Enabled");
         const { ObjectLockConfiguration: lock } = await reader.getObjectLockConfiguration({ Bucket });
         assert.equal(lock?.ObjectLockEnabled, "Enabled");
-        // Ceph 16 does not have the call.
-        if (name !== "ceph") {
+        if (!cephLacks(name, "getObjectAttributes")) {
           const { ObjectSize } = await reader.getObjectAttributes({
             ...object,
             ObjectAttributes: ["ObjectSize"],

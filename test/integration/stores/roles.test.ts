@@ -13,13 +13,13 @@ import { adminClient, iamClient } from "../../../tools/local/stores/clients";
 import { refusal, type Params } from "../../drivers/s3/support/driver-client";
 import type { ProxyAction } from "../../drivers/s3/support/fault-proxy";
 import { AccessStack } from "../../support/access-stack";
-import { errorWith } from "../../support/errors";
 import type { Properties } from "../../support/lifecycle";
 import { closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { cephHas } from "../../support/stores/ceph-features";
 import { inventoryReport } from "../../support/stores/inventory";
-import { allowed, assertWorks } from "../../support/stores/probes";
-import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { allowed } from "../../support/stores/probes";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
 import {
   TokenIssuer,
@@ -30,6 +30,8 @@ import {
 } from "../../support/stores/token-issuer";
 
 type RoleGrant = RoleValues & { readonly bucket: string; readonly accountId: string };
+
+const hasRoles = (name: string) => name === "seaweedfs" || name === "minio" || cephHas(name, "roles");
 
 const everything = ["list", "put", "delete"];
 
@@ -46,14 +48,14 @@ async function rights(s3: S3 | undefined, Bucket: string, Key = "probe"): Promis
 describe("access for a ServiceAccount", function () {
   this.timeout(180_000);
   let issuer: TokenIssuer;
-  const oidc = (aud = audience) => ({ S3_DRIVER_OIDC_ISSUER: issuer.url, S3_DRIVER_OIDC_AUDIENCE: aud });
+  const oidc = () => ({ S3_DRIVER_OIDC_ISSUER: issuer.url, S3_DRIVER_OIDC_AUDIENCE: audience });
 
   before(async () => {
     issuer = await TokenIssuer.start();
   });
   after(() => issuer.plane.stop());
 
-  for (const name of STORE_NAMES.filter((store) => ["seaweedfs", "minio", "ceph-20"].includes(store))) {
+  for (const name of STORE_NAMES.filter(hasRoles)) {
     describe(`on ${name}`, () => {
       const cleanup: (() => unknown)[] = [closeConnections];
       let store: LocalStore;
@@ -402,30 +404,6 @@ describe("access for a ServiceAccount", function () {
         await refusal(grant(await createBucket("late"), "late", "shop/late"), status.FAILED_PRECONDITION);
         assert.deepEqual(await traces("cosi-late"), []);
       });
-    });
-  }
-
-  for (const name of ["seaweedfs-4.18", "garage", "ceph"] as const) {
-    it(`is rejected on ${name} before the grant, while keys still work`, async function () {
-      const store = await startStoreOrSkip(this, name);
-      const driver = await startStoreDriver(store, { env: oidc() });
-      try {
-        const stack = new AccessStack({
-          driver: driverReference(driver.endpoint, { driverName: bundledDriverName }),
-          logicalName: "photos",
-          bucketName: "photos",
-          bucketId: "photos",
-          authenticationType: "IAM",
-          serviceAccount: { namespace: "shop", name: "app" },
-        });
-        await assert.rejects(stack.up(), errorWith("UnsupportedFeature", "roles"));
-        await driver.client.create("photos");
-        await assertWorks(await driver.grant("photos", "app"));
-      } finally {
-        await closeConnections();
-        await driver.stop();
-        await store.stop();
-      }
     });
   }
 });

@@ -19,6 +19,7 @@ import { failedResource, Lifecycle, printed, wire, type Properties } from "../..
 import { bucketProvider, driverProvider } from "../../support/providers";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference, quickSettings } from "../../support/settings";
+import { cephLacks } from "../../support/stores/ceph-features";
 import { assertDenied, inventory, objectPermissions } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
@@ -96,7 +97,15 @@ const encryptionOf = (store: StoreName) =>
   store.startsWith("ceph")
     ? ({ algorithm: "aws:kms", kmsKeyId: CEPH_KMS_KEY } as const)
     : ({ algorithm: "AES256" } as const);
-const withoutEncryption: StoreName[] = ["minio", "garage", "ceph", "rustfs"];
+const withoutEncryption: StoreName[] = [
+  "minio",
+  "garage",
+  "rustfs",
+  ...STORE_NAMES.filter((name) => cephLacks(name, "encryption")),
+];
+const droppingSizesAndVersionCount = STORE_NAMES.filter((name) =>
+  cephLacks(name, "lifecycleSizesAndVersionCount"),
+);
 
 /** The driver does not recognize versitygw, so the store itself rejects these, after the bucket is created. */
 const rejectedByVersitygw = /^(lifecycle|abortIncomplete|maxSize|encryption)/;
@@ -107,7 +116,7 @@ const tag = { Key: "keep", Value: "no" };
 const conditions: [string, object, StoreName[]][] = [
   ["a tag", { Filter: { Tag: tag } }, ["garage"]],
   ["a prefix and a tag", { Filter: { And: { Prefix: "a/", Tags: [tag] } } }, ["garage"]],
-  ["a size", { Filter: { ObjectSizeGreaterThan: 1000 } }, ["ceph", "ceph-18"]],
+  ["a size", { Filter: { ObjectSizeGreaterThan: 1000 } }, droppingSizesAndVersionCount],
 ];
 
 for (const storeName of STORE_NAMES) {
@@ -309,7 +318,7 @@ for (const storeName of STORE_NAMES) {
           const creating = create({ lifecycleRules: [{ id: "narrow", ...rule }] });
           if (lacking.some((other) => other === storeName))
             return assert.rejects(creating, errorWith("UnsupportedFeature", "newerNoncurrentVersions"));
-          if (storeName === "ceph" || storeName === "ceph-18") {
+          if (droppingSizesAndVersionCount.includes(storeName)) {
             await assert.rejects(creating, errorWith("SettingRejected", "dropped", member));
             return assert.rejects(storedRules(), { name: "NoSuchLifecycleConfiguration" });
           }

@@ -1,8 +1,7 @@
-import { execFile } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { machine } from "node:os";
 import { delimiter, join } from "node:path";
-import { promisify } from "node:util";
 
 import { unpackPackages, type Suite } from "../../toolchain/apt-packages";
 import { addEntry } from "../../toolchain/cache-entry";
@@ -50,37 +49,26 @@ export async function provideCeph(
   const mayDownload = mayInstall(release);
   const suite = SUITES[release];
   const title = suite === undefined ? "Ceph" : `Ceph ${suite.major}`;
-  const entry = join(cacheFolder(), "tools", release, machine());
-  const installed = { env: { PATH: process.env["PATH"] }, settings: {} };
-  const unpacked = unpackedIn(entry, suite);
-  for (const [source, programs] of [
-    ["yours", installed],
-    ["cache", unpacked],
-  ] as const) {
-    const version = await versionOf(programs.env).catch(() => undefined);
-    if (version?.startsWith(suite === undefined ? "" : `${suite.major}.`))
-      return { ...programs, source, version };
-  }
+  const found = findCeph(release);
+  if (found !== undefined) return found;
   if (!mayDownload) throw new ToolUnavailableError(`${title} is neither on PATH nor in the cache.`);
+  const entry = entryOf(release);
+  const unpacked = unpackedIn(entry, suite);
   try {
     await addEntry(entry, {
-      find: () =>
-        versionOf(unpacked.env).then(
-          () => entry,
-          () => undefined,
-        ),
+      find: () => Promise.resolve(findCeph(release) && entry),
       make: async (folder) => {
         report(`downloading ${PACKAGES.join(", ")} with apt-get into ${entry}`);
         // The last two are named so that the plugins are unpacked even if the system has a Ceph client.
         await unpackPackages(folder, [...PACKAGES, "ceph-base", "ceph-common"], suite);
         if (suite !== undefined) await writeLaunchers(folder);
-        await versionOf(unpackedIn(folder, suite).env);
+        versionOf(unpackedIn(folder, suite).env);
       },
       onWait: (pid) => {
         report(`waiting for another run (pid ${pid}) that provides ${title}`);
       },
     });
-    return { ...unpacked, source: "apt", version: await versionOf(unpacked.env) };
+    return { ...unpacked, source: "apt", version: versionOf(unpacked.env) };
   } catch (error) {
     throw new ToolUnavailableError(
       `${title} is neither on PATH nor in the cache, and its packages could not be unpacked: ` +
@@ -92,6 +80,26 @@ export async function provideCeph(
     );
   }
 }
+
+/** Finds Ceph on PATH or in the cache. It is synchronous, so that the version can decide which tests a file defines. */
+export function findCeph(release: CephRelease): CephPrograms | undefined {
+  const suite = SUITES[release];
+  for (const [source, programs] of [
+    ["yours", { env: { PATH: process.env["PATH"] }, settings: {} }],
+    ["cache", unpackedIn(entryOf(release), suite)],
+  ] as const) {
+    try {
+      const version = versionOf(programs.env);
+      if (suite === undefined || version.startsWith(`${suite.major}.`))
+        return { ...programs, source, version };
+    } catch {
+      // A program is missing or does not run.
+    }
+  }
+  return undefined;
+}
+
+const entryOf = (release: CephRelease) => join(cacheFolder(), "tools", release, machine());
 
 const TRIPLET = `${machine()}-linux-gnu`;
 
@@ -115,11 +123,11 @@ function unpackedIn(root: string, suite: Suite | undefined): Pick<CephPrograms, 
 }
 
 /** Runs each program: a cached copy relies on system libraries that may have changed since it was unpacked. */
-async function versionOf(env: Readonly<NodeJS.ProcessEnv>): Promise<string> {
-  const [gateway] = await Promise.all(
-    PROGRAMS.map((name) => promisify(execFile)(name, ["--version"], { env })),
+function versionOf(env: Readonly<NodeJS.ProcessEnv>): string {
+  const [gateway = ""] = PROGRAMS.map((name) =>
+    execFileSync(name, ["--version"], { env, encoding: "utf8", stdio: "pipe" }),
   );
-  return /\d+\.\d+\.\d+/.exec(gateway?.stdout ?? "")?.[0] ?? "unknown";
+  return /\d+\.\d+\.\d+/.exec(gateway)?.[0] ?? "unknown";
 }
 
 /** Programs of another suite need its C library, so a script starts each through that suite's dynamic loader. */

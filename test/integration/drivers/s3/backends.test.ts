@@ -6,9 +6,17 @@ import type { StoreConfig } from "../../../../drivers/s3/config";
 import { createDriver, type Driver } from "../../../../drivers/s3/core/driver";
 import { RecentWrites } from "../../../../drivers/s3/core/recent-writes";
 import { isRejection, kindOf, reasonOf } from "../../../../drivers/s3/core/store-error";
+import { bundledDriverName } from "../../../../provider/contracts/driver-name";
 import { directFetch } from "../../../../tools/local/direct-fetch";
 import type { LocalStore } from "../../../../tools/local/store-access";
+import { AccessStack } from "../../../support/access-stack";
+import { errorWith } from "../../../support/errors";
+import { closeConnections } from "../../../support/run";
+import { driverReference } from "../../../support/settings";
+import { cephLacks } from "../../../support/stores/ceph-features";
+import { assertWorks } from "../../../support/stores/probes";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
+import { startStoreDriver } from "../../../support/stores/store-driver";
 
 const map = (entries: Record<string, string> = {}) => new Map(Object.entries(entries));
 
@@ -143,6 +151,29 @@ for (const [name, unsupported] of STORES) {
     it("rejects a bucket name that the store does not allow", async () => {
       await assertRejected(driver.buckets.create("Bad_Name", map()), /Invalid ?Bucket ?Name/i);
     });
+
+    if (name === "seaweedfs-4.18" || name === "garage" || cephLacks(name, "roles")) {
+      it("rejects access for a ServiceAccount before the grant, while keys still work", async () => {
+        const env = { S3_DRIVER_OIDC_ISSUER: "https://issuer.invalid", S3_DRIVER_OIDC_AUDIENCE: "sts" };
+        const server = await startStoreDriver(store, { env });
+        try {
+          const stack = new AccessStack({
+            driver: driverReference(server.endpoint, { driverName: bundledDriverName }),
+            logicalName: "photos",
+            bucketName: "photos",
+            bucketId: "photos",
+            authenticationType: "IAM",
+            serviceAccount: { namespace: "shop", name: "app" },
+          });
+          await assert.rejects(stack.up(), errorWith("UnsupportedFeature", "roles"));
+          await server.client.create("photos");
+          await assertWorks(await server.grant("photos", "app"));
+        } finally {
+          await closeConnections();
+          await server.stop();
+        }
+      });
+    }
 
     it("lets a wo key upload an object in parts, but not read it", async () => {
       await create();
