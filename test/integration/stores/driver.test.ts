@@ -88,6 +88,34 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       assert.deepEqual(await inventory(admin), before);
     });
 
+    // On SeaweedFS and Garage, each change takes longer with every account. These two run while the store is empty.
+    it("returns 20 working keys for 20 parallel grants, and revokes them in parallel", async () => {
+      await client.create("shared");
+      const before = await inventory(admin);
+      const grants = await Promise.all(
+        Array.from({ length: 20 }, (_, index) => driver.grant("shared", `app-${index}`)),
+      );
+      assert.equal(new Set(grants.map(({ accessKeyId }) => accessKeyId)).size, 20);
+      await Promise.all(grants.map((grant) => firstUse(() => assertWorks(grant))));
+      await Promise.all(grants.map(({ accountId }) => client.revoke("shared", accountId)));
+      await Promise.all(grants.map(assertDenied));
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("provisions and deletes 10 buckets in parallel", async () => {
+      const before = await inventory(admin);
+      await Promise.all(
+        Array.from({ length: 10 }, async (_, index) => {
+          const { bucketId } = await client.create(`parallel-${index}`);
+          const grant = await driver.grant(bucketId, bucketId);
+          await firstUse(() => s3Client(grant).listObjectsV2({ Bucket: bucketId }));
+          await client.revoke(bucketId, grant.accountId);
+          await client.delete(bucketId);
+        }),
+      );
+      assert.deepEqual(await inventory(admin), before);
+    });
+
     it("rotates with an overlap, and the new key reads what the old one wrote", async () => {
       const old = await seeded("rotated");
       const next = await driver.grant("rotated", "rotated-next");
@@ -194,33 +222,6 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
         }
       });
     }
-
-    it("returns 20 working keys for 20 parallel grants, and revokes them in parallel", async () => {
-      await client.create("shared");
-      const before = await inventory(admin);
-      const grants = await Promise.all(
-        Array.from({ length: 20 }, (_, index) => driver.grant("shared", `app-${index}`)),
-      );
-      assert.equal(new Set(grants.map(({ accessKeyId }) => accessKeyId)).size, 20);
-      await Promise.all(grants.map((grant) => firstUse(() => assertWorks(grant))));
-      await Promise.all(grants.map(({ accountId }) => client.revoke("shared", accountId)));
-      await Promise.all(grants.map(assertDenied));
-      assert.deepEqual(await inventory(admin), before);
-    });
-
-    it("provisions and deletes 10 buckets in parallel", async () => {
-      const before = await inventory(admin);
-      await Promise.all(
-        Array.from({ length: 10 }, async (_, index) => {
-          const { bucketId } = await client.create(`parallel-${index}`);
-          const grant = await driver.grant(bucketId, bucketId);
-          await firstUse(() => s3Client(grant).listObjectsV2({ Bucket: bucketId }));
-          await client.revoke(bucketId, grant.accountId);
-          await client.delete(bucketId);
-        }),
-      );
-      assert.deepEqual(await inventory(admin), before);
-    });
 
     it("keeps a bucket that holds objects", async () => {
       const grant = await seeded("kept");
