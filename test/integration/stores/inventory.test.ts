@@ -84,51 +84,57 @@ for (const storeName of STORE_NAMES) {
       for (const running of servers) await running.stop();
     });
 
-    it("takes the store from the stack's Driver, and ignores the shell's other keys", async () => {
-      const { endpoint, iamEndpoint, region, admin, accessKeyId, secretAccessKey } = store;
-      const address = { endpoint, iamEndpoint, region, adminEndpoint: admin?.endpoint };
-      const file = path.join(folder, "credentials");
-      fs.writeFileSync(
-        file,
-        `[admin]\naws_access_key_id=${accessKeyId}\naws_secret_access_key=${secretAccessKey}\n`,
-      );
-      const shell = {
-        STORE_ACCESS_KEY_ID: accessKeyId,
-        STORE_SECRET_ACCESS_KEY: secretAccessKey,
-        STORE_ADMIN_TOKEN: admin?.token ?? "",
-        AWS_ACCESS_KEY_ID: "other",
-        AWS_SECRET_ACCESS_KEY: "other",
-        AWS_SHARED_CREDENTIALS_FILE: file,
-        AWS_EC2_METADATA_DISABLED: "true",
-      };
-      const run = (drivers: Record<string, object>, ...args: string[]) => {
-        const resources = Object.entries(drivers).map(([id, s3]) =>
-          stored("Driver", { id, outputs: { s3 } }),
+    // Only the kind of credentials matters: a key, or Garage's token.
+    if (storeName === "seaweedfs" || storeName === "garage") {
+      it("takes the store from the stack's Driver, and ignores the shell's other keys", async () => {
+        const { endpoint, iamEndpoint, region, admin, accessKeyId, secretAccessKey } = store;
+        const address = { endpoint, iamEndpoint, region, adminEndpoint: admin?.endpoint };
+        const file = path.join(folder, "credentials");
+        fs.writeFileSync(
+          file,
+          `[admin]\naws_access_key_id=${accessKeyId}\naws_secret_access_key=${secretAccessKey}\n`,
         );
-        const input = () => Promise.resolve(JSON.stringify({ deployment: { resources } }));
-        return withEnvironment(shell, () =>
-          runInventory(["--state", "-", ...args], { environment: shell, input }),
+        const shell = {
+          STORE_ACCESS_KEY_ID: accessKeyId,
+          STORE_SECRET_ACCESS_KEY: secretAccessKey,
+          STORE_ADMIN_TOKEN: admin?.token ?? "",
+          AWS_ACCESS_KEY_ID: "other",
+          AWS_SECRET_ACCESS_KEY: "other",
+          AWS_SHARED_CREDENTIALS_FILE: file,
+          AWS_EC2_METADATA_DISABLED: "true",
+        };
+        const run = (drivers: Record<string, object>, ...args: string[]) => {
+          const resources = Object.entries(drivers).map(([id, s3]) =>
+            stored("Driver", { id, outputs: { s3 } }),
+          );
+          const input = () => Promise.resolve(JSON.stringify({ deployment: { resources } }));
+          return withEnvironment(shell, () =>
+            runInventory(["--state", "-", ...args], { environment: shell, input }),
+          );
+        };
+        const main = { ...address, credentialsFromEnv: "STORE" };
+        const other = { endpoint: environment["S3_DRIVER_S3_ENDPOINT"], secretAccessKey: "[secret]" };
+        const { outputs, id } = await createBucket("listed", { deletionPolicy: "Delete" });
+
+        assert.match((await run({ main, same: main })).out, /^listed /m);
+        if (admin === undefined)
+          assert.match((await run({ main: { ...address, profile: "admin" } })).out, /^listed /m);
+        assert.match(
+          (await run({ main, other })).err,
+          /--driver with one of: shop.prod.main, shop.prod.other/,
         );
-      };
-      const main = { ...address, credentialsFromEnv: "STORE" };
-      const other = { endpoint: environment["S3_DRIVER_S3_ENDPOINT"], secretAccessKey: "[secret]" };
-      const { outputs, id } = await createBucket("listed", { deletionPolicy: "Delete" });
+        assert.match((await run({ main, other }, "--driver", "other")).err, /--show-secrets/);
+        assert.match((await run({ main }, "--driver", "mian")).err, /names no Driver/);
+        assert.match((await run({ main: { ...main, credentialsFromEnv: "UNSET" } })).err, /Set UNSET_/);
 
-      assert.match((await run({ main, same: main })).out, /^listed /m);
-      if (admin === undefined)
-        assert.match((await run({ main: { ...address, profile: "admin" } })).out, /^listed /m);
-      assert.match((await run({ main, other })).err, /--driver with one of: shop.prod.main, shop.prod.other/);
-      assert.match((await run({ main, other }, "--driver", "other")).err, /--show-secrets/);
-      assert.match((await run({ main }, "--driver", "mian")).err, /names no Driver/);
-      assert.match((await run({ main: { ...main, credentialsFromEnv: "UNSET" } })).err, /Set UNSET_/);
-
-      const out = path.join(folder, "adopted");
-      await run({ main, other }, "--driver", "prod/main", "--adopt", "listed", "--out", out);
-      const source = fs.readFileSync(path.join(out, "index.ts"), "utf8");
-      assert.ok(source.includes(endpoint) && source.includes('credentialsFromEnv: "STORE"'), source);
-      beginRun();
-      await bucket.delete(outputs, id);
-    });
+        const out = path.join(folder, "adopted");
+        await run({ main, other }, "--driver", "prod/main", "--adopt", "listed", "--out", out);
+        const source = fs.readFileSync(path.join(out, "index.ts"), "utf8");
+        assert.ok(source.includes(endpoint) && source.includes('credentialsFromEnv: "STORE"'), source);
+        beginRun();
+        await bucket.delete(outputs, id);
+      });
+    }
 
     it("finds buckets and accounts of all four statuses with read requests only", async () => {
       const admin = administratorOf(store);
