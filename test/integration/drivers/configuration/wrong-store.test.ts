@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import {
+  DriverProcesses,
+  driverEnvironment as inherited,
+} from "../../../../provider/driver/process/supervised-driver";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { readStringMap } from "../../../../provider/util/values";
 import { startLocalPostgres, startPostgres } from "../../../../tools/local/postgres";
@@ -14,7 +18,7 @@ import { AccessStack } from "../../../support/access-stack";
 import { withEnvironment } from "../../../support/environment";
 import { assertCode, errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
-import { beginRun, closeConnections } from "../../../support/run";
+import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { disable } from "../../../support/stores/account-changes";
 import { assertDenied, assertWorks, keyOf } from "../../../support/stores/probes";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
@@ -37,9 +41,19 @@ const postgresIdentity = {
   driverName: "postgres.pulumi-cosi.dev",
 };
 
-/** One run of `pulumi`, with its own driver process. */
-function run<T>(variables: Variables, action: () => Promise<T>): Promise<T> {
+const drivers = new DriverProcesses();
+
+/** Begins a run that reuses the driver process of an earlier one with the same environment, because a start is slow. */
+function nextRun(): void {
   beginRun();
+  const start: DriverProcesses["start"] = (command, environment, variable) =>
+    drivers.start(command, { ...inherited({}), ...environment }, variable);
+  Object.assign(ctx.connections, { processes: { start, stopAll: () => Promise.resolve() } });
+}
+
+/** One run of `pulumi`. */
+function run<T>(variables: Variables, action: () => Promise<T>): Promise<T> {
+  nextRun();
   return withEnvironment({ ...variables, AWS_EC2_METADATA_DISABLED: "true" }, action).finally(
     closeConnections,
   );
@@ -73,7 +87,10 @@ describe("the store of a resource", function () {
     servers.push(server);
     return server;
   }
-  after(() => Promise.all(servers.map((server) => server.stop())));
+  after(async () => {
+    await drivers.stopAll();
+    await Promise.all(servers.map((server) => server.stop()));
+  });
 
   describe("with cosi-driver-s3", () => {
     let home: LocalStore, other: LocalStore, moved: LocalStore;
@@ -124,7 +141,7 @@ describe("the store of a resource", function () {
       const ours = await at(home, () => create(bucketInputs("twin", ambient)));
       await at(other, async () => {
         await create(bucketInputs("twin", { ...ambient, seed: "another stack" }));
-        beginRun();
+        nextRun();
         await assert.rejects(bucket.delete(ours), wrongStore);
       });
     });
@@ -146,7 +163,7 @@ describe("the store of a resource", function () {
       await at(other, async () => {
         // With --target, the provider does not see the bucket.
         await assert.rejects(rotate(), wrongStore);
-        beginRun();
+        nextRun();
         await bucket.diff(ours, (await bucket.check(ours, program)).inputs);
         await assert.rejects(access.create(accessInputs("rotated", ambient)), wrongStore);
       });
@@ -180,7 +197,7 @@ describe("the store of a resource", function () {
           existingBucketId: "follows",
         });
         const outputs = await create(adopt(home));
-        beginRun();
+        nextRun();
         const updated = await bucket.update(outputs, adopt(moved));
         assert.ok(String(updated["__store"]).includes(moved.endpoint));
         await assertWorks(keyOf((await access.create(accessInputs("follows", typed(moved)))).outputs));
@@ -237,7 +254,7 @@ describe("the store of a resource", function () {
             const old: Properties = { ...(await access.create(key(before))).outputs, ...forgotten };
             await copy(name);
 
-            beginRun();
+            nextRun();
             await bucket.update(ours, inputs(after));
             assert.equal((await s3Client(other).getBucketVersioning({ Bucket: name })).Status, "Enabled");
             let granted: Properties = {};
@@ -245,7 +262,7 @@ describe("the store of a resource", function () {
             assertCode(warnings, "WrongStore", `account ${String(old["accountId"])}`, home.endpoint);
             assert.equal(keyOf(granted).endpoint, other.endpoint);
             await assertWorks(keyOf(granted));
-            beginRun();
+            nextRun();
             await access.delete(granted);
             await assertDenied(keyOf(granted));
           }));
@@ -269,14 +286,14 @@ describe("the store of a resource", function () {
             let { outputs } = await access.create(inputs(first));
             const old = { ...keyOf(outputs), accountId: String(outputs["accountId"]) };
             await copy(name);
-            beginRun();
+            nextRun();
             await accepting(async () => (outputs = await access.update(outputs, inputs(other))));
             outputs = (await access.read(outputs)).outputs;
 
             if (check === "disabled") await disable(home, old);
             if (check === "unknown")
               proxy.actionFor = ({ url }) => (url.includes("list-type") ? "refuse" : "pass");
-            beginRun();
+            nextRun();
             const warnings = await printed(
               async () => (outputs = await access.update(outputs, inputs(first))),
             );
@@ -347,7 +364,7 @@ describe("the store of a resource", function () {
         assert.equal((await diff(ambient)).changes, false);
         assert.deepEqual((await diff(typed(home))).replaces, []);
         const updated = await bucket.update(old, bucketInputs("old", typed(home)));
-        beginRun();
+        nextRun();
         await bucket.delete(updated);
         await create(bucketInputs("old", { ...ambient, seed: "another stack" }));
       }));
@@ -361,7 +378,7 @@ describe("the store of a resource", function () {
           const { outputs } = await resource.create(program);
           const { instance, ...older } = JSON.parse(String(outputs["__store"])) as Properties;
           assert.equal(typeof instance, "string");
-          beginRun();
+          nextRun();
           const refreshed = (await resource.read({ ...outputs, __store: JSON.stringify(older) })).outputs;
           assert.deepEqual(refreshed, outputs);
           const { inputs } = await resource.check(refreshed, program);
@@ -407,7 +424,7 @@ describe("the store of a resource", function () {
       });
       for (const server of [home, other])
         await new Lifecycle(databaseProvider).create(bucketInputs("shop", driver(server)));
-      beginRun();
+      nextRun();
       let { outputs } = await login.create(inputs(home));
       const key = () => {
         const { PGUSER: user = "", PGPASSWORD: password = "" } = readStringMap(
@@ -416,7 +433,7 @@ describe("the store of a resource", function () {
         return { database: "shop", user, password };
       };
       const moveTo = async (server: PostgresAccess) => {
-        beginRun();
+        nextRun();
         outputs = await login.update(outputs, inputs(server));
       };
 
