@@ -22,20 +22,24 @@ if (SECOND) new cosi.BucketAccess("second", { bucket });
 describe("a program whose driver takes its store from the environment", function () {
   this.timeout(600_000);
   let home: LocalStore, other: LocalStore, stack: Stack;
+  const cleanups: (() => Promise<void>)[] = [];
   const up = ["up", "--yes", "--skip-preview"];
   const target = ["--target", "**::second"];
 
   before(async function () {
     home = await startStoreOrSkip(this, "minio");
+    cleanups.push(home.stop);
     other = await startStoreOrSkip(this, "minio");
+    cleanups.push(other.stop);
     await administratorOf(other).createBucket("photos");
     stack = await Stack.create(
       { source },
       { ...quickProgram, ...driverEnvironment(home), AWS_EC2_METADATA_DISABLED: "true" },
     );
+    cleanups.push(() => stack.remove());
     await stack.succeed(up);
   });
-  after(() => Promise.all([home.stop(), other.stop(), stack.remove()]));
+  after(() => Promise.all(cleanups.map((cleanup) => cleanup())));
 
   it("previews no change after a refresh, and warns of an edited class", async () => {
     const preview = await stack.succeed(["preview", "--refresh", "--expect-no-changes"], { MODE: "ro" });

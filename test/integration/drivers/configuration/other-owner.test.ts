@@ -43,15 +43,15 @@ describe("a name that another stack has taken after an administrator freed it", 
 
   describe("on MinIO", () => {
     let store: LocalStore, server: StoreDriver;
+    const running: { stop(): Promise<void> }[] = [];
     before(async function () {
-      store = await startStoreOrSkip(this, "minio");
-      server = await startStoreDriver(store);
+      running.unshift((store = await startStoreOrSkip(this, "minio")));
+      running.unshift((server = await startStoreDriver(store)));
     });
     beforeEach(beginRun);
     after(async () => {
       await closeConnections();
-      await server.stop();
-      await store.stop();
+      for (const each of running) await each.stop();
     });
 
     const driverOf = (seed: string, contract: Properties = {}): Properties => ({
