@@ -3,7 +3,7 @@ import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { machine } from "node:os";
 import { delimiter, join } from "node:path";
 
-import { unpackPackages, type Suite } from "../../toolchain/apt-packages";
+import { aptRemedy, unpackPackages, type Suite } from "../../toolchain/apt-packages";
 import { addEntry } from "../../toolchain/cache-entry";
 import { cacheFolder } from "../../toolchain/cache-folder";
 import { mayInstall } from "../../toolchain/inside-tests";
@@ -51,7 +51,8 @@ export async function provideCeph(
   const title = suite === undefined ? "Ceph" : `Ceph ${suite.major}`;
   const found = findCeph(release);
   if (found !== undefined) return found;
-  if (!mayDownload) throw new ToolUnavailableError(`${title} is neither on PATH nor in the cache.`);
+  const tool = { name: title, remedy: aptRemedy };
+  if (!mayDownload) throw new ToolUnavailableError(tool, `${title} is neither on PATH nor in the cache.`);
   const entry = entryOf(release);
   const unpacked = unpackedIn(entry, suite);
   try {
@@ -71,6 +72,7 @@ export async function provideCeph(
     return { ...unpacked, source: "apt", version: versionOf(unpacked.env) };
   } catch (error) {
     throw new ToolUnavailableError(
+      tool,
       `${title} is neither on PATH nor in the cache, and its packages could not be unpacked: ` +
         `${error instanceof Error ? error.message : String(error)}\n` +
         (suite === undefined
