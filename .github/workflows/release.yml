@@ -18,7 +18,9 @@ jobs:
       contents: read
     container:
       image: node:22-bookworm
-      options: --init
+      # --init reaps the processes that the kill tests leave without a parent.
+      # --privileged allows the namespaces and mounts of the drivers' isolation tests.
+      options: --init --privileged
     steps:
       - uses: actions/checkout@v5
         with:
@@ -36,6 +38,12 @@ jobs:
             echo "::error::CHANGELOG.md has no section for $version."
             exit 1
           fi
+      - name: Prepare the container
+        # The checkout belongs to another user, and actions/checkout trusts it only for its own commands.
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends iproute2 jq python3-venv
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -45,7 +53,7 @@ jobs:
           cache: false
       - run: npm pack --pack-destination /tmp/release
       - name: Test the source and the tarball
-        run: PULUMI_COSI_TEST_TARBALL="/tmp/release/pulumi-cosi-${GITHUB_REF_NAME#v}.tgz" npm test
+        run: PULUMI_COSI_TEST_TARBALL="/tmp/release/pulumi-cosi-${GITHUB_REF_NAME#v}.tgz" .ci/run
       - uses: actions/upload-artifact@v4
         with:
           name: release
