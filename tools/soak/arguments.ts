@@ -18,6 +18,8 @@ export const usage = `usage: npm run soak -- [options]
   --seed S         the same seed tries the same cases (random)
   --model NAME     test only this API model; may be repeated (default: all)
   --point P        test only this kill point from a report; may be repeated
+  --matrix FILE    test only this file of the part "matrices"; may be repeated
+  --title TEXT     run only the tests of that file whose title contains the text
   --sequence TEXT  test only this sequence from a report
   --in-memory      run that sequence on fake stores, with the simulated engine
   --part NAME      only this part; may be repeated
@@ -48,6 +50,8 @@ export function soakArguments(
       seed: { type: "string", default: String(Math.floor(Math.random() * 2 ** 31)) },
       model: { type: "string", multiple: true, default: [] },
       point: { type: "string", multiple: true, default: [] },
+      matrix: { type: "string", multiple: true, default: [] },
+      title: { type: "string" },
       part: { type: "string", multiple: true, default: [] },
       report: { type: "string", default: ".setup/soak-report.txt" },
     },
@@ -58,12 +62,17 @@ export function soakArguments(
   for (const model of values.model) {
     if (!models.includes(model)) throw new Error(`--model ${model}: the models are ${models.join(", ")}`);
   }
-  const { engine, sequence } = values;
+  const { engine, sequence, matrix: matrices, title } = values;
   if (engine !== "cli" && engine !== "simulated") {
     throw new Error(`--engine ${engine}: the engines are cli, simulated`);
   }
   if (values["in-memory"] && !sequence) throw new Error("--in-memory needs --sequence");
-  const implied = [...(values.point.length > 0 ? ["kills"] : []), ...(sequence ? ["sequences"] : [])];
+  if (title !== undefined && matrices.length === 0) throw new Error("--title needs --matrix");
+  const implied = [
+    ...(values.point.length > 0 ? ["kills"] : []),
+    ...(matrices.length > 0 ? ["matrices"] : []),
+    ...(sequence ? ["sequences"] : []),
+  ];
   const chosen = implied.length > 0 ? implied : names;
   return {
     points: count("points", values.points),
@@ -76,6 +85,8 @@ export function soakArguments(
     seed: count("seed", values.seed),
     models: values.model.length > 0 ? values.model : models,
     only: values.point,
+    matrices,
+    title,
     parts: values.part.length > 0 ? values.part : chosen,
     report: values.report,
   };

@@ -1,6 +1,6 @@
 /**
- * Runs more seeded random cases than the tests have time for; see `arguments.ts`. The report shows how to reproduce
- * each failure. Exits with 1 if any case fails.
+ * Runs more cases than the tests have time for; see `arguments.ts`. The report shows how to reproduce each
+ * failure. Exits with 1 if any case fails.
  */
 import * as fs from "node:fs";
 import * as path from "node:path";

@@ -8,6 +8,10 @@ export interface SoakOptions {
   readonly models: readonly string[];
   /** Explicit kill points of the first model, named as in a report. Overrides `points`. */
   readonly only: readonly string[];
+  /** Explicit test files whose matrices run. Overrides `models`. */
+  readonly matrices: readonly string[];
+  /** Only the tests of these files whose full title contains this text. */
+  readonly title: string | undefined;
   /** The number of malformed replies. */
   readonly replies: number;
   /** The duration of the generated sequences. */

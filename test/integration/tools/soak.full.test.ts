@@ -15,7 +15,7 @@ describe("the soak test", function () {
   });
   after(() => folder.remove());
 
-  it("tries kill points and responses, and lists them in its report", async () => {
+  it("tries kill points, a matrix and responses, and lists them in its report", async () => {
     const report = path.join(folder.path, "report.txt");
     const { code, text } = await runProgram(
       process.execPath,
@@ -25,6 +25,8 @@ describe("the soak test", function () {
         ...["--seed", "7", "--report", report],
         ...["--part", "kills", "--point", "up/22/all"],
         ...["--part", "replies", "--replies", "20"],
+        ...["--part", "matrices", "--matrix", "test/integration/models/objectbucket/killed.full.test.ts"],
+        ...["--title", "greenfield) has the same result as an uninterrupted run: destroy, after DELETE"],
       ],
       { cwd: root },
     );
@@ -33,6 +35,8 @@ describe("the soak test", function () {
     const written = fs.readFileSync(report, "utf8");
     assert.match(written, /^soak with seed 7$/m);
     assert.match(written, /^kills of up .*: 1 tried, 0 failed$/m);
+    // The sample has fewer of these four points.
+    assert.match(written, /^all points of .*: 4 tried, 0 failed$/m);
     assert.match(written, /^replies .*: \d+ tried, 0 failed$/m);
   });
 });

@@ -58,6 +58,7 @@ describe("the soak command line", () => {
     assert.throws(() => given("--part", "floods"), /the parts are kills, replies/);
     assert.throws(() => given("--model", "floods"), /--model floods: the models are claims, requests/);
     assert.throws(() => given("--engine", "real"), /the engines are cli, simulated/);
+    assert.throws(() => given("--title", "up"), /--title needs --matrix/);
     assert.throws(() => given("--sed", "7"), /--sed/);
   });
 });

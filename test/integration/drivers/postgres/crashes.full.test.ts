@@ -5,12 +5,16 @@ import { kindOf } from "../../../../drivers/postgres/core/server-error";
 import { rejectionOf } from "../../../drivers/common/support/calls";
 import type { PostgresAdmin } from "../../../drivers/postgres/support/postgres-admin";
 import type { ProxyAction } from "../../../drivers/postgres/support/statement-proxy";
+import { sampleOf } from "../../../support/faults/sample";
 import { Fixture } from "./fixture";
 
 const NONE = new Map<string, string>();
 
 /** A generous deadline, so that a hung call still fails. */
 const ANSWERED_MS = 30_000;
+
+/** The command of a statement, such as `CREATE ROLE`. Taking and releasing a lock count as commands. */
+const KEYWORD = /(?:CREATE|ALTER|DROP) [A-Z]+|SELECT pg_advisory_\w+|[A-Z]+/;
 
 describe("interrupted PostgreSQL driver operations", function () {
   this.timeout(300_000);
@@ -106,10 +110,28 @@ describe("interrupted PostgreSQL driver operations", function () {
     },
   ];
 
+  /**
+   * The numbers of the statements to interrupt, without an end. Of those that an undisturbed call sends, the sample has
+   * one for each keyword.
+   */
+  async function* statementNumbers(work: Work, seed: string): AsyncGenerator<number> {
+    const name = admin.name();
+    await work.prepare(name);
+    const sent: { number: number; keyword: string }[] = [];
+    fixture.proxy.actionFor = (statement) => {
+      sent.push({ number: sent.length + 1, keyword: KEYWORD.exec(statement)?.[0] ?? "" });
+      return "pass";
+    };
+    await work.call(name, driver);
+    fixture.proxy.actionFor = () => "pass";
+    for (const { number } of sampleOf(seed, sent, ({ keyword }) => [keyword])) yield number;
+    for (let number = sent.length + 1; ; number++) yield number;
+  }
+
   for (const work of works) {
     for (const fate of ["lost before", "lost after"] as const) {
-      it(`a retry completes ${work.name} interrupted at any statement (connection ${fate} it) ${work.ids}`, async () => {
-        for (let last = 1; ; last++) {
+      it(`a retry completes ${work.name} interrupted at a statement (connection ${fate} it) ${work.ids}`, async () => {
+        for await (const last of statementNumbers(work, `retry ${fate}`)) {
           const name = admin.name();
           await work.prepare(name);
           let count = 0;
@@ -144,8 +166,8 @@ describe("interrupted PostgreSQL driver operations", function () {
     if (work === undefined) throw new Error(`there is no work ${index}`);
 
     for (const fate of ["lost before", "lost after"] as const) {
-      it(`a ${opposite} cleans up ${work.name} interrupted at any statement (connection ${fate} it) [DEP-051]`, async () => {
-        for (let last = 1; ; last++) {
+      it(`a ${opposite} cleans up ${work.name} interrupted at a statement (connection ${fate} it) [DEP-051]`, async () => {
+        for await (const last of statementNumbers(work, `undo ${fate}`)) {
           const name = admin.name();
           await work.prepare(name);
           let count = 0;

@@ -22,6 +22,7 @@ import {
 import { type DriverClient, refusal } from "../../../drivers/s3/support/driver-client";
 import type { DriverProcess } from "../../../drivers/s3/support/driver-process";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
+import { sampleOf } from "../../../support/faults/sample";
 import { Fixture } from "./fixture";
 
 describe("S3 driver accounts on a real store", function () {
@@ -179,19 +180,18 @@ describe("S3 driver accounts on a real store", function () {
     assert.deepEqual(await admin.keysOf(accountId), [again.keyId]);
   });
 
-  for (const action of ["CreateUser", "TagUser", "PutUserPolicy", "ListAccessKeys", "CreateAccessKey"]) {
-    for (const fate of ["refuse", "lose reply"] as const) {
-      it(`completes a grant whose step ${action} failed (${fate}), leaving one valid key [GRPC-057] [GRPC-025]`, async () => {
-        const name = admin.name();
-        fixture.proxy.actionFor = (request) => (request.action === action ? fate : "pass");
-        await refusal(client.grant(bucket, name), status.UNAVAILABLE);
-        fixture.proxy.actionFor = () => "pass";
-        const { account, keyId, s3 } = await grant(bucket, name);
-        assert.deepEqual(await admin.keysOf(account), [keyId]);
-        assert.equal(await read(s3, bucket), "text");
-        await client.revoke(bucket, account);
-      });
-    }
+  const grantSteps = ["CreateUser", "TagUser", "PutUserPolicy", "ListAccessKeys", "CreateAccessKey"];
+  for (const [action, fate] of faultsOf("grant", grantSteps)) {
+    it(`completes a grant whose step ${action} failed (${fate}), leaving one valid key [GRPC-057] [GRPC-025]`, async () => {
+      const name = admin.name();
+      fixture.proxy.actionFor = (request) => (request.action === action ? fate : "pass");
+      await refusal(client.grant(bucket, name), status.UNAVAILABLE);
+      fixture.proxy.actionFor = () => "pass";
+      const { account, keyId, s3 } = await grant(bucket, name);
+      assert.deepEqual(await admin.keysOf(account), [keyId]);
+      assert.equal(await read(s3, bucket), "text");
+      await client.revoke(bucket, account);
+    });
   }
 
   it("grants access to a bucket that it did not create", async () => {
@@ -231,23 +231,22 @@ describe("S3 driver accounts on a real store", function () {
     assert.ok(!(await admin.users()).includes(account));
   });
 
-  for (const action of ["ListAccessKeys", "DeleteAccessKey", "DeleteUserPolicy", "DeleteUser"]) {
-    for (const fate of ["refuse", "lose reply"] as const) {
-      it(`finishes a revoke whose step ${action} failed (${fate}) [GRPC-027] [GRPC-057]`, async () => {
-        const { account, s3 } = await grant(bucket, admin.name());
-        fixture.proxy.actionFor = (request) => (request.action === action ? fate : "pass");
-        const { details } = await client.revoke(bucket, account).then(
-          () => ({ details: "" }),
-          (error: unknown) => ({ details: String(error) }),
-        );
-        // The SDK retries a delete whose response was lost, and finds nothing left to delete.
-        assert.ok(fate === "lose reply" || details.includes("UNAVAILABLE"), details);
-        fixture.proxy.actionFor = () => "pass";
-        await client.revoke(bucket, account);
-        await untilRefused(s3, bucket);
-        assert.ok(!(await admin.users()).includes(account));
-      });
-    }
+  const revokeSteps = ["ListAccessKeys", "DeleteAccessKey", "DeleteUserPolicy", "DeleteUser"];
+  for (const [action, fate] of faultsOf("revoke", revokeSteps)) {
+    it(`finishes a revoke whose step ${action} failed (${fate}) [GRPC-027] [GRPC-057]`, async () => {
+      const { account, s3 } = await grant(bucket, admin.name());
+      fixture.proxy.actionFor = (request) => (request.action === action ? fate : "pass");
+      const { details } = await client.revoke(bucket, account).then(
+        () => ({ details: "" }),
+        (error: unknown) => ({ details: String(error) }),
+      );
+      // The SDK retries a delete whose response was lost, and finds nothing left to delete.
+      assert.ok(fate === "lose reply" || details.includes("UNAVAILABLE"), details);
+      fixture.proxy.actionFor = () => "pass";
+      await client.revoke(bucket, account);
+      await untilRefused(s3, bucket);
+      assert.ok(!(await admin.users()).includes(account));
+    });
   }
 
   it("returns OK for a revoke if the account or its bucket is missing [GRPC-027]", async () => {
@@ -382,6 +381,13 @@ describe("S3 driver accounts on a real store", function () {
     });
   }
 });
+
+/** Pairs of a call's step and a fault. The sample has each step and each fault. */
+function faultsOf(call: string, actions: readonly string[]) {
+  const fates = ["refuse", "lose reply"] as const;
+  const points = actions.flatMap((action) => fates.map((fate) => [action, fate] as const));
+  return sampleOf(call, points, (point) => point);
+}
 
 function secretsOf({ credentials }: DriverGrantBucketAccessResponse) {
   const secrets = credentials.get("s3")?.secrets;

@@ -15,6 +15,7 @@ import {
   type Write,
 } from "../../../support/faults/recorded-writes";
 import { RequestDeadlines } from "../../../support/faults/request-deadlines";
+import { sampleOf } from "../../../support/faults/sample";
 import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
 import { conflict, forbidden } from "../../../support/faults/write-faults";
 import { ClaimWorld as ObjectBucketWorld } from "../../../support/models/objectbucket/world";
@@ -282,15 +283,27 @@ function declareTests<Case extends string, StackFixture extends Deployed>(
     });
   }
 
-  for (const write of writesOf(scenario, "up")) {
+  const isUntracked = ({ what }: Write) => model.untracked?.test(what) === true;
+  /** The writes of `up`: one of each method, one between any two RPCs, and the untracked ones. */
+  const sampleFor = (fault: string) =>
+    sampleOf(`${scenario} ${fault}`, writesOf(scenario, "up"), (write) => [
+      write.what.replace(/ .*/, ""),
+      `after ${write.sent.length} RPCs`,
+      ...(fault === "lost" && isUntracked(write) ? [write.what] : []),
+    ]);
+
+  for (const write of sampleFor("rejected")) {
     const title = `${write.stopsAt}: ${write.what}`;
     it(`destroy leaves nothing after the server rejects ${title}${destroyed}`, async () => {
       await failAt("up", write, rejection);
       assertSucceeded(await run("destroy"));
       await assertDone("destroy");
     });
+  }
 
-    const needsUp = model.untracked?.test(write.what) === true;
+  for (const write of sampleFor("lost")) {
+    const title = `${write.stopsAt}: ${write.what}`;
+    const needsUp = isUntracked(write);
     it(`${needsUp ? "up and destroy leave" : "destroy leaves"} nothing after a lost response to ${title}`, async () => {
       await failAt("up", write, lostResponse);
       if (needsUp) {

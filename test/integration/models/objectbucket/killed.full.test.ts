@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { assertSucceeded } from "../../../support/faults/small-stack";
 import { claimCommands, ClaimWorld, unknownBackend } from "../../../support/models/objectbucket/world";
 import { isWrite, writesOf } from "../../../support/faults/recorded-writes";
+import { sampleOf } from "../../../support/faults/sample";
 
 /** The writes of an `up` that record a bucket or account on the claim before the state has it. */
 const marks = /\b(create-sent|account)\b/;
@@ -22,7 +23,12 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
     });
 
     for (const command of claimCommands) {
-      for (const write of momentsOf(command)) {
+      const sample = sampleOf(`${claimCase} ${command}`, momentsOf(command), ({ what, stage, sent }) => [
+        what.replace(/ .*/, ""),
+        `${stage} a write that follows ${sent.length} RPCs`,
+        ...(stage === "after" ? (marks.exec(what) ?? []) : []),
+      ]);
+      for (const write of sample) {
         const { what, stage, stopsAt } = write;
         // Between a call and the write of the state.
         const isUnknown = command === "up" && ["bucket", "access"].includes(stopsAt);

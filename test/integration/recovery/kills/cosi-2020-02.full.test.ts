@@ -6,6 +6,7 @@ import {
   assertShared,
   defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
+import { sampleOfKills } from "../../../support/recovery/kills/sample";
 
 const contentCreated = /POST .*\/bucketcontents$/;
 const contentPatched = /PATCH .*\/bucketcontents\/[^/]+$/;
@@ -62,7 +63,9 @@ const namedPoints: readonly NamedPoint[] = [
 
 describe("interrupting and rerunning a command on Buckets (COSI proposal of 2020-02-27)", function () {
   this.timeout(1_800_000);
-  const scenarios = defineKillTests(proposal202002, namedPoints, { idsOf: () => " [K02-008]" });
+  const scenarios = defineKillTests(proposal202002, sampleOfKills(proposal202002, namedPoints), {
+    idsOf: () => " [K02-008]",
+  });
 
   it("has a baseline of one bucket and one valid key per account, stored in both Secrets, and nothing after destroy", async () => {
     await assertOneLiveKey(scenarios(), "up");

@@ -7,6 +7,7 @@ import {
   assertOneLiveKey,
   defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
+import { sampleOfKills } from "../../../support/recovery/kills/sample";
 
 const bucketCreated = /POST .*\/buckets$/;
 const bucketPatched = /PATCH .*\/buckets\/[^/]+$/;
@@ -92,7 +93,9 @@ const namedPoints: readonly NamedPoint[] = [
 
 describe("interrupting and rerunning a command on requests (COSI proposal of 2020-07-08)", function () {
   this.timeout(1_800_000);
-  const scenarios = defineKillTests(proposal202007, namedPoints, { idsOf: () => " [K07-141]" });
+  const scenarios = defineKillTests(proposal202007, sampleOfKills(proposal202007, namedPoints), {
+    idsOf: () => " [K07-141]",
+  });
 
   it("keeps the bucket until the last binding is removed, then leaves nothing [K07-096]", async () => {
     const { harness, outcomeOf } = scenarios();

@@ -6,6 +6,7 @@ import {
   oneLiveKey,
   defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
+import { sampleOfKills } from "../../../support/recovery/kills/sample";
 import { pointsOfEachKind } from "./points";
 
 const namedPoints = pointsOfEachKind({
@@ -17,16 +18,17 @@ const namedPoints = pointsOfEachKind({
 });
 
 /** The requirements that a kill point covers. */
-const idsOf: Partial<Record<string, string>> = {
+const ids: Partial<Record<string, string>> = {
   "up: everything after the create had its effect, before its reply": " [DEP-028]",
   "up: the driver alone after the create had its effect": " [DEP-048]",
 };
+const idsOf = (what: string) => ids[what] ?? "";
 
 describe("interrupting and rerunning a command on deployments (Deployment Interface)", function () {
   this.timeout(1_800_000);
-  const scenarios = defineKillTests(deployments, namedPoints, {
+  const scenarios = defineKillTests(deployments, sampleOfKills(deployments, namedPoints, idsOf), {
     commands: deployments.commands.map(({ name }) => name),
-    idsOf: (what) => idsOf[what] ?? "",
+    idsOf,
   });
 
   for (const command of ["up", "rotate"]) {

@@ -16,6 +16,7 @@ import {
   assertShared,
   defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
+import { sampleOfKills } from "../../../support/recovery/kills/sample";
 import { dataOf } from "../../../support/recovery/kills/subject";
 import { installObjectBuckets } from "../../../support/models/objectbucket/workflow";
 import type { RecordingDriver } from "../../../support/models/recorded-workflow";
@@ -87,7 +88,7 @@ const namedPoints: readonly NamedPoint[] = [
 
 describe("interrupting and rerunning a command on object bucket claims (objectbucket.io/v1alpha1)", function () {
   this.timeout(1_800_000);
-  const scenarios = defineKillTests(objectBuckets, namedPoints);
+  const scenarios = defineKillTests(objectBuckets, sampleOfKills(objectBuckets, namedPoints));
 
   it("has a baseline of one bucket and one valid key per account, stored in its Secret, and nothing after destroy", async () => {
     for (const command of ["up", "change-config", "rotate"]) await assertOneLiveKey(scenarios(), command);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { assertRecovered } from "../../../support/recovery/kills/assert-recovered";
 import { objectStorage } from "../../../support/recovery/kills/objectstorage-v1alpha1/subject";
 import { assertAsAfterUp, defineKillTests } from "../../../support/recovery/kills/kill-scenarios";
+import { sampleOfKills } from "../../../support/recovery/kills/sample";
 import { furtherPointsOf, pointsOfEachKind } from "./points";
 
 const words = {
@@ -13,9 +14,12 @@ const words = {
 };
 const namedPoints = [...pointsOfEachKind(words), ...furtherPointsOf(words)];
 
+/** The id keeps the point in the sample, because the test with that id needs its outcome. */
+const idsOf = (what: string) => (what === "up: Ctrl-C while the create is under way" ? " [CASE-U17]" : "");
+
 describe("interrupting and rerunning a command", function () {
   this.timeout(1_800_000);
-  const scenarios = defineKillTests(objectStorage, namedPoints, {
+  const scenarios = defineKillTests(objectStorage, sampleOfKills(objectStorage, namedPoints, idsOf), {
     commands: objectStorage.commands.map(({ name }) => name),
   });
 

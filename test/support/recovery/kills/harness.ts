@@ -92,8 +92,12 @@ export class KillHarness {
         const [task] = waiting.splice(Math.max(fits, 0), 1);
         if (task === undefined) return;
         const outcome = await this.#try(lane, task.point);
-        task.outcome.resolve(outcome);
-        if (outcome.problem !== undefined) await lane.renew();
+        try {
+          if (outcome.problem !== undefined) await lane.renew();
+        } finally {
+          // Only now is the lane free for the caller's next point.
+          task.outcome.resolve(outcome);
+        }
       }
     };
     const [learning, ...free] = this.lanes;

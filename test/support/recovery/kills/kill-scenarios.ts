@@ -11,6 +11,8 @@ export const oneLiveKey = {
   accounts: [{ liveKeys: 1, inSecret: true }],
 } as const satisfies Omit<StoreDump, "buckets">;
 
+const isFiltered = process.argv.some((arg) => /^(-[fg]|--f?grep)(=|$)/.test(arg));
+
 /** A suite's harness and outcomes. Valid only inside its tests. */
 export interface KillScenarios {
   readonly harness: KillHarness;
@@ -31,25 +33,27 @@ export function defineKillTests(
 ): () => KillScenarios {
   const points = namedPoints.map(([, point]) => point);
   let harness: KillHarness | undefined;
-  let outcomes: readonly Promise<Outcome>[] = [];
+  let outcomes: (Promise<Outcome> | undefined)[] = [];
+  const outcomeAt = async (index: number) =>
+    (outcomes[index] ??= harness?.try(points.filter((_, at) => at === index))[0]);
 
   before(async () => {
     harness = await KillHarness.start(subject, commands ?? points.map(({ command }) => command));
-    // The points run concurrently. Each test awaits its own outcome.
-    outcomes = harness.try(points);
+    // The points run concurrently. Each test awaits its own outcome. If mocha selects tests, each starts its point.
+    if (!isFiltered) outcomes = harness.try(points);
   });
 
   after(() => harness?.stop());
 
   for (const [index, [what]] of namedPoints.entries()) {
     it(`recovers to the result of an uninterrupted run: ${what}${idsOf(what)}`, async () => {
-      assertRecovered(await outcomes[index]);
+      assertRecovered(await outcomeAt(index));
     });
   }
 
   return () => {
     if (harness === undefined) throw new Error("the harness is started before the first test");
-    return { harness, outcomeOf: async (fits) => outcomes[points.findIndex(fits)] };
+    return { harness, outcomeOf: (fits) => outcomeAt(points.findIndex(fits)) };
   };
 }
 
