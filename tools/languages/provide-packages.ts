@@ -17,7 +17,7 @@ type EnvironmentName = "python-packages" | "python-clients" | "moto";
  * Installs this folder's requirements.txt into a virtual environment in the cache.
  *
  * @returns the folder of the environment.
- * @throws Error with the output of venv or pip.
+ * @throws ToolUnavailableError if Python, its venv module or a package is missing.
  */
 export function providePythonPackages(): Promise<string> {
   return provideEnvironment("python-packages", __dirname);
@@ -25,19 +25,12 @@ export function providePythonPackages(): Promise<string> {
 
 /** Like {@link providePythonPackages}, for moto, which imitates AWS. */
 export function provideMoto(): Promise<string> {
-  return provideOptional("moto", "moto");
+  return provideEnvironment("moto", join(__dirname, "..", "moto"));
 }
 
 /** Like {@link providePythonPackages}, for the Python clients of the application suite. */
 export function providePythonClients(): Promise<string> {
-  return provideOptional("python-clients", "applications");
-}
-
-function provideOptional(name: EnvironmentName, folder: string): Promise<string> {
-  return provideEnvironment(name, join(__dirname, "..", folder)).catch((error: unknown) => {
-    // Some systems have Python without its venv module.
-    throw new ToolUnavailableError(`${name} is not available: ${String(error)}`, { cause: error });
-  });
+  return provideEnvironment("python-clients", join(__dirname, "..", "applications"));
 }
 
 async function provideEnvironment(name: EnvironmentName, source: string): Promise<string> {
@@ -48,13 +41,13 @@ async function provideEnvironment(name: EnvironmentName, source: string): Promis
   return addEntry(entry, {
     find: async () => ((await isExecutable(join(entry, "bin", "python"))) ? entry : undefined),
     make: async (folder) => {
-      if (!mayDownload) throw new Error(`${name} is not in the cache. Run \`npm run test:full\`.`);
+      if (!mayDownload) throw new Error("It is not in the cache. Run `npm run test:full`.");
       await run(python.path, ["-m", "venv", folder], name);
       const install = ["install", "--no-deps", "--requirement", join(source, "requirements.txt")];
       await run(join(folder, "bin", "python"), ["-m", "pip", ...install], name);
     },
     onWait: () => undefined,
-  });
+  }).catch(rethrowAsUnavailable(name));
 }
 
 /**
@@ -62,20 +55,43 @@ async function provideEnvironment(name: EnvironmentName, source: string): Promis
  * toolchain's builds, so a build of the Pulumi CLI has already compiled most of them.
  *
  * @returns the variables with which `go` uses these caches, with any HOME and without a network.
- * @throws Error with the output of `go`.
+ * @throws ToolUnavailableError if Go or a package is missing.
  */
 export async function provideGoPackages(): Promise<Record<string, string>> {
+  return goVariables(mayInstall("go-packages")).catch(rethrowAsUnavailable("go-packages"));
+}
+
+async function goVariables(mayDownload: boolean): Promise<Record<string, string>> {
+  const sdk = "github.com/pulumi/pulumi/sdk/v3/go/pulumi/config";
   const cwd = join(__dirname, "..", "..", "examples", "other-languages", "go");
   const variables = goBuildEnvironment(goProfile(process.env));
   const options = { cwd, env: { ...process.env, ...variables } };
-  if (mayInstall("go-packages")) {
-    await run("go", ["build", "github.com/pulumi/pulumi/sdk/v3/go/pulumi/config"], "go-packages", options);
-  }
+  if (mayDownload) await run("go", ["build", sdk], "go-packages", options);
   const { stdout } = await promisify(execFile)("go", ["env", "GOROOT", "GOCACHE", "GOMODCACHE"], options);
   const [root = "", GOCACHE = "", GOMODCACHE = ""] = stdout.split("\n");
   const { CGO_ENABLED, GOFLAGS, GOWORK } = variables;
   const PATH = [join(root, "bin"), process.env["PATH"]].join(delimiter);
-  return { CGO_ENABLED, GOFLAGS, GOWORK, GOCACHE, GOMODCACHE, GOPROXY: "off", GOTOOLCHAIN: "local", PATH };
+  const offline = {
+    CGO_ENABLED,
+    GOFLAGS,
+    GOWORK,
+    GOCACHE,
+    GOMODCACHE,
+    GOPROXY: "off",
+    GOTOOLCHAIN: "local",
+    PATH,
+  };
+  // Fails if a module has not been downloaded.
+  await promisify(execFile)("go", ["list", "-deps", sdk], { cwd, env: { ...process.env, ...offline } });
+  return offline;
+}
+
+function rethrowAsUnavailable(name: EnvironmentName | "go-packages"): (cause: unknown) => never {
+  const remedy = name === "go-packages" ? "install Go" : "install Python with its venv module";
+  return (cause) => {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new ToolUnavailableError({ name, remedy }, `${name} is unavailable. ${reason}`, { cause });
+  };
 }
 
 async function run(

@@ -6,6 +6,7 @@ import { withLock } from "../setup/lock.mjs";
 import { lastLines, runChild } from "../setup/run-child.mjs";
 import { cacheFolder } from "./cache-folder";
 import { mayInstall } from "./inside-tests";
+import { ToolUnavailableError } from "./provide-tool";
 
 /**
  * Installs the locked packages of a folder of tools/ into the cache.
@@ -13,7 +14,7 @@ import { mayInstall } from "./inside-tests";
  * @param requirement - Its name in required-tools.ts.
  * @param flags - For `npm ci`.
  * @returns The `node_modules` folder.
- * @throws Error with npm's output.
+ * @throws ToolUnavailableError with npm's output, or if a test needs packages that the cache lacks.
  */
 export async function provideNpmTools(
   requirement: string,
@@ -27,7 +28,7 @@ export async function provideNpmTools(
   const folder = join(cache, hash);
   await withLock(join(cache, "install.lock"), async () => {
     if (await isInstalled(folder)) return;
-    if (!mayDownload) throw new Error(`The cache does not have ${requirement}. Run \`npm run test:full\`.`);
+    if (!mayDownload) throw unavailable(requirement, "It is not in the cache. Run `npm run test:full`.");
     const partial = `${folder}.partial`;
     await rm(partial, { recursive: true, force: true });
     await mkdir(partial, { recursive: true });
@@ -47,7 +48,12 @@ async function npmCi(requirement: string, folder: string, flags: readonly string
   const args = [...prefix, "ci", "--prefer-offline", "--loglevel=notice", "--no-progress", ...flags];
   const { code } = await runChild(command, args, { cwd: folder, log });
   if (code === 0) return;
-  throw new Error(`npm ci of ${requirement} failed (exit code ${code ?? "none"}):\n${await lastLines(log)}`);
+  throw unavailable(requirement, `npm ci failed (exit code ${code ?? "none"}):\n${await lastLines(log)}`);
+}
+
+function unavailable(name: string, reason: string): ToolUnavailableError {
+  const remedy = "allow access to the npm registry";
+  return new ToolUnavailableError({ name, remedy }, `${name} is unavailable. ${reason}`);
 }
 
 function isInstalled(path: string): Promise<boolean> {

@@ -19,14 +19,15 @@ import {
 } from "../../support/cli/ci-templates";
 import { quickProgram } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { StrictDriver } from "../../support/strict-driver";
 import { TlsProxy } from "../../support/tls-proxy";
 
 describe("the workflow templates", function () {
   this.timeout(600_000);
 
-  it("pass the linter, as do the project's own workflows, and the linter rejects an invalid workflow", async () => {
-    const { path: actionlint } = await provideTool("actionlint");
+  it("pass the linter, as do the project's own workflows, and the linter rejects an invalid workflow", async function () {
+    const { path: actionlint } = await skipIfUnavailable(this, "actionlint", provideTool("actionlint"));
     const files = workflowFiles();
     assert.equal(files.length, 5);
     execFileSync(actionlint, [

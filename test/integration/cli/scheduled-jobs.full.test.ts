@@ -5,6 +5,8 @@ import { ApiServer } from "../../../tools/local/api-server";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf, type AccessKey } from "../../../tools/local/stores/administrator";
 import { adminClient, s3Client } from "../../../tools/local/stores/clients";
+import { ToolUnavailableError } from "../../../tools/toolchain/toolchain";
+import { versionOf } from "../../../tools/toolchain/user-source";
 import {
   FakeGitHub,
   git,
@@ -17,7 +19,7 @@ import { kubeconfigOfAccount, readOnlyAdministrator } from "../../support/cli/st
 import { runProgram } from "../../support/packaging/installed-package";
 import { quickProgram } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
-import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { TokenIssuer } from "../../support/stores/token-issuer";
 
 const program = (endpoint: string) => `
@@ -27,6 +29,12 @@ const settings = { versioning: true, tags: { team: "shop" }, lifecycleRules: [{ 
 new cosi.AppBucket("photos", { namespace: "shop", driver, bucketName: "photos", settings, rotation: { everyDays: 90 } });
 `;
 
+/** The GitHub templates call it, because GitHub's runners have it. */
+async function requireJq(): Promise<void> {
+  if ((await versionOf("jq", ["--version"])) === undefined)
+    throw new ToolUnavailableError({ name: "jq", remedy: "install jq" }, "jq is not on your PATH.");
+}
+
 describe("the CI templates, with a cluster and MinIO", function () {
   this.timeout(600_000);
   const stops: (() => Promise<void>)[] = [];
@@ -34,6 +42,7 @@ describe("the CI templates, with a cluster and MinIO", function () {
   let env: Record<string, string | undefined>;
 
   before(async function () {
+    await skipIfUnavailable(this, "jq", requireJq());
     store = await startStoreOrSkip(this, "minio");
     stops.unshift(() => store.stop());
     cluster = await TokenIssuer.start();

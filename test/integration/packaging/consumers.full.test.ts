@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { provideConsumers } from "../../../tools/consumers/provide-consumers";
 import { runProgram } from "../../support/packaging/installed-package";
 import { WatchedDriver } from "../../support/drivers/watched-driver";
 import { consumerWith, publishedPackage, type Consumer } from "../../support/packaging/consumer";
@@ -14,6 +15,7 @@ import {
   programAt,
   type ModuleSystem,
 } from "../../support/packaging/programs";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 const repository = path.join(__dirname, "..", "..", "..");
 
@@ -74,7 +76,8 @@ for (const { manager, typescript, node, up } of projects) {
     let consumer: Consumer;
     let programOf: Readonly<Record<Release, string>>;
 
-    before(async () => {
+    before(async function () {
+      await skipIfUnavailable(this, manager, provideConsumers());
       consumer = await consumerWith(manager, typescript);
       const { node24 } = (await publishedPackage()).consumers;
       programOf = { "Node 22": process.execPath, "Node 24": path.join(node24, "node") };

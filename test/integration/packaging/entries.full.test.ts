@@ -3,9 +3,11 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
+import { provideConsumers } from "../../../tools/consumers/provide-consumers";
 import { runProgram, type Tarball } from "../../support/packaging/installed-package";
 import { consumerWith, publishedPackage, type Consumer } from "../../support/packaging/consumer";
 import { entries } from "../../support/packaging/programs";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 const repository = path.join(__dirname, "..", "..", "..");
 const sdk = "@pulumi/pulumi";
@@ -21,7 +23,8 @@ describe("the package's entry points, installed from its tarball", function () {
   let tarball: Tarball;
   let consumer: Consumer;
 
-  before(async () => {
+  before(async function () {
+    await skipIfUnavailable(this, "package managers", provideConsumers());
     consumer = await consumerWith("npm", "~5.9.3");
     folder = consumer.folder;
     tarball = (await publishedPackage()).tarball;

@@ -8,6 +8,7 @@ import {
   assertSmallestProgramWorks,
 } from "../../support/packaging/readme-program";
 import { npm12Shell, pinnedKubernetes } from "../../support/packaging/shell";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { temporaryFolder } from "../../tools/fixtures/temporary-folder";
 
 const repository = path.join(__dirname, "..", "..", "..");
@@ -62,12 +63,12 @@ describe("installing from a fresh clone with npm 12", function () {
     { route: "a git URL", page: "docs/installation.md", command: "git+file:" },
   ];
   for (const { route, page, command } of routes) {
-    it(`runs a program with and one without a cluster after the documented install from ${route}`, async () => {
+    it(`runs a program with and one without a cluster after the documented install from ${route}`, async function () {
       const documented = new Page(page).blocks("sh").find((block) => block.includes(command));
       assert.ok(documented !== undefined);
       const project = path.join(folder(), "project");
       fs.mkdirSync(project);
-      const shell = await npm12Shell();
+      const shell = await skipIfUnavailable(this, "npm 12", npm12Shell());
       await withoutTools(() => shell.run(documented.replace("/path/to/pulumi-cosi", clone()), project));
       // The checkout's own scripts need the Node.js that an install script provides.
       if (route === "a tarball") await shell.run("node_modules/.bin/node --version", clone());

@@ -19,6 +19,7 @@ import { ProjectStack } from "../../support/packaging/project-stack";
 import { keyInSecret, smallestProgram } from "../../support/packaging/readme-program";
 import { npm12Shell, pinnedKubernetes, type Shell } from "../../support/packaging/shell";
 import { assertDenied, assertWorks, keyOf } from "../../support/stores/probes";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 /** The fields of the operator's Stack that decide which commands it runs. */
 interface StackSpec {
@@ -44,11 +45,11 @@ describe("docs/installation.md, with npm 12", function () {
   let installed: string;
   let variables: Record<string, string>;
 
-  before(async () => {
+  before(async function () {
+    shell = await skipIfUnavailable(this, "npm 12", npm12Shell());
     const published = await publishedPackage();
     parent = fs.mkdtempSync(path.join(published.folder, "places-"));
     tarball = published.tarball.file;
-    shell = await npm12Shell();
     installed = folderWith({ "package.json": '{ "name": "storage", "version": "1.0.0" }' }, "storage");
     fs.copyFileSync(tarball, path.join(installed, path.basename(tarball)));
     await shell.run(`npm install ./*.tgz @pulumi/pulumi ${pinnedKubernetes} typescript@5`, installed);

@@ -5,7 +5,6 @@ import { readPreview } from "../../../../cli/review/preview";
 import { review } from "../../../../cli/review/review";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { namespaceKind } from "../../../../provider/kubernetes/object";
-import { startLocalStore } from "../../../../tools/local/store";
 import { graph } from "../../../cli/graph/terminal";
 import { assertPicture } from "../../../support/docs/picture";
 import { assertCode } from "../../../support/errors";
@@ -13,6 +12,7 @@ import { Cluster } from "../../../support/kubernetes/cluster";
 import { shownResources } from "../../../support/programs/previews/preview-text";
 import { quickProgram } from "../../../support/programs/program";
 import { Stack } from "../../../support/stack";
+import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
 
 const deploymentKind = { apiVersion: "apps/v1", kind: "Deployment", plural: "deployments" };
 
@@ -57,8 +57,8 @@ new k8s.helm.v4.Chart("web", { namespace, chart: "./chart", values, skipAwait: t
     fieldAt(await cluster.get(deploymentKind, "web", "shop"), "spec", "template");
   const up = ["up", "--yes", "--skip-preview"];
 
-  before(async () => {
-    const store = await startLocalStore("minio");
+  before(async function () {
+    const store = await startStoreOrSkip(this, "minio");
     cleanup.unshift(() => store.stop());
     cluster = await Cluster.start({ controllerManager: false });
     cleanup.unshift(() => cluster.stop());

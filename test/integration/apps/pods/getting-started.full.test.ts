@@ -40,6 +40,7 @@ describe("docs/getting-started.md, on an empty cluster", function () {
     await skipIfUnavailable(this, "a node", requireNode());
     const kubectl = await skipIfUnavailable(this, "kubectl", provideTool("kubectl"));
     const rclone = await skipIfUnavailable(this, "rclone", provideTool("rclone"));
+    const npm = await skipIfUnavailable(this, "npm 12", npm12Shell());
     const weed = await provideTool("weed");
     assert.ok(imageOf(store).endsWith(`:${tools.weed.version}`));
 
@@ -64,7 +65,6 @@ describe("docs/getting-started.md, on an empty cluster", function () {
       env: { AWS_EC2_METADATA_DISABLED: "true" },
     });
 
-    const npm = await npm12Shell();
     const PATH = [npm.bin, withoutProjectBins(pulumi.env["PATH"]), path.dirname(kubectl.path)];
     env = {
       ...withoutNpmSettings(pulumi.env),

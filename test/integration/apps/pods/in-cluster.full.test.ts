@@ -11,6 +11,7 @@ import { quickProgram } from "../../../support/programs/program";
 import { usePodCluster } from "../../../support/apps/pods/pod-cluster";
 import { postgresImage } from "../../../support/apps/pods/postgres-image";
 import { Stack } from "../../../support/stack";
+import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
 const namespace = "shop";
 const minioImage = "localhost/minio:1";
@@ -36,7 +37,8 @@ describe("examples/in-cluster, with MinIO and PostgreSQL in Pods and no other ro
   const cleanups: (() => unknown)[] = [];
   let stack: Stack;
 
-  before(async () => {
+  before(async function () {
+    await skipIfUnavailable(this, "psql", provideTool("psql"));
     const { issuer, node } = cluster();
     const env = { MINIO_UPDATE: "off", MINIO_CALLHOME_ENABLE: "off", MINIO_BROWSER: "off", HOME: "/tmp" };
     await node.addImage({ name: minioImage, command: [(await provideTool("minio")).path], env });

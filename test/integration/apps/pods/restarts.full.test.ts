@@ -177,7 +177,8 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     await app.assertMovedFrom(old);
   });
 
-  it("lose no request to a new trigger if Reloader restarts them, or if they reread a file", async () => {
+  it("lose no request to a new trigger if Reloader restarts them, or if they reread a file", async function () {
+    await skipIfUnavailable(this, "reloader", provideTool("reloader"));
     await app.up(appBucket("rotation: { trigger: 1 }"));
     const old = await app.secret();
     const { AWS_ENDPOINT_URL_S3, AWS_REGION, BUCKET_NAME } = old;

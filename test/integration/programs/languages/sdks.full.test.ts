@@ -5,6 +5,7 @@ import { secretKind } from "../../../../provider/kubernetes/object";
 import schema from "../../../../provider/plugin/schema.json";
 import { storeCredentials, withEndpoint } from "../../../../tools/local/example-store";
 import { startStore } from "../../../../tools/local/store";
+import { provideTool } from "../../../../tools/toolchain/toolchain";
 import { StoreAdmin } from "../../../drivers/s3/support/store-admin";
 import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { Page, readFile } from "../../../support/docs/page";
@@ -12,11 +13,25 @@ import { Cluster } from "../../../support/kubernetes/cluster";
 import { quickProgram } from "../../../support/programs/program";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { describeExample } from "../../../support/programs/languages/example-suite";
-import { addSdk, languageVariables, runIn } from "../../../support/programs/languages/project";
+import { addSdk, languageVariables, runIn, type Language } from "../../../support/programs/languages/project";
 import { Stack } from "../../../support/stack";
+import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
-describeExample("python");
-describeExample("go");
+/** Skips unless the machine has a language's host, its packages and the generator. @returns the language's variables. */
+async function variablesOrSkip(context: Mocha.Context, language: Language) {
+  await skipIfUnavailable(context, "sdk-generator", provideTool("sdk-generator"));
+  return skipIfUnavailable(context, language, languageVariables(language));
+}
+
+for (const language of ["python", "go"] as const) {
+  describe("with a generated SDK:", () => {
+    before(async function () {
+      await variablesOrSkip(this, language);
+    });
+
+    describeExample(language);
+  });
+}
 
 describe("the Python program of the manual", function () {
   this.timeout(300_000);
@@ -26,11 +41,12 @@ describe("the Python program of the manual", function () {
     plural: "deployments",
   };
 
-  it("gives the Deployment a Secret with a working key, and its checksum", async () => {
+  it("gives the Deployment a Secret with a working key, and its checksum", async function () {
+    const variables = await variablesOrSkip(this, "python");
     const [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: false })]);
     const stack = await Stack.create(
       { example: "other-languages/python" },
-      { ...storeCredentials(store), ...cluster.variables, ...(await languageVariables("python")) },
+      { ...storeCredentials(store), ...cluster.variables, ...variables },
     );
     try {
       const [program = ""] = new Page("docs/other-languages.md").blocks("python");
@@ -78,10 +94,10 @@ describe("a generated SDK", function () {
   ] as const;
 
   for (const [language, args] of checks) {
-    it(`is valid ${language} in every module`, async () => {
+    it(`is valid ${language} in every module`, async function () {
       const stack = await Stack.create(
         { example: `other-languages/${language}` },
-        await languageVariables(language),
+        await variablesOrSkip(this, language),
       );
       try {
         await addSdk(stack, language);
@@ -119,22 +135,25 @@ cosi.AppBucket("films", namespace=namespace, driver=driver, deletion_policy="Del
 
 describe("a TypeScript stack with a claim and an AppBucket", function () {
   this.timeout(300_000);
+  const cleanups: (() => unknown)[] = [];
   let cluster: Cluster;
   let driver: FakeDriver;
   let stack: Stack;
 
-  before(async () => {
-    [cluster, driver] = await Promise.all([
-      Cluster.start({ controllerManager: false }),
-      alwaysOkDriver().start(),
-    ]);
-    const variables = { ...cluster.variables, ...quickProgram, ...(await languageVariables("python")) };
+  before(async function () {
+    const host = await variablesOrSkip(this, "python");
+    cluster = await Cluster.start({ controllerManager: false });
+    cleanups.unshift(() => cluster.stop());
+    driver = await alwaysOkDriver().start();
+    cleanups.unshift(() => {
+      driver.stop();
+    });
+    const variables = { ...cluster.variables, ...quickProgram, ...host };
     stack = await Stack.create({ source: typescript }, { ...variables, COSI_ENDPOINT: driver.endpoint });
+    cleanups.unshift(() => stack.remove());
   });
   after(async () => {
-    driver.stop();
-    await cluster.stop();
-    await stack.remove();
+    for (const cleanup of cleanups) await cleanup();
   });
 
   it("continues in Python with no replacement and the same keys", async () => {
