@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { prepareCluster } from "../../../../tools/local/postgres-cluster";
@@ -8,55 +7,52 @@ import type { DriverProcess } from "../../../drivers/common/support/driver-proce
 import { makeFolders } from "../../../drivers/common/support/folders";
 import type { DriverClient } from "../../../drivers/postgres/support/driver-client";
 import { startDriver } from "../../../drivers/postgres/support/driver-process";
+import { NO_CAPABILITIES, OWN_NAMESPACES, skipUnlessPermitted } from "../../../support/drivers/isolation";
 import { Fixture } from "./fixture";
-
-const OWN_NAMESPACES = ["unshare", "--pid", "--mount-proc", "--net", "--fork", "--kill-child"] as const;
-const NO_CAPABILITIES = ["setpriv", "--bounding-set=-all", "--inh-caps=-all", "--no-new-privs"] as const;
 
 describe("the PostgreSQL driver in a restricted environment", function () {
   this.timeout(180_000);
 
-  if (can(...OWN_NAMESPACES, "sh", "-c", "ip link set lo up && mount -o remount,ro,bind /")) {
-    it("runs on a read-only root, in namespaces shared only with its server [DEP-084] [DEP-077]", async () => {
-      const access = { host: "127.0.0.1", port: 5432, user: "postgres", password: "secret-of-admin" };
-      const own = await createRunFolder("postgres");
-      const { command, args, identity } = await prepareCluster(own.path, access);
-      const asServer =
-        identity === undefined
-          ? []
-          : ["setpriv", `--reuid=${identity.uid}`, `--regid=${identity.gid}`, "--clear-groups"];
-      const folders = makeFolders();
-      const { driver, client } = await startDriver(folders.socket, {
-        workFolder: folders.workFolder,
-        env: {
-          PATH: process.env["PATH"] ?? "",
-          LC_ALL: "C",
-          PGHOST: access.host,
-          PGUSER: access.user,
-          PGPASSWORD: access.password,
-          PGSSLMODE: "disable",
-        },
-        through: [
-          ...[...OWN_NAMESPACES, "sh", "-c", SERVER_THEN_DRIVER, "sh", folders.socketFolder, own.path],
-          ...[[...asServer, command, ...args].map(quoted).join(" ")],
-        ] as const,
-      });
-      try {
-        const inside = insideOf(driver);
-        for (const kind of ["pid", "mnt", "net"]) {
-          const namespace = readlinkSync(`/proc/${inside}/ns/${kind}`);
-          assert.notEqual(namespace, readlinkSync(`/proc/self/ns/${kind}`), kind);
-        }
-        await untilServerAnswers(client);
-        await lifeCycle(client);
-      } finally {
-        client.close();
-        await driver.stop("SIGKILL");
-        folders.remove();
-        await own.remove();
-      }
+  it("runs on a read-only root, in namespaces shared only with its server [DEP-084] [DEP-077]", async function () {
+    skipUnlessPermitted(this, OWN_NAMESPACES, "ip link set lo up && mount -o remount,ro,bind /");
+    const access = { host: "127.0.0.1", port: 5432, user: "postgres", password: "secret-of-admin" };
+    const own = await createRunFolder("postgres");
+    const { command, args, identity } = await prepareCluster(own.path, access);
+    const asServer =
+      identity === undefined
+        ? []
+        : ["setpriv", `--reuid=${identity.uid}`, `--regid=${identity.gid}`, "--clear-groups"];
+    const folders = makeFolders();
+    const { driver, client } = await startDriver(folders.socket, {
+      workFolder: folders.workFolder,
+      env: {
+        PATH: process.env["PATH"] ?? "",
+        LC_ALL: "C",
+        PGHOST: access.host,
+        PGUSER: access.user,
+        PGPASSWORD: access.password,
+        PGSSLMODE: "disable",
+      },
+      through: [
+        ...[...OWN_NAMESPACES, "sh", "-c", SERVER_THEN_DRIVER, "sh", folders.socketFolder, own.path],
+        ...[[...asServer, command, ...args].map(quoted).join(" ")],
+      ] as const,
     });
-  }
+    try {
+      const inside = insideOf(driver);
+      for (const kind of ["pid", "mnt", "net"]) {
+        const namespace = readlinkSync(`/proc/${inside}/ns/${kind}`);
+        assert.notEqual(namespace, readlinkSync(`/proc/self/ns/${kind}`), kind);
+      }
+      await untilServerAnswers(client);
+      await lifeCycle(client);
+    } finally {
+      client.close();
+      await driver.stop("SIGKILL");
+      folders.remove();
+      await own.remove();
+    }
+  });
 
   describe("on a real server", () => {
     let fixture: Fixture;
@@ -67,18 +63,17 @@ describe("the PostgreSQL driver in a restricted environment", function () {
 
     after(() => fixture.stop());
 
-    if (can(...NO_CAPABILITIES, "true")) {
-      it("needs no capability", async () => {
-        const { driver, client } = await fixture.startDriver({}, NO_CAPABILITIES);
-        const capabilities = readFileSync(`/proc/${driver.pid}/status`, "utf8").match(/^Cap\w+:\t\w+$/gm);
-        assert.ok(capabilities?.length === 5);
-        assert.ok(
-          capabilities.every((line) => /:\t0+$/.test(line)),
-          capabilities.join(),
-        );
-        await lifeCycle(client);
-      });
-    }
+    it("needs no capability", async function () {
+      skipUnlessPermitted(this, NO_CAPABILITIES);
+      const { driver, client } = await fixture.startDriver({}, NO_CAPABILITIES);
+      const capabilities = readFileSync(`/proc/${driver.pid}/status`, "utf8").match(/^Cap\w+:\t\w+$/gm);
+      assert.ok(capabilities?.length === 5);
+      assert.ok(
+        capabilities.every((line) => /:\t0+$/.test(line)),
+        capabilities.join(),
+      );
+      await lifeCycle(client);
+    });
   });
 });
 
@@ -98,11 +93,6 @@ const SERVER_THEN_DRIVER = `
 /** Quotes a shell argument. */
 function quoted(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`;
-}
-
-/** Whether the command succeeds on this machine. */
-function can(command: string, ...args: string[]): boolean {
-  return spawnSync(command, args).status === 0;
 }
 
 /** The host PID of the process that unshare started. */

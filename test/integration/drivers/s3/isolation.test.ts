@@ -1,48 +1,44 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
 import type { DriverClient } from "../../../drivers/s3/support/driver-client";
 import { type DriverProcess, makeFolders, startDriver } from "../../../drivers/s3/support/driver-process";
 import { provideTool } from "../../../../tools/toolchain/toolchain";
+import { NO_CAPABILITIES, OWN_NAMESPACES, skipUnlessPermitted } from "../../../support/drivers/isolation";
 import { Fixture } from "./fixture";
-
-const OWN_NAMESPACES = ["unshare", "--pid", "--mount-proc", "--net", "--fork", "--kill-child"] as const;
-const NO_CAPABILITIES = ["setpriv", "--bounding-set=-all", "--inh-caps=-all", "--no-new-privs"] as const;
 
 describe("the S3 driver in a restricted environment", function () {
   this.timeout(180_000);
 
-  if (can(...OWN_NAMESPACES, "sh", "-c", "ip link set lo up && mount -o remount,ro,bind /")) {
-    it("runs on a read-only root, in namespaces shared only with its store [GRPC-120] [GRPC-103]", async () => {
-      const { path: weed } = await provideTool("weed");
-      const folders = makeFolders();
-      const { driver, client } = await startDriver(folders.socket, {
-        workFolder: folders.workFolder,
-        env: {
-          PATH: process.env["PATH"] ?? "",
-          HOME: "/tmp",
-          AWS_REGION: "us-east-1",
-          AWS_ACCESS_KEY_ID: "ADMIN",
-          AWS_SECRET_ACCESS_KEY: "secret-of-admin",
-          S3_DRIVER_S3_ENDPOINT: "http://127.0.0.1:8333",
-        },
-        through: [...OWN_NAMESPACES, "sh", "-c", STORE_THEN_DRIVER, "sh", folders.socketFolder, weed],
-      });
-      try {
-        const inside = insideOf(driver);
-        for (const kind of ["pid", "mnt", "net"]) {
-          const namespace = readlinkSync(`/proc/${inside}/ns/${kind}`);
-          assert.notEqual(namespace, readlinkSync(`/proc/self/ns/${kind}`), kind);
-        }
-        await untilStoreAnswers(client);
-        await lifeCycle(client);
-      } finally {
-        client.close();
-        await driver.stop("SIGKILL");
-        folders.remove();
-      }
+  it("runs on a read-only root, in namespaces shared only with its store [GRPC-120] [GRPC-103]", async function () {
+    skipUnlessPermitted(this, OWN_NAMESPACES, "ip link set lo up && mount -o remount,ro,bind /");
+    const { path: weed } = await provideTool("weed");
+    const folders = makeFolders();
+    const { driver, client } = await startDriver(folders.socket, {
+      workFolder: folders.workFolder,
+      env: {
+        PATH: process.env["PATH"] ?? "",
+        HOME: "/tmp",
+        AWS_REGION: "us-east-1",
+        AWS_ACCESS_KEY_ID: "ADMIN",
+        AWS_SECRET_ACCESS_KEY: "secret-of-admin",
+        S3_DRIVER_S3_ENDPOINT: "http://127.0.0.1:8333",
+      },
+      through: [...OWN_NAMESPACES, "sh", "-c", STORE_THEN_DRIVER, "sh", folders.socketFolder, weed],
     });
-  }
+    try {
+      const inside = insideOf(driver);
+      for (const kind of ["pid", "mnt", "net"]) {
+        const namespace = readlinkSync(`/proc/${inside}/ns/${kind}`);
+        assert.notEqual(namespace, readlinkSync(`/proc/self/ns/${kind}`), kind);
+      }
+      await untilStoreAnswers(client);
+      await lifeCycle(client);
+    } finally {
+      client.close();
+      await driver.stop("SIGKILL");
+      folders.remove();
+    }
+  });
 
   describe("on a real store", () => {
     let fixture: Fixture;
@@ -53,18 +49,17 @@ describe("the S3 driver in a restricted environment", function () {
 
     after(() => fixture.stop());
 
-    if (can(...NO_CAPABILITIES, "true")) {
-      it("needs no capability [GRPC-121]", async () => {
-        const { driver, client } = await fixture.startDriver({}, NO_CAPABILITIES);
-        const capabilities = readFileSync(`/proc/${driver.pid}/status`, "utf8").match(/^Cap\w+:\t\w+$/gm);
-        assert.ok(capabilities?.length === 5);
-        assert.ok(
-          capabilities.every((line) => /:\t0+$/.test(line)),
-          capabilities.join(),
-        );
-        await lifeCycle(client);
-      });
-    }
+    it("needs no capability [GRPC-121]", async function () {
+      skipUnlessPermitted(this, NO_CAPABILITIES);
+      const { driver, client } = await fixture.startDriver({}, NO_CAPABILITIES);
+      const capabilities = readFileSync(`/proc/${driver.pid}/status`, "utf8").match(/^Cap\w+:\t\w+$/gm);
+      assert.ok(capabilities?.length === 5);
+      assert.ok(
+        capabilities.every((line) => /:\t0+$/.test(line)),
+        capabilities.join(),
+      );
+      await lifeCycle(client);
+    });
   });
 });
 
@@ -81,11 +76,6 @@ const STORE_THEN_DRIVER = `
     -s3.port.iceberg=0 -s3.port.lance=0 -master.telemetry=false -master.volumeSizeLimitMB=64 8<"$weed" &
   exec "$@"
 `;
-
-/** Whether the command succeeds on this machine. */
-function can(command: string, ...args: string[]): boolean {
-  return spawnSync(command, args).status === 0;
-}
 
 /** The host PID of the process that unshare started. */
 function insideOf({ pid }: DriverProcess): string {
