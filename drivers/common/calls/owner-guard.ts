@@ -125,11 +125,20 @@ export class OwnerGuard {
    * @throws OtherOwnerError
    */
   async require(kind: OwnedKind, id: string, read: () => Promise<Owner>): Promise<void> {
-    const { expected } = this;
-    if (expected === undefined || !(kind === "account" ? expected.account : expected.buckets.includes(id)))
-      return;
+    if (!this.#expectsToOwn(kind, id)) return;
     const owner = this.#owners[kind].has(id) ? this.#owners[kind].get(id) : await read();
-    if (owner !== undefined && !expected.owners.includes(owner)) throw new OtherOwnerError(kind, id, owner);
+    if (owner !== undefined && !this.allows(kind, id, owner)) throw new OtherOwnerError(kind, id, owner);
+  }
+
+  /** True if the call may change an object that has this recorded owner. */
+  allows(kind: OwnedKind, id: string, owner: Owner): boolean {
+    return (
+      owner === undefined || !this.#expectsToOwn(kind, id) || this.expected?.owners.includes(owner) === true
+    );
+  }
+
+  #expectsToOwn(kind: OwnedKind, id: string): boolean {
+    return (kind === "account" ? this.expected?.account : this.expected?.buckets.includes(id)) === true;
   }
 }
 

@@ -85,12 +85,28 @@ export interface BucketStore {
   /** Like {@link setRecord}, for a bucket that may have been created without the driver. */
   adopt(name: string, record: Tags): Promise<void>;
   delete(name: string): Promise<void>;
+  /**
+   * The buckets of this driver that had the name and still exist. Call it once the name leads to none of its buckets.
+   * Absent if a bucket cannot outlive its name or its record.
+   */
+  readonly remnantsOf?: ((name: string) => Promise<Remnant[]>) | undefined;
   /** Runs a task with a client that has full access to one of the driver's buckets, or with `allowForeign` to any bucket. */
   withClient<T>(
     name: string,
     task: (s3: S3Client) => Promise<T>,
     options?: { allowForeign: boolean },
   ): Promise<T>;
+}
+
+/** A bucket that was found by the store's own ID. */
+export interface Remnant {
+  readonly record: Tags;
+  /**
+   * Completes an interrupted delete. Never deletes an object.
+   *
+   * @throws DriverError `failed-precondition`, with the bucket's ID, if it is not empty or someone else has changed it.
+   */
+  delete(): Promise<void>;
 }
 
 /** Write-ahead records that identify a bucket whose creation was interrupted. */

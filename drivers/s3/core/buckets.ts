@@ -365,6 +365,7 @@ export class Buckets {
     const tags = await this.backend.buckets.recordOf(id);
     if (tags === undefined) {
       if (owner) await this.backend.owners?.revoke(owner, id);
+      await this.#deleteRemnants(id);
       await this.backend.intents.drop(id);
       return undefined;
     }
@@ -379,6 +380,11 @@ export class Buckets {
       tags[TAG.driver] !== this.driver &&
       !(await this.#isPartlyCreated(id, tags, { [TAG.driver]: this.driver }))
     ) {
+      // An interrupted delete may have detached the record.
+      if (isUnclaimed(tags) && (await this.#deleteRemnants(id))) {
+        await this.backend.intents.drop(id);
+        return undefined;
+      }
       throw new DriverError(
         "failed-precondition",
         `it was not created by driver "${this.driver}" (tag ${TAG.driver}); delete it in the store`,
@@ -430,7 +436,15 @@ export class Buckets {
     // Revoke first, because the bucket holds the only record of this user.
     if (user !== undefined) await this.backend.owners?.revoke(user, id);
     await unlessGone(this.backend.buckets.delete(id));
+    await this.#deleteRemnants(id);
     await this.backend.intents.drop(id);
+  }
+
+  /** Confirms a delete, because a missing name does not prove it on every store. Returns true if a bucket was left. */
+  async #deleteRemnants(id: string): Promise<boolean> {
+    const remnants = (await this.backend.buckets.remnantsOf?.(id)) ?? [];
+    for (const remnant of remnants) await remnant.delete();
+    return remnants.length > 0;
   }
 
   /** True if this driver created the bucket but was interrupted before it wrote the record. */

@@ -34,6 +34,11 @@ export function guardedBackend(backend: Backend): Backend {
     setRecord: (name, record) => requireBucket(name).then(() => buckets.setRecord(name, record)),
     adopt: (name, record) => requireBucket(name).then(() => buckets.adopt(name, record)),
     delete: (name) => requireBucket(name).then(() => buckets.delete(name)),
+    // A remnant has its own record, whoever has the name now.
+    remnantsOf: async (name) =>
+      ((await buckets.remnantsOf?.(name)) ?? []).filter(({ record }) =>
+        OwnerGuard.current().allows("bucket", name, record[TAG.owner]),
+      ),
     withClient: (name, ...rest) => requireBucket(name).then(() => buckets.withClient(name, ...rest)),
   };
 

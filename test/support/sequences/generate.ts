@@ -4,6 +4,7 @@ import { isSupported, settingNamed, settings, type SettingName } from "./model/s
 import type { StackName } from "./model/world";
 import { operations, themes, type Operation, type OperationName, type Theme } from "./operations";
 import type { Sequence, Step } from "./sequence";
+import { deleteStages } from "./stores/garage-proxy";
 
 /** What one sequence draws from. */
 interface Mixture {
@@ -246,9 +247,19 @@ function sample(
   return sequence;
 }
 
-/** The sequence of a seed. Consecutive seeds cycle through the themes, followed by a mixture of all. */
+/**
+ * The sequence of a seed. Consecutive seeds cycle through the themes, followed by a mixture of all. On Garage, deletes
+ * fail halfway with two in five seeds.
+ */
 export function generateSequence(seed: number): Sequence {
-  return sample(seed, backendPairs, [], stepsOf);
+  const { backends, steps } = sample(seed, backendPairs, [], stepsOf);
+  const after = backends.includes("garage") ? deleteStages[(seed % 5) - 1] : undefined;
+  const faults = (after === undefined ? [] : (["staging", "production"] as const)).map((stack): Step => ({
+    stack,
+    operation: "interrupt-deletes",
+    args: { after },
+  }));
+  return { backends, steps: [...faults, ...steps] };
 }
 
 /** Like {@link generateSequence}, with failures and older states, and only for stores that have a fake. */

@@ -24,6 +24,7 @@ import {
   type ParameterName,
   type SettingName,
 } from "./model/settings";
+import { deleteStages } from "./stores/garage-proxy";
 import type { Documents } from "./stores/test-store";
 import type { Session } from "./session";
 
@@ -735,6 +736,10 @@ export const operations = {
   ),
   "admin-revoke": operation("admin", { keys: 1, replacement: 1 }, { slot }, (session, args) =>
     session.deleteAccount(args.slot),
+  ),
+  /** It has no weight, because `generateSequence` places it. */
+  "interrupt-deletes": operation("admin", {}, { after: deleteStages }, (session, args) =>
+    session.interruptDeletes(args.after),
   ),
 
   ...holderOperations,

@@ -33,6 +33,7 @@ import {
   type StackModel,
   type StackName,
 } from "./model/world";
+import type { DeleteStage } from "./stores/garage-proxy";
 import type { MinioAccounts } from "./stores/minio-accounts";
 import { recordedOwner, type Documents, type TestStore } from "./stores/test-store";
 import type { InvariantChecker } from "./invariant-checker";
@@ -55,6 +56,7 @@ export class Session {
   #isStateOld = false;
   /** The states after the complete updates of this deployment, oldest first. */
   #backups: Backup[] = [];
+  #stopsDeletesAfter: DeleteStage | undefined;
 
   constructor(
     name: StackName,
@@ -235,6 +237,12 @@ export class Session {
     return this.run(command).finally(() => {
       for (const proxy of fronts) proxy.settle();
     });
+  }
+
+  /** From now on, Garage fails halfway through the first attempt to delete each bucket. */
+  interruptDeletes(after: DeleteStage): boolean {
+    this.#stopsDeletesAfter = after;
+    return Object.values(this.checker.stores).some(({ garageProxy }) => garageProxy !== undefined);
   }
 
   /** The name of a slot's bucket, if the store has it. */
@@ -445,7 +453,13 @@ export class Session {
   ): Promise<Run> {
     const { model, checker } = this;
     checker.keyHistory?.beginRun(command);
-    const result = await this.executor.run(this.#invocation(command, variables));
+    // A run that is killed before its retry must leave the rest of the bucket, which the invariants cannot describe.
+    const garages = Object.values(checker.stores).flatMap(({ garageProxy }) => garageProxy ?? []);
+    for (const garage of command.killAfter === undefined ? garages : [])
+      garage.stopsDeletesAfter = this.#stopsDeletesAfter;
+    const result = await this.executor.run(this.#invocation(command, variables)).finally(() => {
+      for (const garage of garages) garage.stopsDeletesAfter = undefined;
+    });
     const stateAfter = (await this.executor.state()).map(withParentInName);
     const run = await checker.check(model, command, result, stateAfter, history);
     const hadEffect =

@@ -2,7 +2,7 @@ import { DriverError } from "../../../common/driver-error";
 import type { AccessKey } from "../../core/backend";
 import { unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
-import { type AdminApi, list, member, stringMember } from "../admin-api";
+import { type AdminApi, list, member, members, stringMember } from "../admin-api";
 import { decodeRecord, encodeRecord } from "../record-text";
 
 /** A Garage key. Garage has no users or tags, so the driver names its keys `<label> <record>`. */
@@ -10,13 +10,17 @@ export interface GarageKey {
   readonly id: string;
   readonly label: string;
   readonly record: Tags;
+  /** The ID of the bucket that the driver has begun to delete. It ends the name, as `deleting:<ID>`. */
+  readonly deleting: string | undefined;
 }
 
 /** A bucket and the keys that have access to it. */
 export interface GarageBucket {
   readonly id: string;
+  readonly globalAliases: readonly unknown[];
   readonly keys: readonly GarageKey[];
   readonly quotas: unknown;
+  readonly unfinishedUploads: unknown;
 }
 
 /** ListKeys and ListBuckets have no paging and return at most this many entries. */
@@ -34,12 +38,11 @@ export class GarageApi {
   }
 
   async bucket(globalAlias: string): Promise<GarageBucket> {
-    const info = await this.#get("GetBucketInfo", { globalAlias });
-    return {
-      id: stringMember(info, "id"),
-      keys: list(member(info, "keys")).map((key) => toKey(key, "accessKeyId")),
-      quotas: member(info, "quotas"),
-    };
+    return toBucket(await this.#get("GetBucketInfo", { globalAlias }));
+  }
+
+  async bucketWithId(id: string): Promise<GarageBucket> {
+    return toBucket(await this.#get("GetBucketInfo", { id }));
   }
 
   /** The IDs of some nodes, shortened as Garage prints them. A cluster has no ID of its own. */
@@ -67,8 +70,13 @@ export class GarageApi {
     return toAccessKey(await this.post("CreateKey", {}, { name: `${label} ${encodeRecord(record)}` }));
   }
 
+  /** Also removes the mark of {@link markDeleting}. */
   async setRecord({ id, label }: GarageKey, record: Tags): Promise<void> {
     await this.post("UpdateKey", { id }, { name: `${label} ${encodeRecord(record)}` });
+  }
+
+  async markDeleting({ id, label, record }: GarageKey, bucketId: string): Promise<void> {
+    await this.post("UpdateKey", { id }, { name: `${label} ${encodeRecord(record)} deleting:${bucketId}` });
   }
 
   async accessKey(id: string): Promise<AccessKey> {
@@ -98,11 +106,27 @@ export function labelOf(key: unknown): string {
   return stringMember(key, "name").split(" ", 1).join("");
 }
 
+function toBucket(info: unknown): GarageBucket {
+  // Garage 2.0 also lists the keys that have lost their rights.
+  const keys = list(member(info, "keys")).filter((key) =>
+    members(member(key, "permissions")).some(([, isAllowed]) => isAllowed === true),
+  );
+  return {
+    id: stringMember(info, "id"),
+    globalAliases: list(member(info, "globalAliases")),
+    keys: keys.map((key) => toKey(key, "accessKeyId")),
+    quotas: member(info, "quotas"),
+    unfinishedUploads: member(info, "unfinishedUploads"),
+  };
+}
+
 function toKey(key: unknown, idMember: string): GarageKey {
+  const name = stringMember(key, "name");
   return {
     id: stringMember(key, idMember),
     label: labelOf(key),
-    record: decodeRecord(stringMember(key, "name")),
+    record: decodeRecord(name),
+    deleting: / deleting:([\da-f]{64})$/.exec(name)?.[1],
   };
 }
 

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import type { S3Client } from "@aws-sdk/client-s3";
 import { DriverError } from "../../../common/driver-error";
-import type { AccessKey, BucketStore, CreateIntents } from "../../core/backend";
+import type { AccessKey, BucketStore, CreateIntents, Remnant } from "../../core/backend";
 import { connectStore } from "../../core/store";
 import { rejectionReason, unlessGone } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
 import type { BackendContext } from "../context";
-import type { GarageApi, GarageKey } from "./api";
+import type { GarageApi, GarageBucket, GarageKey } from "./api";
 
 const FULL_ACCESS = { read: true, write: true, owner: true };
 
@@ -68,9 +68,42 @@ export class GarageBuckets implements BucketStore, CreateIntents {
     await this.api.post("AllowBucketKey", {}, { bucketId, accessKeyId, permissions: FULL_ACCESS });
   }
 
+  /**
+   * Garage removes the rights of all keys, then the aliases, then the bucket. It can stop after any of these writes, so
+   * the ownership key first records the bucket's ID.
+   */
   async delete(name: string): Promise<void> {
-    const { id } = await this.api.bucket(name);
-    await this.api.post("DeleteBucket", { id });
+    const bucket = await this.api.bucket(name);
+    await this.api.markDeleting(required(name, ownershipKey(name, bucket)), bucket.id);
+    await this.api.post("DeleteBucket", { id: bucket.id });
+  }
+
+  async remnantsOf(name: string): Promise<Remnant[]> {
+    const remnants: Remnant[] = [];
+    for (const key of await this.#ownKeys(name)) {
+      // No resource owns a released bucket, so it may have been renamed to free its name.
+      if (key.deleting === undefined && key.record[TAG.policy] === "Released") continue;
+      for (const bucket of await this.#bucketsOf(key))
+        remnants.push({ record: key.record, delete: () => this.#finishDelete(name, key, bucket) });
+    }
+    return remnants;
+  }
+
+  async #finishDelete(name: string, key: GarageKey, bucket: GarageBucket): Promise<void> {
+    const { id } = bucket;
+    const kept = (reason: string) =>
+      new DriverError(
+        "failed-precondition",
+        `Garage still has it as bucket ${id}, but ${reason}; delete that bucket in Garage, or keep it and delete only ` +
+          `its ownership key ${key.id}; then delete again`,
+      );
+    const obstacle = obstacleTo(name, key, bucket);
+    if (obstacle !== undefined) throw kept(obstacle);
+    await unlessGone(this.api.post("DeleteBucket", { id })).catch((error: unknown) => {
+      throw error instanceof Error && error.name === "BucketNotEmpty" ? kept("it is not empty") : error;
+    });
+    if ((await unlessGone(this.api.bucketWithId(id))) !== undefined)
+      throw new DriverError("unavailable", `Garage still has it as bucket ${id}; try again`);
   }
 
   async withClient<T>(
@@ -123,10 +156,18 @@ export class GarageBuckets implements BucketStore, CreateIntents {
     return Promise.resolve();
   }
 
+  /** Keeps the key of every bucket that exists, under whichever name. */
   async drop(name: string): Promise<void> {
-    const keys = await this.#ownKeys(name);
-    const attached = await unlessGone(this.#attachedKey(name));
-    await this.api.deleteKeys(keys.filter(({ id }) => id !== attached?.id));
+    for (const key of await this.#ownKeys(name)) {
+      if ((await this.#bucketsOf(key)).length === 0) await this.api.deleteKeys([key]);
+    }
+  }
+
+  /** The existing buckets whose record an ownership key holds. Normally, there is at most one. */
+  async #bucketsOf({ id, deleting }: GarageKey): Promise<GarageBucket[]> {
+    const ids = deleting === undefined ? await unlessGone(this.api.bucketIds(id)) : [deleting];
+    const buckets = await Promise.all((ids ?? []).map((each) => unlessGone(this.api.bucketWithId(each))));
+    return buckets.filter((bucket) => bucket !== undefined);
   }
 
   async #ownKeys(name: string): Promise<GarageKey[]> {
@@ -136,19 +177,37 @@ export class GarageBuckets implements BucketStore, CreateIntents {
   }
 
   async #attachedKey(name: string): Promise<GarageKey | undefined> {
-    return (await this.api.bucket(name)).keys.find((key) => key.label === label(name));
+    return ownershipKey(name, await this.api.bucket(name));
   }
 
   async #requireKey(name: string): Promise<GarageKey> {
-    const key = await this.#attachedKey(name);
-    if (key !== undefined) return key;
-    throw new DriverError(
-      "failed-precondition",
-      `its ownership key "${label(name)}" was removed; manage the bucket in Garage`,
-    );
+    return required(name, await this.#attachedKey(name));
   }
 }
 
 function label(bucket: string): string {
   return `cosi-bucket:${bucket}`;
+}
+
+function ownershipKey(name: string, { keys }: GarageBucket): GarageKey | undefined {
+  return keys.find((key) => key.label === label(name));
+}
+
+function required(name: string, key: GarageKey | undefined): GarageKey {
+  if (key !== undefined) return key;
+  throw new DriverError(
+    "failed-precondition",
+    `its ownership key "${label(name)}" was removed; manage the bucket in Garage`,
+  );
+}
+
+/** Returns undefined only for a bucket that is as an interrupted delete left it. Garage itself rejects one with objects. */
+function obstacleTo(name: string, key: GarageKey, bucket: GarageBucket): string | undefined {
+  const { id, globalAliases, keys, unfinishedUploads } = bucket;
+  // Garage removes an alias only after all rights.
+  if (key.deleting !== id || (globalAliases.length === 0 && keys.length > 0))
+    return "its aliases or keys were changed in Garage";
+  const others = globalAliases.filter((alias) => alias !== name);
+  if (others.length > 0) return `it has the alias ${others.join(", ")}`;
+  return unfinishedUploads === 0 ? undefined : "it has unfinished uploads";
 }

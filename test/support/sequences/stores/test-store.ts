@@ -7,6 +7,7 @@ import { adminClient } from "../../../../tools/local/stores/clients";
 import { garageCall } from "../../../../tools/local/stores/garage";
 import { audience, openSession, type TokenIssuer } from "../../stores/token-issuer";
 import { startWebhook } from "../../stores/webhook";
+import { GarageProxy } from "./garage-proxy";
 import { MinioAccounts, type AdminCall } from "./minio-accounts";
 import { s3Request, type S3Response } from "./s3-request";
 import { forwardTo, StoreProxy } from "./store-proxy";
@@ -59,6 +60,7 @@ export class TestStore {
     private readonly direct: Server,
     readonly proxy: StoreProxy | undefined,
     private readonly issuer: Issuer | undefined,
+    readonly garageProxy?: GarageProxy,
   ) {}
 
   static async start(backend: Backend, startIssuer: () => Promise<TokenIssuer>): Promise<TestStore> {
@@ -71,12 +73,16 @@ export class TestStore {
       backend === "garage"
         ? undefined
         : await StoreProxy.start(forwardTo(direct.endpoint), backend === "minio");
+    const garageProxy = direct.admin && (await GarageProxy.start(direct.admin));
+    const admin = direct.admin &&
+      garageProxy && { admin: { ...direct.admin, endpoint: garageProxy.endpoint } };
     return new TestStore(
       backend,
-      { ...direct, endpoint: proxy?.endpoint ?? direct.endpoint },
+      { ...direct, ...admin, endpoint: proxy?.endpoint ?? direct.endpoint },
       direct,
       proxy,
       issuer,
+      garageProxy,
     );
   }
 
@@ -101,6 +107,9 @@ export class TestStore {
     const { admin, accessKeyId } = this.server;
     if (admin === undefined) return elements(await this.#request("GET", "/"), "Name");
     const buckets = await garageCall<{ id: string; globalAliases: [string] }[]>(admin, "ListBuckets");
+    const nameless = buckets.filter(({ globalAliases }) => globalAliases.at(0) === undefined);
+    if (nameless.length > 0)
+      throw new Error(`Garage has buckets without a name: ${JSON.stringify(nameless)}`);
     for (const { id, globalAliases } of buckets) {
       if (this.#garageIds.get(globalAliases[0]) === id) continue;
       const permissions = { read: true, write: true, owner: true };
