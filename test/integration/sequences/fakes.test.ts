@@ -3,17 +3,14 @@ import { endings, SequenceHarness, type Outcome } from "../../support/sequences/
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { recoverySequences, searchSequences } from "../../support/sequences/fixed-sequences";
-import { generateShortSequence, seedsPerVariant } from "../../support/sequences/generate";
+import { generateShortSequence } from "../../support/sequences/generate";
 import { holderSequences } from "../../support/sequences/holders/fixed-sequences";
 import { operations } from "../../support/sequences/operations";
+import { assertSafe, shortSeeds } from "../../support/sequences/seeds";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText } from "../../support/sequences/shrink";
 
-/** Keys, roles, claims, Pods, adopted Secrets, moves, adopted Secrets with Pods, and accounts that differ from the state. */
-const seeds = [seedsPerVariant, 12, 12, 24, 10, 12, 10, 12].flatMap((length, variant) =>
-  Array.from({ length }, (_, index) => variant * seedsPerVariant + index),
-);
-
+const seeds = shortSeeds.integration;
 const sequences = { ...recoverySequences, ...searchSequences };
 
 describe("sequences with failures and older states, on fake stores", function () {
@@ -35,9 +32,7 @@ describe("sequences with failures and older states, on fake stores", function ()
     it(`keep data, keys and Secrets safe with seed ${seed}`, async () => {
       const outcome = await harness.run(generateShortSequence(seed), executor);
       outcomes.push(outcome);
-      if (outcome.failure === undefined) return;
-      const shrink = `npm run soak -- --part search --engine simulated --seed ${seed} --searches 1`;
-      assert.fail(`${failureText(outcome, "memory")}\nshrink: ${shrink}`);
+      assertSafe(outcome, seed, "short");
     });
   }
 

@@ -5,11 +5,12 @@ import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { generateSequence } from "../../support/sequences/generate";
 import { fixedSequences, recoverySequences } from "../../support/sequences/fixed-sequences";
 import { holderOperations, operations } from "../../support/sequences/operations";
+import { assertSafe, longSeeds } from "../../support/sequences/seeds";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText } from "../../support/sequences/shrink";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
-const seeds = Array.from({ length: 18 }, (_, index) => index);
+const seeds = longSeeds.integration;
 
 describe("generated sequences over two stacks and two stores", function () {
   this.timeout(180_000);
@@ -34,9 +35,7 @@ describe("generated sequences over two stacks and two stores", function () {
     it(`keep data and keys safe with seed ${seed} [DATA-003] [DATA-011] [DATA-012] [DATA-013] [DATA-014] [DATA-015]`, async () => {
       const outcome = await harness.run(generateSequence(seed), executor);
       outcomes.push(outcome);
-      if (outcome.failure === undefined) return;
-      const shrink = `npm run soak -- --part sequences --engine simulated --seed ${seed} --minutes 0`;
-      assert.fail(`${failureText(outcome, "simulated")}\nshrink: ${shrink}`);
+      assertSafe(outcome, seed, "long");
     });
   }
 
