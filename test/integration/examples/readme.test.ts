@@ -16,7 +16,7 @@ describe("the README's first program", function () {
   });
 
   it("creates what its picture shows, with a working key", async () => {
-    const store = await startLocalStore("minio");
+    const store = await startLocalStore("seaweedfs");
     cleanups.unshift(() => store.stop());
     const cluster = await Cluster.start({ controllerManager: false });
     cleanups.unshift(() => cluster.stop());

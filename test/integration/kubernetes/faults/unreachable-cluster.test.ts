@@ -114,7 +114,7 @@ describe("a claim whose cluster was deleted", function () {
   });
 });
 
-describe("a stack on MinIO whose cluster was deleted", function () {
+describe("a stack on a real store whose cluster was deleted", function () {
   this.timeout(120_000);
   const [namespace, deletionPolicy, driver] = ["shop", "Delete", { $resource: "store" }];
   const claim = { namespace, bucketClass: { $resource: "gold" }, bucketName: "logs", protocols: ["S3"] };
@@ -132,35 +132,37 @@ describe("a stack on MinIO whose cluster was deleted", function () {
     },
   ];
 
+  const stops: (() => Promise<void>)[] = [];
+  after(async () => {
+    for (const stop of stops) await stop();
+  });
+
   it("revokes the keys of an AppBucket and a claim, whose owners the store checks", async () => {
-    const [kube, store, executor] = await Promise.all([
-      Cluster.start({ controllerManager: false }),
-      startLocalStore("minio"),
-      simulatedExecutor(),
-    ]);
-    try {
-      await kube.createNamespace(namespace);
-      const empty = await inventory(administratorOf(store));
-      const stack = await executor.createStack("test");
-      const run = async (command: "up" | "destroy", more: Record<string, string>, targets?: string[]) => {
-        const variables = { ...driverEnvironment(store), ...more };
-        const { status, output } = await stack.run({
-          command,
-          program,
-          variables,
-          targets,
-          skipPreview: true,
-        });
-        assert.equal(status, "succeeded", output);
-      };
-      await run("up", kube.variables);
-      const gone = { KUBECONFIG: "/missing/kubeconfig", KUBERNETES_SERVICE_HOST: "" };
-      // The fake of @pulumi/kubernetes has no such switch, so its objects are not targeted.
-      const targets = ["cosi:Bucket::photos", "cosi:BucketAccess::writer"];
-      await confirmed(() => run("destroy", gone, targets));
-      assert.deepEqual(await inventory(administratorOf(store)), { ...empty, buckets: ["logs"] });
-    } finally {
-      await Promise.all([executor.stop(), kube.stop(), store.stop()]);
-    }
+    const store = await startLocalStore("seaweedfs");
+    stops.unshift(() => store.stop());
+    const kube = await Cluster.start({ controllerManager: false });
+    stops.unshift(() => kube.stop());
+    const executor = await simulatedExecutor();
+    stops.unshift(() => executor.stop());
+    await kube.createNamespace(namespace);
+    const empty = await inventory(administratorOf(store));
+    const stack = await executor.createStack("test");
+    const run = async (command: "up" | "destroy", more: Record<string, string>, targets?: string[]) => {
+      const variables = { ...driverEnvironment(store), ...more };
+      const { status, output } = await stack.run({
+        command,
+        program,
+        variables,
+        targets,
+        skipPreview: true,
+      });
+      assert.equal(status, "succeeded", output);
+    };
+    await run("up", kube.variables);
+    const gone = { KUBECONFIG: "/missing/kubeconfig", KUBERNETES_SERVICE_HOST: "" };
+    // The fake of @pulumi/kubernetes has no such switch, so its objects are not targeted.
+    const targets = ["cosi:Bucket::photos", "cosi:BucketAccess::writer"];
+    await confirmed(() => run("destroy", gone, targets));
+    assert.deepEqual(await inventory(administratorOf(store)), { ...empty, buckets: ["logs"] });
   });
 });

@@ -37,10 +37,9 @@ interface Options {
 
 /** A real API server, store and driver with a stand-in controller, and the classes `gold` (Delete), `safe` (Retain) and `keys`. */
 export async function startControllerEnvironment({ storeName = "seaweedfs", operator }: Options = {}) {
-  const [cluster, store] = await Promise.all([
-    Cluster.start({ controllerManager: false }),
-    startLocalStore(storeName),
-  ]);
+  // The store comes first, so that no server is left running if it is unavailable.
+  const store = await startLocalStore(storeName);
+  const cluster = await Cluster.start({ controllerManager: false });
   const { client } = cluster;
   const { kubeconfig } = cluster.plane;
   const [driver] = await Promise.all([
