@@ -42,9 +42,7 @@ const drivers = [
     ids: {
       serves: "[GRPC-098] [GRPC-007]",
       listens: "[GRPC-086]",
-      mode: "[GRPC-093]",
       invalid: "[GRPC-099]",
-      socket: "[GRPC-100]",
       signal: "[GRPC-108]",
       hangUp: "[GRPC-057]",
       files: "[GRPC-103] [GRPC-113]",
@@ -76,9 +74,7 @@ const drivers = [
     ids: {
       serves: "[DEP-075] [DEP-007]",
       listens: "[DEP-071]",
-      mode: "[DEP-075]",
       invalid: "[DEP-076]",
-      socket: "[DEP-076]",
       signal: "[DEP-079]",
       hangUp: "[DEP-051]",
       files: "[DEP-077] [DEP-081]",
@@ -99,6 +95,7 @@ const drivers = [
 
 for (const each of drivers) {
   const { program, command, endpoint, prefix, services, invalid, ids } = each;
+  const testsSharedCode = program === "postgres";
 
   describe(`${command} as a process`, () => {
     let backend: FakeBackend;
@@ -150,17 +147,15 @@ for (const each of drivers) {
       assert.ok(fs.statSync(folders.socket).isSocket());
     });
 
-    it(`listens only on its socket ${ids.listens}`, async () => {
-      const { driver, client } = await start();
+    it(`listens only on its socket, and reports its health there without contacting the backend ${ids.listens}`, async () => {
+      const { driver, client, health } = await start();
+      for (const service of ["", ...services]) assert.equal(await health.check(service), SERVING, service);
+      assert.equal(backend.requests(), 0);
+      await rejectionOf(health.check("example.v1.Other"), status.NOT_FOUND);
       await rejectionOf(client.create("orders"), status.PERMISSION_DENIED);
       const { sockets, listeners } = openHandlesOf(driver.pid);
       assert.ok(sockets > 0);
       assert.deepEqual(listeners, []);
-    });
-
-    it(`creates its socket with mode 0600 under any umask ${ids.mode}`, async () => {
-      await start({}, { through: withUmask("000") });
-      assert.equal(fs.statSync(folders.socket).mode & 0o777, 0o600);
     });
 
     it("uses the configured name, and the configured socket mode under any umask", async () => {
@@ -184,48 +179,7 @@ for (const each of drivers) {
       });
     }
 
-    it(`replaces the socket that a killed driver left ${ids.socket}`, async () => {
-      await (await start()).driver.stop("SIGKILL");
-      assert.ok(fs.statSync(folders.socket).isSocket());
-      await (await start()).client.getInfo();
-    });
-
-    it(`does not replace a socket in use or a file that is not a socket ${ids.socket}`, async () => {
-      const { client } = await start();
-      assert.match(await failToStart({}), new RegExp(`${endpoint}: another process listens`));
-      await client.getInfo();
-
-      const otherSocket = join(folders.socketFolder, "other.sock");
-      const other = createServer().listen(otherSocket);
-      clients.push(other);
-      await once(other, "listening");
-      await failToStart({ [endpoint]: `unix://${otherSocket}` });
-      assert.ok(fs.statSync(otherSocket).isSocket());
-
-      const notes = join(folders.socketFolder, "notes.sock");
-      fs.writeFileSync(notes, "someone's notes");
-      assert.match(await failToStart({ [endpoint]: `unix://${notes}` }), /: .*not a socket/);
-      assert.equal(fs.readFileSync(notes, "utf8"), "someone's notes");
-    });
-
-    it(`does not remove another driver's socket at the same path on exit ${ids.socket} ${ids.signal}`, async () => {
-      const first = await start();
-      first.client.close();
-      fs.unlinkSync(folders.socket);
-      const { health } = await start();
-      assert.deepEqual(await first.driver.stop(), { code: 0, signal: null });
-      assert.deepEqual(fs.readdirSync(folders.socketFolder), ["driver.sock"]);
-      assert.equal(await health.check(""), SERVING);
-    });
-
-    it("reports its health on the same socket, overall and per service, without contacting the backend", async () => {
-      const { health } = await start();
-      for (const service of ["", ...services]) assert.equal(await health.check(service), SERVING, service);
-      assert.equal(backend.requests(), 0);
-      await rejectionOf(health.check("example.v1.Other"), status.NOT_FOUND);
-    });
-
-    for (const signal of ["SIGTERM", "SIGINT"] as const) {
+    for (const signal of testsSharedCode ? (["SIGTERM", "SIGINT"] as const) : (["SIGTERM"] as const)) {
       it(`on ${signal}, reports NOT_SERVING, finishes a call in flight, removes its socket and exits 0 ${ids.signal}`, async () => {
         const { driver, client, health } = await start();
         const seen: string[] = [];
@@ -283,6 +237,48 @@ for (const each of drivers) {
         assert.ok(!driver.stderr.includes(SECRET));
       });
     }
+
+    // Both drivers create their socket with the same code.
+    if (!testsSharedCode) return;
+
+    it("creates its socket with mode 0600 under any umask [GRPC-093] [DEP-075]", async () => {
+      await start({}, { through: withUmask("000") });
+      assert.equal(fs.statSync(folders.socket).mode & 0o777, 0o600);
+    });
+
+    it("replaces the socket that a killed driver left [GRPC-100] [DEP-076]", async () => {
+      await (await start()).driver.stop("SIGKILL");
+      assert.ok(fs.statSync(folders.socket).isSocket());
+      await (await start()).client.getInfo();
+    });
+
+    it("does not replace a socket in use or a file that is not a socket [GRPC-100] [DEP-076]", async () => {
+      const { client } = await start();
+      assert.match(await failToStart({}), new RegExp(`${endpoint}: another process listens`));
+      await client.getInfo();
+
+      const otherSocket = join(folders.socketFolder, "other.sock");
+      const other = createServer().listen(otherSocket);
+      clients.push(other);
+      await once(other, "listening");
+      await failToStart({ [endpoint]: `unix://${otherSocket}` });
+      assert.ok(fs.statSync(otherSocket).isSocket());
+
+      const notes = join(folders.socketFolder, "notes.sock");
+      fs.writeFileSync(notes, "someone's notes");
+      assert.match(await failToStart({ [endpoint]: `unix://${notes}` }), /: .*not a socket/);
+      assert.equal(fs.readFileSync(notes, "utf8"), "someone's notes");
+    });
+
+    it("does not remove another driver's socket at the same path on exit [GRPC-100] [GRPC-108] [DEP-076] [DEP-079]", async () => {
+      const first = await start();
+      first.client.close();
+      fs.unlinkSync(folders.socket);
+      const { health } = await start();
+      assert.deepEqual(await first.driver.stop(), { code: 0, signal: null });
+      assert.deepEqual(fs.readdirSync(folders.socketFolder), ["driver.sock"]);
+      assert.equal(await health.check(""), SERVING);
+    });
   });
 }
 

@@ -38,7 +38,6 @@ describe("Pulumi's host of dynamic providers", () => {
 
   beforeEach(async () => {
     engine = await new FakeEngine().start();
-    host = await ProviderHost.start(engine);
     driver = await alwaysOkDriver().start();
   });
 
@@ -63,15 +62,18 @@ describe("Pulumi's host of dynamic providers", () => {
     ...changes,
   });
 
-  /** A second run: the engine starts a host per run. */
+  /** The engine starts a host per run. */
+  const startRun = async (config = {}, variables = {}, flags: string[] = []): Promise<void> => {
+    host = await ProviderHost.start(engine, variables, flags);
+    await host.configure(config);
+  };
   const nextRun = async (): Promise<void> => {
     await host.kill();
-    host = await ProviderHost.start(engine);
-    await host.configure({});
+    await startRun();
   };
 
   it("runs the full lifecycle of a driver, bucket and access", async () => {
-    await host.configure({ "app:color": "blue" });
+    await startRun({ "app:color": "blue" });
     const settings = { ...quickSettings(driver.endpoint), logicalName: "store", __provider: driverProvider };
     const store = await host.create((await host.check({}, settings)).inputs);
     assert.equal(store.id, "store");
@@ -132,7 +134,7 @@ describe("Pulumi's host of dynamic providers", () => {
   });
 
   it("names the changed inputs in a diff, unless that would hide a change or cause a replacement", async () => {
-    await host.configure({});
+    await startRun();
     const shown = async (given: Properties, edit: Properties) => {
       const program = { ...given, __internal: "{}" };
       const { inputs: stored } = await host.check({}, program);
@@ -160,17 +162,11 @@ describe("Pulumi's host of dynamic providers", () => {
     );
   });
 
-  it("reports failures of a check", async () => {
-    await host.configure({});
-    const { failures } = await host.check({}, bucketInputs({ name: "-x", deletionPolicy: "delete" }));
-    assert.equal(failures.length, 2);
-  });
-
   it("reports an unconfirmed create as a failed resource with its full state [CASE-U16] [CASE-U31]", async () => {
     driver
       .on(paths.create, (_, earlier) => (earlier < 3 ? { code: status.UNKNOWN } : answers.created("b-7")))
       .on(paths.grant, (_, earlier) => (earlier < 3 ? { code: status.UNKNOWN } : answers.granted("u-7")));
-    await host.configure({});
+    await startRun();
     for (const [news, output, id] of [
       [bucketInputs({ parameters: { k: "v" } }), "bucketId", "b-7"],
       [accessInputs({ parameters: { k: "v" } }), "accountId", "u-7"],
@@ -188,9 +184,11 @@ describe("Pulumi's host of dynamic providers", () => {
     }
   });
 
-  it("reports a rejected create as an error without a resource", async () => {
+  it("reports failures of a check, and a rejected create as an error without a resource", async () => {
     driver.on(paths.create, () => ({ code: status.INVALID_ARGUMENT, message: "nope" }));
-    await host.configure({});
+    await startRun();
+    const { failures } = await host.check({}, bucketInputs({ name: "-x", deletionPolicy: "delete" }));
+    assert.equal(failures.length, 2);
     const { inputs } = await host.check({}, bucketInputs());
     const error: unknown = await host.create(inputs).catch((thrown: unknown) => thrown);
     assertCode(error, "DriverCallFailed", /nope.*\nDriverCreateBucket: INVALID_ARGUMENT/);
@@ -201,7 +199,7 @@ describe("Pulumi's host of dynamic providers", () => {
     for (const path of [paths.create, paths.delete, paths.grant, paths.revoke]) {
       driver.on(path, () => ({ code: status.PERMISSION_DENIED, message: "" }));
     }
-    await host.configure({});
+    await startRun();
     const policy = { deletionPolicy: "Delete", name: "fixed" };
     const { inputs } = await host.check({}, bucketInputs(policy));
     const bucket = { ...inputs, bucketId: "b1", bucketInfo: null, drift: null, schemaVersion: 1 };
@@ -277,10 +275,8 @@ describe("Pulumi's host of dynamic providers", () => {
       server.listen(0, "127.0.0.1", resolve);
     });
     const kubeconfig = kubeconfigOf(server);
-    await host.kill();
-    host = await ProviderHost.start(engine, { KUBECONFIG: "/no/such/kubeconfig" });
     try {
-      await host.configure({ "kubernetes:kubeconfig": kubeconfig });
+      await startRun({ "kubernetes:kubeconfig": kubeconfig }, { KUBECONFIG: "/no/such/kubeconfig" });
       const secret = (name: string): Properties => ({
         namespace: "shop",
         name,
@@ -315,7 +311,7 @@ describe("Pulumi's host of dynamic providers", () => {
       server.listen(0, "127.0.0.1", resolve);
     });
     try {
-      await host.configure({ "kubernetes:kubeconfig": kubeconfigOf(server) });
+      await startRun({ "kubernetes:kubeconfig": kubeconfigOf(server) });
       const secret = {
         namespace: "shop",
         data: {},
@@ -337,9 +333,11 @@ describe("Pulumi's host of dynamic providers", () => {
     }
   });
 
-  it("exits with the engine, even if it called no driver", async () => {
-    await host.configure({});
+  it("runs as long as the engine, and exits with it even if it called no driver", async () => {
+    await startRun();
     await host.check({}, bucketInputs());
+    await sleep(1_000);
+    assert.ok(host.isRunning);
     assert.deepEqual(driver.calls, []);
     engine.kill();
     await eventually("the host has ended", () => !host.isRunning);
@@ -349,7 +347,7 @@ describe("Pulumi's host of dynamic providers", () => {
     for (const end of ["the engine stops it", "it is killed", "the engine is killed"] as const) {
       const stub = new StubDriver();
       try {
-        await nextRun();
+        await startRun();
         const waits = { ...driverReference("unused"), endpoint: undefined, connectTimeoutSeconds: 25 };
         const environment = stub.environment({ STUB_CHILD: "1", STUB_STUBBORN: "1" });
         const started = { ...waits, driverName: StubDriver.driverName, command: stub.command, environment };
@@ -369,9 +367,7 @@ describe("Pulumi's host of dynamic providers", () => {
   it("finds the engine's address after logging and tracing flags", async () => {
     const tracer = await new FakeEngine().start();
     try {
-      await host.kill();
-      host = await ProviderHost.start(engine, {}, ["--logtostderr", "-v=3", "--tracing", tracer.address]);
-      await host.configure({});
+      await startRun({}, {}, ["--logtostderr", "-v=3", "--tracing", tracer.address]);
       const { inputs } = await host.check({}, bucketInputs());
       await host.create(inputs);
       assert.ok(host.isRunning);
@@ -384,7 +380,7 @@ describe("Pulumi's host of dynamic providers", () => {
 
   it("shows the cause of the first failed attempt, and stops retrying when the run is cancelled", async () => {
     driver.on(paths.create, () => ({ code: status.UNAVAILABLE, message: "connect ECONNREFUSED" }));
-    await host.configure({});
+    await startRun();
     const patient = { retryBudgetSeconds: 3600, firstRetryDelayMilliseconds: 5000 };
     const { inputs } = await host.check(
       {},
@@ -398,12 +394,5 @@ describe("Pulumi's host of dynamic providers", () => {
     const failed = await failure;
     assert.equal(failed?.id, inputs["name"]);
     assertCode(failed?.reasons.join() ?? "", "DriverCallFailed", /ECONNREFUSED.*The run was cancelled/);
-  });
-
-  it("keeps running while the engine runs", async () => {
-    await host.configure({});
-    await host.check({}, bucketInputs());
-    await sleep(1_000);
-    assert.ok(host.isRunning);
   });
 });

@@ -25,6 +25,14 @@ const number: Readonly<Record<Times, number>> = {
   "for ever": Number.POSITIVE_INFINITY,
 };
 
+/** A fault that outlasts the last attempt is the same as one that lasts for ever. */
+const durations: Readonly<Record<Reaction, readonly Times[]>> = {
+  retry: ["once", "three times", "for ever"],
+  "three attempts": ["once", "for ever"],
+  final: ["for ever"],
+  done: ["for ever"],
+};
+
 /** Section 9 of the requirements, except for {@link exceptions}. */
 const reactions: Readonly<Record<number, Reaction>> = {
   1: "retry",
@@ -139,10 +147,10 @@ describe("a driver that returns an error code", function () {
         const reaction = exceptions[rpc]?.[code] ?? row;
         const unknown = unknownOutcome.includes(code);
 
-        it(`${status[code] ?? text}, before or after the effect, once, three times or for ever: ${reaction} [GRPC-063]`, async () => {
+        it(`${status[code] ?? text}, before or after the effect, ${durations[reaction].join(" or ")}: ${reaction} [GRPC-063]`, async () => {
           useFakeClock();
           for (const stage of stages) {
-            for (const times of Object.keys(number) as Times[]) {
+            for (const times of durations[reaction]) {
               const brief = reaction === "retry" && times === "for ever";
               const where = `${times}, ${stage} the effect`;
               try {

@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { LastLines } from "../../../../provider/driver/process/last-lines";
-import { forEachContract, type ContractUnderTest } from "../../../support/contracts-under-test";
+import {
+  contractsUnderTest,
+  forEachContract,
+  type ContractUnderTest,
+} from "../../../support/contracts-under-test";
 import { FakeEngine, ProviderHost } from "../../../support/provider-host";
 import type { Properties } from "../../../support/lifecycle";
 import { StubDriver } from "../../../support/stub-driver";
@@ -20,8 +24,6 @@ function ofDrivers(contract: ContractUnderTest): void {
   beforeEach(async () => {
     stub = new StubDriver();
     engine = await new FakeEngine().start();
-    host = await ProviderHost.start(engine);
-    await host.configure({});
   });
 
   afterEach(async () => {
@@ -46,7 +48,29 @@ function ofDrivers(contract: ContractUnderTest): void {
     return host.create((await host.check({}, news)).inputs);
   };
 
-  it(`is drained at any volume without being stored or written to the host's output ${ids("[GRPC-115]", "[DEP-082]")}`, async () => {
+  it(`is shown without the credentials that the driver issued ${ids("[GRPC-115]", "[DEP-082]")}`, async () => {
+    const secret = "of-an-account/that+prints";
+    // Inherited, because values in the environment input are always masked.
+    const inherited = { STUB_SECRET: secret, STUB_SAY: `panic with ${secret}`, STUB_DIES: "1000" };
+    host = await ProviderHost.start(engine, inherited);
+    await host.configure({});
+    const account = { logicalName: "photos-rw", bucketName: "b1", bucketId: "b1" };
+    const news = inputs({}, { ...account, __provider: providerOf(providers.access) });
+    const access = await host.create((await host.check({}, news)).inputs);
+    assert.equal(access.outputs["accountId"], "account");
+    await assert.rejects(createBucket({}), (error: unknown) => {
+      assert.match(String(error), /panic with \[secret\] .*exit status 70/);
+      return true;
+    });
+    assert.ok(!`${host.output}${host.errors}`.includes(secret));
+  });
+
+  // The supervisor drains the output, and does not know the contract.
+  if (contract !== contractsUnderTest.cosi) return;
+
+  it("is drained at any volume without being stored or written to the host's output [GRPC-115] [DEP-082]", async () => {
+    host = await ProviderHost.start(engine);
+    await host.configure({});
     await createBucket({});
     const [quiet] = stub.starts();
     await createBucket({ STUB_OUTPUT: "100" });
@@ -61,24 +85,6 @@ function ofDrivers(contract: ContractUnderTest): void {
     assert.ok(!host.output.includes("xxx") && !host.errors.includes("xxx"));
     await createBucket({ STUB_OUTPUT: "100" }, "more");
     assert.equal(stub.starts().length, 2, "host and driver go on");
-  });
-
-  it(`is shown without the credentials that the driver issued ${ids("[GRPC-115]", "[DEP-082]")}`, async () => {
-    const secret = "of-an-account/that+prints";
-    await host.kill();
-    // Inherited, because values in the environment input are always masked.
-    const inherited = { STUB_SECRET: secret, STUB_SAY: `panic with ${secret}`, STUB_DIES: "1000" };
-    host = await ProviderHost.start(engine, inherited);
-    await host.configure({});
-    const account = { logicalName: "photos-rw", bucketName: "b1", bucketId: "b1" };
-    const news = inputs({}, { ...account, __provider: providerOf(providers.access) });
-    const access = await host.create((await host.check({}, news)).inputs);
-    assert.equal(access.outputs["accountId"], "account");
-    await assert.rejects(createBucket({}), (error: unknown) => {
-      assert.match(String(error), /panic with \[secret\] .*exit status 70/);
-      return true;
-    });
-    assert.ok(!`${host.output}${host.errors}`.includes(secret));
   });
 }
 

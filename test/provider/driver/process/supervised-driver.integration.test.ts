@@ -7,7 +7,7 @@ import * as path from "node:path";
 import { promisify } from "node:util";
 import { connectionSettingsOf, type ConnectionSettings } from "../../../../provider/driver/settings";
 import { maximumSocketPathBytes } from "../../../../provider/driver/connect/endpoint";
-import { forEachContract } from "../../../support/contracts-under-test";
+import { contractsUnderTest, forEachContract } from "../../../support/contracts-under-test";
 import { assertCode, errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { eventually, isAlive, StubDriver } from "../../../support/stub-driver";
@@ -39,16 +39,6 @@ forEachContract("a driver that is started for the run", (contract) => {
   const inputs = (n = 0, changes: Partial<ConnectionSettings> = {}): Properties => ({
     driver: { ...settings(changes), driverName: StubDriver.driverName },
     logicalName: `b${n}`,
-  });
-
-  it("is found by name regardless of PATH if the package ships it", async () => {
-    const driver = await ctx.connections.processes.start(["cosi-driver-s3"], {
-      PATH: "/nowhere",
-      AWS_REGION: "",
-    });
-    // It exits immediately because no store is configured.
-    await eventually("the driver has ended", () => driver.exited() !== undefined);
-    assert.match(driver.exited() ?? "", /exit status 78\n.*AWS_REGION/);
   });
 
   it(`is started once per command and environment, and never in a preview ${ids("[GRPC-105]", "[DEP-078]")}`, async () => {
@@ -177,24 +167,6 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.notEqual(endpoints[0], endpoints[1]);
   });
 
-  it(`gets a short path if TMPDIR is long ${ids("[GRPC-097]", "[DEP-073]")}`, async () => {
-    const folder = path.join(os.tmpdir(), "n".repeat(100));
-    fs.mkdirSync(folder, { recursive: true });
-    try {
-      await withEnvironment({ TMPDIR: folder }, () => bucket.create(inputs()));
-      assert.ok(Buffer.byteLength(path.join(stub.socketFolder, "driver.sock")) <= maximumSocketPathBytes);
-    } finally {
-      fs.rmSync(folder, { recursive: true });
-    }
-  });
-
-  it(`gets an absolute path if TMPDIR is relative ${ids("[GRPC-096] [GRPC-097]", "[DEP-072] [DEP-073]")}`, async () => {
-    const TMPDIR = path.relative(process.cwd(), os.tmpdir());
-    assert.ok(!path.isAbsolute(TMPDIR), TMPDIR);
-    await withEnvironment({ TMPDIR }, () => bucket.create(inputs()));
-    assert.equal(path.dirname(stub.socketFolder), os.tmpdir());
-  });
-
   it(`fails immediately with its status and masked last line if it exits before serving ${ids("[GRPC-109]", "[DEP-080]")}`, async () => {
     const environment = stub.environment({ STUB_EXIT: "78", STUB_DSN: "hunter2222" });
     const stubEnvironment = { STUB_SAY: "COSI_STORE is missing, password hunter2222" };
@@ -211,6 +183,37 @@ forEachContract("a driver that is started for the run", (contract) => {
     });
     assert.ok(Date.now() - started < 15_000, "long before the wait for the connection is over");
     await eventually("nothing of it is left", () => !stub.remains());
+  });
+
+  // The remaining behaviour is in the supervisor, which does not know the contract.
+  if (contract !== contractsUnderTest.cosi) return;
+
+  it("is found by name regardless of PATH if the package ships it", async () => {
+    const driver = await ctx.connections.processes.start(["cosi-driver-s3"], {
+      PATH: "/nowhere",
+      AWS_REGION: "",
+    });
+    // It exits immediately because no store is configured.
+    await eventually("the driver has ended", () => driver.exited() !== undefined);
+    assert.match(driver.exited() ?? "", /exit status 78\n.*AWS_REGION/);
+  });
+
+  it("gets a short path if TMPDIR is long [GRPC-097] [DEP-073]", async () => {
+    const folder = path.join(os.tmpdir(), "n".repeat(100));
+    fs.mkdirSync(folder, { recursive: true });
+    try {
+      await withEnvironment({ TMPDIR: folder }, () => bucket.create(inputs()));
+      assert.ok(Buffer.byteLength(path.join(stub.socketFolder, "driver.sock")) <= maximumSocketPathBytes);
+    } finally {
+      fs.rmSync(folder, { recursive: true });
+    }
+  });
+
+  it("gets an absolute path if TMPDIR is relative [GRPC-096] [GRPC-097] [DEP-072] [DEP-073]", async () => {
+    const TMPDIR = path.relative(process.cwd(), os.tmpdir());
+    assert.ok(!path.isAbsolute(TMPDIR), TMPDIR);
+    await withEnvironment({ TMPDIR }, () => bucket.create(inputs()));
+    assert.equal(path.dirname(stub.socketFolder), os.tmpdir());
   });
 
   it("fails with the reason if it cannot be started", async () => {
@@ -255,7 +258,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.equal(outputs["bucketId"], String(stub.starts()[1]?.pid));
   });
 
-  it(`stops if its supervisor is killed, and restarts once for the next call ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
+  it("stops if its supervisor is killed, and restarts once for the next call [GRPC-107] [DEP-078]", async () => {
     const environment = stub.environment({ STUB_CHILD: "1" });
     await bucket.create(inputs(0, { environment }));
     const { parent } = stub.start;
