@@ -45,8 +45,11 @@ export async function assertTypeChecks(project: string): Promise<void> {
   const imports = entries.map((key, index) => `export * as entry${index} from "pulumi-cosi${key.slice(1)}";`);
   fs.writeFileSync(file("entries.ts"), [...imports, fixedValues].join("\n"));
   const compiler = file("node_modules/typescript/bin/tsc");
-  const own = await runProgram(process.execPath, [compiler, "--noEmit"], { cwd: project });
+  // The program must not load the declarations whose errors are ignored below.
+  const own = await runProgram(process.execPath, [compiler, "--listFilesOnly"], { cwd: project });
   assert.equal(own.code, 0, own.text);
+  assert.match(own.text, /\/pulumi-cosi\//);
+  assert.doesNotMatch(own.text, /\/@pulumi\/policy\//);
   // Older templates have `commonjs`, which cannot import JSON.
   for (const module of ["nodenext", "commonjs"]) {
     const config = { compilerOptions: { ...compilerOptions, module }, files: ["index.ts", "entries.ts"] };

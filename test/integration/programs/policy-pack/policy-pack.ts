@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import ts from "typescript";
 import type { CommandResult } from "../../../support/stack";
 
 const repository = path.join(__dirname, "..", "..", "..", "..");
@@ -17,9 +18,10 @@ cosiPolicyPack("storage");
  * published as source, lacks that RPC. The CLI also accepts an executable, so this one does the work of a released
  * host.
  *
+ * @param typeChecked Leaves the source in TypeScript. Pulumi then checks its types in every command, which takes seconds.
  * @returns the argument for `--policy-pack`.
  */
-export function writePolicyPack(folder: string, source: string): string {
+export function writePolicyPack(folder: string, source: string, { typeChecked = false } = {}): string {
   fs.mkdirSync(folder, { recursive: true });
   const write = (name: string, text: string, mode = 0o644): string => {
     const file = path.join(folder, name);
@@ -27,8 +29,14 @@ export function writePolicyPack(folder: string, source: string): string {
     return file;
   };
   write("PulumiPolicy.yaml", "runtime: nodejs\nversion: 1.2.3\n");
-  write("package.json", '{ "version": "1.2.3", "main": "index.ts" }');
-  write("index.ts", source);
+  const main = typeChecked ? "index.ts" : "index.js";
+  write("package.json", JSON.stringify({ version: "1.2.3", main }));
+  write(
+    main,
+    typeChecked
+      ? source
+      : ts.transpile(source, { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 }),
+  );
   const modules = path.join(folder, "node_modules");
   if (!fs.existsSync(modules)) fs.symlinkSync(path.join(repository, "node_modules"), modules);
   const start = [

@@ -55,6 +55,17 @@ new k8s.storage.v1.StorageClass("archive", {
 });
 `;
 
+const appProgram = `
+import * as cosi from "pulumi-cosi";
+const endpoint = "unix:///run/nobody.sock";
+const driver = new cosi.Driver("store", { endpoint });
+const photos = new cosi.AppBucket("photos", { namespace: "shop", driver, deletionPolicy: "Delete" });
+const logs = new cosi.AppBucket("logs", { namespace: "shop", driver });
+new cosi.AppBucketAccess("backup", { namespace: "default", bucket: logs, additionalBuckets: [{ bucket: photos }] });
+const postgres = new cosi.Driver("postgres", { endpoint, contract: "deployment.v1alpha1" });
+new cosi.AppDatabase("orders", { namespace: "default", driver: postgres, deletionPolicy: "Delete" });
+`;
+
 const pack = `import { cosiPolicyPack } from "pulumi-cosi/policy";
 
 cosiPolicyPack("storage", {
@@ -80,7 +91,8 @@ describe("the policy pack, as the CLI runs it", function () {
     stack.run(["preview", "--policy-pack", ...args]);
 
   it("fails the preview of a change that breaks the rules, with advice for each resource", async () => {
-    const result = await preview(write("pack", pack));
+    const folder = path.join(stack.environment.folder, "typescript");
+    const result = await preview(writePolicyPack(folder, pack, { typeChecked: true }));
     assert.notEqual(result.code, 0);
     assert.deepEqual(violationsIn(result), [
       "mandatory cosi-allowed-drivers kubernetes:objectstorage.k8s.io/v1alpha1:BucketAccessClass: keys",
@@ -130,13 +142,18 @@ describe("the policy pack, as the CLI runs it", function () {
     ]);
   });
 
-  it("detects production from a stack tag without configuration", async () => {
-    const plain = write("plain", plainPack);
-    const production = async (): Promise<string[]> =>
-      violationsIn(await preview(plain)).filter((violation) => violation.includes("production"));
-    assert.deepEqual(await production(), []);
+  it("checks AppBuckets and AppDatabases without configuration, and detects production from a stack tag", async () => {
+    stack.write(appProgram);
     await stack.succeed(["stack", "tag", "set", "environment", "production"]);
-    assert.equal((await production()).length, 3);
+    const result = await preview(write("plain", plainPack));
+    assert.deepEqual(violationsIn(result), [
+      "mandatory cosi-credentials-in-named-namespaces pulumi-nodejs:dynamic/cosi/kubernetes:Secret: backup",
+      "mandatory cosi-credentials-in-named-namespaces pulumi-nodejs:dynamic/cosi/kubernetes:Secret: orders",
+      "mandatory cosi-max-buckets-per-access pulumi-nodejs:dynamic/cosi:BucketAccess: backup",
+      "mandatory cosi-no-delete-in-production pulumi-nodejs:dynamic/cosi:Bucket: photos",
+      "mandatory cosi-no-delete-in-production pulumi-nodejs:dynamic/cosi:Deployment: orders",
+    ]);
+    assert.match(result.text, /by tag environment: production/);
   });
 
   it("accepts the same change once it follows the rules", async () => {
