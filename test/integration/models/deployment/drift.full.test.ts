@@ -146,4 +146,24 @@ describe("manual changes to a deployment's objects", function () {
     assert.deepEqual([bound.metadata.uid, bound["status"]], [metadata.uid, status]);
     await stack.destroy();
   });
+
+  it("makes no RPC after manual deletions, reports Terminating objects, and rewrites a Secret [DEP-093] [DEP-096]", async () => {
+    await stack.up();
+    flow.driver.forget();
+    const { client } = flow.cluster;
+    const data = (await client.get(...objects.secret))?.["data"];
+    await client.delete(...objects.secret);
+    const refreshed = await stack.succeed(refresh);
+    assert.match(refreshed, /Secret \S*orders-login: is being deleted/);
+    await stack.up();
+    const again = (await client.get(...objects.secret)) ?? assert.fail("not found");
+    assert.deepEqual(again["data"], data);
+    assert.equal(again.metadata.deletionTimestamp, undefined);
+    await client.delete(...objects.request);
+    assert.match(await stack.succeed(refresh), /DeploymentRequest \S*orders: .*terminating since/);
+    assert.deepEqual(flow.driver.fake.calls, []);
+    await stack.destroy();
+    assert.deepEqual(flow.driver.rpcs(), ["revoke", "delete"]);
+    assert.equal(await client.get(...objects.request), undefined);
+  });
 });

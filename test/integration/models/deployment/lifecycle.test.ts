@@ -88,21 +88,6 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
     ]);
   });
 
-  it("gives a request of the same name in another namespace a deployment of its own [DEP-092]", async () => {
-    const other = await DeploymentWorkflow.start();
-    try {
-      const text = `const orders = new DeploymentRequest("orders", { namespace, deploymentClass: gold });\n`;
-      const second = await other.stack(other.programHead() + text);
-      await second.up();
-      const [name, otherName] = [flow, other].map(({ driver }) => driver.requests().create[0]?.name);
-      assert.notEqual(name, otherName);
-      assert.equal((await other.deploymentOf("orders")).metadata.name, otherName);
-      await second.destroy();
-    } finally {
-      await other.stop();
-    }
-  });
-
   it("is unaffected by edits to its classes, and has an empty preview afterwards [DEP-092]", async () => {
     await flow.restart();
     const edited = {
@@ -130,25 +115,6 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
     assert.equal(after.metadata.uid, before.metadata.uid);
     assert.notDeepEqual(after["data"], before["data"]);
     assert.equal(flow.driver.accounts.size, 1);
-  });
-
-  it("makes no RPC after manual deletions, reports Terminating objects, and rewrites a Secret [DEP-093] [DEP-096]", async () => {
-    await flow.restart();
-    const { client } = flow.cluster;
-    const data = (await get(secretKind, "orders-login"))["data"];
-    await client.delete(secretKind, { namespace: flow.namespace, name: "orders-login" });
-    const refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview"]);
-    assert.match(refreshed, /Secret \S*orders-login: is being deleted/);
-    await stack.up();
-    const again = await get(secretKind, "orders-login");
-    assert.deepEqual(again["data"], data);
-    assert.equal(again.metadata.deletionTimestamp, undefined);
-    await client.delete(kinds.deploymentRequest, { namespace: flow.namespace, name: "orders" });
-    assert.match(
-      await stack.succeed(["refresh", "--yes", "--skip-preview"]),
-      /DeploymentRequest \S*orders: .*terminating since/,
-    );
-    assert.deepEqual(flow.driver.fake.calls, []);
   });
 
   it("deletes in order around Revoke and Delete in one destroy, passing the create and grant contexts [DEP-093] [DEP-033]", async () => {

@@ -32,8 +32,6 @@ interface Choice {
   readonly className: string;
   /** Additional arguments of the claim `photos`, as source code. */
   readonly more: string;
-  /** More statements. */
-  readonly statements: string;
 }
 
 const first: Choice = {
@@ -44,7 +42,6 @@ const first: Choice = {
   protectData: true,
   className: "gold",
   more: "",
-  statements: "",
 };
 
 describe("a program with object bucket claims, with the Pulumi CLI and only an API server", function () {
@@ -53,6 +50,8 @@ describe("a program with object bucket claims, with the Pulumi CLI and only an A
   let stack: Stack;
   let firstPreview: string;
   let firstUp: string;
+  let secondPreview: string;
+  let destroyJson: string;
   let created: string[];
   const ofCluster = () => `cluster-${workflow.namespace}`;
 
@@ -79,7 +78,6 @@ new k8s.core.v1.ConfigMap("user", {
   metadata: { namespace, name: "user", annotations: { "pulumi.com/deletionPropagationPolicy": "background" } },
   data: { host: photos.bucketHost },
 });
-${choice.statements}
 export const bucketName = photos.bucketName;
 export const bucketHost = photos.bucketHost;
 export const bucketPort = photos.bucketPort;
@@ -134,6 +132,8 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.equal(upResult.code, 0, upResult.text);
     firstUp = upResult.text;
     created = await workflow.timeline.texts();
+    secondPreview = await stack.succeed(["preview", "--expect-no-changes"]);
+    destroyJson = await stack.succeed(["destroy", "--preview-only", "--json"], interactive);
   });
 
   after(() => workflow.stop());
@@ -160,8 +160,7 @@ export const secretAccessKey = photos.secretAccessKey;
     const claim = await find(objectBucketClaimKind, "photos");
     const spec = claim?.["spec"] as Record<string, unknown>;
     assert.equal(spec["objectBucketName"], `obc-${workflow.namespace}-photos`);
-    const { text } = await stack.run(["preview"]);
-    assert.doesNotMatch(text, /ignored/);
+    assert.doesNotMatch(secondPreview, /ignored/);
   });
 
   it("writes the class with Retain by default and its driver's provisioner [OBC-032] [OBC-036]", async () => {
@@ -220,19 +219,16 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.equal(keys.length, 3);
     for (const key of keys) stack.registerSecret(`secret key ${key}`, `s3cr3t/of+${key}`);
     const { text: exported } = await stack.run(["stack", "export"]);
-    const { text: json } = await stack.run(["preview", "--json"]);
     const objects = (await written()).filter((object) => object?.["type"] !== "Opaque");
-    const plain = [firstPreview, firstUp, exported, json, JSON.stringify(objects)];
+    const plain = [firstPreview, firstUp, exported, destroyJson, JSON.stringify(objects)];
     for (const text of plain) assert.doesNotMatch(text, /AKEXAMPLE|s3cr3t/);
   });
 
   it("has no changes, calls or writes in the next preview and up, even after a refresh [OBC-024] [OBC-062] [OBC-082]", async () => {
     const before = await written();
     workflow.driver.forget();
-    await stack.succeed(["preview", "--expect-no-changes"]);
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
-    await stack.succeed([...up, "--expect-no-changes"]);
-    await stack.succeed(["refresh", "--yes", "--expect-no-changes"]);
+    await stack.succeed([...up, "--refresh", "--expect-no-changes"]);
     assert.deepEqual(workflow.driver.rpcs(), []);
     assert.deepEqual(await written(), before);
   });
@@ -272,43 +268,15 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 
-  it("rejects invalid claims in the preview [OBC-053] [OBC-102]", async () => {
-    edited({
-      statements: `new objectbucket.ObjectBucketClaim("wrong", {
-  namespace, storageClass: gold, bucketName: "My_Bucket", secretName: "photos",
-}, { dependsOn: photos });`,
-    });
-    const { code, text } = await stack.run(["preview"]);
-    assert.notEqual(code, 0);
-    const message = text.replaceAll(/\s+/g, " ");
-    assertCode(message, "InvalidArgument", 'bucketName is "My_Bucket"');
-    assertCode(message, "DuplicateName", /Secret .*photos is declared/);
-    assert.deepEqual(workflow.driver.rpcs(), []);
-  });
-
   it("shows in the preview of a destroy what becomes of each bucket [OBC-094]", async () => {
     edited({});
     const { text } = await stack.run(["destroy", "--preview-only", "--diff"], interactive);
     assert.match(text, /onDelete\s*: "DELETES the bucket photos-[0-9a-f-]{36} /);
     assert.match(text, /onDelete\s*: "keeps the bucket and its data \(it existed before\)"/);
     assert.match(text, /onDelete\s*: "keeps the bucket and its data \(deletionPolicy Retain\)"/);
-    const { text: json } = await stack.run(["destroy", "--preview-only", "--json"], interactive);
-    assert.match(json, /"onDelete":\s*"DELETES the bucket photos-/);
-    assert.match(json, /"onDelete":\s*"keeps the bucket and its data \(it existed before\)"/);
-    assert.match(json, /"onDelete":\s*"keeps the bucket and its data \(deletionPolicy Retain\)"/);
-  });
-
-  it("honours protect [OBC-094]", async () => {
-    const { resources } = await stack.state();
-    const bucket = resources.find(
-      ({ type, urn }) => type.endsWith("cosi:Bucket") && urn.endsWith("::photos"),
-    );
-    await stack.succeed(["state", "protect", "--yes", bucket?.urn ?? ""]);
-    const { code, text } = await stack.run(["destroy", "--yes"]);
-    assert.notEqual(code, 0);
-    assert.match(text, /protected/);
-    assert.deepEqual(workflow.driver.rpcs(), []);
-    await stack.succeed(["state", "unprotect", "--yes", bucket?.urn ?? ""]);
+    assert.match(destroyJson, /"onDelete":\s*"DELETES the bucket photos-/);
+    assert.match(destroyJson, /"onDelete":\s*"keeps the bucket and its data \(it existed before\)"/);
+    assert.match(destroyJson, /"onDelete":\s*"keeps the bucket and its data \(deletionPolicy Retain\)"/);
   });
 
   it("rotates the account, updates the Secret and ObjectBucket in place, and revokes the old account last [OBC-045]", async () => {

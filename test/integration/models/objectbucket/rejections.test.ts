@@ -171,6 +171,11 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
     for (const [title, inputs, expected] of [
       ["neither name [OBC-021]", { generateBucketName: null }, /generateBucketName or bucketName/],
       ["both names [OBC-022]", { bucketName: "exact" }, /bucketName "exact" .*generateBucketName "wrong"/],
+      [
+        "an invalid name [OBC-053]",
+        { bucketName: "My_Bucket", generateBucketName: null },
+        /bucketName is "My_Bucket"/,
+      ],
       ["no text in additionalConfig [OBC-024]", { additionalConfig: { maxObjects: 10 } }, /"maxObjects"/],
       [
         "a key that overrides the class [OBC-006]",
