@@ -1,83 +1,13 @@
 import assert from "node:assert/strict";
-import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
-import { namespaceKind, podKind, secretKind } from "../../../../provider/kubernetes/object";
-import { withoutNodes } from "../../../../tools/demo/without-nodes";
-import { startLocalStore } from "../../../../tools/local/store";
-import { driverEnvironment, type LocalStore } from "../../../../tools/local/store-access";
-import { administratorOf } from "../../../../tools/local/stores/administrator";
-import { Cluster } from "../../../support/kubernetes/cluster";
-import { quickProgram } from "../../../support/programs/program";
-import { Stack } from "../../../support/stack";
-import { assertDenied, assertWorks, inventory } from "../../../support/stores/probes";
-
-const deploymentKind = { apiVersion: "apps/v1", kind: "Deployment", plural: "deployments" };
-
-/** @param replicas A negative number makes the rollout fail. */
-const program = (declaration: string, replicas = 1) => `${withoutNodes}
-import * as k8s from "@pulumi/kubernetes";
-import * as cosi from "pulumi-cosi";
-const [driver, namespace] = [new cosi.Driver("store", { command: ["cosi-driver-s3"] }), "shop"];
-${declaration}
-new k8s.apps.v1.Deployment("web", {
-  metadata: { namespace, name: "web" },
-  spec: {
-    replicas: ${replicas},
-    selector: { matchLabels: { app: "web" } },
-    template: {
-      metadata: { labels: { app: "web" }, annotations },
-      spec: { containers: [{ name: "web", image: "web", envFrom }] },
-    },
-  },
-});
-`;
-
-const appBucket = (args: string) =>
-  `const { endpoint, region, envFrom, podAnnotations: annotations } = new cosi.AppBucket("photos", { namespace, driver, ${args} });`;
+import { podKind } from "../../../../provider/kubernetes/object";
+import { appBucket, program, upFails, useDeploymentStacks } from "../../../support/apps/deployment-stacks";
+import type { Stack } from "../../../support/stack";
+import { assertDenied, assertWorks } from "../../../support/stores/probes";
 
 describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function () {
   this.timeout(600_000);
-  const cleanup: (() => unknown)[] = [];
-  let cluster: Cluster;
-  let store: LocalStore;
-
-  before(async () => {
-    store = await startLocalStore("seaweedfs");
-    cleanup.unshift(() => store.stop());
-    cluster = await Cluster.start({ controllerManager: false });
-    cleanup.unshift(() => cluster.stop());
-    await cluster.client.create(namespaceKind, { metadata: { name: "shop" } });
-  });
-  after(async () => {
-    for (const stop of cleanup) await stop();
-  });
-
-  async function createStack(): Promise<Stack> {
-    const variables = { ...cluster.variables, ...driverEnvironment(store), ...quickProgram };
-    const stack = await Stack.create(
-      { source: "" },
-      { ...variables, PULUMI_SKIP_CHECKPOINTS: "true", PULUMI_EXPERIMENTAL: "true" },
-    );
-    cleanup.unshift(() => stack.remove());
-    return stack;
-  }
-
-  async function observe() {
-    const data = decoded(secretFormat, await cluster.get(secretKind, "photos", "shop"));
-    const read = (variable: string) => data[variable] ?? assert.fail(`the Secret has no ${variable}`);
-    const { metadata, spec } = await cluster.get(deploymentKind, "web", "shop");
-    const key = {
-      bucket: read("BUCKET_NAME"),
-      endpoint: read("AWS_ENDPOINT_URL_S3"),
-      region: read("AWS_REGION"),
-      accessKeyId: read("AWS_ACCESS_KEY_ID"),
-      secretAccessKey: read("AWS_SECRET_ACCESS_KEY"),
-    };
-    return { key, uid: metadata.uid, template: fieldAt(spec, "template") };
-  }
-
-  const upFails = (stack: Stack) => stack.fail(["up", "--yes", "--skip-preview"]);
-  const contents = () => inventory(administratorOf(store));
+  const { createStack, observe, contents, cluster } = useDeploymentStacks();
 
   describe("of an AppBucket", () => {
     const deleting = 'deletionPolicy: "Delete", protectData: false';
@@ -86,7 +16,6 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
     let running: Awaited<ReturnType<typeof observe>>;
 
     before(async () => {
-      await administratorOf(store).createBucket("taken");
       stack = await createStack();
       stack.write(program(appBucket(original)));
       await stack.up();
@@ -101,40 +30,6 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
       await assertDenied({ ...running.key, bucket: now.key.bucket });
       running = now;
     }
-
-    for (const [title, args, error] of [
-      ["the new bucket's name is taken", `${deleting}, bucketName: "taken"`, /BucketAlreadyExists/],
-      [
-        "a parameter of the key is mistyped",
-        `${original}, accessParameters: { acessMode: "ro" }`,
-        /acessMode/,
-      ],
-    ] as const) {
-      it(`changes nothing if ${title}`, async () => {
-        const before = await contents();
-        stack.write(program(appBucket(args)));
-        assert.match(await upFails(stack), error);
-        assert.deepEqual([await observe(), await contents()], [running, before]);
-        await assertWorks(running.key);
-      });
-    }
-
-    it("rejects a --replace that would reissue the key of a running Pod", async () => {
-      const app = { name: "job", image: "job" };
-      const { metadata } = await cluster.client.create(podKind, {
-        metadata: { namespace: "shop", name: "job" },
-        spec: { containers: [{ ...app, envFrom: [{ secretRef: { name: "photos" } }] }] },
-      });
-      const state = { running: { startedAt: fieldAt(metadata, "creationTimestamp") } };
-      const containerStatuses = [{ ...app, imageID: "", ready: true, restartCount: 0, state }];
-      await cluster.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses });
-      stack.write(program(appBucket(original)));
-      const output = await stack
-        .fail(["up", "--yes", "--skip-preview", "--replace", "**:BucketAccess::photos"])
-        .finally(() => cluster.client.delete(podKind, metadata));
-      assert.match(output, /OldKeyHeld.*Pod shop\/job.*rotation\.trigger/);
-      await assertWorks(running.key);
-    });
 
     it("keeps the running key through a failed rollout of new rights and a failed revert", async () => {
       const { users } = await contents();
@@ -205,7 +100,7 @@ new cosi.AppBucket("ledger", { namespace: "shop", driver, accessMode: "${accessM
     await stack.up();
     const { users } = await contents();
     const app = { name: "app", image: "app" };
-    const { metadata } = await cluster.client.create(podKind, {
+    const { metadata } = await cluster().client.create(podKind, {
       metadata: {
         namespace: "shop",
         name: "ledger",
@@ -216,7 +111,7 @@ new cosi.AppBucket("ledger", { namespace: "shop", driver, accessMode: "${accessM
     });
     const state = { running: { startedAt: fieldAt(metadata, "creationTimestamp") } };
     const containerStatuses = [{ ...app, imageID: "", ready: true, restartCount: 0, state }];
-    await cluster.client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses });
+    await cluster().client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses });
     const addedUsers = async () => (await contents()).users.length - users.length;
 
     declare("ro");
@@ -224,7 +119,7 @@ new cosi.AppBucket("ledger", { namespace: "shop", driver, accessMode: "${accessM
     assert.match(await stack.fail(up), /OldKeyHeld.*Rollout shop\/ledger/);
     assert.match(await stack.succeed([...up, "--refresh"]), /OldKeyValid.*Rollout shop\/ledger/);
     assert.equal(await addedUsers(), 1);
-    await cluster.client.delete(podKind, metadata);
+    await cluster().client.delete(podKind, metadata);
     await stack.succeed(["preview", "--save-plan", "plan.json"]);
     assert.match(
       await stack.succeed([...up, "--plan", "plan.json"]),

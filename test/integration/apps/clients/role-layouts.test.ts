@@ -76,11 +76,18 @@ describe("the layouts of an access without a key, with real clients", function (
     return (await promisify(execFile)(program, args, { env })).stdout;
   }
 
-  it("let the AWS SDK assume the role with only the config file", async () => {
+  function downloadWithSdk(env: object): Promise<string> {
     const download = `new (require(process.argv[1]).S3)().getObject({ Bucket: "photos", Key: "a" })
       .then(({ Body }) => Body.pipe(process.stdout))`;
-    const args = ["-e", download, require.resolve("@aws-sdk/client-s3")];
-    assert.equal(await run(process.execPath, args, { AWS_CONFIG_FILE: join(mount, "cloud") }), "hello");
+    return run(process.execPath, ["-e", download, require.resolve("@aws-sdk/client-s3")], env);
+  }
+
+  it("let the AWS SDK assume the role with only the config file", async () => {
+    assert.equal(await downloadWithSdk({ AWS_CONFIG_FILE: join(mount, "cloud") }), "hello");
+  });
+
+  it("let the AWS SDK assume the role with only the variables", async () => {
+    assert.equal(await downloadWithSdk(variables), "hello");
   });
 
   it("let rclone assume the role with its file and the variables", async function () {
