@@ -63,7 +63,7 @@ describe("the tests that a change affects", function () {
     [
       "a data file",
       "test/support/faults/writes/deployment-static.txt",
-      "integration/kubernetes/faults/api-faults",
+      "integration/kubernetes/faults/api-faults.full",
       "provider/resources/deletion-failures",
     ],
     ["a page", "docs/graph.md", "docs/pages", "tools/setup/lock"],
