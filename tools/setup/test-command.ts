@@ -1,6 +1,6 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { parseArgs } from "node:util";
 
 import { testFiles, tierOf, type Tier } from "../../test/tiers";
@@ -51,8 +51,8 @@ const COVERAGE =
 /**
  * Runs a tier, or a shard of it.
  *
- * @param args - `--shard I/N`, `--resume`, `--list` and `--verbose`. Or test files and mocha options, which run without the static
- * checks and print every test.
+ * @param args - `--shard I/N`, `--resume`, `--list` and `--verbose`. Or test files, folders and mocha options, which
+ * run without the static checks and print every test.
  */
 export async function runTier(root: string, tier: Tier, args: readonly string[]): Promise<Outcome> {
   const named = args.filter((arg) => arg !== "--verbose");
@@ -174,7 +174,9 @@ async function runInParallel(steps: Steps): Promise<Outcome> {
 }
 
 async function runNamed(root: string, files: readonly string[]): Promise<Outcome> {
-  const { build, variables } = await prepareTools(files.map((file) => tierOf(relative(root, file))));
+  const paths = files.map((file) => relative(root, file));
+  const inFolders = testFiles("test:full").filter((file) => paths.includes(dirname(file)));
+  const { build, variables } = await prepareTools([...paths, ...inFolders].map(tierOf));
   await build?.();
   const outcome = await runMocha(root, { title: "tests (mocha)", files, variables });
   const { passed, failed, missing = [] } = outcome;
