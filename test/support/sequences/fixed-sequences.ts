@@ -1,4 +1,4 @@
-/** Sequences that the few seeds of `npm test` may not reach. Most of them once violated an invariant. */
+/** Sequences that the few seeds of the tests may not reach. Most of them once violated an invariant. */
 export const fixedSequences: Readonly<Record<string, string>> = {
   "another stack took the name of a deleted bucket": `minio minio
     staging add slot=a bucket=logs delete=emptying; staging up; staging admin-delete slot=a

@@ -2,7 +2,7 @@ import { objectStorage } from "../../../support/recovery/kills/objectstorage-v1a
 import { pointsOf } from "../../../support/recovery/kills/point";
 import { assertNothingLeft, defineKillTests } from "../../../support/recovery/kills/kill-scenarios";
 
-// The kill points that `npm test` runs. The other files of this folder have the full matrix of each model.
+// The kill points that `.ci/run` runs. The other files of this folder have the matrix of each model.
 describe("a command that is killed and run again", function () {
   this.timeout(600_000);
   const scenarios = defineKillTests(objectStorage, [

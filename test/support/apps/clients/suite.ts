@@ -20,7 +20,7 @@ const prefix = "team-a/";
 
 type Secret = Record<string, string>;
 
-/** Whether `npm test` runs the client. */
+/** Whether `test:integration` runs the client. */
 export function isBasic({ name }: Application): boolean {
   return name === "restic" || name === "boto3";
 }
