@@ -19,9 +19,10 @@ export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   for (let attempt = 0; attempt < ATTEMPTS && ports.length < count; attempt += 1) {
     const port = randomInt(LOWEST, HIGHEST);
-    if (given.has(port) || !(await isFree(port))) continue;
+    if (given.has(port)) continue;
+    // Reserved before the check, during which a concurrent caller could draw the same port.
     given.add(port);
-    ports.push(port);
+    if (await isFree(port)) ports.push(port);
   }
   if (ports.length < count) {
     throw new Error(

@@ -6,9 +6,10 @@ import { freePorts, withFreePorts } from "../../../tools/local/free-ports";
 
 describe("free ports", () => {
   it("are unique across concurrent callers and can be bound", async () => {
-    const lists = await Promise.all([freePorts(10), freePorts(10), freePorts(10)]);
-    assert.equal(new Set(lists.flat()).size, 30);
-    const server = createServer().listen(lists[0][0], "127.0.0.1");
+    const lists = await Promise.all(Array.from({ length: 200 }, () => freePorts(5)));
+    const ports = lists.flat();
+    assert.equal(new Set(ports).size, 1000);
+    const server = createServer().listen(ports[0], "127.0.0.1");
     await once(server, "listening");
     server.close();
   });
