@@ -14,7 +14,7 @@ describe("the PostgreSQL driver in a restricted environment", function () {
   this.timeout(180_000);
 
   it("runs on a read-only root, in namespaces shared only with its server [DEP-084] [DEP-077]", async function () {
-    skipUnlessPermitted(this, OWN_NAMESPACES, "ip link set lo up && mount -o remount,ro,bind /");
+    skipUnlessPermitted(this, OWN_NAMESPACES);
     const access = { host: "127.0.0.1", port: 5432, user: "postgres", password: "secret-of-admin" };
     const own = await createRunFolder("postgres");
     const { command, args, identity } = await prepareCluster(own.path, access);

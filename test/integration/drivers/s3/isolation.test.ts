@@ -10,7 +10,7 @@ describe("the S3 driver in a restricted environment", function () {
   this.timeout(180_000);
 
   it("runs on a read-only root, in namespaces shared only with its store [GRPC-120] [GRPC-103]", async function () {
-    skipUnlessPermitted(this, OWN_NAMESPACES, "ip link set lo up && mount -o remount,ro,bind /");
+    skipUnlessPermitted(this, OWN_NAMESPACES);
     const { path: weed } = await provideTool("weed");
     const folders = makeFolders();
     const { driver, client } = await startDriver(folders.socket, {
