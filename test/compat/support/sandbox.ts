@@ -65,14 +65,13 @@ export class Sandbox {
     shared?: SharedCluster,
   ): Promise<Sandbox> {
     const hasRoles = program.includes("env.TOKEN_ISSUER");
-    const starting = shared?.(hasRoles) ?? Cluster.start(hasRoles);
-    const [cluster, store, databases] = await Promise.all([
-      starting,
-      hasRoles
-        ? starting.then(({ issuer }) => ObjectStore.start(storeName, issuer))
-        : ObjectStore.start(storeName),
-      DatabaseServer.start(),
-    ]);
+    const cluster = await (shared?.(hasRoles) ?? Cluster.start(hasRoles));
+    // A machine may lack the store. The tests then skip, and must leave no server running.
+    const store = await ObjectStore.start(storeName, cluster.issuer).catch(async (error: unknown) => {
+      if (shared === undefined) await cluster.stop();
+      throw error;
+    });
+    const databases = await DatabaseServer.start();
     const kubelet = program.includes("service: {")
       ? await startServices(cluster, store, databases)
       : undefined;
