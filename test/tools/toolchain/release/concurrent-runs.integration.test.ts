@@ -14,7 +14,10 @@ describe("runs that download the same release", () => {
   const folder = temporaryFolder();
   const server = runningServer();
   const cache = () => join(folder(), "cache");
-  const start = (): Fixture => startFixture("release-fetcher.ts", [cache(), `${server().url}/fake/v1.2.3`]);
+  // The user's own mirror does not have the fake release.
+  const direct = { PULUMI_COSI_TOOLS_MIRROR: undefined, PULUMI_COSI_TOOLS_OFFLINE: undefined };
+  const start = (): Fixture =>
+    startFixture("release-fetcher.ts", [cache(), `${server().url}/fake/v1.2.3`], direct);
   const pathOf = async (fixture: Fixture): Promise<string | undefined> => {
     const answer: unknown = JSON.parse((await fixture.ended).output.at(-1) ?? "{}");
     return typeof answer === "object" && answer !== null && "path" in answer
