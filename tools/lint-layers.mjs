@@ -71,6 +71,8 @@ function allowedImports(file, typeOnly) {
   if (!layers.includes(layer)) return [];
   if (pure.includes(file.replace(/\.ts$/, ""))) return [...provider("util"), ...pure];
   const lower = [...provider(...layers.slice(0, layers.indexOf(layer))), ...pure];
+  // The reader of the exported state decodes it. The decoder's module imports only from `util` and its own helpers.
+  if (file === "provider/run/stack-state.ts") lower.push("provider/pulumi/state-properties");
   const isModel = layer === "models" && rest.length > 0;
   return [...lower, ...(isModel ? [`provider/models/${model}`, ...sharedModelCode] : provider(layer))];
 }

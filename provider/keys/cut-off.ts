@@ -1,16 +1,18 @@
-// Warns in the preview that a `trigger` cuts workloads off. A preview cannot see Pods, so this goes by the stack's state.
-import { fieldAt, stringAt } from "../kubernetes/fields";
+// A new `rotation.trigger` revokes the old key even if Pods still use it. This file warns of that in the preview. A
+// preview does not contact the cluster, so the warning rests on the workloads in the stack's state.
 import { checksumAnnotation } from "../kubernetes/names";
 import { describe, secretKind } from "../kubernetes/object";
 import type { AccessRecord, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { secretEntryIn } from "../run/stack-state";
+import type { ExportedState } from "../run/stack-state";
 import { withCode } from "../util/errors";
 import { isTriggered, type RotationSchedule } from "./waiting-key";
 
-const workloadType = /^kubernetes:.*:(Deployment|StatefulSet|DaemonSet|Job|Release)$/;
-
-/** Call after a `diff`. @param rotation The program's. */
+/**
+ * Call after the `diff` of an access, which records the account that the update replaces.
+ *
+ * @param rotation The rotation settings in the program.
+ */
 export async function warnOfCutOff(
   ctx: RunContext,
   { secret, replaced }: AccessRecord,
@@ -18,9 +20,10 @@ export async function warnOfCutOff(
 ): Promise<void> {
   if (secret === undefined || replaced === undefined || replaced.adopted) return;
   if (secret.restartWorkloads === true || !isTriggered(replaced.account.rotation, rotation)) return;
-  // With these, the program has chosen what happens to the Pods.
+  // A program that sets `whenInUse` or an overlap has already chosen what happens to Pods with the old key.
   if (rotation?.whenInUse !== undefined || (rotation?.overlapHours ?? 0) !== 0) return;
-  if (rollsOutAll((await ctx.state.resources()) ?? [], secret)) return;
+  const state = await ctx.state.read();
+  if (state !== undefined && rollsOutAll(state, secret)) return;
   const text =
     `Workloads that use ${describe(secretKind, secret)} without its podAnnotations will lose access, unless they ` +
     "restart or reload it within two minutes, because a new rotation.trigger also revokes a key that is in use. To " +
@@ -28,16 +31,13 @@ export async function warnOfCutOff(
   ctx.log.warn("access", replaced.account.label, withCode("RestartNeeded", text));
 }
 
-/** True if the stack has workloads that name the Secret, and all have its checksum. */
-function rollsOutAll(entries: readonly unknown[], secret: WorkloadSecret): boolean {
-  const own = secretEntryIn(entries, secret);
-  const marks = [checksumAnnotation(secret.name), stringAt(own, "outputs", "__checksum")].filter(Boolean);
-  const workloads = entries
-    .filter((entry) => workloadType.test(stringAt(entry, "type") ?? ""))
-    .map((entry) => JSON.stringify(fieldAt(entry, "inputs") ?? {}))
-    .filter((inputs) => inputs.includes(JSON.stringify(secret.name)));
-  return (
-    workloads.length > 0 &&
-    workloads.every((inputs) => marks.some((mark) => inputs.includes(JSON.stringify(mark))))
-  );
+/**
+ * True if the stack has workloads that name the Secret, and all of them have its `podAnnotations`. The new key changes
+ * the checksum in those annotations, so Kubernetes replaces the Pods before the old key is revoked.
+ */
+function rollsOutAll(state: ExportedState, secret: WorkloadSecret): boolean {
+  const checksum = state.surroundingsOfSecret(secret)?.checksum;
+  const marks = [checksumAnnotation(secret.name), ...(checksum ? [checksum] : [])];
+  const workloads = state.workloadsMentioning(secret.name);
+  return workloads.length > 0 && workloads.every(({ mentions }) => marks.some(mentions));
 }

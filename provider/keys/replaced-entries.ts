@@ -1,9 +1,10 @@
 /*
- * Tells a retry how far the update that replaced an access has come. The delete of the old entry is that update's last
- * step. It cannot change the new entry, and Pulumi shows the old one to no earlier call of the retry.
+ * Tells a retry whether the update that replaced an access has finished. The last step of that update is the delete of
+ * the old state entry. If the delete fails, it cannot record the failure in the new entry, and the retry's `check` and
+ * `diff` receive only the new entry. So the new entry stores the names of the entries that it replaces, and the next
+ * `check` looks for those names in the exported state.
  */
 import type * as pulumi from "@pulumi/pulumi";
-import { fieldAt, stringAt } from "../kubernetes/fields";
 import { leftBehindAnnotation } from "../kubernetes/names";
 import { secretKind } from "../kubernetes/object";
 import type { RunContext } from "../run/context";
@@ -12,11 +13,14 @@ import { CosiError } from "../util/errors";
 import type { GatheredFacts, OldKey } from "./facts";
 
 export interface ReplacingInputs {
-  /** The names of the entries that this one has replaced, until a `check` finds them deleted. It causes no update. */
+  /**
+   * The names of the state entries that this entry has replaced, until a `check` finds them deleted. `diff` ignores this
+   * input, so changing it causes no update.
+   */
   __replaces?: readonly string[];
 }
 
-/** Completes the result of a `check`. It reads the state only in the run after a replacement. */
+/** Adds `__replaces` to the result of a `check`. This exports the state only in the run that follows a replacement. */
 export async function withReplacedEntries<Inputs extends ReplacingInputs>(
   ctx: RunContext,
   history: History<Inputs, unknown>,
@@ -38,33 +42,32 @@ async function replacedEntries(
   }
   const names = history.stored?.__replaces;
   if (names === undefined) return {};
-  const entries = await ctx.state.resources();
-  const pending = names.filter((name) => entries?.some((entry) => isPendingDelete(entry, name)) ?? true);
+  const state = await ctx.state.read();
+  const pending = names.filter((name) => state?.awaitsDelete(name) ?? true);
   if (pending.length === 0) return {};
-  record.expect({ earlierUpdate: entries === undefined ? "unknown" : "unfinished" });
+  record.expect({ earlierUpdate: state === undefined ? "unknown" : "unfinished" });
   return { __replaces: pending };
 }
 
-function isPendingDelete(entry: unknown, name: string): boolean {
-  const entryName = stringAt(entry, "outputs", "objectName") ?? stringAt(entry, "id");
-  return fieldAt(entry, "delete") === true && entryName === name;
-}
-
 /**
- * Records on the Secret that Pods have not followed it to the new key, so that the retry and the next rotation expect no
- * rollout from `podAnnotations` or `restartWorkloads`. If that fails, the retry fails like this run, and tries again.
+ * Call when the delete of a replaced access finds Pods with the old key. If `podAnnotations` or `restartWorkloads` should
+ * have restarted those Pods, this records on the Secret that they stayed. The retry and the next rotation then expect no
+ * rollout, and list the old key as a waiting key instead of failing again.
+ *
+ * A failure to write the annotation is ignored: the retry then fails like this run, and tries the write again.
  */
 export async function markLeftBehind(ctx: RunContext, old: OldKey, facts: GatheredFacts): Promise<void> {
   const { method, account, successor } = old;
   const { secret, holders, expectedToMove = [] } = facts;
   const staying = method === "delete" && typeof holders === "object" ? holders.staying : [];
   if (!staying.some((pod) => expectedToMove.includes(pod))) return;
-  const isControllers = (account.driver ?? account.record.secret ?? secret?.ownerUid) === undefined;
-  if (secret === undefined || successor === undefined || isControllers) return;
+  const isControllersSecret = (account.driver ?? account.record.secret ?? secret?.ownerUid) === undefined;
+  if (secret === undefined || successor === undefined || isControllersSecret) return;
   const patch = { metadata: { annotations: { [leftBehindAnnotation]: successor.name } } };
   try {
     const client = await ctx.clusters.connect(secret.kubernetes ?? {});
-    // A write by the manager of the data would advance the time that separates the old Pods from the new ones.
+    // `managedFields` dates the last write of each field manager, and the date of the data tells the Pods with the old
+    // key from those with the new one. A separate manager keeps this write from advancing that date.
     await client.patch(secretKind, secret, patch, { fieldManager: "pulumi-cosi-notes" });
   } catch (error) {
     if (!(error instanceof CosiError)) throw error;

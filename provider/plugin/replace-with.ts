@@ -1,4 +1,3 @@
-import { fieldAt, stringAt } from "../kubernetes/fields";
 import type { RunContext } from "../run/context";
 import { CosiError } from "../util/errors";
 import type { ResourceKind } from "./kind";
@@ -21,9 +20,9 @@ export class ReplaceWithGuard {
   async requireAbsent(kind: ResourceKind, urn: string, outputs: Properties): Promise<void> {
     const isProtected = outputs["deletionPolicy"] === "Delete" && outputs["protectData"] !== false;
     if (!isProtected || !this.hasProject) return;
-    const resources = await this.ctx.state.resources();
+    const state = await this.ctx.state.read();
     const { name } = parseUrn(urn);
-    if (resources === undefined) {
+    if (state === undefined) {
       throw new CosiError(
         "DataProtected",
         `${kind.type} ${name} was kept: the option replaceWith may have caused its deletion. That could not be checked, ` +
@@ -31,11 +30,7 @@ export class ReplaceWithGuard {
           "try again. Alternatively, first apply protectData: false.",
       );
     }
-    const hasOption = resources.some((resource) => {
-      const leaders = fieldAt(resource, "replaceWith");
-      return stringAt(resource, "urn") === urn && Array.isArray(leaders) && leaders.length > 0;
-    });
-    if (!hasOption) return;
+    if (!state.hasReplaceWith(urn)) return;
     throw new CosiError(
       "DataProtected",
       `${kind.type} ${name} was kept: it has the policy Delete and the option replaceWith, whose replacements the plugin ` +

@@ -3,7 +3,7 @@
  * creates its namespaces "again" in the same cluster, and deletes the old ones, which are the same objects.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { fieldAt, stringAt } from "../kubernetes/fields";
+import { stringAt } from "../kubernetes/fields";
 import type { RunContext } from "../run/context";
 import { withCode } from "../util/errors";
 import { isUnknown } from "../util/values";
@@ -28,15 +28,9 @@ export async function warnOfDeletedNamespace(ctx: RunContext, olds: object, news
   Reflect.deleteProperty(news, input);
   if (provider === null || namespace === null) return;
   ctx.state.sampleUrn ??= provider;
-  const entries = await ctx.state.resources();
-  const isDeleted = (entry: unknown) =>
-    stringAt(entry, "type") === "kubernetes:core/v1:Namespace" &&
-    stringAt(entry, "id") === namespace &&
-    stringAt(entry, "provider")?.startsWith(`${provider}::`) === true &&
-    fieldAt(entry, "retainOnDelete") !== true &&
-    fieldAt(entry, "external") !== true;
-  if (entries?.some(isDeleted) === false) return;
-  const condition = entries === undefined ? `, if it manages the namespace (${ctx.state.failure})` : "";
+  const state = await ctx.state.read();
+  if (state?.providerDeletesNamespace(provider, namespace) === false) return;
+  const condition = state === undefined ? `, if it manages the namespace (${ctx.state.failure})` : "";
   const text =
     `This update replaces the kubernetes provider ${provider.split("::").slice(3).join("::")}. That deletes the ` +
     `namespace and everything in it, including Secrets and volume claims${condition}. If the cluster is still the ` +

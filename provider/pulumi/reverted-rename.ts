@@ -1,34 +1,13 @@
 // DATA-016: an alias renames a resource in the state even if the update fails. The revert is then a rename without an
 // alias: Pulumi creates the resource and deletes the renamed one. Only the state shows this before anything changes.
-import { fieldAt, stringAt } from "../kubernetes/fields";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, type KubernetesKind, type ObjectReference } from "../kubernetes/object";
 import type { RunContext } from "../run/context";
+import type { StoredResource } from "../run/stack-state";
 import { aliasInError } from "../util/alias-option";
 import { CosiError } from "../util/errors";
-import {
-  belowStack,
-  childUrn,
-  isAppAccessUrn,
-  isAppBucketUrn,
-  isAppDatabaseUrn,
-  isOwnComponentUrn,
-  isOwnDynamicType,
-  splitUrn,
-} from "../util/type-token";
-import { readRecord } from "../util/values";
+import { belowStack, isAppAccessUrn, isAppBucketUrn, isAppDatabaseUrn, splitUrn } from "../util/type-token";
 import type { Aliased } from "./aliased";
-import { decodeState } from "./state-properties";
-
-/** A resource as the user declares it: a component, or else a core resource. */
-interface StoredResource {
-  /** Its first URN, below the stack. */
-  readonly createdAs: string;
-  /** Its complete URN in the state. */
-  readonly current: string;
-  /** The name of its object. */
-  readonly name: string | null;
-}
 
 /**
  * Call before a new resource resumes an object that has its component's annotation. An alias leaves that annotation
@@ -145,18 +124,6 @@ async function renamesIn(ctx: RunContext): Promise<StoredResource[] | undefined>
 
 /** The resources of the state that no new or replaced one has as an alias. `undefined` if the state is unknown. */
 async function resourcesIn(ctx: RunContext): Promise<StoredResource[] | undefined> {
-  return (await ctx.state.resources())?.flatMap((entry) => {
-    const [type, parent] = [stringAt(entry, "type") ?? "", stringAt(entry, "parent") ?? ""];
-    if (!isOwnDynamicType(type)) return [];
-    const inputs = decodeState(readRecord(fieldAt(entry, "inputs")));
-    const [firstParent, firstName] = [stringAt(inputs, "parent"), stringAt(inputs, "logicalName")];
-    const isChild = isOwnComponentUrn(parent);
-    const first = isChild
-      ? (stringAt(inputs, "resource") ?? firstParent)
-      : firstName && childUrn(firstParent ?? "", type, firstName);
-    const current = isChild ? parent : (stringAt(entry, "urn") ?? "");
-    const createdAs = belowStack(first ?? current);
-    const isContinued = ctx.state.aliases.has(belowStack(current));
-    return isContinued ? [] : [{ createdAs, current, name: stringAt(inputs, "name") }];
-  });
+  const state = await ctx.state.read();
+  return state?.ownResources().filter(({ current }) => !ctx.state.aliases.has(belowStack(current)));
 }

@@ -1,4 +1,3 @@
-import * as pulumi from "@pulumi/pulumi";
 import {
   hiddenName,
   ignoredNames,
@@ -12,7 +11,14 @@ import {
 } from "./internal-properties";
 import { decodeInternal, encodeInternal, isEncodedInternal } from "./state-format";
 import { split } from "../util/select";
-import { containsUnknown, holdsSecret, isRecord, isSecretOutput, secretOutput } from "../util/values";
+import {
+  containsUnknown,
+  holdsSecret,
+  isRecord,
+  isSecretOutput,
+  secretOutput,
+  unknownValue,
+} from "../util/values";
 
 type Properties = Record<string, unknown>;
 
@@ -154,7 +160,7 @@ function packTarget(name: string, value: unknown): unknown {
   if (!isRecord(value)) return value;
   if (name !== target)
     return target in value ? { ...value, [target]: packTarget(target, value[target]) } : value;
-  return containsUnknown(value) ? pulumi.runtime.unknownValue : encodeInternal(value);
+  return containsUnknown(value) ? unknownValue : encodeInternal(value);
 }
 
 function unpackTarget(name: string, value: unknown): unknown {

@@ -1,29 +1,17 @@
 // The cluster and the namespace of an app component's Secret, for the steps that precede its write.
 import type { KubernetesClient } from "../kubernetes/client";
 import { hasNewIdentifier, replacedProviderAdvice } from "../kubernetes/cluster-move";
-import { fieldAt, stringAt } from "../kubernetes/fields";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { requireNamespace } from "../kubernetes/missing-namespace";
-import { describe, secretKind, type ObjectReference } from "../kubernetes/object";
+import { describe, secretKind } from "../kubernetes/object";
 import type { KubernetesTarget } from "../kubernetes/target";
-import { decodeState } from "../pulumi/state-properties";
 import type { RunContext } from "../run/context";
 import type { DriverResource } from "../run/resource-id";
+import type { StoredSecret } from "../run/stack-state";
 import type { History } from "../run/steps";
 import { withCode } from "../util/errors";
-import { belowStack, dynamicPrefix, splitUrn } from "../util/type-token";
-import { canonical, isRecord, readRecord, sha256 } from "../util/values";
-
-/** A Secret of the exported state. */
-interface StoredSecret extends ObjectReference {
-  /** Its component, below the stack. */
-  readonly component: string;
-  readonly clusterUid: string | null;
-  /** `undefined` if it is encrypted. */
-  readonly target: KubernetesTarget | undefined;
-  /** `undefined` if they are encrypted, and no run of this release has recorded them. */
-  readonly settings: string | undefined;
-}
+import { belowStack, splitUrn } from "../util/type-token";
+import { canonical, sha256 } from "../util/values";
 
 /** A text says why it is unknown. With `undefined`, any cluster will do. */
 type ExpectedCluster = { readonly clusterUid: string; readonly like?: StoredSecret } | string | undefined;
@@ -84,7 +72,7 @@ async function clusterInState(
   component: string,
   target: KubernetesTarget,
 ): Promise<ExpectedCluster> {
-  const all = await storedSecrets(ctx);
+  const all = (await ctx.state.read())?.secrets();
   if (all === undefined) return ctx.state.failure;
   // A new `clusterIdentifier` moves the Secrets on purpose.
   const staying = all.filter((secret) =>
@@ -92,11 +80,12 @@ async function clusterInState(
   );
   const own = staying.find((secret) => isOfComponent(ctx, secret, component));
   if (own !== undefined) return own.clusterUid === null ? undefined : { clusterUid: own.clusterUid };
-  const others = staying.filter(({ settings }) => settings === settingsOf(target));
+  const others = staying.filter((secret) => storedSettingsOf(secret) === settingsOf(target));
   const [like] = others.filter(({ clusterUid }) => clusterUid !== null);
   if (others.length === 0) {
-    const mayDisagree = ({ settings, clusterUid }: StoredSecret) =>
-      settings === undefined && (clusterUid === null || clusterUid !== client.clusterUid);
+    const mayDisagree = (secret: StoredSecret) =>
+      storedSettingsOf(secret) === undefined &&
+      (secret.clusterUid === null || secret.clusterUid !== client.clusterUid);
     return typeof target.kubeconfig === "string" && staying.some(mayDisagree)
       ? "the state has only the encrypted kubeconfig of older Secrets. `pulumi refresh` makes it comparable"
       : undefined;
@@ -109,7 +98,8 @@ async function clusterInState(
 
 /** True if the state has a Secret of the component, under its name or an alias. */
 export async function hasStoredSecret(ctx: RunContext, component: string): Promise<boolean> {
-  return (await storedSecrets(ctx))?.some((secret) => isOfComponent(ctx, secret, component)) ?? false;
+  const state = await ctx.state.read();
+  return state?.secrets().some((secret) => isOfComponent(ctx, secret, component)) ?? false;
 }
 
 /** Identifies the settings that select a cluster. The state has it for a kubeconfig, which an export does not reveal. */
@@ -135,21 +125,7 @@ function isOfComponent(ctx: RunContext, secret: StoredSecret, component: string)
   return [component, ...(ctx.state.declared.get(component)?.aliases ?? [])].includes(secret.component);
 }
 
-async function storedSecrets(ctx: RunContext): Promise<StoredSecret[] | undefined> {
-  return (await ctx.state.resources())?.flatMap((entry) => {
-    const isSecret = stringAt(entry, "type") === `${dynamicPrefix}cosi/kubernetes:Secret`;
-    if (!isSecret || fieldAt(entry, "delete") === true) return [];
-    const outputs = decodeState(readRecord(fieldAt(entry, "outputs")));
-    const stored = readRecord(outputs["kubernetes"]);
-    const target: KubernetesTarget | undefined = "ciphertext" in stored ? undefined : stored;
-    const isReadable = target !== undefined && !isRecord(stored["kubeconfig"]);
-    return {
-      namespace: stringAt(outputs, "namespace") ?? "",
-      name: stringAt(outputs, "name") ?? "",
-      component: belowStack(stringAt(entry, "parent") ?? ""),
-      clusterUid: stringAt(outputs, "clusterUid") ?? stringAt(stored, "clusterUid"),
-      target,
-      settings: stringAt(outputs, "__clusterSettings") ?? (isReadable ? settingsOf(target) : undefined),
-    };
-  });
+/** `undefined` if the settings are encrypted, and no run has recorded their digest. */
+function storedSettingsOf({ recordedSettings, target, isTargetReadable }: StoredSecret): string | undefined {
+  return recordedSettings ?? (target !== undefined && isTargetReadable ? settingsOf(target) : undefined);
 }

@@ -102,13 +102,13 @@ export class ResourceRecords {
 
   /** Records, for its accesses, that a bucket is replaced by one that is created first. */
   planSuccessor({ driver, name = "" }: BucketIdentity, isReleased: boolean): void {
-    Object.assign(this.ofDriver(driver, name), { replacement: { isReleased } });
+    Object.assign(this.bucketByName(driver, name), { replacement: { isReleased } });
   }
 
   /** Records that the create of a bucket has begun. */
   beginCreate(bucket: BucketIdentity): void {
     const { driver, name = "", existingBucketId } = bucket;
-    if (existingBucketId === undefined) Object.assign(this.ofDriver(driver, name), { createdBy: bucket });
+    if (existingBucketId === undefined) Object.assign(this.bucketByName(driver, name), { createdBy: bucket });
   }
 
   of(history: History): ResourceRecord {
@@ -126,8 +126,8 @@ export class ResourceRecords {
     return uid === "" || isUnknown(uid) ? {} : this.#at(`uid ${uid}`);
   }
 
-  /** The record of a Driver's bucket, for its accesses. */
-  ofDriver({ seed }: DriverResource["driver"], name: string): ResourceRecord {
+  /** The record of the bucket with this name at a Driver. An access knows only these two things about its bucket. */
+  bucketByName({ seed }: DriverResource["driver"], name: string): ResourceRecord {
     return this.#at(`driver ${seed} ${name}`);
   }
 

@@ -1,10 +1,15 @@
+// The only module that reads the output of `pulumi stack export`. `StackState` runs the command, and `ExportedState`
+// answers questions about its result.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { fieldAt, stringAt } from "../kubernetes/fields";
+import { fieldAt, listAt, stringAt } from "../kubernetes/fields";
 import { pathOf, type ObjectReference } from "../kubernetes/object";
+import type { KubernetesTarget } from "../kubernetes/target";
+import { decodeState } from "../pulumi/state-properties";
 import { engineAddress } from "../util/host-process";
 import { findRunningCli } from "../util/running-cli";
-import { isRecord } from "../util/values";
+import { belowStack, childUrn, isOwnComponentUrn, isOwnDynamicType } from "../util/type-token";
+import { isRecord, readRecord } from "../util/values";
 
 const exportTimeoutMs = 120_000;
 
@@ -34,20 +39,30 @@ export class StackState {
   #unconfirmed: Promise<unknown[] | undefined> | undefined;
 
   /**
-   * The resources as `pulumi stack export` prints them, with encrypted secrets. `undefined` means unknown, not empty.
+   * Returns the stack's state, or `undefined` if it is unknown. Unknown does not mean empty.
    *
    * Rely only on entries from before the update. The state is read once, and may lack any of this run's steps.
    */
+  async read(): Promise<ExportedState | undefined> {
+    const resources = await this.resources();
+    return resources && new ExportedState(resources);
+  }
+
+  /**
+   * Like {@link read}, but also works in a refresh or a destroy. Those run no program, so nothing confirms that the stack
+   * which the CLI exports is this one. Trust the result only after finding a random ID in it, such as a Driver's seed.
+   */
+  async readUnconfirmed(): Promise<ExportedState | undefined> {
+    if (!this.exists || (this.name ?? this.sampleUrn) !== undefined) return this.read();
+    const resources = await (this.#unconfirmed ??= this.#export().catch(() => undefined));
+    return resources && new ExportedState(resources);
+  }
+
+  /** The unparsed entries behind {@link read}, with encrypted secrets. It is public only so that tests can replace it. */
   resources(): Promise<unknown[] | undefined> {
     if (!this.exists) return Promise.resolve([]);
     // The CLI's output is not shown, because it may quote the state.
-    return (this.#resources ??= this.#export().catch(() => undefined));
-  }
-
-  /** A refresh runs no program, so nothing confirms that the CLI's stack is this one. Trust only a random id in it. */
-  unconfirmedResources(): Promise<unknown[] | undefined> {
-    if (!this.exists || (this.name ?? this.sampleUrn) !== undefined) return this.resources();
-    return (this.#unconfirmed ??= this.#export(false).catch(() => undefined));
+    return (this.#resources ??= this.#exportConfirmed().catch(() => undefined));
   }
 
   /** Says why the resources are unknown. */
@@ -55,8 +70,8 @@ export class StackState {
     return `\`pulumi stack export${this.name === undefined ? "" : ` --stack ${this.name}`}\` failed`;
   }
 
-  async #export(confirms = true): Promise<unknown[] | undefined> {
-    const { name, sampleUrn } = this;
+  async #export(): Promise<unknown[] | undefined> {
+    const { name } = this;
     const cli = await findRunningCli();
     if (cli === undefined && engineAddress() === undefined) return undefined;
     // The name in a URN lacks the organization, and could select a stack of the user's default organization.
@@ -70,23 +85,296 @@ export class StackState {
     const { stdout } = await run().catch(run);
     const deployment = fieldAt(JSON.parse(stdout), "deployment");
     const resources = isRecord(deployment) ? (deployment["resources"] ?? []) : undefined;
-    if (!Array.isArray(resources)) return undefined;
-    const isThisStack = (entry: unknown) =>
-      stackOf(stringAt(entry, "urn") ?? "") === stackOf(sampleUrn ?? "");
-    return !confirms || name !== undefined || resources.some(isThisStack)
-      ? (resources as unknown[])
-      : undefined;
+    return Array.isArray(resources) ? (resources as unknown[]) : undefined;
+  }
+
+  /** Without the stack's full name, the CLI may have exported another stack. The URNs then have to match. */
+  async #exportConfirmed(): Promise<unknown[] | undefined> {
+    const { name, sampleUrn = "" } = this;
+    const resources = await this.#export();
+    const stackOf = (urn: string) => urn.split("::", 2).join("::");
+    const isThisStack = (entry: unknown) => stackOf(parseEntry(entry).urn) === stackOf(sampleUrn);
+    return name !== undefined || resources?.some(isThisStack) ? resources : undefined;
   }
 }
 
-/** The entry of an app component's Secret. A Secret of the Kubernetes provider can have the same ID. */
-export function secretEntryIn(entries: readonly unknown[], secret: ObjectReference): unknown {
-  return entries.find(
-    (entry) =>
-      stringAt(entry, "type")?.endsWith("cosi/kubernetes:Secret") && stringAt(entry, "id") === pathOf(secret),
-  );
+/** Where a resource is in the stack. Both URNs are complete. */
+export interface StoredPosition {
+  readonly urn: string;
+  readonly parent: string;
+  readonly type: string;
 }
 
-function stackOf(urn: string): string {
-  return urn.split("::", 2).join("::");
+/** One entry of the state. A resource has several while the entries that it has replaced await their delete. */
+interface Entry extends StoredPosition {
+  readonly id: string | null;
+  /** `<URN>::<ID>` of its provider. */
+  readonly provider: string;
+  readonly dependencies: readonly unknown[];
+  /** Its successor exists, and the next update deletes it. */
+  readonly isPendingDelete: boolean;
+  /** It is already deleted, and its successor has not been created. */
+  readonly isPendingReplacement: boolean;
+  readonly retainOnDelete: boolean;
+  /** The program only reads it, with `get`. */
+  readonly isExternal: boolean;
+  readonly hasReplaceWith: boolean;
+  readonly inputs: Record<string, unknown>;
+  readonly outputs: Record<string, unknown>;
+}
+
+/** A resource as the user declares it: a component, or else a core resource. */
+export interface StoredResource {
+  /** Its first URN, below the stack. */
+  readonly createdAs: string;
+  /** Its complete URN in the state. */
+  readonly current: string;
+  /** The name of its object. */
+  readonly name: string | null;
+}
+
+/** A Secret that this package has written. */
+export interface StoredSecret extends ObjectReference {
+  /** The URN of its component, below the stack. */
+  readonly component: string;
+  readonly clusterUid: string | null;
+  /** `undefined` if it is encrypted as a whole. */
+  readonly target: KubernetesTarget | undefined;
+  /** False if the target or its kubeconfig is encrypted. */
+  readonly isTargetReadable: boolean;
+  /** The digest of the kubeconfig and the context, if a run has recorded it. */
+  readonly recordedSettings: string | null;
+}
+
+/** The entries around the Secret of an app component. */
+export interface SecretSurroundings {
+  /** The checksum of its data in `podAnnotations`. */
+  readonly checksum: string | null;
+  /** Another resource depends on the Secret or on its component, so Pulumi updates that resource after the Secret. */
+  readonly hasDependents: boolean;
+  /** A failed rotation has left the component's old access, which Pulumi deletes at the end of the update. */
+  readonly hasOldKey: boolean;
+}
+
+const workloadType = /^kubernetes:.*:(Deployment|StatefulSet|DaemonSet|Job|Release)$/;
+
+/** The parsed output of `pulumi stack export`. Its secrets may be encrypted, and then read as absent. */
+export class ExportedState {
+  readonly #entries: readonly Entry[];
+
+  constructor(resources: readonly unknown[]) {
+    this.#entries = resources.map(parseEntry);
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.length === 0;
+  }
+
+  /** True if any resource has this Pulumi ID. For a bucket or a database, that is the name sent to the driver. */
+  hasId(id: string): boolean {
+    return this.#entries.some((entry) => entry.id === id);
+  }
+
+  /** True if the resource has the option `replaceWith`. */
+  hasReplaceWith(urn: string): boolean {
+    return this.#entries.some((entry) => entry.urn === urn && entry.hasReplaceWith);
+  }
+
+  /** This package's resources, each with the URN under which it was created. An alias changes only the current URN. */
+  ownResources(): StoredResource[] {
+    return this.#entries
+      .filter(({ type }) => isOwnDynamicType(type))
+      .map(({ urn, parent, type, inputs: encoded }) => {
+        const inputs = decodeState(encoded);
+        const [firstParent, firstName] = [stringAt(inputs, "parent"), stringAt(inputs, "logicalName")];
+        const isChild = isOwnComponentUrn(parent);
+        const first = isChild
+          ? (stringAt(inputs, "resource") ?? firstParent)
+          : firstName && childUrn(firstParent ?? "", type, firstName);
+        const current = isChild ? parent : urn;
+        return { createdAs: belowStack(first ?? current), current, name: stringAt(inputs, "name") };
+      });
+  }
+
+  /** The random seeds of the stack's Drivers. */
+  driverSeeds(): string[] {
+    return this.#entries.flatMap(({ outputs }) => stringAt(outputs, "seed") ?? []);
+  }
+
+  /** True if the stack has this Driver, or a bucket or an access that uses it. */
+  usesDriver(seed: string): boolean {
+    return this.#entries.some(({ outputs }) =>
+      [stringAt(outputs, "seed"), stringAt(outputs, "driver", "seed")].includes(seed),
+    );
+  }
+
+  /** The random stack IDs that the stack's CRD resources have recorded. */
+  stackIds(): string[] {
+    return this.#entries
+      .filter(({ type }) => isOwnDynamicType(type))
+      .flatMap(({ outputs }) => stringAt(outputs, "stackId") ?? []);
+  }
+
+  /** The URN of the bucket or database with this name. `undefined` unless exactly one resource has the name. */
+  urnOfBucket(name: string): string | undefined {
+    const urns = this.#entries
+      .filter(({ id, urn }) => id === name && /(dynamic\/cosi|cosi:index):(Bucket|Deployment)::/.test(urn))
+      .map(({ urn }) => urn);
+    return new Set(urns).size === 1 ? urns[0] : undefined;
+  }
+
+  /** The resources that have created the bucket or database with this name through a Driver. Adopters do not count. */
+  creatorsOfBucket(name: string, driverSeed: string): StoredPosition[] {
+    return this.#entries.filter(
+      ({ id, outputs }) =>
+        id === name &&
+        stringAt(outputs, "driver", "seed") === driverSeed &&
+        stringAt(outputs, "onDelete") !== null &&
+        ["existingBucketId", "existingDeploymentId"].every((key) => stringAt(outputs, key) === null),
+    );
+  }
+
+  /** The entries of an access, found by its account's ID. An access whose grant has failed has only a name. */
+  entriesOfAccount(account: {
+    readonly name: string;
+    readonly accountId: string | null;
+  }): Pick<Entry, "parent" | "retainOnDelete">[] {
+    return this.#entries.filter(({ outputs }) =>
+      account.accountId === null
+        ? stringAt(outputs, "name") === account.name
+        : stringAt(outputs, "accountId") === account.accountId,
+    );
+  }
+
+  /** The names and the IDs of all accounts that the stack's accesses have, including those of waiting keys. */
+  trackedAccounts(): Set<string> {
+    const accounts = this.#entries.filter(isAccess).flatMap(accountsIn);
+    return new Set(accounts.flatMap(({ name, accountId }) => [name ?? [], accountId ?? []].flat()));
+  }
+
+  /** True if an account with this name was granted, as a current or a waiting key, and its entry is not deleted. */
+  hasGrantedAccount(name: string): boolean {
+    return this.#entries
+      .filter(({ isPendingReplacement }) => !isPendingReplacement)
+      .flatMap(accountsIn)
+      .some((account) => account.name === name && account.accountId !== null);
+  }
+
+  /**
+   * True if an update has replaced the entry of this account, but has not deleted it.
+   *
+   * @param name The name of the account, or in controller mode the name of the BucketAccess object.
+   */
+  awaitsDelete(name: string): boolean {
+    return this.#entries.some(
+      ({ id, outputs, isPendingDelete }) =>
+        isPendingDelete && (stringAt(outputs, "objectName") ?? id) === name,
+    );
+  }
+
+  /** The Secrets that this package has written, without replaced entries. */
+  secrets(): StoredSecret[] {
+    return this.#entries
+      .filter((entry) => isOwnSecret(entry) && !entry.isPendingDelete)
+      .map(({ parent, outputs: encoded }) => {
+        const outputs = decodeState(encoded);
+        const stored = readRecord(outputs["kubernetes"]);
+        const target: KubernetesTarget | undefined = "ciphertext" in stored ? undefined : stored;
+        return {
+          namespace: stringAt(outputs, "namespace") ?? "",
+          name: stringAt(outputs, "name") ?? "",
+          component: belowStack(parent),
+          clusterUid: stringAt(outputs, "clusterUid") ?? stringAt(stored, "clusterUid"),
+          target,
+          isTargetReadable: target !== undefined && !isRecord(stored["kubeconfig"]),
+          recordedSettings: stringAt(outputs, "__clusterSettings"),
+        };
+      });
+  }
+
+  /** True if this package has written a Secret as a child of the resource with this complete URN. */
+  hasSecretBelow(parent: string): boolean {
+    return this.#entries.some((entry) => isOwnSecret(entry) && entry.parent === parent);
+  }
+
+  /** `undefined` if no component has this Secret in the state. */
+  surroundingsOfSecret(secret: ObjectReference): SecretSurroundings | undefined {
+    const own = this.#entries.find((entry) => isOwnSecret(entry) && entry.id === pathOf(secret));
+    if (own === undefined) return undefined;
+    return {
+      checksum: stringAt(own.outputs, "__checksum"),
+      hasDependents: this.#entries.some(({ dependencies }) =>
+        [own.urn, own.parent].some((urn) => dependencies.includes(urn)),
+      ),
+      hasOldKey: this.#entries.some(
+        (entry) => entry.parent === own.parent && isAccess(entry) && entry.isPendingDelete,
+      ),
+    };
+  }
+
+  /** The workloads and Helm releases that have this string as a key or a value anywhere in their inputs. */
+  workloadsMentioning(text: string): { readonly mentions: (other: string) => boolean }[] {
+    return this.#entries
+      .filter(({ type }) => workloadType.test(type))
+      .map(({ inputs }) => {
+        const json = JSON.stringify(inputs);
+        return { mentions: (other: string) => json.includes(JSON.stringify(other)) };
+      })
+      .filter(({ mentions }) => mentions(text));
+  }
+
+  /** The URN of the `@pulumi/kubernetes` resource whose removal would delete this Secret. */
+  deleterOfSecret(secret: ObjectReference): string | undefined {
+    return this.#deletersOf("kubernetes:core/v1:Secret", pathOf(secret))[0]?.urn;
+  }
+
+  /** True if a replacement of the Kubernetes provider with this URN would delete the namespace. */
+  providerDeletesNamespace(providerUrn: string, namespace: string): boolean {
+    return this.#deletersOf("kubernetes:core/v1:Namespace", namespace).some(({ provider }) =>
+      provider.startsWith(`${providerUrn}::`),
+    );
+  }
+
+  /** The entries for an object, except those whose delete leaves the object in place. */
+  #deletersOf(type: string, id: string): Entry[] {
+    return this.#entries.filter(
+      (entry) => entry.type === type && entry.id === id && !entry.retainOnDelete && !entry.isExternal,
+    );
+  }
+}
+
+function parseEntry(resource: unknown): Entry {
+  const entry = readRecord(resource);
+  return {
+    urn: stringAt(entry, "urn") ?? "",
+    parent: stringAt(entry, "parent") ?? "",
+    type: stringAt(entry, "type") ?? "",
+    id: stringAt(entry, "id"),
+    provider: stringAt(entry, "provider") ?? "",
+    dependencies: listAt(entry, "dependencies"),
+    isPendingDelete: entry["delete"] === true,
+    isPendingReplacement: entry["pendingReplacement"] === true,
+    retainOnDelete: entry["retainOnDelete"] === true,
+    isExternal: entry["external"] === true,
+    hasReplaceWith: listAt(entry, "replaceWith").length > 0,
+    inputs: readRecord(entry["inputs"]),
+    outputs: readRecord(entry["outputs"]),
+  };
+}
+
+function isAccess({ type }: Entry): boolean {
+  return type.endsWith("Access");
+}
+
+/** A Secret of `@pulumi/kubernetes` can have the same ID as one of ours, so the type has to match too. */
+function isOwnSecret({ type }: Entry): boolean {
+  return type.endsWith("cosi/kubernetes:Secret");
+}
+
+/** The current account of an entry, and those of its waiting keys. */
+function accountsIn({ outputs }: Entry): { name: string | null; accountId: string | null }[] {
+  return [outputs, ...listAt(outputs, "retiredAccounts")].map((account) => ({
+    name: stringAt(account, "name"),
+    accountId: stringAt(account, "accountId"),
+  }));
 }

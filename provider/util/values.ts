@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 
 // Constants of Pulumi's protocol. The drivers load this file, and the SDK would double their start-up time.
-const unknownValue = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
+export const unknownValue = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 const specialSigKey = "4dabf18193072939515e22adb298388d";
 const specialSecretSig = "1b47061264138c4ac30d75fd1eb44270";
 

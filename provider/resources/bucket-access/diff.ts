@@ -42,7 +42,8 @@ export async function diff(
   if (losesReplacedBucket(ctx, olds, news)) replaces.push("additionalBuckets");
   if (replaces.length > 0) {
     // The keys of a released bucket keep working, so the access is replaced later, after its own check.
-    const isReleased = ctx.records.ofDriver(olds.driver, olds.bucketName).replacement?.isReleased === true;
+    const isReleased =
+      ctx.records.bucketByName(olds.driver, olds.bucketName).replacement?.isReleased === true;
     if (!isDeclared && olds.objects === undefined && isReleased) return { changes: true, replaces: [] };
     if (isDeclared) warnOfNewFirstBucket(ctx, olds, news);
     return planReplacement(ctx, record, olds, news, replaces);
@@ -113,7 +114,7 @@ function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): boolean {
 function isCreated(ctx: RunContext, olds: AccessOutputs, bucketName: string): boolean {
   const entry = identifyAccess(olds).id;
   const isGrantedSince = ctx.accounts.wasCreatedBy(ownedAccount(olds, olds.accountId), entry);
-  return !isGrantedSince && ctx.records.ofDriver(olds.driver, bucketName).createdBy !== undefined;
+  return !isGrantedSince && ctx.records.bucketByName(olds.driver, bucketName).createdBy !== undefined;
 }
 
 /** The list otherwise changes in place, but running Pods need a replaced bucket until they have moved to the new one. */
@@ -125,7 +126,7 @@ function losesReplacedBucket(
   if (!ctx.accesses.of(olds).hasGeneratedName || isUnknown(additionalBuckets)) return false;
   return (olds.additionalBuckets ?? []).some(
     ({ bucketName, bucketId }) =>
-      ctx.records.ofDriver(olds.driver, bucketName).replacement !== undefined &&
+      ctx.records.bucketByName(olds.driver, bucketName).replacement !== undefined &&
       !additionalBuckets.some((bucket) => bucket.bucketId === bucketId),
   );
 }

@@ -2,10 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { storeScope } from "../../driver/call/store-scope";
 import { nextLineageId, type KnownLineage, type StackFacts } from "../../keys/lineage";
-import { fieldAt, listAt, stringAt } from "../../kubernetes/fields";
 import type { RunContext } from "../../run/context";
 import { firstAccountOf, identifyAccess } from "../../run/resource-id";
-import { isOwnDynamicType } from "../../util/type-token";
+import type { ExportedState } from "../../run/stack-state";
 import { canonical, sha256 } from "../../util/values";
 import { isBundledS3Driver } from "../driver/capabilities";
 import { ownersOf } from "../driver/store-record";
@@ -60,7 +59,7 @@ async function mayStayValid(ctx: RunContext, olds: AccessOutputs): Promise<boole
     return true;
   // A component revokes a replaced key whatever its options are. Only the state shows those of a core resource.
   if (olds.objects !== undefined || ctx.accesses.of(olds).secret !== undefined) return false;
-  return stackFactsOf(ctx, olds, await ctx.state.unconfirmedResources())?.retains ?? true;
+  return stackFactsOf(ctx, olds, await ctx.state.readUnconfirmed())?.retains ?? true;
 }
 
 export function knownLineageOf(access: AccessOutputs): KnownLineage {
@@ -82,35 +81,19 @@ export function knownLineageOf(access: AccessOutputs): KnownLineage {
   };
 }
 
-/** Returns `undefined` unless the entries are those of the access's stack. Their secrets may be encrypted. */
+/** Returns `undefined` if the state is unknown, or if it lacks the access or its Driver and so may be another stack's. */
 export function stackFactsOf(
   ctx: RunContext,
-  { name, accountId, driver, objects }: AccessOutputs,
-  entries: readonly unknown[] | undefined,
+  access: AccessOutputs,
+  state: ExportedState | undefined,
 ): StackFacts | undefined {
-  if (entries === undefined) return undefined;
-  const output = (entry: unknown, ...path: string[]) => stringAt(entry, "outputs", ...path);
-  const own = entries.filter((entry) =>
-    accountId === null ? output(entry, "name") === name : output(entry, "accountId") === accountId,
-  );
-  const hasSeed = (entry: unknown) =>
-    [output(entry, "seed"), output(entry, "driver", "seed")].includes(driver.seed);
-  const hasNoStack = !ctx.state.exists && entries.length === 0;
-  if (!hasNoStack && (own.length === 0 || !entries.some(hasSeed))) return undefined;
-
-  const accounts = entries
-    .filter((entry) => stringAt(entry, "type")?.endsWith("Access"))
-    .flatMap((entry) => [fieldAt(entry, "outputs"), ...listAt(entry, "outputs", "retiredAccounts")]);
-  const parents = own.map((entry) => fieldAt(entry, "parent"));
-  const isOwnSecret = (entry: unknown) => {
-    const type = stringAt(entry, "type") ?? "";
-    return isOwnDynamicType(type) && type.endsWith(":Secret") && parents.includes(fieldAt(entry, "parent"));
-  };
+  if (state === undefined) return undefined;
+  const own = state.entriesOfAccount(access);
+  const hasNoStack = !ctx.state.exists && state.isEmpty;
+  if (!hasNoStack && (own.length === 0 || !state.usesDriver(access.driver.seed))) return undefined;
   return {
-    tracked: new Set(
-      accounts.flatMap((account) => ["name", "accountId"].flatMap((key) => stringAt(account, key) ?? [])),
-    ),
-    retains: own.some((entry) => fieldAt(entry, "retainOnDelete") === true),
-    hasSecret: Boolean(objects?.secretName) || entries.some(isOwnSecret),
+    tracked: state.trackedAccounts(),
+    retains: own.some(({ retainOnDelete }) => retainOnDelete),
+    hasSecret: Boolean(access.objects?.secretName) || own.some(({ parent }) => state.hasSecretBelow(parent)),
   };
 }

@@ -13,6 +13,7 @@ import {
 } from "../../keys/lineage";
 import type { RunContext } from "../../run/context";
 import { identifyAccess } from "../../run/resource-id";
+import { ExportedState } from "../../run/stack-state";
 import { CosiError } from "../../util/errors";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { tryStore } from "../driver/store-presence";
@@ -97,7 +98,8 @@ export async function findUntracked(
   const known = knownLineageOf(access);
   const candidates = compareLineage(known, listed, undefined);
   if (candidates.length === 0) return [];
-  const stack = stackFactsOf(ctx, access, entries ?? (await ctx.state.unconfirmedResources()));
+  const state = entries === undefined ? await ctx.state.readUnconfirmed() : new ExportedState(entries);
+  const stack = stackFactsOf(ctx, access, state);
   const entry = identifyAccess(access).id;
   const accountIds = compareLineage(known, candidates, stack)
     .filter(

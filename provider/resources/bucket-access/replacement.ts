@@ -7,7 +7,6 @@ import { outputsOf, type AccessOutputs, type WaitingAccount } from "./state";
 import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
-import { listAt, fieldAt, stringAt } from "../../kubernetes/fields";
 import { issuedAnnotation } from "../../kubernetes/names";
 import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
 import { isWrittenFor, type LiveSecret } from "../../keys/holders";
@@ -107,7 +106,7 @@ export async function guardReissue(
   // Granting a role again keeps its sessions.
   if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || record.hasRevokedKey()) return;
   // A claim whose bucket is new has no earlier key.
-  const isNewBucket = ctx.records.ofDriver(inputs.driver, inputs.bucketName).createdBy !== undefined;
+  const isNewBucket = ctx.records.bucketByName(inputs.driver, inputs.bucketName).createdBy !== undefined;
   if (inputs.objects !== undefined && previous === undefined && isNewBucket) return;
   // A refresh has listed the keys of a later state, so it is known whose key the Secret has.
   const hasNewerKey = previous?.waitingKeys.some(({ untracked }) => untracked?.isNewer) === true;
@@ -156,13 +155,7 @@ export async function isOutdatedBySecret(ctx: RunContext, olds: AccessOutputs): 
 }
 
 async function mayBeInState(ctx: RunContext, inputs: CheckedInputs): Promise<boolean> {
-  const entries = await ctx.state.resources();
-  const hasAccount = (entry: unknown) =>
-    fieldAt(entry, "pendingReplacement") !== true &&
-    [fieldAt(entry, "outputs"), ...listAt(entry, "outputs", "retiredAccounts")].some(
-      (account) => stringAt(account, "name") === inputs.name && stringAt(account, "accountId") !== null,
-    );
-  return entries?.some(hasAccount) ?? true;
+  return (await ctx.state.read())?.hasGrantedAccount(inputs.name) ?? true;
 }
 
 /** True if the new account has the same credentials, which a revoke could invalidate. */

@@ -1,6 +1,5 @@
 import { contractTerms } from "../../contracts/registry";
 import { acceptStoreVariable, storeScope } from "../../driver/call/store-scope";
-import { stringAt } from "../../kubernetes/fields";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import type { BucketOutputs } from "./state";
@@ -37,9 +36,5 @@ export function warnOfMissingBucket(ctx: RunContext, bucket: BucketOutputs, urn?
 
 /** Providers are not told their URN. Returns `undefined` unless exactly one resource has the bucket's name. */
 export async function findUrn(ctx: RunContext, { name }: BucketOutputs): Promise<string | undefined> {
-  const urns = ((await ctx.state.unconfirmedResources()) ?? [])
-    .filter((entry) => stringAt(entry, "id") === name)
-    .map((entry) => stringAt(entry, "urn") ?? "")
-    .filter((urn) => /(dynamic\/cosi|cosi:index):(Bucket|Deployment)::/.test(urn));
-  return new Set(urns).size === 1 ? urns[0] : undefined;
+  return (await ctx.state.readUnconfirmed())?.urnOfBucket(name);
 }

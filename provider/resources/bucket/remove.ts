@@ -120,7 +120,7 @@ function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: Bucke
     nameComputed === true
       ? successor !== name && existingBucketId === undefined && ctx.records.of(history).nextName === name
       : wouldKeepName(outputs, inputs) && (successor !== name || !wouldKeepName(stored, inputs));
-  if (!isDeclared || ctx.records.ofDriver(driver, name).createdBy) return false;
+  if (!isDeclared || ctx.records.bucketByName(driver, name).createdBy) return false;
   const input = nameInputOf(parent);
   const text =
     `A failed update replaced it, and without ${input} the program does not lead back to it. ` +

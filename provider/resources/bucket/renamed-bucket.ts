@@ -1,7 +1,7 @@
 import { contractTerms } from "../../contracts/registry";
 import type { DriverReference } from "../../driver/reference";
-import { stringAt } from "../../kubernetes/fields";
 import type { RunContext } from "../../run/context";
+import type { StoredPosition } from "../../run/stack-state";
 import { belowStack, childUrn } from "../../util/type-token";
 
 /**
@@ -15,29 +15,18 @@ export async function isBucketRenamed(
   driver: DriverReference,
   name: string,
 ): Promise<boolean> {
-  const entries = await ctx.state.resources();
-  if (entries === undefined) {
+  const state = await ctx.state.read();
+  if (state === undefined) {
     const text =
       `its keys are kept, because ${ctx.state.failure} and it may only have been renamed. ` +
       "If it was lost and created again, change rotation.trigger on its accesses.";
     ctx.log.warn(contractTerms(driver).object, name, text);
     return true;
   }
-  const { logicalName = "", parent = "" } = ctx.records.ofDriver(driver, name).createdBy ?? {};
-  const isCreator = (entry: unknown) => {
-    const urnAt = (key: string) => belowStack(stringAt(entry, key) ?? "");
+  const { logicalName = "", parent = "" } = ctx.records.bucketByName(driver, name).createdBy ?? {};
+  const isThisRunsCreator = (entry: StoredPosition) =>
     // The plugin knows only the type of a parent, which "::" makes a URN.
-    return (
-      urnAt("urn") === childUrn(`${parent}::`, stringAt(entry, "type") ?? "", logicalName) ||
-      ["urn", "parent"].some((key) => ctx.state.aliases.has(urnAt(key)))
-    );
-  };
-  return entries.some(
-    (entry) =>
-      stringAt(entry, "id") === name &&
-      stringAt(entry, "outputs", "driver", "seed") === driver.seed &&
-      stringAt(entry, "outputs", "onDelete") !== null &&
-      ["existingBucketId", "existingDeploymentId"].every((key) => !stringAt(entry, "outputs", key)) &&
-      !isCreator(entry),
-  );
+    belowStack(entry.urn) === childUrn(`${parent}::`, entry.type, logicalName) ||
+    [entry.urn, entry.parent].some((urn) => ctx.state.aliases.has(belowStack(urn)));
+  return !state.creatorsOfBucket(name, driver.seed).every(isThisRunsCreator);
 }

@@ -3,7 +3,6 @@
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms, identifyMethod } from "../../contracts/registry";
 import type { StoreScope } from "../../driver/call/store-scope";
-import { stringAt } from "../../kubernetes/fields";
 import type { RunContext } from "../../run/context";
 import { CosiError, errorDetail, withCode } from "../../util/errors";
 import {
@@ -35,8 +34,8 @@ export async function requireRestorable(
   if (formers.length === 0) return requireRestorableSecret(ctx, history);
 
   // A bucket that is still in the state belongs to `--replace`, or to a rename that is reverted.
-  const inState = (await ctx.state.resources())?.map((entry) => stringAt(entry, "id"));
-  const isLeft = async (id: string) => inState && !inState.includes(id) && (await storeHas(ctx, inputs, id));
+  const state = await ctx.state.read();
+  const isLeft = async (id: string) => state && !state.hasId(id) && (await storeHas(ctx, inputs, id));
   const hasOwnName = await isLeft(name);
   if (nameComputed !== true) return requireRestorableSecret(ctx, history, hasOwnName === true);
   for (const former of hasOwnName === true ? [] : formers) {

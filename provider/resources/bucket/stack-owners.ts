@@ -2,9 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { ownerOf } from "../../contracts/metadata";
 import { hasCode } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
-import { stringAt } from "../../kubernetes/fields";
 import type { RunContext } from "../../run/context";
-import { isOwnDynamicType } from "../../util/type-token";
 import type { CheckedInputs } from "./state";
 
 /** Changes an adopted bucket. The driver rejects a risky change unless one of this stack's owners created the bucket. */
@@ -39,13 +37,10 @@ function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucket
 
 /** A claim's owner derives from the id of its CRD resource, which this update may be removing along with the claim. */
 async function claimOwners(ctx: RunContext, inputs: CheckedInputs): Promise<string[]> {
-  const entries = await ctx.state.resources();
-  if (entries === undefined) {
+  const state = await ctx.state.read();
+  if (state === undefined) {
     const text = `its owner may be a claim of this stack. That could not be checked, because ${ctx.state.failure}.`;
     ctx.log.warn("bucket", inputs.name, text);
   }
-  return (entries ?? [])
-    .filter((entry) => isOwnDynamicType(stringAt(entry, "type") ?? ""))
-    .flatMap((entry) => stringAt(entry, "outputs", "stackId") ?? [])
-    .map((stackId) => ownerOf(inputs.driver, stackId));
+  return (state?.stackIds() ?? []).map((stackId) => ownerOf(inputs.driver, stackId));
 }

@@ -1,7 +1,6 @@
 // The stack id of an app component's Secret derives from its Driver, so a stack has one for each of its Drivers.
 import { isAdopted } from "../../kubernetes/adoption";
 import type { DataObjectContent } from "../../kubernetes/data-object-format";
-import { stringAt } from "../../kubernetes/fields";
 import { pathOf, type KubernetesObject } from "../../kubernetes/object";
 import {
   belongsToStack,
@@ -40,15 +39,15 @@ export async function isOwnSecret(
   if (known.some(({ stack, kubernetes, uid }) => belongsToStack(found, { owner: stack, kubernetes }, uid)))
     return true;
   if (!known.some(({ stack }) => hasOwnerAnnotation(found, stack))) return false;
-  const isWriter = (seed: string | null) => seed !== null && stackIdOfSeed(seed) === stackIdOf(found);
+  const isWriter = (seed: string) => stackIdOfSeed(seed) === stackIdOf(found);
   if (ctx.drivers.seedsWith("settings").some(isWriter)) return true;
   // The Driver is being removed, or no program runs. Its random seed also confirms that the state is the writer's.
-  const entries = await ctx.state.unconfirmedResources();
-  if (entries === undefined) {
+  const state = await ctx.state.readUnconfirmed();
+  if (state === undefined) {
     const text =
       `another Driver of this stack may have written it. That could not be checked, because ${ctx.state.failure}. ` +
       "If you removed that Driver, declare it again until the update has succeeded.";
     ctx.log.warn("Secret", pathOf(found.metadata), text);
   }
-  return (entries ?? []).some((entry) => isWriter(stringAt(entry, "outputs", "seed")));
+  return state?.driverSeeds().some(isWriter) ?? false;
 }

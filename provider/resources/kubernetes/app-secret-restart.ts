@@ -11,11 +11,9 @@ import { requireRestartRights } from "../../keys/restart";
 import { isRunning, listSecretUsers } from "../../keys/secret-users";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
-import { fieldAt, listAt, stringAt } from "../../kubernetes/fields";
 import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import type { AccessRecord, KeyPlan } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
-import { secretEntryIn } from "../../run/stack-state";
 import { containsUnknown, sameValue } from "../../util/values";
 import { managedPart } from "./adopted-secret";
 
@@ -82,20 +80,9 @@ export async function continueRestart(
 
 /** The steps that follow the Secret's: updates of its dependents, and the delete that a failed rotation has left. */
 async function laterSteps(ctx: RunContext, content: Content) {
-  const entries = await ctx.state.resources();
-  if (entries === undefined) return { hasDependents: true, hasOldKey: false };
-  const own = secretEntryIn(entries, content);
-  const [urn, component] = [stringAt(own, "urn"), stringAt(own, "parent")];
-  const isSibling = (entry: unknown) => stringAt(entry, "parent") === component;
-  const dependsOnSecret = (entry: unknown) =>
-    listAt(entry, "dependencies").some((dependency) => dependency === urn || dependency === component);
-  return {
-    hasDependents: entries.some(dependsOnSecret),
-    hasOldKey: entries.some(
-      (entry) =>
-        isSibling(entry) && stringAt(entry, "type")?.endsWith("Access") && fieldAt(entry, "delete") === true,
-    ),
-  };
+  const state = await ctx.state.read();
+  if (state === undefined) return { hasDependents: true, hasOldKey: false };
+  return state.surroundingsOfSecret(content) ?? { hasDependents: false, hasOldKey: false };
 }
 
 /** Makes the next update complete a restart, also after a refresh. */

@@ -1,8 +1,7 @@
 // Decides whether a component may adopt a Secret that the stack does not own (DATA-007).
 import { isImmutable } from "../../kubernetes/data-object-format";
-import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
-import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdOf } from "../../kubernetes/ownership";
 import type { StackState } from "../../run/stack-state";
 
@@ -22,27 +21,22 @@ const retainFirst = "revert this change, set retainOnDelete: true on that resour
 export async function requireAdoptable(state: StackState, found: KubernetesObject): Promise<void> {
   if (obstacleOf(found) !== undefined) throw foreignSecretError(found);
   const { metadata } = found;
-  const resources = await state.resources();
+  const exported = await state.read();
   const rejection = (reason: string) =>
     new RejectedError(
       "ForeignObject",
       `${describe(secretKind, metadata)} was not adopted, because ${reason}`,
     );
-  if (resources === undefined) {
+  if (exported === undefined) {
     throw rejection(
       `${state.failure}, so it is unknown whether another resource would delete it. Run that command to see why, ` +
         "fix the cause and update again.",
     );
   }
-  const deleter = resources.find(
-    (entry) =>
-      stringAt(entry, "type") === "kubernetes:core/v1:Secret" &&
-      stringAt(entry, "id") === pathOf(metadata) &&
-      ["retainOnDelete", "external"].every((option) => fieldAt(entry, option) !== true),
-  );
+  const deleter = exported.deleterOfSecret(metadata);
   if (deleter === undefined) return;
   throw rejection(
-    `Pulumi would delete it with the resource ${stringAt(deleter, "urn") ?? ""}. First ${retainFirst}. Then remove ` +
+    `Pulumi would delete it with the resource ${deleter}. First ${retainFirst}. Then remove ` +
       "that resource and adopt the Secret.",
   );
 }
