@@ -32,7 +32,7 @@ export class ArgumentReader {
       const input = { value, isSecret: false, dependencies: holdsOutput(value) ? [] : dependenciesOf(name) };
       if (unwrap(input).value === null) continue;
       const type = Object.hasOwn(inputProperties, name) ? inputProperties[name] : undefined;
-      if (type === undefined) throw unknownInput(name, Object.keys(inputProperties));
+      if (type === undefined) throw unknownInput(name, inputProperties);
       if (name === "driver") args[name] = this.coreResources.driver(name, input);
       else if (name === "installation") args[name] = this.#installation(input);
       else args[name] = this.#value(name, input, type);
@@ -105,9 +105,9 @@ export class ArgumentReader {
   }
 }
 
-function unknownInput(name: string, names: readonly string[]): ProblemError {
+function unknownInput(name: string, inputs: DescribedResource["inputProperties"]): ProblemError {
   const advice = ["kubeconfig", "context"].includes(name)
     ? "Set it on an Installation, and pass that as installation."
-    : suggestName(name, names);
+    : suggestName(name, Object.keys(inputs), {}, (one) => inputs[one] && namedType(inputs[one]));
   return new ProblemError(`${name} is not a known argument. ${advice}`);
 }

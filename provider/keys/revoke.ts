@@ -77,7 +77,9 @@ export async function revokeKey(
     const deadline = isLast ? " The next update revokes it, because rotation.overlapHours is 0." : "";
     const listed = listingOf(old) ?? key;
     const doubt = isProvenByPods(old, listed, facts) ? "" : doubtOf(listed);
-    warnOfValidKey(ctx, account.label, key, `${doubt}, ${explain(decision.reason, facts)[1]}${deadline}`);
+    // The update succeeds and the warning repeats, so it names only the usual remedy. Its error code lists the others.
+    const reason = decision.reason === "staying" ? stillInUse(facts) : explain(decision.reason, facts)[1];
+    warnOfValidKey(ctx, account.label, key, `${doubt}, ${reason}${deadline}`);
   }
   if (decision.action !== "revoke") return decision;
   if (!mayHaveLeaked(old, facts)) await requireAvailable(ctx, old);
@@ -302,8 +304,7 @@ function explain(
     case "staying":
       return [
         "OldKeyHeld",
-        `because these workloads still use it: ${workloadsOf(facts, reason)}. Restart them or let them finish, ` +
-          `then run \`pulumi up\` again.${facts.listed === true || successor === "" ? "" : lateAdvice}` +
+        `${stillInUse(facts)}${facts.listed === true || successor === "" ? "" : lateAdvice}` +
           `${preventionAdvice(facts)} ${revokeNow}` +
           (facts.listed === true ? ' If they reload the Secret, set rotation.whenInUse to "revoke".' : ""),
       ];
@@ -316,6 +317,13 @@ function explain(
           `${waitVariable}=0, then restart the workloads.`,
       ];
   }
+}
+
+function stillInUse(facts: GatheredFacts): string {
+  return (
+    `because these workloads still use it: ${workloadsOf(facts, "staying")}. Restart them or let them finish, ` +
+    "then run `pulumi up` again."
+  );
 }
 
 /** How later rotations can move the Pods that nothing restarts, as sentences with a leading space. */

@@ -25,7 +25,7 @@ export function inputProblems(kind: ResourceKind, olds: Properties, news: Proper
     .filter((name) => !names.includes(name) && !isOmitted(news[name]) && !isKept(name))
     .map((name) => ({
       property: name,
-      reason: `is not an input of cosi:${type}: ${suggestName(name, names, alternativeNames)}`,
+      reason: `is not an input of cosi:${type}: ${suggestName(name, names, alternativeNames, (one) => inputs.properties[one])}`,
     }));
   const ofReferences = Object.entries(references).flatMap(([name, reference]) =>
     required.includes(name) || !isOmitted(news[name]) ? referenceProblems(name, news[name], reference) : [],

@@ -1,7 +1,7 @@
 import type { ContractTerms, InputAdvice, Verb, InterpretedError } from "../../contracts/contract";
 import { CosiError, type ErrorCode } from "../../util/errors";
 import { codeName, recoveryOf } from "./codes";
-import { bucketObjectHint, defaultHint } from "./hints";
+import { bucketObjectHint, bundledMessage, withAdvice } from "./hints";
 
 export interface DriverErrorDetails {
   /** @default "DriverCallFailed" */
@@ -37,16 +37,16 @@ export class DriverError extends CosiError {
   readonly outcomeUnknown: boolean;
 
   constructor(readonly details: DriverErrorDetails) {
-    const { rpc, verb, code, errorName, reason, subject, driver, hint, terms, advice } = details;
+    const { rpc, verb, code, errorName, reason, subject, driver } = details;
     const [first = "", ...rest] = reason.trim().split("\n");
     const cause = first === "" ? "the driver gave no reason" : first.trimEnd().replace(/\.$/, "");
     // The messages of the bundled drivers name the resource themselves.
-    const about = verb === undefined || /^(\w+: )?cannot /.test(cause) ? "" : `${subject}: `;
+    const about = verb === undefined || bundledMessage.test(cause) ? "" : `${subject}: `;
     const named = errorName === undefined || reason.includes(errorName) ? "" : ` (${errorName})`;
     const call = `${rpc}: ${codeName(code)}${named}${describeAttempts(details)} [${subject}, ${driver}]`;
     super(
       details.errorCode ?? "DriverCallFailed",
-      `${about}${cause}. ${hint ?? defaultHint(code, terms, verb, advice)}${bucketObjectHint(verb, reason)}`,
+      `${about}${withAdvice(cause, details)}${bucketObjectHint(verb, reason)}`,
       { diagnostics: [...rest, call].join("\n") },
     );
     this.code = code;

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { ContractName, ContractTerms, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
 import type { DriverOutput } from "../process/driver-output";
-import type { Failure } from "./driver-error";
+import type { DriverErrorDetails, Failure } from "./driver-error";
 
 /** Advice by verb, with `other` as the default. */
 type Hints = Partial<Record<Verb, string>> & { readonly other: string };
@@ -47,7 +47,7 @@ const defaultHints = (
       {
         create:
           "The name is in use, by another owner or with different settings. Revert the arguments, " +
-          `${advice?.nameTaken ?? `choose another name, or adopt the ${object} with ${existingId(properties)}`}.`,
+          `${nameTaken({ object, properties }, advice)}.`,
         grant:
           "The name is in use with different settings. Revert the arguments, " +
           (advice === undefined ? "choose another name, adopt the account with existingAccount, " : "") +
@@ -104,6 +104,13 @@ const defaultHints = (
     [status.CANCELLED, { other: checkDriver }],
   ]);
 
+function nameTaken(
+  { object, properties }: Pick<ContractTerms, "object" | "properties">,
+  advice?: InputAdvice,
+): string {
+  return advice?.nameTaken ?? `choose another name, or adopt the ${object} with ${existingId(properties)}`;
+}
+
 function existingId({ existingBucketId = "existingBucketId" }: ContractTerms["properties"]): string {
   return existingBucketId;
 }
@@ -122,6 +129,36 @@ export function defaultHint(
   const hints = defaultHints(terms, advice).get(code);
   return hints?.[verb] ?? hints?.other ?? checkLog;
 }
+
+/** The bundled drivers write `cannot <attempt>: <cause>`, and give their own advice after a semicolon. */
+export const bundledMessage = /^(\w+: )?cannot /;
+
+/** Ends the cause of a failure with one piece of advice: the driver's own, or else the default for the code. */
+export function withAdvice(
+  cause: string,
+  {
+    code,
+    terms,
+    verb,
+    advice,
+    hint,
+  }: Pick<DriverErrorDetails, "code" | "terms" | "verb" | "advice" | "hint">,
+): string {
+  const general = hint ?? defaultHint(code, terms, verb, advice);
+  if (!bundledMessage.test(cause)) return `${cause}. ${general}`;
+  // The driver does not know the inputs that choose a name or credentials, so the advice that names them wins.
+  const bare = cause.replace(/; ([^;]*another name[^;]*|check the driver's credentials)$/, "");
+  if (bare !== cause && code === status.UNAUTHENTICATED) return `${bare}. ${general}`;
+  if (bare !== cause && code === status.ALREADY_EXISTS && hint === undefined) {
+    const step = nameTaken(terms, advice).replace(/^./, (letter) => letter.toUpperCase());
+    return `${bare}. ${verb === "create" ? `${step}.` : general}`;
+  }
+  const isFiller = hint === retry || (hint === undefined && codesWithOwnAdvice.includes(code));
+  // The clause that names the owner's stack follows a semicolon too, but is no advice.
+  return isFiller && /; (?!stack ")/.test(cause) ? `${cause}.` : `${cause}. ${general}`;
+}
+
+const codesWithOwnAdvice: readonly number[] = [status.ALREADY_EXISTS, status.FAILED_PRECONDITION];
 
 /**
  * Rewrites advice that refers to the driver's log for a child process, whose only log is its output.
@@ -161,9 +198,9 @@ export async function withOutput(
         : retry;
     return { ...failure, reason: rewritten, hint };
   }
-  // A bundled driver gives its own advice after a semicolon.
-  if (code === status.FAILED_PRECONDITION && verb === "delete" && output.hidesLog && reason.includes("; "))
-    return { ...failure, hint: failure.hint ?? retry };
+  // The driver has responded, so it is running.
+  if (code === status.UNAVAILABLE && output.hidesLog && bundledMessage.test(reason))
+    return { ...failure, hint: failure.hint ?? "Check that the store is running and reachable." };
   const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).terms, verb);
   if (hintForChildProcess(advice, []) === undefined) return failure;
   if (output.hidesLog) return { ...failure, hint: retry };

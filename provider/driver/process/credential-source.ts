@@ -48,8 +48,19 @@ export function requireCredentials(source: CredentialSource): Credentials {
   const missing = source.required.filter((key) => credentials[key] === undefined);
   if (source.prefix === undefined || missing.length === 0) return credentials;
   throw new ConnectFailure("DriverStartFailed", "the store's credentials are missing from the environment", {
-    hint: `Set ${variableNames(source, missing)}.`,
+    hint: garageAdvice(source) ?? `Set ${variableNames(source, missing)}.`,
   });
+}
+
+/** Only the address of the admin API selects Garage, so without it the token is ignored. */
+function garageAdvice(source: CredentialSource): string | undefined {
+  const token = variableNames(source, ["adminToken"]);
+  if (source.input !== "s3" || source.required.includes("adminToken") || !process.env[token])
+    return undefined;
+  return (
+    `To use ${token} with Garage, set s3.adminEndpoint or s3.service.adminPort. ` +
+    `For another store, set ${variableNames(source, source.required)}.`
+  );
 }
 
 /** What to do when the store rejects the credentials; `undefined` if they come from the AWS SDK. */

@@ -47,7 +47,7 @@ function problemOf(
     .filter(([name, value]) => !Object.hasOwn(properties, name) && !isOmitted(value))
     .map(([name]): InputProblem => ({
       property: name,
-      reason: `is not a known argument. ${suggestName(name, names, otherNames)}`,
+      reason: `is not a known argument. ${suggestName(name, names, otherNames, (one) => properties[one])}`,
     }));
   for (const [name, type] of Object.entries(properties)) {
     if (!isOmitted(args[name])) problems.push(...validate(name, args[name], type));

@@ -32,7 +32,7 @@ function objectProblems(path: string, value: unknown, type: ObjectType): InputPr
     .filter((name) => !isOmitted(value[name]) && !names.includes(name))
     .map((name) => ({
       property: pathTo(path, name),
-      reason: `is not a known property. ${suggestName(name, names)}`,
+      reason: `is not a known property. ${suggestName(name, names, {}, (one) => type.properties[one])}`,
     }));
   return [...unknownNames, ...propertyProblems(value, type, (name) => pathTo(path, name))];
 }
@@ -55,13 +55,22 @@ export function publicNames({ properties }: ObjectType): string[] {
   return Object.keys(properties).filter((name) => properties[name]?.isInternal !== true);
 }
 
-/** Suggests a replacement for an unknown name. @param others Commonly mistaken names. */
+/**
+ * Suggests a replacement for an unknown name.
+ *
+ * @param others Commonly mistaken names.
+ * @param typeOf The type of a valid name. The unknown name may belong inside one, as `versioning` does in `settings`.
+ */
 export function suggestName(
   name: string,
   names: readonly string[],
   others: Readonly<Record<string, string>> = {},
+  typeOf: (name: string) => { readonly properties?: object | undefined } | undefined = () => undefined,
 ): string {
-  const suggestion = Object.hasOwn(others, name) ? others[name] : nearName(name, names);
+  const parents = names.filter((parent) => Object.hasOwn(typeOf(parent)?.properties ?? {}, name));
+  const nested =
+    parents.length === 0 ? undefined : parents.map((parent) => `${parent}.${name}`).join('" or "');
+  const suggestion = Object.hasOwn(others, name) ? others[name] : (nearName(name, names) ?? nested);
   return suggestion === undefined ? `Valid names: ${names.join(", ")}` : `Did you mean "${suggestion}"?`;
 }
 

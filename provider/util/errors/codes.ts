@@ -139,7 +139,7 @@ interface AccessCodes {
   OldKeyInUse: never;
   /** Warning: a key was revoked without waiting for its Pods, because they could not be listed. Allow `list` on Pods in the Secret's namespace. */
   PodsUnchecked: never;
-  /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0. */
+  /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0, or run `pulumi up` with `PULUMI_COSI_POD_WAIT_SECONDS=0` if there is no overlap. `podAnnotations` or `restartWorkloads` restart the workloads in later rotations. If they reload the Secret, set `rotation.whenInUse` to `"revoke"`. */
   OldKeyValid: never;
   /** Warning: the rights of an account were changed in the store, or it was disabled. `pulumi up --refresh` removes added rights. Undo any other change in the store, or change `rotation.trigger`. */
   AccountChanged: never;

@@ -410,7 +410,10 @@ describe("the Pods that use an old key [DATA-015]", function () {
             ? { running: { startedAt: new Date().toISOString() } }
             : { waiting: { reason: "CrashLoopBackOff" } },
         );
-        assert.match(await update(unchanged), new RegExp(`OldKeyValid.*Pod ${namespace}/forge`));
+        assert.match(
+          await update(unchanged),
+          new RegExp(`OldKeyValid.*Pod ${namespace}/forge\\. Restart them [^.]*\\.$`, "m"),
+        );
         assertKept();
       }
       await api.client.patchStatus(podKind, pod, { phase: "Succeeded" });

@@ -95,6 +95,11 @@ describe("arguments of an untyped program", () => {
       'Bucket photos: deletionpolicy is not a known argument. Did you mean "deletionPolicy"?',
     ],
     [
+      "a setting outside settings",
+      () => new cosi.Bucket("photos", untyped({ driver: driver(), versioning: true })),
+      'Bucket photos: versioning is not a known argument. Did you mean "settings.versioning"?',
+    ],
+    [
       "a driver by its name",
       () => new cosi.Bucket("photos", untyped({ driver: "cosi-driver-s3" })),
       "Bucket photos: driver must be a cosi.Driver, not a string. Pass the resource itself",

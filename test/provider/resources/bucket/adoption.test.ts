@@ -150,6 +150,7 @@ describe("adopting a bucket through the bundled driver, on a fake store", () => 
       (thrown: unknown) => thrown,
     );
     assertCode(String(error), "BucketAlreadyExists", "another bucketName", "existingBucketId");
-    assert.doesNotMatch(String(error), /nameAsId/);
+    assert.doesNotMatch(String(error), /nameAsId|Revert/);
+    assert.equal(String(error).match(/choose another/gi)?.length, 1, String(error));
   });
 });

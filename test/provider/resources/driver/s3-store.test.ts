@@ -196,6 +196,12 @@ describe("the s3 input of a Driver", () => {
       ]);
     });
 
+    it("asks for the admin API if it finds only Garage's token", async () => {
+      await assert.rejects(inherited({ endpoint, credentialsFromEnv: "GARAGE" }), {
+        hint: /^To use GARAGE_ADMIN_TOKEN with Garage, set s3\.adminEndpoint/,
+      });
+    });
+
     it("strips the line ends of the credentials", async () => {
       const variables = { STORE_ACCESS_KEY_ID: "admin\r", STORE_SECRET_ACCESS_KEY: "hidden \r\n" };
       const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: key } = await withEnvironment(variables, () =>
