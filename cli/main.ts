@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { interruptText, runCommandLine } from "./commands";
 import { exitCodes } from "./exit-codes";
+import { askHidden } from "./hidden-prompt";
 import { readStreamText } from "./input";
 
 const args = process.argv.slice(2);
@@ -16,11 +17,21 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
 // A driver's process and a forwarded port do not keep Node.js running, so a command that waits for one would exit with 0.
 const running = setInterval(() => undefined, 60_000);
 
+// Some CI systems give a job a terminal, where a question would wait until the job times out.
+const canAsk = process.stdin.isTTY && process.stderr.isTTY && !process.env["CI"];
+
 runCommandLine(args, {
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
   input: process.stdin.isTTY ? undefined : (maxMiB) => readStreamText(process.stdin, "the input", maxMiB),
   interactive: process.stderr.isTTY,
+  screen: process.stdout.isTTY
+    ? {
+        columns: process.stdout.columns || 80,
+        hasColour: !process.env["NO_COLOR"] && process.env["TERM"] !== "dumb",
+      }
+    : undefined,
+  askSecret: canAsk ? (question) => askHidden(question, interrupt.signal) : undefined,
   environment: process.env,
   folder: process.cwd(),
   interrupt: interrupt.signal,

@@ -12,15 +12,40 @@ export type PulumiResult =
   /** `problem` has the exit code and the end of stderr. */
   | { readonly ok: false; readonly stdout: string; readonly problem: string };
 
+export type PulumiTerminal = Pick<Terminal, "environment" | "folder" | "interrupt" | "askSecret">;
+
+/** The passphrase that the user has typed. Only `pulumi` gets it: drivers inherit this process's own variables. */
+const passphrases = new WeakMap<Terminal["environment"], string>();
+
 /**
  * Runs the `pulumi` CLI in the working directory. Messages omit the arguments, which may contain secrets.
+ * If the stack needs a passphrase that no variable has, it asks the user, and keeps the answer for later calls.
  *
  * @throws InterruptedError
  * @throws InputError if the CLI cannot be started.
  */
-export async function runPulumi(
+export async function runPulumi(args: readonly string[], terminal: PulumiTerminal): Promise<PulumiResult> {
+  const { environment, askSecret, interrupt } = terminal;
+  for (;;) {
+    const typed = passphrases.get(environment);
+    const variables = typed === undefined ? environment : { ...environment, PULUMI_CONFIG_PASSPHRASE: typed };
+    const result = await runOnce(args, { ...terminal, environment: variables });
+    const refusal = typed === undefined ? "passphrase must be set" : "incorrect passphrase";
+    if (result.ok || askSecret === undefined || !(result.problem + result.stdout).includes(refusal))
+      return result;
+    const answer = await askSecret(
+      `${typed === undefined ? "" : "Incorrect passphrase. "}Enter your passphrase to unlock config/secrets\n` +
+        "    (set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE to remember): ",
+    );
+    if (interrupt.aborted) throw new InterruptedError("The question for the passphrase was interrupted");
+    if (answer === undefined) return result;
+    passphrases.set(environment, answer);
+  }
+}
+
+async function runOnce(
   args: readonly string[],
-  { environment, folder, interrupt }: Pick<Terminal, "environment" | "folder" | "interrupt">,
+  { environment, folder, interrupt }: PulumiTerminal,
 ): Promise<PulumiResult> {
   const command = args
     .slice(0, 2)

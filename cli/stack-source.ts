@@ -1,5 +1,6 @@
 import type { parseArgs, ParseArgsOptionsConfig } from "node:util";
 import type { Terminal } from "./command";
+import { stackArguments } from "./exported-state";
 import { maxStackMiB, readFileText } from "./input";
 import { UsageError, parseFlags } from "./usage-error";
 
@@ -10,7 +11,7 @@ export interface StackSource {
   readonly pulumiArgs: readonly string[];
 }
 
-/** Parses `[options] [file | - | -- <pulumi arguments>]`. @throws UsageError */
+/** Parses `[--stack <name>] [options] [file | - | -- <pulumi arguments>]`. @throws UsageError */
 export function parseStackArguments<const Options extends ParseArgsOptionsConfig>(
   args: readonly string[],
   options: Options,
@@ -19,14 +20,20 @@ export function parseStackArguments<const Options extends ParseArgsOptionsConfig
   source: StackSource;
 } {
   const separator = args.includes("--") ? args.indexOf("--") : args.length;
-  const parsed = parseFlags({ args: args.slice(0, separator), options, allowPositionals: true });
+  const all: Options = { ...options, stack: { type: "string", short: "s" } };
+  const parsed = parseFlags({ args: args.slice(0, separator), options: all, allowPositionals: true });
+  const { stack } = parsed.values as { stack?: string };
   const [file, extra] = parsed.positionals;
   if (extra !== undefined)
     throw new UsageError(`Unexpected argument ${JSON.stringify(extra)}. Pass one file.`);
   if (file !== undefined && separator < args.length) {
     throw new UsageError("Pass either a file or arguments for pulumi after --.");
   }
-  return { values: parsed.values, source: { file, pulumiArgs: args.slice(separator + 1) } };
+  if (file !== undefined && stack !== undefined) throw new UsageError("Pass either --stack or a file.");
+  const pulumiArgs = args.slice(separator + 1);
+  if (stack !== undefined && pulumiArgs.some((arg) => /^(-s|--stack(=|$))/.test(arg)))
+    throw new UsageError("Pass --stack only once.");
+  return { values: parsed.values, source: { file, pulumiArgs: [...stackArguments(stack), ...pulumiArgs] } };
 }
 
 /** Returns the source's text, and its name for messages. @param run Runs `pulumi` if there is no file. */

@@ -21,12 +21,13 @@ destroy does to each. Needs no driver or cluster and prints no secrets.
 
 Examples:
   pulumi-cosi graph                    Run pulumi stack export in this directory
-  pulumi-cosi graph -- --stack prod    Pass arguments to pulumi stack export
+  pulumi-cosi graph -- --version 7     Pass arguments to pulumi stack export
   pulumi-cosi graph state.json         Read an exported state
   pulumi preview --json --show-sames | pulumi-cosi graph -
                                        Draw the planned changes
 
 Options:
+  --stack <name>         The stack (default: the current one)
   --format mermaid|svg   Output format (default: mermaid)
   --out <file>           Output file (default: standard output)
   --access               Draw who may do what: Secrets, keys with their rights, and buckets

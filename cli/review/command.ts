@@ -1,8 +1,8 @@
-import type { Command, Terminal } from "../command";
+import type { Command } from "../command";
 import { exitCodes } from "../exit-codes";
 import { limitsText, maxStackMiB } from "../input";
 import { printable } from "../printable";
-import { runPulumi } from "../run-pulumi";
+import { runPulumi, type PulumiTerminal } from "../run-pulumi";
 import { parseStackArguments, readStackSource } from "../stack-source";
 import { UsageError } from "../usage-error";
 import { withoutAllowed } from "./allowed";
@@ -19,7 +19,7 @@ helm.v4.Chart.
 
 Examples:
   pulumi-cosi review                    Run pulumi preview in this directory
-  pulumi-cosi review -- --stack prod    Pass arguments to pulumi preview
+  pulumi-cosi review -- --refresh       Pass arguments to pulumi preview
   pulumi-cosi review preview.json       Read a saved preview
   pulumi preview --json --show-replacement-steps --show-sames | pulumi-cosi review -
 
@@ -27,6 +27,7 @@ Saved and piped previews need both --show flags. Without them, Pulumi omits some
 the order of replacements and changes of resource options.
 
 Options:
+  --stack <name>             The stack (default: the current one)
   --fail-on <category,...>   Exit with 1 on findings in these categories (repeatable)
   --allow <name,...>         Exempt buckets, deployments, accounts or workloads (Deployment/web)
                              from --fail-on. Qualify an ambiguous name as <name>@<driver> or
@@ -87,10 +88,7 @@ function parseCategory(text: string): Category {
 }
 
 /** Runs `pulumi preview --json` in the working directory and returns its output. @throws InputError */
-export async function runPreview(
-  args: readonly string[],
-  terminal: Pick<Terminal, "environment" | "interrupt">,
-): Promise<string> {
+export async function runPreview(args: readonly string[], terminal: PulumiTerminal): Promise<string> {
   const result = await runPulumi(
     ["preview", "--json", "--show-replacement-steps", "--show-sames", ...args],
     terminal,

@@ -76,15 +76,15 @@ export const statusCommand: Command = {
     if (values.stack !== undefined && values.state !== undefined)
       throw new UsageError("Pass either --stack or --state.");
 
-    const view = { now: Date.now(), offline: values.offline };
-    const [{ resources, accesses: all }, ctx] = await Promise.all([
-      readState(values, terminal),
-      contextFor(values, terminal),
-    ]);
+    const view = { now: Date.now(), offline: values.offline, screen: terminal.screen };
+    // One after the other, because each may have to ask for the passphrase.
+    const { resources, accesses: all } = await readState(values, terminal);
+    const ctx = await contextFor(values, terminal);
     const accesses = name === undefined ? all : named(all, name);
-    const result = await statusOf(resources, { ctx, now: view.now, accesses }).finally(() =>
-      ctx?.connections.close(),
-    );
+    const result = await statusOf(resources, { ctx, now: view.now, accesses }).finally(() => {
+      showProgress("", terminal);
+      return ctx?.connections.close();
+    });
     if (terminal.interrupt.aborted) throw new InterruptedError("The checks were interrupted");
 
     if (values.json) terminal.out(json({ offline: values.offline, accesses: result }));
@@ -132,13 +132,23 @@ async function contextFor(
   if (offline) return undefined;
   const ctx = new RunContext();
   ctx.log.redirect((line) => {
+    showProgress("", terminal);
     terminal.err(`${printable(line)}\n`);
+  });
+  ctx.log.redirectProgress((line) => {
+    showProgress(line, terminal);
   });
   terminal.interrupt.addEventListener("abort", () => {
     ctx.connections.cancel();
   });
   if (state === undefined) ctx.clusters.useStackConfig(await readClusterConfig(stack, terminal));
   return ctx;
+}
+
+/** Overwrites the last line of a terminal. A log gets no progress, because the result names each failure once. */
+function showProgress(line: string, { interactive, screen, err, environment }: Terminal): void {
+  if (!interactive || environment["TERM"] === "dumb") return;
+  err(`\r\u001b[K${printable(oneLine(line)).slice(0, (screen?.columns ?? 80) - 1)}`);
 }
 
 /** @param name A name, `<type>/<name>` or a URN. @throws UsageError */

@@ -2,6 +2,7 @@
 import { storeScope, type StoreScope } from "../../provider/driver/call/store-scope";
 import { isUnchecked, type Unknown } from "../../provider/keys/lineage";
 import { observeSecret, type SecretObservation } from "../../provider/keys/observed-secret";
+import type { KubernetesClient } from "../../provider/kubernetes/client";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { objectBucketClaimKind } from "../../provider/models/objectbucket/kinds";
 import { bucketAccessKind, bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
@@ -20,11 +21,12 @@ import { ownersOf, storeOf, type StoredResource } from "../../provider/resources
 import type { Account, WorkloadSecret } from "../../provider/run/access-records";
 import type { RunContext } from "../../provider/run/context";
 import { CosiError } from "../../provider/util/errors";
-import { readRecord, readString } from "../../provider/util/values";
+import { KeyedLock } from "../../provider/util/locks";
+import { canonical, readRecord, readString } from "../../provider/util/values";
 import type { ExportedResource } from "../exported-state";
 import { isDataType } from "../review/resources";
 import { containsHidden, hiddenOrValue, readable } from "../review/values";
-import type { Entry, StoredAccess, StoredSecret } from "./stored-access";
+import { bucketKeyOf, type Entry, type StoredAccess, type StoredSecret } from "./stored-access";
 import { WorkloadIndex } from "./workload-index";
 
 /** What the store and the cluster have for one access. */
@@ -50,6 +52,9 @@ const encrypted: Unknown = {
 
 export class Observer {
   readonly #workloads: WorkloadIndex;
+  /** The calls for one bucket run in turn anyway. If the store stops, the accesses that queue here make none. */
+  readonly #buckets = new KeyedLock();
+  readonly #clusters = new Map<string, Promise<KubernetesClient>>();
 
   /** @param resources The whole state, in which another entry may have an account of the lineage. */
   constructor(
@@ -64,7 +69,9 @@ export class Observer {
     if (containsHidden([entry.outputs, secret?.entry.outputs]))
       return { ...storeUnknown(encrypted), missingBuckets: encrypted };
     const [store, inCluster] = await Promise.all([
-      access.source === "controller" ? this.#inController(access) : this.#inStore(access),
+      access.source === "controller"
+        ? this.#inController(access)
+        : this.#buckets.run(bucketKeyOf(entry), () => this.#inStore(access)),
       secret && this.#inCluster(this.#accountOf(access), locationOf(secret)),
     ]);
     return { ...store, ...(inCluster && { secret: inCluster }) };
@@ -119,7 +126,7 @@ export class Observer {
       isPermanent: true,
     });
     try {
-      const client = await this.ctx.clusters.connect(kubernetes ?? {});
+      const client = await this.#connect(kubernetes ?? {});
       const [claim, object] = isDataType(entry.type)
         ? [await client.get(objectBucketClaimKind, { namespace, name: objectName }), undefined]
         : await Promise.all([
@@ -139,9 +146,23 @@ export class Observer {
   }
 
   async #inCluster(account: Account, secret: WorkloadSecret): Promise<Observation["secret"]> {
-    const observed = await observeSecret(this.ctx, account, secret);
+    const observed = await this.#connect(secret.kubernetes ?? {}).then(
+      () => observeSecret(this.ctx, account, secret),
+      (error: unknown): SecretObservation => {
+        if (!(error instanceof CosiError)) throw error;
+        return { content: failed(error), holders: failed(error) };
+      },
+    );
     const declaredUsers = isUnchecked(observed.holders) ? [] : await this.#workloads.usersOf(secret);
     return { ...observed, currentKey: account.name, declaredUsers };
+  }
+
+  /** Unlike the pool, this remembers a failure, so that a cluster that is down costs one wait. */
+  #connect(target: KubernetesTarget): Promise<KubernetesClient> {
+    const key = canonical([target.kubeconfig, target.context, target.clusterUid]);
+    const client = this.#clusters.get(key) ?? this.ctx.clusters.connect(target);
+    this.#clusters.set(key, client);
+    return client;
   }
 
   #accountOf({ source, entry }: StoredAccess): Account {

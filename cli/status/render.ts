@@ -1,36 +1,82 @@
 // The table of all accesses, and the details of one.
 import { alignedLines } from "../columns";
-import { oneLine, printable } from "../printable";
-import type { AccessStatus, KeyStatus } from "./report";
+import type { Screen } from "../command";
+import { findingLines, uncheckedLines } from "./causes";
+import { coloured, fittedTable, wholeTable, wrapped, type Colour } from "./layout";
+import type { AccessStatus, KeyStatus, Unchecked } from "./report";
 import type { DeclaredRights } from "./stored-access";
 import { ageOf, count, dayOf, listed, timeOf } from "./text";
 
 export interface View {
   readonly now: number;
   readonly offline: boolean;
+  readonly screen?: Screen | undefined;
 }
 
-export function renderTable(accesses: readonly AccessStatus[], view: View): string {
-  if (accesses.length === 0) return "The stack has no accesses.\n";
+/** In the order of the rows. */
+const verdicts = ["finding", "failed", "unknown", "ok"] as const;
+type Verdict = (typeof verdicts)[number];
+
+const verdictColours: Record<Verdict, Colour> = {
+  finding: "red",
+  failed: "red",
+  unknown: "yellow",
+  ok: "green",
+};
+
+export function renderTable(all: readonly AccessStatus[], view: View): string {
+  if (all.length === 0) return "The stack has no accesses.\n";
+  const { screen, offline } = view;
+  const accesses = verdicts.flatMap((verdict) => all.filter((access) => verdictOf(access) === verdict));
   const nameOf = shortNames(accesses);
-  const columns: Record<string, (access: AccessStatus) => string> = {
-    NAME: nameOf,
-    SECRET: ({ secret }) => secret ?? "-",
-    ACCESS: ({ rights }) => shortRights(rights),
-    AGE: ({ issuedAt }) => (issuedAt === null ? "-" : ageOf(issuedAt, view.now)),
-    ROTATES: ({ rotatesAt }) => overdue(rotatesAt, view) ?? dayOf(rotatesAt),
-    ...(view.offline ? {} : { "USED BY": (access) => usersOf(access, 2) }),
-    STATUS: (access) => summaryOf(access, view),
+  // Scripts rely on this order in a pipe.
+  const rows = accesses.map((access) => ({
+    NAME: nameOf(access),
+    SECRET: access.secret ?? "-",
+    ACCESS: shortRights(access.rights),
+    AGE: access.issuedAt === null ? "-" : ageOf(access.issuedAt, view.now),
+    ROTATES: overdue(access.rotatesAt, view) ?? dayOf(access.rotatesAt),
+    ...(offline ? {} : { "USED BY": usersOf(access, screen ? 2 : Infinity) }),
+    STATUS: summaryOf(access, view),
+  }));
+  const layout = {
+    columns: ["NAME", "STATUS", "SECRET", "ACCESS", "AGE", "ROTATES", ...(offline ? [] : ["USED BY"])],
+    optional: ["SECRET", "ACCESS", "USED BY"],
   };
-  const rows = accesses.map((access) => Object.values(columns).map((column) => column(access)));
-  const findings = accesses.flatMap((access) =>
-    access.findings.map(({ message }) => `${nameOf(access)}: ${message}`),
-  );
+  const colours = accesses.map((access) => colourOf(access, view));
+  const sentences = (lines: readonly string[]) => lines.flatMap((line) => wrapped(line, screen));
   return paragraphs(
-    alignedLines([Object.keys(columns), ...rows]),
-    findings,
-    uncheckedLines(accesses, nameOf),
+    screen ? fittedTable(rows, layout, screen, (row) => colours[row]) : wholeTable(rows, screen),
+    sentences(findingLines(accesses, nameOf, screen ? 5 : Infinity)),
+    sentences(uncheckedLines(accesses, nameOf)),
+    sentences([totalsOf(accesses, view)]).map((line) => coloured(line, colours[0], screen)),
   );
+}
+
+function verdictOf(access: AccessStatus): Verdict {
+  if (access.findings.length > 0) return "finding";
+  if (access.unchecked.some(({ failed }) => failed)) return "failed";
+  return openChecks(access).length > 0 ? "unknown" : "ok";
+}
+
+/** Without the store, the absence of a finding is no good news. */
+function colourOf(access: AccessStatus, { offline }: View): Colour | undefined {
+  const verdict = verdictOf(access);
+  return offline && verdict === "ok" ? undefined : verdictColours[verdict];
+}
+
+function totalsOf(accesses: readonly AccessStatus[], { offline }: View): string {
+  const labels: Record<Verdict, string> = {
+    finding: "with findings",
+    failed: "with failed checks",
+    unknown: "not fully checked",
+    ok: offline ? "not checked" : "ok",
+  };
+  const totals = verdicts.flatMap((verdict) => {
+    const { length } = accesses.filter((access) => verdictOf(access) === verdict);
+    return length === 0 ? [] : `${length} ${labels[verdict]}`;
+  });
+  return `${accesses.length} ${accesses.length === 1 ? "access" : "accesses"}: ${totals.join(", ")}.`;
 }
 
 export function renderDetails(access: AccessStatus, view: View): string {
@@ -57,22 +103,18 @@ export function renderDetails(access: AccessStatus, view: View): string {
   const rows = Object.entries(fields).flatMap(([label, values]) =>
     values.filter((value) => value !== null).map((value, index) => [index === 0 ? `${label}:` : "", value]),
   );
-  const columns: Record<string, (key: KeyStatus) => string> = {
-    KEY: ({ role }) => role,
-    ACCOUNT: ({ account }) => account ?? "-",
-    ISSUED: ({ issuedAt }) => timeOf(issuedAt),
-    STATE: (key) => stateOf(key, view),
-    ...(view.offline || secret === null ? {} : { "HELD BY": holdersOf }),
-  };
-  const table = [
-    Object.keys(columns),
-    ...keys.map((key) => Object.values(columns).map((column) => column(key))),
-  ];
+  const keyRows = keys.map((key) => ({
+    KEY: key.role,
+    ACCOUNT: key.account ?? "-",
+    ISSUED: timeOf(key.issuedAt),
+    STATE: stateOf(key, view),
+    ...(view.offline || secret === null ? {} : { "HELD BY": holdersOf(key) }),
+  }));
   return paragraphs(
     alignedLines(rows),
-    alignedLines(table),
-    findings.map(({ message }) => message),
-    uncheckedLines([access]),
+    wholeTable(keyRows, view.screen),
+    findings.flatMap(({ message }) => wrapped(message, view.screen)),
+    uncheckedLines([access]).flatMap((line) => wrapped(line, view.screen)),
   );
 }
 
@@ -101,12 +143,17 @@ function usersOf({ usedBy }: AccessStatus, limit: number): string {
   return usedBy === null ? "unknown" : listed(usedBy, limit) || "-";
 }
 
-/** Only an access whose checks have all run is `ok`. */
-function summaryOf({ findings, unchecked, keys }: AccessStatus, { offline }: View): string {
-  if (findings.length > 0) return [...new Set(findings.map(({ summary }) => summary))].join(", ");
-  const checks = unchecked
+/** The checks that have not run, and without which an access is not `ok`. */
+function openChecks({ unchecked }: AccessStatus): Unchecked["check"][] {
+  return unchecked
     .filter(({ check, failed }) => failed || check !== "idle workloads")
     .map(({ check }) => check);
+}
+
+function summaryOf(access: AccessStatus, { offline }: View): string {
+  const { findings, keys } = access;
+  if (findings.length > 0) return [...new Set(findings.map(({ summary }) => summary))].join(", ");
+  const checks = openChecks(access);
   const unknown = checks.includes("key") ? "unknown" : `key ok, ${checks.join(" and ")} unknown`;
   const summary = offline ? "not checked" : checks.length === 0 ? "ok" : unknown;
   const waiting = keys.filter(({ role }) => role === "waiting");
@@ -128,29 +175,7 @@ function holdersOf({ holders }: KeyStatus): string {
   return names === undefined ? "unknown" : names.join(", ") || "-";
 }
 
-/** One line for each reason, because a store that is down affects all its accesses. */
-function uncheckedLines(
-  accesses: readonly AccessStatus[],
-  nameOf?: (access: AccessStatus) => string,
-): string[] {
-  const reasons = new Map<string, { names: Set<string>; checks: Set<string>; failed: boolean }>();
-  for (const access of accesses) {
-    for (const { check, reason, failed } of access.unchecked) {
-      const group = reasons.get(reason) ?? { names: new Set(), checks: new Set(), failed };
-      reasons.set(reason, group);
-      group.checks.add(check);
-      if (nameOf) group.names.add(nameOf(access));
-    }
-  }
-  return [...reasons].map(([reason, { names, checks, failed }]) => {
-    const subject = names.size === 0 ? "" : `${listed([...names], 3)}: `;
-    return `${subject}${failed ? "Failed to check" : "Cannot check"} ${[...checks].join(", ")}: ${reason.replace(/\.?$/, ".")}`;
-  });
-}
-
 function paragraphs(...groups: readonly (readonly string[])[]): string {
-  const texts = groups
-    .filter(({ length }) => length > 0)
-    .map((lines) => lines.map((line) => printable(oneLine(line))).join("\n"));
+  const texts = groups.filter(({ length }) => length > 0).map((lines) => lines.join("\n"));
   return `${texts.join("\n\n")}\n`;
 }

@@ -3,6 +3,7 @@ import { isUnchecked } from "../../provider/keys/lineage";
 import { typeName } from "../../provider/models/descriptors";
 import type { RunContext } from "../../provider/run/context";
 import { Semaphore } from "../../provider/util/locks";
+import { canonical } from "../../provider/util/values";
 import type { ExportedResource } from "../exported-state";
 import { nameOfUrn, typeOfUrn } from "../review/resources";
 import { hiddenOrValue, isHidden } from "../review/values";
@@ -33,10 +34,14 @@ export function statusOf(
   { ctx, now, accesses = storedAccesses(resources) }: StatusOptions,
 ): Promise<AccessStatus[]> {
   const observer = ctx && new Observer(ctx, resources);
-  const slots = new Semaphore(concurrentAccesses);
+  const queues = new Map<string, Semaphore>();
   const mask = (text: string) => ctx?.log.secrets.apply(text) ?? text;
   return Promise.all(
     accesses.map(async (access) => {
+      // Each Driver has its own queue, so that the waits for several stores overlap.
+      const driver = canonical(hiddenOrValue(access.entry.outputs, "driver.seed") ?? null);
+      const slots = queues.get(driver) ?? new Semaphore(concurrentAccesses);
+      queues.set(driver, slots);
       const observed = await slots.run(async () =>
         ctx?.connections.cancelled.aborted === true ? undefined : observer?.observe(access),
       );
@@ -76,12 +81,18 @@ function accessStatus(
   return {
     ...status,
     findings: findingsOf(status, access, observed, now),
-    // The lines after the first describe the failed request.
     unchecked: uncheckedOf(access, observed).map((one) => ({
       ...one,
-      reason: mask(one.reason).replace(/\n.*/s, ""),
+      reason: withoutRequest(mask(one.reason)),
     })),
   };
+}
+
+/** One request can fail for all accesses of a store, so its subject and the lines that describe it would mislead. */
+function withoutRequest(reason: string): string {
+  return reason
+    .replace(/\n.*/s, "")
+    .replace(/^(access|bucket|deployment|cannot return the name of driver) .+?: /, "");
 }
 
 function usersOf(access: StoredAccess, { secret }: Observation): string[] | null {

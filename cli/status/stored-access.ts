@@ -115,7 +115,7 @@ function hasKey({ type, outputs }: Entry): boolean {
 }
 
 /** The same for a bucket and its accesses. */
-function bucketKeyOf({ outputs }: Entry): string {
+export function bucketKeyOf({ outputs }: Entry): string {
   const { claimUid, uid, bucketId } = outputs;
   return JSON.stringify(claimUid ?? uid ?? [hiddenOrValue(outputs, "driver.seed"), bucketId]);
 }

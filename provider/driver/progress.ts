@@ -23,7 +23,7 @@ export class Progress {
   /** Prints the text even if no line is due. */
   reportNow(elapsed: number, text: string): void {
     while (this.#due <= elapsed) this.#due += Math.min(this.#due, maximumInterval);
-    this.log.info(text);
+    this.log.progress(text);
   }
 }
 

@@ -9,9 +9,16 @@ export class Logger {
   readonly #warned = new Set<string>();
   /** Pulumi shows the standard output of dynamic providers under the stack. */
   #write = (line: string): void => void process.stdout.write(`${line}\n`);
+  #writeProgress: ((line: string) => void) | undefined;
 
   info(message: string): void {
     this.#write(this.secrets.apply(message));
+  }
+
+  /** Reports that a wait continues. Its result follows in another message. */
+  progress(message: string): void {
+    if (this.#writeProgress === undefined) this.info(message);
+    else this.#writeProgress(this.secrets.apply(message));
   }
 
   /** Warns once per run. @param key Identifies repeated warnings. Defaults to the whole line. */
@@ -25,5 +32,9 @@ export class Logger {
   /** Sends the lines elsewhere. The engine hides a plugin's standard output. */
   redirect(write: (line: string) => void): void {
     this.#write = write;
+  }
+
+  redirectProgress(write: (line: string) => void): void {
+    this.#writeProgress = write;
   }
 }

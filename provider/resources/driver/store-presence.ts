@@ -60,6 +60,9 @@ export async function askStore(
   Object.assign(scope, asking, { expected });
 }
 
+/** The first question to each store. A connection belongs to one run. */
+const firstQuestions = new WeakMap<object, Promise<unknown>>();
+
 /** Like {@link askStore}, but returns its failure. A run waits only once for a store that is unreachable. */
 export async function tryStore(
   ctx: RunContext,
@@ -68,16 +71,24 @@ export async function tryStore(
   find: OwnedKind,
 ): Promise<CosiError | undefined> {
   const connection = connect(ctx, subject.driver);
-  const earlier = ctx.unreachableStores.get(connection);
-  if (earlier !== undefined) return earlier;
-  try {
-    await askStore(ctx, subject, scope, find, refreshLimitSeconds);
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof CosiError)) throw error;
-    if (isUnreachable(ctx, subject, error)) ctx.unreachableStores.set(connection, error);
-    return error;
-  }
+  const ask = async () => {
+    const earlier = ctx.unreachableStores.get(connection);
+    if (earlier !== undefined) return earlier;
+    try {
+      await askStore(ctx, subject, scope, find, refreshLimitSeconds);
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof CosiError)) throw error;
+      if (isUnreachable(ctx, subject, error)) ctx.unreachableStores.set(connection, error);
+      return error;
+    }
+  };
+  // The calls for one bucket run in turn. If they all started before the first had failed, each would wait in full.
+  const first = firstQuestions.get(connection);
+  if (first !== undefined) return first.then(ask, ask);
+  const answer = ask();
+  firstQuestions.set(connection, answer);
+  return answer;
 }
 
 /** True if the store did not respond, or if its driver, Service, Secret or cluster was not found. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { secretOutput } from "../../../provider/util/values";
 import { Fixtures, type StackName } from "../../compat/support/fixtures";
-import { accessesIn, rowOf, runStatus } from "../../support/cli/status";
+import { accessesIn, rowOf, runStatus, runStatusOn } from "../../support/cli/status";
 
 const daysAgo = (days: number) => new Date(Date.now() - days * 86_400_000 - 60_000).toISOString();
 const released = (name: StackName) => new Fixtures("0.5.0").read(name).state.deployment.resources;
@@ -45,7 +45,51 @@ describe("pulumi-cosi status --offline", () => {
       "backups  shop/backups  wo shop-backups/db/  97d  overdue 7d  overdue",
       `photos   shop/photos   rw shop-photos       41d  ${daysAgo(-49).slice(0, 10)}  not checked`,
     ]);
-    assert.match(out, /\n\nbackups: The rotation has been due since .* UTC\. Run `pulumi up`\.\n$/);
+    assert.match(
+      out,
+      /\n\nbackups: The rotation has been due since .* UTC\. Run `pulumi up`\.\n\n2 accesses: 1 with findings, 1 not checked\.\n$/,
+    );
+  });
+
+  describe("with long names", () => {
+    const long = "customer-invoice-archive-eu-west-01";
+    const state = [
+      ...appBucket(long, { accountId: `${long}-4f1c09d2a7b3e865` }),
+      ...appBucket("web", { rotationSince: daysAgo(97), rotation: { everyDays: 90 } }),
+    ];
+    const shown = async (columns: number, hasColour: boolean, ...args: string[]) =>
+      (await runStatusOn({ columns, hasColour }, state, "--offline", ...args)).out;
+
+    for (const [columns, header] of [
+      [200, "NAME STATUS SECRET ACCESS AGE ROTATES"],
+      [100, "NAME STATUS ACCESS AGE ROTATES"],
+      [80, "NAME STATUS AGE ROTATES"],
+      [40, "NAME STATUS AGE ROTATES"],
+    ] as const) {
+      it(`fits a terminal of ${columns} columns, with the problem first`, async () => {
+        const lines = (await shown(columns, false)).split("\n");
+        assert.deepEqual(
+          lines.filter(({ length }) => length > columns),
+          [],
+        );
+        assert.equal(lines[0]?.replace(/ +/g, " "), header);
+        assert.match(lines[1] ?? "", /^web +overdue /);
+        assert.equal(lines[2]?.startsWith(long), columns >= 80);
+      });
+    }
+
+    it("colours only the status and the summary", async () => {
+      const parts = (await shown(80, true)).split("\u001b[31m").slice(1);
+      assert.deepEqual(
+        parts.map((part) => part.split("\u001b[0m")[0]?.trim()),
+        ["overdue", "2 accesses: 1 with findings, 1 not checked."],
+      );
+    });
+
+    it("cuts nothing in a pipe, and no account ID in a terminal", async () => {
+      assert.equal(rowOf(await offline(state), long)["ACCESS"], `rw shop-${long}`);
+      assert.match(await shown(80, false, long), new RegExp(`^ACCOUNT: +${long}-4f1c09d2a7b3e865$`, "m"));
+    });
   });
 
   it("counts the renewal of a token as a rotation", async () => {

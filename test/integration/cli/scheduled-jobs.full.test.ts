@@ -137,7 +137,7 @@ describe("the CI templates, with a cluster and MinIO", function () {
     await stack.succeed(["config", "set", "kubernetes:kubeconfig", KUBECONFIG]);
     const status = await shell("node_modules/.bin/pulumi-cosi status", keys);
     git(stack.folder, ["checkout", "--quiet", "."]);
-    assert.deepEqual([status.code, status.text.endsWith(" ok\n")], [0, true], status.text);
+    assert.deepEqual([status.code, status.text.endsWith(" ok\n\n1 access: 1 ok.\n")], [0, true], status.text);
     const inventory = await shell("node_modules/.bin/pulumi-cosi inventory", {
       ...keys,
       AWS_REGION: "eu-west-1",

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import * as fs from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -88,12 +91,55 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
     assert.deepEqual([result.code, result.err], [0, ""], result.out);
     assert.match(
       result.out,
-      /\nphotos +staging\/photos +rw photos +\dm +\d{4}-\d\d-\d\d +CronJob dump +ok\n$/,
+      /\nphotos +staging\/photos +rw photos +\dm +\d{4}-\d\d-\d\d +CronJob dump +ok\n\n1 access: 1 ok\.\n$/,
     );
     await assert.rejects(
       administratorOf({ ...store().server, ...key }).createBucket("other"),
       /Access Denied/,
     );
+  });
+
+  describe("with several accesses of one bucket", () => {
+    const readers = ["a", "b", "c"].map((name) => ({
+      type: "AppBucketAccess",
+      name,
+      args: { bucket: { $resource: "photos" }, namespace: "staging" },
+    }));
+    /** The lines between the table and the summary. */
+    const causesIn = ({ out }: { out: string }) => out.split("\n\n").slice(1, -1).join("\n").split("\n");
+
+    it("reports a missing Role once, and a wrong password once", async () => {
+      await up([...photos(), ...readers]);
+      const KUBECONFIG = path.join(path.dirname(cluster().issuer.plane.kubeconfig), "no-role");
+      fs.writeFileSync(KUBECONFIG, await kubeconfigOfAccount(cluster().issuer, "staging", "no-role"));
+      const result = await status({ KUBECONFIG, AWS_SECRET_ACCESS_KEY: "incorrect-password" });
+      const [store = "", role = "", ...others] = causesIn(result);
+      assert.deepEqual([result.code, others], [3, []], result.out);
+      assert.match(store, /^a, b, c and 1 more: Failed to check key, .*SignatureDoesNotMatch/);
+      assert.match(role, /^a, b, c and 1 more: Failed to check Secret, Pods: .*403/);
+    });
+
+    it("waits once for a store that is down, and prints one line", async () => {
+      await up([...photos(), ...readers]);
+      const down = createServer((_request, response) => response.writeHead(503).end());
+      await once(down.listen(0, "127.0.0.1"), "listening");
+      const variables = {
+        S3_DRIVER_S3_ENDPOINT: `http://127.0.0.1:${(down.address() as AddressInfo).port}`,
+        PULUMI_COSI_TRACE: "1",
+      };
+      const result = await status(variables).finally(() => down.close());
+      const lines = result.err.trimEnd().split("\n");
+      assert.equal(lines.filter((line) => /UNAVAILABLE .* attempt 1 /.test(line)).length, 1, result.err);
+      assert.deepEqual(
+        lines.filter((line) => !line.startsWith("rpc ")),
+        [],
+      );
+      assert.equal(result.code, 3);
+      assert.match(
+        causesIn(result).join("\n"),
+        /^a, b, c and 1 more: Failed to check .*: the store returned 503 .*\. Check that the store is running and reachable\.$/,
+      );
+    });
   });
 
   it("prints its result and exits, as a process that starts the driver", async () => {
@@ -103,7 +149,7 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
     const cli = path.join(__dirname, "../../../dist/cli/main.js");
     const env = { ...store().variables, ...cluster().variables };
     const { stdout } = await promisify(execFile)(process.execPath, [cli, "status", "--state", file], { env });
-    assert.match(stdout, /\nphotos .* ok\n$/);
+    assert.match(stdout, /\nphotos .* ok\n\n1 access: 1 ok\.\n$/);
   });
 
   it("names the Pod that holds an old key, until its advice is followed", async () => {

@@ -11,13 +11,23 @@ import { Page } from "../docs/page";
 import type { TokenIssuer } from "../stores/token-issuer";
 
 /** Runs `pulumi-cosi status` in this process, on the resources of a state. */
-export async function runStatus(resources: readonly object[], ...args: string[]) {
+export function runStatus(resources: readonly object[], ...args: string[]) {
+  return runStatusOn(undefined, resources, ...args);
+}
+
+/** Like {@link runStatus}, with the output on a terminal if there is a screen. */
+export async function runStatusOn(
+  screen: Terminal["screen"],
+  resources: readonly object[],
+  ...args: string[]
+) {
   const printed = { out: "", err: "" };
   const terminal: Terminal = {
     out: (text) => (printed.out += text),
     err: (text) => (printed.err += text),
     input: () => Promise.resolve(JSON.stringify({ deployment: { resources } })),
     interactive: false,
+    screen,
     environment: {},
     interrupt: new AbortController().signal,
   };

@@ -89,6 +89,12 @@ describe("docs/getting-started.md, on an empty cluster", function () {
     return text;
   }
 
+  /** The page shows the table of `status` as a terminal gets it. */
+  async function runInTerminal(block = ""): Promise<string> {
+    const text = await run(`TERM=dumb script -qec 'stty cols 120; ${block.trim()}' /dev/null < /dev/null`);
+    return text.replaceAll("\r", "");
+  }
+
   /** Runs the page's `kubectl logs` once the only Pod has written an object. */
   async function logOf(block: string | undefined): Promise<string> {
     const pods = async () => (await api.table("/api/v1/namespaces/shop/pods")).slice(1);
@@ -143,7 +149,7 @@ describe("docs/getting-started.md, on an empty cluster", function () {
     write("index.ts", application.replace(from, to));
     outputs.push(await run(review, 1));
     write("index.ts", application);
-    outputs.push(await run(status), await run(destroy));
+    outputs.push(await runInTerminal(status), await run(destroy));
 
     const shown = page.blocks("text");
     assert.equal(shown.length, outputs.length);
