@@ -18,6 +18,10 @@ rules:
   - apiGroups: [batch]
     resources: [cronjobs]
     verbs: [list]
+  # Optional. An ObjectBucketClaim has its bucket's name and address in a ConfigMap.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [get]
   # Only in controller mode.
   - apiGroups: [objectstorage.k8s.io, objectbucket.io]
     resources: [bucketclaims, bucketaccesses, objectbucketclaims]

@@ -1,10 +1,14 @@
 // Decides what needs attention, and what the user should do about it.
+import { propertyName } from "../../provider/contracts/registry";
 import { describeUntracked, isUnchecked } from "../../provider/keys/lineage";
 import { typeName } from "../../provider/models/descriptors";
+import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
+import { modelNamed } from "../../provider/resources/model-registry";
 import type { Observation } from "./observer";
 import type { AccessStatus, Finding, KeyStatus } from "./report";
-import type { StoredAccess } from "./stored-access";
+import type { Entry, StoredAccess } from "./stored-access";
 import { count, dayOf, listed, timeOf } from "./text";
+import type { EditedObject } from "./written-entries";
 
 type Described = Omit<AccessStatus, "findings" | "unchecked">;
 
@@ -27,20 +31,37 @@ export function findingsOf(
 
 function ofBuckets(
   { rights }: Described,
-  { source, entry }: StoredAccess,
+  { source, entry, declarations }: StoredAccess,
   { missingBuckets }: Observation,
 ): Finding[] {
-  if (isUnchecked(missingBuckets) || missingBuckets.length === 0) return [];
+  if (isUnchecked(missingBuckets)) return [];
   const noun = typeName(entry.type).startsWith("Deployment") ? "database" : "bucket";
-  const names = [rights, ...rights.additionalBuckets]
-    .filter((_, index) => missingBuckets.includes(index))
-    .map(({ bucket }) => bucket);
-  const what =
-    source === "controller"
-      ? `The claim of bucket ${rights.bucket} is not in the cluster.`
-      : `The ${noun} ${listed(names)} is not in the store.`;
-  const message = `${what} Restore it. Otherwise run \`pulumi up --refresh\`, which says how to start with an empty one.`;
-  return [{ code: "missing-bucket", summary: `${noun} missing`, message }];
+  return [rights, ...rights.additionalBuckets].flatMap(({ bucket }, index): Finding[] => {
+    if (!missingBuckets.includes(index)) return [];
+    const message =
+      source === "controller"
+        ? `The claim of bucket ${bucket} is not in the cluster. ${recreation}`
+        : `The ${noun} ${bucket} is not in the store. ${missingBucketAdvice(declarations[index] ?? [], noun)}`;
+    return [{ code: "missing-bucket", summary: `${noun} missing`, message }];
+  });
+}
+
+const recreation =
+  "Restore it. Otherwise run `pulumi up --refresh`, which says how to start with an empty one.";
+
+/** A stack recreates only what it owns, so a refresh does not help with any other bucket. */
+function missingBucketAdvice(declarations: readonly Entry[], noun: string): string {
+  const buckets = declarations.map(({ outputs }) => outputs as unknown as BucketOutputs);
+  if (buckets.some(isOwned)) return recreation;
+  const restore = "so it cannot recreate it. Have its owner restore it.";
+  const [adopted] = buckets;
+  if (adopted === undefined)
+    return `This stack does not declare it, ${restore} Otherwise give the access another ${noun}, or remove the access, and run \`pulumi up\`.`;
+  const { driver, objects } = adopted;
+  const input = objects
+    ? modelNamed(objects.model).advice.existingId
+    : propertyName(driver, "existingBucketId");
+  return `This stack has only adopted it, ${restore} Otherwise set ${input} to another ${noun}, or remove the resource, and run \`pulumi up\`.`;
 }
 
 function ofKey({ source }: StoredAccess, { key }: Observation): Finding[] {
@@ -70,9 +91,14 @@ function ofSecret(
     : "Run `pulumi up --refresh` to write it again.";
   if (content === "missing")
     return [{ ...missing, message: `Secret ${name ?? ""} does not exist. ${advice}` }];
-  if (content !== "otherKey") return [];
+  if (content !== "otherKey") return (observed?.secret?.edits?.found ?? []).map(ofEdit);
   const message = `Secret ${name ?? ""} does not have the key of the state. Run \`pulumi up --refresh\`.`;
   return [{ code: "changed-secret", summary: "Secret changed", message }];
+}
+
+function ofEdit({ kind, path, keys }: EditedObject): Finding {
+  const message = `${kind} ${path} has changed or lost ${listed(keys)}. Run \`pulumi up --refresh\` to write it again, then restart the Pods that have started since the edit.`;
+  return { code: "changed-secret", summary: `${kind} changed`, message };
 }
 
 function ofUntracked({ untracked }: Observation): Finding[] {

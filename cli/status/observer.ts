@@ -28,6 +28,7 @@ import { isDataType } from "../review/resources";
 import { containsHidden, hiddenOrValue, readable } from "../review/values";
 import { bucketKeyOf, type Entry, type StoredAccess, type StoredSecret } from "./stored-access";
 import { WorkloadIndex } from "./workload-index";
+import { findEdits } from "./written-entries";
 
 /** What the store and the cluster have for one access. */
 export interface Observation extends AccessObservation {
@@ -41,6 +42,8 @@ export interface Observation extends AccessObservation {
     readonly currentKey: string;
     /** The workloads whose Pod template names the Secret. */
     readonly declaredUsers: readonly string[] | Unknown;
+    /** Absent if the Secret could not be read. */
+    readonly edits?: Awaited<ReturnType<typeof findEdits>>;
   };
 }
 
@@ -72,7 +75,7 @@ export class Observer {
       access.source === "controller"
         ? this.#inController(access)
         : this.#buckets.run(bucketKeyOf(entry), () => this.#inStore(access)),
-      secret && this.#inCluster(this.#accountOf(access), locationOf(secret)),
+      secret && this.#inCluster(this.#accountOf(access), locationOf(secret), access.written),
     ]);
     return { ...store, ...(inCluster && { secret: inCluster }) };
   }
@@ -145,7 +148,11 @@ export class Observer {
     }
   }
 
-  async #inCluster(account: Account, secret: WorkloadSecret): Promise<Observation["secret"]> {
+  async #inCluster(
+    account: Account,
+    secret: WorkloadSecret,
+    written: readonly Entry[],
+  ): Promise<Observation["secret"]> {
     const observed = await this.#connect(secret.kubernetes ?? {}).then(
       () => observeSecret(this.ctx, account, secret),
       (error: unknown): SecretObservation => {
@@ -154,7 +161,9 @@ export class Observer {
       },
     );
     const declaredUsers = isUnchecked(observed.holders) ? [] : await this.#workloads.usersOf(secret);
-    return { ...observed, currentKey: account.name, declaredUsers };
+    const result = { ...observed, currentKey: account.name, declaredUsers };
+    if (isUnchecked(observed.content)) return result;
+    return { ...result, edits: await findEdits(await this.#connect(secret.kubernetes ?? {}), written) };
   }
 
   /** Unlike the pool, this remembers a failure, so that a cluster that is down costs one wait. */

@@ -143,10 +143,13 @@ function usersOf({ usedBy }: AccessStatus, limit: number): string {
   return usedBy === null ? "unknown" : listed(usedBy, limit) || "-";
 }
 
+/** The rights for these checks are optional. Without them, the reason follows the table, and the access can be `ok`. */
+const optionalChecks: readonly Unchecked["check"][] = ["idle workloads", "entries"];
+
 /** The checks that have not run, and without which an access is not `ok`. */
 function openChecks({ unchecked }: AccessStatus): Unchecked["check"][] {
   return unchecked
-    .filter(({ check, failed }) => failed || check !== "idle workloads")
+    .filter(({ check, failed }) => failed || !optionalChecks.includes(check))
     .map(({ check }) => check);
 }
 

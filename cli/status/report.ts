@@ -65,6 +65,7 @@ export interface Unchecked {
     | "other keys"
     | "bucket"
     | "Secret"
+    | "entries"
     | "Pods"
     | "idle workloads";
   readonly reason: string;

@@ -116,6 +116,10 @@ function uncheckedOf(access: StoredAccess, observed: Observation | undefined): U
     ["other keys", observed?.untracked],
     ["bucket", observed?.missingBuckets],
     ["Secret", observed?.secret?.content],
+    ...(observed?.secret?.edits?.unchecked ?? []).map((why): [Unchecked["check"], unknown] => [
+      "entries",
+      why,
+    ]),
     ["Pods", observed?.secret?.holders],
     ["idle workloads", observed?.secret?.declaredUsers],
   ];

@@ -42,6 +42,10 @@ export interface StoredAccess {
   readonly leftOvers: readonly Entry[];
   /** Its bucket, database or claim, if this stack has it. */
   readonly bucket: Entry | undefined;
+  /** For the main bucket and each additional one, the resources of this stack that create or adopt it. */
+  readonly declarations: readonly (readonly Entry[])[];
+  /** The Secrets and ConfigMaps that the component writes for workloads. */
+  readonly written: readonly Entry[];
   /** Absent if the access has no Secret, or if the state has lost its name. */
   readonly secret: StoredSecret | undefined;
   /** An app component's Secret has left the state, because a refresh did not find it or its create failed. */
@@ -68,12 +72,17 @@ export function storedAccesses(resources: readonly ExportedResource[]): StoredAc
     (all): StoredAccess => {
       const entry = all.find(({ isLeftOver }) => !isLeftOver) ?? all[0];
       const { controlled, manages } = resourceTypes.get(entry.type) ?? {};
-      const secret = secretOf(entry, siblings.get(entry.declaredAs) ?? []);
+      const parts = siblings.get(entry.declaredAs) ?? [];
+      const secret = secretOf(entry, parts);
+      const declarationsOf = (other: unknown) =>
+        buckets.get(bucketKeyOf({ outputs: { ...entry.outputs, ...readRecord(other) } })) ?? [];
       return {
         source: controlled ? "controller" : manages === "data" ? "bucket" : "driver",
         entry,
         leftOvers: all.filter((other) => other !== entry),
         bucket: manages === "data" ? entry : buckets.get(bucketKeyOf(entry))?.[0],
+        declarations: [{}, ...readList(entry.outputs["additionalBuckets"])].map(declarationsOf),
+        written: parts.filter(({ type }) => /cosi\/kubernetes:(Secret|ConfigMap)$/.test(type)),
         secret,
         lacksSecret: secret === undefined && isAppComponent(typeOfUrn(entry.declaredAs)),
       };
@@ -115,7 +124,7 @@ function hasKey({ type, outputs }: Entry): boolean {
 }
 
 /** The same for a bucket and its accesses. */
-export function bucketKeyOf({ outputs }: Entry): string {
+export function bucketKeyOf({ outputs }: Pick<Entry, "outputs">): string {
   const { claimUid, uid, bucketId } = outputs;
   return JSON.stringify(claimUid ?? uid ?? [hiddenOrValue(outputs, "driver.seed"), bucketId]);
 }
