@@ -6,9 +6,12 @@ import {
   InspectAccountResponse,
   type ListAccountsResponse,
   type RepairAccountRequest,
+  type RevokeUnrecordedAccountRequest,
+  type UnrecordedAccount,
 } from "../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import type { Calls } from "./calls/calls";
 import { checkRequired } from "./calls/fields";
+import type { Parameters } from "./parameters";
 import type { Service } from "./server/driver-server";
 import { quote } from "./text";
 
@@ -18,6 +21,8 @@ export interface KnownAccount {
   readonly accountId: string;
   readonly additionalBuckets: readonly AdditionalBucket[];
 }
+
+export type AccountName = Pick<KnownAccount, "bucketId" | "accountId">;
 
 /** Why a check has no result. `isPermanent` if this kind of store, account or network never allows it. */
 export interface Unchecked {
@@ -31,9 +36,33 @@ export interface RightsChange {
   readonly lost: string[];
 }
 
+/** A credential or a right that was added to an account. It may be deliberate, so a repair leaves it. */
+export interface Extra {
+  readonly kind: "key" | "group" | "policy" | "right";
+  readonly name: string;
+  /** Completes "The account has". */
+  readonly description: string;
+  /** Completes "To remove it,". */
+  readonly remedy: string;
+}
+
 export interface Inspection {
   readonly key: "works" | "dead" | "missing" | "disabled" | Unchecked;
   readonly rights: RightsChange | Unchecked;
+  readonly extras?: { readonly found: Extra[]; readonly unchecked: Unchecked[] };
+  readonly unrecorded?: UnrecordedAccount;
+}
+
+/** An access key ID or a user name, and its secret. */
+export interface AccountKey {
+  readonly id: string;
+  readonly secret: string;
+}
+
+/** The inspection of an account without a record, which would name its rights. */
+export function unrecordedAccount(unrecorded: UnrecordedAccount): Inspection {
+  const unchecked = { reason: "the account has no ownership record", isPermanent: true };
+  return { key: unrecorded.isProven ? "works" : unchecked, rights: unchecked, unrecorded };
 }
 
 export const missingAccount: Inspection = { key: "missing", rights: { extra: [], lost: [] } };
@@ -41,14 +70,16 @@ export const missingAccount: Inspection = { key: "missing", rights: { extra: [],
 /** Compares the accounts of a driver with what their callers know. The RPCs of the same names describe the methods. */
 export interface AccountChecks {
   list(accountIds: readonly string[]): Promise<ListAccountsResponse>;
-  inspect(account: KnownAccount, key: { id: string; secret: string }): Promise<Inspection>;
+  /** @param searchId - if absent, the result has no `extras`. */
+  inspect(account: KnownAccount, key: AccountKey, searchId?: string): Promise<Inspection>;
   removeExtraRights(account: KnownAccount): Promise<void>;
-  resetKey(account: KnownAccount): Promise<{ id: string; secret: string }>;
+  resetKey(account: KnownAccount): Promise<AccountKey>;
+  revokeUnrecorded(account: AccountName, key: AccountKey, parameters: Parameters): Promise<void>;
 }
 
 /** The service `pulumicosi.extension.v1.AccountService`. */
 export function accountService(checks: AccountChecks, calls: Calls): Service {
-  const subject = ({ bucketId, accountId }: KnownAccount) => ({
+  const subject = ({ bucketId, accountId }: AccountName) => ({
     id: quote(bucketId),
     account: quote(accountId),
   });
@@ -64,10 +95,15 @@ export function accountService(checks: AccountChecks, calls: Calls): Service {
       rpc: "InspectAccount",
       attempt: ({ accountId }) => `inspect account ${quote(accountId)}`,
       subject,
-      handle: async ({ keyId, secret, ...account }: InspectAccountRequest) => {
+      handle: async ({ keyId, secret, searchId, ...account }: InspectAccountRequest) => {
         checkAccount(account);
-        const { key, rights } = await checks.inspect(account, { id: keyId, secret });
+        const { key, rights, ...others } = await checks.inspect(
+          account,
+          { id: keyId, secret },
+          searchId || undefined,
+        );
         return InspectAccountResponse.create({
+          ...others,
           ...(typeof key === "string" ? { key } : { keyUnchecked: key }),
           ...("reason" in rights
             ? { rightsUnchecked: rights }
@@ -87,11 +123,22 @@ export function accountService(checks: AccountChecks, calls: Calls): Service {
         return { keyId: key?.id ?? "", secret: key?.secret ?? "" };
       },
     }),
+
+    revokeUnrecordedAccount: calls.unary({
+      rpc: "RevokeUnrecordedAccount",
+      attempt: ({ accountId }) => `revoke account ${quote(accountId)}`,
+      subject,
+      handle: async ({ keyId, secret, parameters, ...account }: RevokeUnrecordedAccountRequest) => {
+        checkAccount(account);
+        await checks.revokeUnrecorded(account, { id: keyId, secret }, new Map(Object.entries(parameters)));
+        return {};
+      },
+    }),
   };
   return { definition: AccountServiceService, implementation };
 }
 
-function checkAccount({ bucketId, accountId }: KnownAccount): void {
+function checkAccount({ bucketId, accountId }: AccountName): void {
   checkRequired("bucket_id", bucketId);
   checkRequired("account_id", accountId);
 }

@@ -79,6 +79,9 @@ export const inheritedPolicy = "Inherited";
 /** Trailer of a delete that was rejected because the ownership record retains the bucket. Its value is that policy. */
 export const retainedMetadata = "pulumi-cosi-retained";
 
+/** Trailer of a call that was rejected because its account exists, but has no ownership record. */
+export const unrecordedMetadata = "pulumi-cosi-unrecorded";
+
 /** Trailer with one warning for the user, from a call that succeeded. It can be repeated. */
 export const warningMetadata = "pulumi-cosi-warning-bin";
 

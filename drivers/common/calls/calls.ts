@@ -8,6 +8,7 @@ import {
   retainedMetadata,
   storeMetadata,
   type Succession,
+  unrecordedMetadata,
   warningMetadata,
   wrongStoreMetadata,
 } from "../../../provider/contracts/metadata";
@@ -17,7 +18,7 @@ import type { Log, LogFields } from "../log";
 import { collectWarnings } from "./call-warnings";
 import { readCaller } from "./caller";
 import { isMisconfiguration, StoreWrites } from "./misconfiguration";
-import { OtherOwnerError, OwnerGuard, RetainedError } from "./owner-guard";
+import { OtherOwnerError, OwnerGuard, RetainedError, UnrecordedAccountError } from "./owner-guard";
 import { type StoreGuard, WrongStoreError } from "./store-guard";
 import { withOrigin } from "./origin";
 
@@ -107,6 +108,7 @@ export class Calls {
             const code = STATUS_CODE[kind];
             if (isMisconfiguration(error))
               trailers.set(misconfiguredMetadata, writes.isPossible ? "unknown" : nothingChanged);
+            if (error instanceof UnrecordedAccountError) trailers.set(unrecordedMetadata, "true");
             const isGuarded = markRejection(trailers, error);
             const name = isGuarded ? undefined : call.errorName?.(error, kind);
             this.log.error("call failed", line(code, { error: name, reason: message }));

@@ -15,6 +15,24 @@ export class OtherOwnerError extends DriverError {
   }
 }
 
+/** The driver did not create the account, or created it for another bucket. */
+export class ForeignAccountError extends DriverError {
+  constructor(message: string) {
+    super("failed-precondition", message);
+  }
+}
+
+/** The account is foreign, or someone has removed its record. Only the key that its grant returned can show which. */
+export class UnrecordedAccountError extends ForeignAccountError {
+  /** @param removal - the step that deletes the account by hand. */
+  constructor(readonly removal: string) {
+    super(
+      "the account has no ownership record, and no key proves that this driver created it, so nothing was changed. " +
+        `If it is the account of this access and must be deleted, ${removal}`,
+    );
+  }
+}
+
 /** The caller's state says `Delete`, but the bucket's record retains it. */
 export class RetainedError extends DriverError {
   constructor(

@@ -1,20 +1,26 @@
 import {
   type AccountChecks,
+  type AccountKey,
+  type AccountName,
   type Inspection,
   type KnownAccount,
   missingAccount,
+  unrecordedAccount,
 } from "../../common/account-service";
-import { OwnerGuard } from "../../common/calls/owner-guard";
+import { OwnerGuard, UnrecordedAccountError } from "../../common/calls/owner-guard";
 import { DriverError } from "../../common/driver-error";
 import type { Log } from "../../common/log";
+import type { Parameters } from "../../common/parameters";
 import { quote } from "../../common/text";
 import type { ServerConfig } from "../config";
-import { accountSettings } from "./account-parameters";
+import { accountSettings, checkAccountParameters } from "./account-parameters";
+import { type Accounts, unrecordedRole } from "./accounts";
 import { findRole, type Login } from "./catalog";
 import { changing } from "./changes";
 import { Connections } from "./connections";
-import { parseAccountRecord } from "./record";
-import { allOf, deploymentRoles, groupOf } from "./role-names";
+import { findExtras } from "./extras";
+import { hasRecord, parseAccountRecord } from "./record";
+import { deploymentRoles, groupOf, rolesOfMode } from "./role-names";
 import { newPassword } from "./scram";
 import type { Server } from "./server";
 import { reasonOf, sqlStateOf } from "./server-error";
@@ -25,10 +31,11 @@ import { stableRoles } from "./stable-roles";
 /** The server checks the password before the connection limit, the privilege to connect and the database. */
 const AFTER_AUTHENTICATION = ["53300", "42501", "3D000"];
 
-/** Lists, inspects and repairs logins. Only their memberships in the deployment's roles count as their rights. */
+/** Lists, inspects and repairs logins. A repair covers only their memberships in the deployment's roles. */
 export class LoginChecks implements AccountChecks {
   constructor(
     private readonly server: Server,
+    private readonly accounts: Accounts,
     private readonly config: ServerConfig,
     private readonly log: Log,
     private readonly driver: string,
@@ -37,10 +44,15 @@ export class LoginChecks implements AccountChecks {
   async list(accountIds: readonly string[]): ReturnType<AccountChecks["list"]> {
     const rows = await this.server.locked([], (session) =>
       session.query(
-        `SELECT shobj_description(oid, 'pg_authid') AS record FROM pg_roles
-          WHERE shobj_description(oid, 'pg_authid') LIKE '{"kind":"account"%'`,
+        `SELECT rolname::text AS name, shobj_description(oid, 'pg_authid') AS record FROM pg_roles
+          WHERE shobj_description(oid, 'pg_authid') LIKE '{"kind":"account"%' OR rolname::text = ANY ($1::text[])`,
+        [accountIds],
       ),
     );
+    // Leaving such a login out would say that it is revoked.
+    const unrecorded = rows
+      .filter((row) => !hasRecord(textIn(row, "record")))
+      .map((row) => ({ accountId: textIn(row, "name"), name: "", bucketId: "", owner: "", lineage: "" }));
     const accounts = rows
       .flatMap((row) => parseAccountRecord(textIn(row, "record")) ?? [])
       .filter(({ driver }) => driver === this.driver)
@@ -52,13 +64,21 @@ export class LoginChecks implements AccountChecks {
         owner,
         lineage: lineageId,
       }));
-    return { accounts, incomplete: "" };
+    return { accounts: [...accounts, ...unrecorded], incomplete: "" };
   }
 
-  inspect(account: KnownAccount, { secret }: { secret: string }): Promise<Inspection> {
+  inspect(account: KnownAccount, { secret }: AccountKey, searchId?: string): Promise<Inspection> {
     return this.server.locked([], async (session) => {
-      const login = await this.#find(session, account);
+      const login = await this.#find(session, account).catch((error: unknown) => {
+        if (error instanceof UnrecordedAccountError) return error;
+        throw error;
+      });
       if (login === undefined) return missingAccount;
+      if (login instanceof UnrecordedAccountError)
+        return unrecordedAccount({
+          isProven: await this.#isPasswordOf(account, secret),
+          removal: login.removal,
+        });
       const roles = deploymentRoles(this.driver, login.record.deployment);
       const group = groupOf(roles, accountSettings(login.record.parameters).mode);
       // An expired password is rejected like a wrong one.
@@ -72,9 +92,28 @@ export class LoginChecks implements AccountChecks {
         ({ role }) => `membership in ${quote(role)}`,
       );
       const lost = group === undefined || row["member"] === true ? [] : [`no membership in ${quote(group)}`];
-      const key = row["disabled"] === true ? "disabled" : await this.#tryLogin(login, secret);
-      return { key, rights: { extra: [...new Set(extra)], lost } };
+      const key = row["disabled"] === true ? "disabled" : await this.#tryLogin(account, secret);
+      const inspection: Inspection = { key, rights: { extra: [...new Set(extra)], lost } };
+      if (searchId === undefined) return inspection;
+      return { ...inspection, extras: { found: await findExtras(session, login), unchecked: [] } };
     });
+  }
+
+  revokeUnrecorded(account: AccountName, { secret }: AccountKey, parameters: Parameters): Promise<void> {
+    checkAccountParameters("parameters", parameters);
+    // Without the record, the lineage that names the stable roles is unknown.
+    const known = new Map([...parameters].filter(([name]) => name !== "stableRole"));
+    return this.accounts.revoke(account.bucketId, account.accountId, async () =>
+      (await this.#isPasswordOf(account, secret)) ? known : undefined,
+    );
+  }
+
+  /** @throws DriverError `unavailable` if a later attempt may have a result. */
+  async #isPasswordOf(account: AccountName, password: string): Promise<boolean> {
+    const result = password === "" ? "dead" : await this.#tryLogin(account, password);
+    if (typeof result === "object" && !result.isPermanent)
+      throw new DriverError("unavailable", result.reason);
+    return result === "works";
   }
 
   removeExtraRights(account: KnownAccount): Promise<void> {
@@ -122,6 +161,7 @@ export class LoginChecks implements AccountChecks {
     const role = await findRole(session, this.driver, accountId);
     if (role === undefined) return undefined;
     const { name, record } = role;
+    if (!role.hasRecord) throw unrecordedRole(role);
     if (record?.driver !== this.driver || record.account !== accountId || record.deployment !== bucketId)
       throw new DriverError(
         "failed-precondition",
@@ -134,19 +174,19 @@ export class LoginChecks implements AccountChecks {
   }
 
   /** Logs in at the address at which the administrator has just succeeded, and sends no statement. */
-  async #tryLogin({ name, record }: Login, password: string): Promise<Inspection["key"]> {
+  async #tryLogin({ bucketId, accountId }: AccountName, password: string): Promise<Inspection["key"]> {
     const asked = { forPassword: false };
     const { certificate: _certificate, ...config } = this.config;
     const asLogin = {
       ...config,
-      user: name,
+      user: accountId,
       get password() {
         asked.forPassword = true;
         return password;
       },
     };
     try {
-      await new Connections(asLogin, this.log).connected(record.deployment, () => Promise.resolve());
+      await new Connections(asLogin, this.log).connected(bucketId, () => Promise.resolve());
     } catch (error) {
       const state = sqlStateOf(error instanceof DriverError ? error.cause : error) ?? "";
       if (state === "28P01") return "dead";
@@ -162,17 +202,14 @@ export class LoginChecks implements AccountChecks {
 
 /** The memberships of a login, or of the role that it runs as, in deployment roles above its mode. */
 async function extraMemberships(session: Session, { name, record }: Login) {
-  const roles = deploymentRoles(record.driver, record.deployment);
-  const ascending = [roles.reader, roles.writer, roles.admin];
-  const group = groupOf(roles, accountSettings(record.parameters).mode);
-  const included = ascending.slice(0, ascending.indexOf(group ?? "") + 1);
+  const { above } = rolesOfMode(record.driver, record.deployment, accountSettings(record.parameters).mode);
   // Before version 16, a membership has no grantor that a REVOKE must name.
   const rows = await session.query(
     `SELECT g.rolname::text AS role, r.rolname::text AS member, coalesce(o.rolname, current_user)::text AS grantor,
       current_setting('server_version_num')::int < 160000 OR pg_has_role(o.oid, 'USAGE') AS allowed
       FROM pg_auth_members m JOIN pg_roles g ON g.oid = m.roleid JOIN pg_roles r ON r.oid = m.member
       LEFT JOIN pg_roles o ON o.oid = m.grantor WHERE r.rolname = ANY ($1::name[]) AND g.rolname = ANY ($2::name[])`,
-    [[name, stableRoles(record).session ?? name], allOf(roles).filter((role) => !included.includes(role))],
+    [[name, stableRoles(record).session ?? name], above],
   );
   return rows.map((row) => {
     const named = (column: string) => identifier(textIn(row, column));

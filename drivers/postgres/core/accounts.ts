@@ -1,5 +1,6 @@
 import type { Succession } from "../../../provider/contracts/metadata";
 import { warnCaller } from "../../common/calls/call-warnings";
+import { UnrecordedAccountError } from "../../common/calls/owner-guard";
 import { DriverError } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import type { Parameters } from "../../common/parameters";
@@ -117,15 +118,22 @@ export class Accounts {
   /**
    * Terminates an account's sessions and drops its role. Succeeds if the role or its database no longer exists.
    *
+   * @param prove - for a role without a record. Returns the parameters of its grant if the role is the caller's.
    * @throws DriverError `failed-precondition`, without changing anything, if the role is foreign, belongs to another
    * deployment, or owns objects under `onRevoke` = `refuse`.
    */
-  async revoke(deployment: string, accountId: string): Promise<void> {
+  async revoke(
+    deployment: string,
+    accountId: string,
+    prove?: () => Promise<Parameters | undefined>,
+  ): Promise<void> {
     const change = { verb: "revoke", deployment, account: accountId } as const;
     await changing(this.server, this.driver, change, async (session) => {
       const role = await findRole(session, this.driver, accountId);
       if (role === undefined) return;
-      const record = this.#requireRecord(role, deployment, accountId);
+      const record = role.hasRecord
+        ? this.#requireRecord(role, deployment, accountId)
+        : this.#assumedRecord(role, deployment, await prove?.());
       await requireOtherRole(session, role.name);
       const { keepsOwned } = accountSettings(record.parameters);
       await this.deployments.dropBroken(session, deployment);
@@ -166,6 +174,13 @@ export class Accounts {
       );
     }
     return true;
+  }
+
+  /** Disabling the login writes this record, so the retry of an interrupted revoke needs no proof. */
+  #assumedRecord(role: FoundRole, deployment: string, parameters: Parameters | undefined): AccountRecord {
+    if (parameters === undefined) throw unrecordedRole(role);
+    const [driver, account] = [this.driver, role.name];
+    return { kind: "account", driver, deployment, account, parameters, owner: undefined, leaving: false };
   }
 
   #requireRecord({ record }: FoundRole, deployment: string, account: string): AccountRecord {
@@ -237,6 +252,17 @@ export class Accounts {
     if (rights !== undefined) await inside.query(sql`GRANT ${identifier(rights)} TO ${identifier(heir)}`);
     await inside.query(grantMembership(await administratorOf(inside), { of: heir, member: admin }));
   }
+}
+
+/**
+ * The step disables the role and frees its name. Dropping it would need another owner for its objects, with whose rights
+ * its views and functions would then run.
+ */
+export function unrecordedRole({ name, oid }: FoundRole): UnrecordedAccountError {
+  const statements = sql`ALTER ROLE ${identifier(name)} NOLOGIN;
+    ALTER ROLE ${identifier(name)} RENAME TO ${identifier(`revoked-${oid}`)};
+    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usesysid = ${Number(oid)}`;
+  return new UnrecordedAccountError(`run \`${statements}\` as the administrator, which keeps its tables`);
 }
 
 /** Creates or updates the role and its privileges. */

@@ -2,6 +2,7 @@ import {
   type AccountRecord,
   type DeploymentRecord,
   type HeirRecord,
+  hasRecord,
   parseAccountRecord,
   parseDeploymentRecord,
   parseHeirRecord,
@@ -29,6 +30,8 @@ export interface FoundRole {
   readonly name: string;
   readonly canLogin: boolean;
   readonly record: AccountRecord | undefined;
+  /** Also true if its record is not that of an account. */
+  readonly hasRecord: boolean;
 }
 
 /** `datconnlimit` of an invalid database. */
@@ -76,6 +79,7 @@ export async function findRole(
       name: textIn(row, "name"),
       canLogin: row["canLogin"] === true,
       record: parseAccountRecord(textIn(row, "record")),
+      hasRecord: hasRecord(textIn(row, "record")),
     }));
   return (
     roles.find(({ record }) => record?.driver === driver && record.account === account) ??

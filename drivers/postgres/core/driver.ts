@@ -25,12 +25,13 @@ export function createDriver(name: string, config: ServerConfig, log: Log): Driv
   // Driver names are case-insensitive.
   const identity = name.toLowerCase();
   const deployments = new Deployments(server, identity, new Settings(server, config.allowedExtensions ?? []));
+  const accounts = new Accounts(server, deployments, identity);
   return {
     name,
     client: config.client,
     deployments,
-    accounts: new Accounts(server, deployments, identity),
-    checks: new LoginChecks(server, config, log, identity),
+    accounts,
+    checks: new LoginChecks(server, accounts, config, log, identity),
     probe: storeProbe(server, config, identity),
   };
 }

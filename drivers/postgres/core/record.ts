@@ -65,6 +65,11 @@ export async function writeDeploymentRecord(session: Session, record: Deployment
   await session.query(sql`COMMENT ON ROLE ${identifier(owner)} IS ${literal(formatRecord(record))}`);
 }
 
+/** True if the comment of a role is a driver's record of any kind. */
+export function hasRecord(comment: string): boolean {
+  return typeof tryParseRecord(comment)?.["driver"] === "string";
+}
+
 export function parseDeploymentRecord(comment: string): DeploymentRecord | undefined {
   const found = tryParseRecord(comment);
   if (found?.["kind"] !== "deployment") return undefined;

@@ -31,6 +31,19 @@ export function groupOf({ admin, writer, reader }: DeploymentRoles, mode: Access
   return { admin, readwrite: writer, readonly: reader, connect: undefined }[mode];
 }
 
+/** Splits a deployment's roles into those that a mode gives a login, and those above it. */
+export function rolesOfMode(driver: string, deployment: string, mode: AccessMode) {
+  const roles = deploymentRoles(driver, deployment);
+  const ascending = [roles.reader, roles.writer, roles.admin, roles.owner];
+  const end = ascending.indexOf(groupOf(roles, mode) ?? "") + 1;
+  return { included: ascending.slice(0, end), above: ascending.slice(end) };
+}
+
+/** True for one of the {@link DeploymentRoles} of any deployment. */
+export function isDeploymentRole(name: string): boolean {
+  return /^deployment-(owner|admin|writer|reader)-.*-[0-9a-f]{20}$/.test(name);
+}
+
 /** @param key - the OID of a dropped role, whose name can be reused, or the lineage of a stable role. */
 export function heirName(
   part: "heir" | "rest" | "access" | "session",

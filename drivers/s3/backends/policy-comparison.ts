@@ -50,6 +50,11 @@ export function comparePolicy(
   };
 }
 
+/** True if the statements allow anything that the written policy does not. */
+export function allowsMore(statements: readonly StoredStatement[], written: string): boolean {
+  return without(rulesOf(statements, "Allow"), rulesOf(statementsIn(written), "Allow")).length > 0;
+}
+
 /** The policy that allows only what both the actual and the written one allow, and denies what either denies. */
 export function narrowedPolicy(
   actual: readonly StoredStatement[],

@@ -1,14 +1,18 @@
 import { type KeyedLock, Semaphore } from "../../../provider/util/locks";
 import {
   type AccountChecks,
+  type AccountName,
   type Inspection,
   type KnownAccount,
   missingAccount,
+  unrecordedAccount,
 } from "../../common/account-service";
+import { UnrecordedAccountError } from "../../common/calls/owner-guard";
 import { DriverError } from "../../common/driver-error";
-import { type Accounts, accountStore, parseAdditionalBucket, permissionsOf } from "./accounts";
+import { type Accounts, accountStore, isUnrecorded, parseAdditionalBucket, permissionsOf } from "./accounts";
 import type { AccessKey, Backend, Permission } from "./backend";
-import { probeKey } from "./key-probe";
+import { findExtras } from "./extras";
+import { authenticates, probeKey } from "./key-probe";
 import type { ListedEntry } from "./listing";
 import type { Store } from "./store";
 import { TAG } from "./tags";
@@ -46,7 +50,11 @@ export class StoreAccountChecks implements AccountChecks {
       // On MinIO the record outlives a deleted user. Only a request for named accounts pays for that check.
       if (isNamed && store === users && (await reads.run(async () => users.exists?.(name))) === false)
         return [];
-      const tags = record ?? (await reads.run(() => store.recordOf(name, isNamed))) ?? {};
+      const tags = record ?? (await reads.run(() => store.recordOf(name, isNamed)));
+      if (tags === undefined) return [];
+      // Leaving it out would say that its key is revoked.
+      if (isNamed && isUnrecorded(name, tags))
+        return { accountId: name, name: "", bucketId: "", owner: "", lineage: "" };
       const account = tags[TAG.account];
       if (tags[TAG.driver] !== this.driver || account === undefined) return [];
       return {
@@ -61,9 +69,11 @@ export class StoreAccountChecks implements AccountChecks {
     return { accounts: (await Promise.all(accounts)).flat(), incomplete };
   }
 
-  async inspect(account: KnownAccount, key: AccessKey): Promise<Inspection> {
+  async inspect(account: KnownAccount, key: AccessKey, searchId?: string): Promise<Inspection> {
     const { accountId } = account;
-    const permissions = await this.#permissionsOf(account);
+    const permissions = await this.#permissionsOf(account).catch(unlessUnrecorded);
+    if (permissions instanceof UnrecordedAccountError)
+      return unrecordedAccount({ isProven: await this.#isKeyOf(account, key), removal: permissions.removal });
     if (permissions === undefined) return missingAccount;
     if (isRoleName(accountId))
       return { key: "works", rights: { reason: "the rights of a role are not compared", isPermanent: true } };
@@ -71,7 +81,28 @@ export class StoreAccountChecks implements AccountChecks {
     const user = await users.inspect(accountId, permissions, key);
     if (user === undefined) return missingAccount;
     const state = user.key ?? (await probeKey(this.store, key, permissions[0], isEventuallyConsistent));
-    return { key: state, rights: user.rights };
+    const inspection = { key: state, rights: user.rights };
+    if (searchId === undefined) return inspection;
+    return { ...inspection, extras: await findExtras(user.searches ?? [], searchId) };
+  }
+
+  async revokeUnrecorded(account: AccountName, key: AccessKey): Promise<void> {
+    const { bucketId, accountId } = account;
+    const { users } = this.backend;
+    const wasUnrecorded = await this.lock.run(`user ${accountId}`, async () => {
+      const record = await this.accounts.ownRecord(bucketId, accountId).catch(unlessUnrecorded);
+      if (!(record instanceof UnrecordedAccountError)) return false;
+      if (!(await this.#isKeyOf(account, key))) throw record;
+      await (users.removeUnrecorded?.(accountId, key.id) ?? users.remove(accountId));
+      return true;
+    });
+    if (!wasUnrecorded) await this.accounts.revoke(bucketId, accountId);
+  }
+
+  /** The secret alone is no proof, because its key may belong to another user. */
+  async #isKeyOf({ bucketId, accountId }: AccountName, key: AccessKey): Promise<boolean> {
+    if (isRoleName(accountId) || !(await this.backend.users.hasKey?.(accountId, key.id))) return false;
+    return authenticates(this.store, key, bucketId);
   }
 
   removeExtraRights(account: KnownAccount): Promise<void> {
@@ -96,4 +127,9 @@ export class StoreAccountChecks implements AccountChecks {
     const record = await this.accounts.ownRecord(bucketId, accountId);
     return record && permissionsOf(bucketId, record, additionalBuckets.map(parseAdditionalBucket));
   }
+}
+
+function unlessUnrecorded(error: unknown): UnrecordedAccountError {
+  if (error instanceof UnrecordedAccountError) return error;
+  throw error;
 }

@@ -3,6 +3,7 @@ import type { AdditionalBucket } from "../../../gen/extension.v1/pulumicosi/exte
 import type { AccessKey, Backend, Permission, Role, RoleStore, UserStore } from "./backend";
 import type { Buckets } from "./buckets";
 import { checkRequired } from "../../common/calls/fields";
+import { ForeignAccountError, UnrecordedAccountError } from "../../common/calls/owner-guard";
 import { DriverError } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import { quote } from "../../common/text";
@@ -21,7 +22,7 @@ import { rollBack } from "./roll-back";
 import { isRejection, kindOf, toDriverError } from "./store-error";
 import { type Tags, TAG, hasTags, lineageTag, originTag, ownerTag, requireOwner } from "./tags";
 import type { Trust } from "./trust";
-import { accountRoleName, accountUserName, isDriversUserName, isRoleName } from "./user-names";
+import { accountRoleName, accountUserName, isAccountName, isDriversUserName, isRoleName } from "./user-names";
 
 /** A granted account and its only valid key. */
 export interface Grant {
@@ -35,13 +36,6 @@ export interface RoleGrant extends Trust {
   /** Name of the role. */
   readonly accountId: string;
   readonly role: Role;
-}
-
-/** The driver did not create the account, or created it for another bucket. */
-export class ForeignAccountError extends DriverError {
-  constructor(message: string) {
-    super("failed-precondition", message);
-  }
 }
 
 /**
@@ -173,12 +167,18 @@ export class Accounts {
    * @throws ForeignAccountError without changing anything. Reporting success would hide that the key is still valid.
    */
   async revoke(bucket: string, accountId: string, account?: string): Promise<void> {
+    const { users, roles } = this.backend;
+    const store = accountStore(this.backend, accountId);
     await this.buckets.inOrder(bucket, () =>
       this.lock.run(`user ${accountId}`, async () => {
-        const record = await this.ownRecord(bucket, accountId, account);
-        const store = accountStore(this.backend, accountId);
+        const record = await this.ownRecord(bucket, accountId, account).catch(async (error: unknown) => {
+          // On MinIO, a policy that is not ours stays when its user is deleted. No key is left to revoke then.
+          const isForeignUser = error instanceof ForeignAccountError && store === users;
+          if (isForeignUser && (await users.exists?.(accountId)) === false) return undefined;
+          throw error;
+        });
         // The permissions of a role can outlive its record.
-        if (record !== undefined || store === this.backend.roles) await store.remove(accountId);
+        if (record !== undefined || store === roles) await store.remove(accountId);
       }),
     );
   }
@@ -361,6 +361,10 @@ export class Accounts {
     if (account !== undefined && user === accountUserName(this.driver, account) && isUntagged(tags)) {
       return tags;
     }
+    if (isUnrecorded(user, tags)) {
+      const step = isRoleName(user) ? undefined : await this.backend.users.removalStep?.(user);
+      throw new UnrecordedAccountError(step ?? `delete ${quote(user)} in the store`);
+    }
     if (tags[TAG.driver] !== this.driver || tags[TAG.account] === undefined) {
       throw new ForeignAccountError(
         `the account was not created by driver "${this.driver}" (tag ${TAG.driver}); manage it in the store`,
@@ -410,6 +414,11 @@ export function permissionsOf(
 /** The name of an account shows whether it is a user or a role. */
 export function accountStore({ users, roles }: Backend, accountId: string): UserStore | RoleStore {
   return isRoleName(accountId) ? (roles ?? users) : users;
+}
+
+/** True if an account has a name that a driver could have given it, but no driver's record. */
+export function isUnrecorded(accountId: string, tags: Tags): boolean {
+  return isAccountName(accountId) && tags[TAG.driver] === undefined;
 }
 
 function isUntagged(tags: Tags): boolean {

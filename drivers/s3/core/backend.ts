@@ -3,7 +3,7 @@ import type { Capability } from "../../../provider/contracts/extension/fields";
 import type { StoreProduct } from "../../../provider/contracts/extension/store-warnings";
 import type { KeyRights } from "../../../provider/contracts/extension/key-rights";
 import type { OidcSettings } from "../../../provider/contracts/extension/roles";
-import type { Inspection } from "../../common/account-service";
+import type { Extra, Inspection } from "../../common/account-service";
 import type { Listing } from "./listing";
 import type { AccessMode } from "./parameters";
 import type { Accessors } from "./settings/accessors";
@@ -146,6 +146,12 @@ export interface UserStore {
   resetKey(user: string, permissions: readonly Permission[]): Promise<AccessKey>;
   /** Deletes a user with its keys and permissions. A missing user is no error. */
   remove(user: string): Promise<void>;
+  /** True if an access key ID is one of the user's own. */
+  readonly hasKey?: ((user: string, keyId: string) => Promise<boolean>) | undefined;
+  /** Like {@link remove}, for a user without a record. Absent if `remove` deletes only what is part of the user. */
+  readonly removeUnrecorded?: ((user: string, keyId: string) => Promise<void>) | undefined;
+  /** The step with which an administrator deletes the user. It completes "To delete it,". */
+  readonly removalStep?: ((user: string) => Promise<string>) | undefined;
   /** Like {@link remove}, in fewer requests, for a user that never had access. */
   removeUnused(user: string): Promise<void>;
 }
@@ -154,6 +160,17 @@ export interface UserState {
   /** Undefined if only a request with the key can tell. */
   readonly key: Inspection["key"] | undefined;
   readonly rights: Inspection["rights"];
+  readonly searches?: readonly ExtraSearch[];
+}
+
+/** Looks for one kind of credential or right that the driver never gives a user. It runs only on request. */
+export interface ExtraSearch {
+  /** For the message of a failure, such as `service accounts`. */
+  readonly subject: string;
+  /** The permission that the administrator needs for it. */
+  readonly permission: string;
+  /** @param searchId - searches with the same value may share one listing of the store. */
+  readonly find: (searchId: string) => Extra[] | Promise<Extra[]>;
 }
 
 /** Roles, which the tokens of one ServiceAccount can assume. The record of a role holds its {@link Trust}. */

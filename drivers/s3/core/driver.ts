@@ -113,6 +113,7 @@ export function createDriver(
         list: async (...args) => (await connect()).checks.list(...args),
         inspect: async (...args) => (await connect()).checks.inspect(...args),
         removeExtraRights: async (...args) => (await connect()).checks.removeExtraRights(...args),
+        revokeUnrecorded: async (account, key) => (await connect()).checks.revokeUnrecorded(account, key),
         resetKey: async (...args) => (await connect()).checks.resetKey(...args),
       },
       settings: {

@@ -40,6 +40,25 @@ export async function probeKey(
   return { reason: `the store rejects the administrator too: ${reasonOf(own)}`, isPermanent: false };
 }
 
+/**
+ * True if the store accepts the secret of a key, whatever the key may do. A denial proves that only if a wrong secret
+ * gets another response, because a proxy may deny every request.
+ */
+export async function authenticates(
+  store: Store,
+  { id, secret }: AccessKey,
+  bucket: string,
+): Promise<boolean> {
+  const isRejected = async (secretAccessKey: string) => {
+    const client = store.withKey({ accessKeyId: id, secretAccessKey });
+    const error = await failureOf(client.send(new ListObjectsV2Command({ Bucket: bucket, MaxKeys: 1 })));
+    if (error === undefined || ["not-found", "permission-denied"].includes(kindOf(error))) return false;
+    if (kindOf(error) === "unauthenticated") return true;
+    throw error as Error;
+  };
+  return secret !== "" && !(await isRejected(secret)) && (await isRejected("not-the-secret"));
+}
+
 function failureOf(request: Promise<unknown>): Promise<unknown> {
   return request.then(
     () => undefined,

@@ -9,6 +9,7 @@ import {
   type ListAccountsRequest,
   type RecordDeletionPolicyRequest,
   type RepairAccountRequest,
+  type RevokeUnrecordedAccountRequest,
   type TakeBucketOwnershipRequest,
   type UpdateBucketAccessRequest,
   type UpdateBucketSettingsRequest,
@@ -36,6 +37,8 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     listAccounts: (request: ListAccountsRequest) => call(accountService.listAccounts, request),
     inspectAccount: (request: InspectAccountRequest) => call(accountService.inspectAccount, request),
     repairAccount: (request: RepairAccountRequest) => call(accountService.repairAccount, request),
+    revokeUnrecordedAccount: (request: RevokeUnrecordedAccountRequest) =>
+      call(accountService.revokeUnrecordedAccount, request),
     updateBucketAccess: (request: UpdateBucketAccessRequest) => call(service.updateBucketAccess, request),
   };
 }

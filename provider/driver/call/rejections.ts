@@ -6,6 +6,7 @@ import {
   nothingChanged,
   otherOwnerMetadata,
   retainedMetadata,
+  unrecordedMetadata,
   wrongStoreMetadata,
 } from "../../contracts/metadata";
 import { withCode } from "../../util/errors";
@@ -21,11 +22,12 @@ export function readRejection(
   verb: Verb,
   scope: StoreScope | undefined,
 ): Failure | undefined {
-  const [override, found, misconfigured, retained] = [
+  const [override, found, misconfigured, retained, unrecorded] = [
     wrongStoreMetadata,
     otherOwnerMetadata,
     misconfiguredMetadata,
     retainedMetadata,
+    unrecordedMetadata,
   ].map((key) => trailers?.get(key)[0]?.toString());
   const reason = log.secrets.apply(given);
   const failure = { code, reason, undecodable: false };
@@ -48,6 +50,11 @@ export function readRejection(
       'delete it in the store. If the stack still has its Driver, you can instead apply the resource again with "Delete" and ' +
       "protectData: false, then remove it.";
     return { ...failure, reading: { code, done: withCode("RetainedAtStore", text) } };
+  }
+  if (unrecorded !== undefined) {
+    const hint =
+      verb === "revoke" ? "Then repeat the command." : "Then run `pulumi up --refresh` to get a new key.";
+    return { ...failure, errorCode: "RecordMissing", hint };
   }
   if (found === undefined) return undefined;
   const [kind, owner = ""] = found.split(" ");

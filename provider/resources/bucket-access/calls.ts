@@ -34,6 +34,7 @@ import { withSecretCa } from "./store-address";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { requiresRoles, serviceAccountParameters } from "./service-account";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
+import { revokeUnrecorded } from "./unrecorded-account";
 import { select } from "../../util/select";
 
 /** Like {@link grantAccess}, with the values that the class has now. */
@@ -300,7 +301,7 @@ export async function revokeAccount(
  * @throws PartialRevokeError if only some credentials were revoked.
  */
 export async function sendRevoke(
-  _permit: RevokePermit,
+  permit: RevokePermit,
   ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
@@ -322,7 +323,7 @@ export async function sendRevoke(
         const credentialTarget = { ...target, subject: `${subject}${which}` };
         await withBucketMirror(ctx, inputs, () =>
           connect(ctx, driver).client.revokeAccess({ ...request, issued }, credentialTarget),
-        );
+        ).catch((error: unknown) => revokeUnrecorded(permit, ctx, inputs, account, credentialTarget, error));
       } catch (error) {
         const revoked = { kind: "access", ...inputs, entry: identifyAccess(inputs) };
         requireRevoked(ctx, revoked, earlierAttempt || outcomeIsUnknown(error), error);

@@ -1,4 +1,5 @@
 // Reports what a refresh has observed, and leaves in the outputs what the next update has to repair.
+import type { Extra, UnrecordedAccount } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { describeUntracked, isUnchecked, type Unknown, type UntrackedAccount } from "../../keys/lineage";
 import type { RunContext } from "../../run/context";
 import { withCode, type ErrorCode } from "../../util/errors";
@@ -56,6 +57,7 @@ export function withFindings(
   const outputs = { ...refreshed };
   if (key === "works") delete outputs.__repairFailed;
   reportAccount(ctx, outputs, observed);
+  reportUnrepaired(ctx, outputs, observed);
   const found = nameUntracked(ctx, stored, untracked)
     .filter(({ standing }) => standing === "older" || standing === "newer")
     .map((account) => waitingKeyOf(stored, account));
@@ -104,6 +106,30 @@ function reportAccount(ctx: RunContext, access: AccessOutputs, { key, rights }: 
       `The store has widened ${account}: ${rights.extra.join("; ")}. The next \`pulumi up\` removes that.`,
     );
   if (rights.lost.length > 0) warnOfLostRights(ctx, access, rights.lost, key === "dead");
+}
+
+/** These may be deliberate, or in use, so they leave nothing for the next update. */
+function reportUnrepaired(
+  ctx: RunContext,
+  access: AccessOutputs,
+  { extras, unrecorded }: AccountObservation,
+): void {
+  if (unrecorded !== undefined) warnOfAccess(ctx, access, "RecordMissing", describeUnrecorded(unrecorded));
+  for (const extra of extras?.found ?? []) warnOfAccess(ctx, access, "AccountChanged", describeExtra(extra));
+  const failure = extras?.unchecked.find(isFailure);
+  if (failure !== undefined)
+    warnOfAccess(ctx, access, "KeyUnverified", `Could not look for added keys and rights: ${failure.reason}`);
+}
+
+export function describeExtra({ description, remedy }: Extra): string {
+  return `The account has ${description}, which the program did not grant. To remove it, ${remedy}.`;
+}
+
+export function describeUnrecorded({ isProven, removal }: UnrecordedAccount): string {
+  const advice = isProven
+    ? 'Treat its key as leaked: set rotation to a new trigger with overlapHours: 0 and whenInUse: "revoke", and run `pulumi up`.'
+    : `The state has no key that proves the account to be yours. If it is, ${removal}. Then run \`pulumi up --refresh\`.`;
+  return `The ownership record of the account was overwritten or removed, so its rights are unknown. ${advice}`;
 }
 
 export function warnOfLostRights(

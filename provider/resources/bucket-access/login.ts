@@ -22,6 +22,13 @@ export function loginOf(granted: GrantedCredentials | null): string[] {
   return [...new Set((login.length === 0 ? candidates : login).map(([, value]) => value))];
 }
 
+/** The key of a bundled driver's account. Both parts are empty if it has none. */
+export function keyIn(granted: GrantedCredentials | null): { keyId: string; secret: string } {
+  const { accessKeyID, accessSecretKey, PGUSER, PGPASSWORD } =
+    (granted && ("entries" in granted ? granted.entries["postgres"] : granted.secrets)) ?? {};
+  return { keyId: accessKeyID ?? PGUSER ?? "", secret: accessSecretKey ?? PGPASSWORD ?? "" };
+}
+
 /** True if `other` contains the whole login, so that revoking one account may invalidate both. */
 export function isSameLogin(login: readonly string[], other: readonly string[]): boolean {
   return login.length > 0 && login.every((secret) => other.includes(secret));

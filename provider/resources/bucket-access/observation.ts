@@ -1,5 +1,7 @@
 // What the store has of an access, for a refresh and for `pulumi-cosi status`. Nothing here writes or warns.
+import { randomUUID } from "node:crypto";
 import { status } from "@grpc/grpc-js";
+import type { Extra, UnrecordedAccount } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { extensionClient } from "../../contracts/extension/client";
 import { hasCode } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
@@ -20,6 +22,7 @@ import { tryStore } from "../driver/store-presence";
 import { retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import { knownLineageOf, stackFactsOf } from "./lineage";
+import { keyIn } from "./login";
 import type { AccessOutputs } from "./state";
 import { accessGuard } from "./store-record";
 
@@ -28,6 +31,10 @@ export interface AccountObservation {
   readonly key: "works" | "dead" | "missing" | "disabled" | Unknown;
   /** How they differ from those that the driver wrote. */
   readonly rights: { readonly extra: readonly string[]; readonly lost: readonly string[] } | Unknown;
+  /** The added credentials and rights that no update removes. Absent if the account was not searched. */
+  readonly extras?: { readonly found: readonly Extra[]; readonly unchecked: readonly Unknown[] };
+  /** Present if the account has lost its ownership record. */
+  readonly unrecorded?: UnrecordedAccount;
 }
 
 export interface AccessObservation extends AccountObservation {
@@ -36,11 +43,19 @@ export interface AccessObservation extends AccountObservation {
 
 const keyStates = ["works", "dead", "missing", "disabled"] as const;
 
+const olderDriver: Unknown = {
+  reason: "this version of the driver does not look for added keys, groups or policies",
+  isPermanent: true,
+};
+
 /** A check that takes longer is unknown, so that it cannot hold up a run. */
 const checkLimitSeconds = 30;
 
 /** A connection belongs to one run and one store. */
 const listings = new WeakMap<object, Promise<readonly ListedAccount[] | Unknown>>();
+
+/** The driver may answer the searches of one run from one listing. */
+const searchIds = new WeakMap<RunContext, string>();
 
 /** @param entries The resources of the exported state. By default, they are read if the store has an unknown account. */
 export async function observeAccess(
@@ -60,25 +75,31 @@ export async function observeAccess(
   if (scope.formerStore !== undefined || scope.presence === "unknown") return unproven;
   return storeScope.run(scope, async () => {
     const untracked = await findUntracked(ctx, access, entries);
-    if (scope.presence === "present") return { ...(await inspectAccount(ctx, access)), untracked };
+    if (scope.presence === "present")
+      return { ...(await inspectAccount(ctx, access, searchIdOf(ctx))), untracked };
     // Another account of the lineage proves the store too.
     const isProven = scope.presence === "missing" || (!isUnchecked(untracked) && untracked.some(isOfLineage));
     return isProven ? { key: "missing", rights: { extra: [], lost: [] }, untracked } : unproven;
   });
 }
 
-/** Call it in the store scope of the access. */
-export async function inspectAccount(ctx: RunContext, access: AccessOutputs): Promise<AccountObservation> {
+/** Call it in the store scope of the access. @param searchId Also looks for extras. */
+export async function inspectAccount(
+  ctx: RunContext,
+  access: AccessOutputs,
+  searchId = "",
+): Promise<AccountObservation> {
   const { bucketId, accountId, granted, additionalBuckets = [] } = access;
-  const { accessKeyID, accessSecretKey, PGUSER, PGPASSWORD } =
-    (granted && ("entries" in granted ? granted.entries["postgres"] : granted.secrets)) ?? {};
-  const key = { keyId: accessKeyID ?? PGUSER ?? "", secret: accessSecretKey ?? PGPASSWORD ?? "" };
-  const request = { bucketId, accountId: accountId ?? "", additionalBuckets, ...key };
+  const request = { bucketId, accountId: accountId ?? "", additionalBuckets, searchId, ...keyIn(granted) };
   const reply =
     whyNotCompared(access) ?? (await accountClient(ctx, access).inspectAccount(request).catch(toUnknown));
   if (isUnchecked(reply)) return { key: reply, rights: reply };
   const unconfirmed = access.__unconfirmedBuckets && failed("the last change of its buckets failed");
+  const isSearched = searchId !== "" && reply.key !== "missing" && reply.rightsUnchecked === undefined;
+  const extras = reply.extras ?? (isSearched ? { found: [], unchecked: [olderDriver] } : undefined);
   return {
+    ...(extras && { extras }),
+    ...(reply.unrecorded && { unrecorded: reply.unrecorded }),
     key:
       keyStates.find((state) => state === reply.key) ??
       reply.keyUnchecked ??
@@ -145,6 +166,12 @@ export function accountClient(ctx: RunContext, access: AccessOutputs, limitSecon
     limitSeconds,
   };
   return extensionClient(connect(ctx, driver), target);
+}
+
+function searchIdOf(ctx: RunContext): string {
+  const id = searchIds.get(ctx) ?? randomUUID();
+  searchIds.set(ctx, id);
+  return id;
 }
 
 function listOnce(ctx: RunContext, access: AccessOutputs): Promise<readonly ListedAccount[] | Unknown> {

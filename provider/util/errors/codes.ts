@@ -141,10 +141,12 @@ interface AccessCodes {
   PodsUnchecked: never;
   /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0, or run `pulumi up` with `PULUMI_COSI_POD_WAIT_SECONDS=0` if there is no overlap. `podAnnotations` or `restartWorkloads` restart the workloads in later rotations. If they reload the Secret, set `rotation.whenInUse` to `"revoke"`. */
   OldKeyValid: never;
-  /** Warning: the rights of an account were changed in the store, or it was disabled. `pulumi up --refresh` removes added rights. Undo any other change in the store, or change `rotation.trigger`. */
+  /** Warning: the rights of an account were changed in the store, or it was disabled. `pulumi up --refresh` removes added rights, unless the message names another step. Undo any other change in the store, or change `rotation.trigger`. */
   AccountChanged: never;
   /** Warning: the store has an account of an access that the state lacks, as after a restore of either. `pulumi up --refresh` revokes it once no Pod needs it, unless the message asks you to delete it in the store. */
   UntrackedKey: never;
+  /** An account has lost its ownership record, for example because its MinIO policy was overwritten. Replace its key as after a leak. If the key in the state no longer proves that the account is yours, delete the account as the message says, and repeat the command. */
+  RecordMissing: never;
   /** The store rejects the key of an access. After a refresh, `pulumi up` gives it a new secret. If the key is new, check the driver and its parameters. */
   KeyRejected: never;
   /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false`. */

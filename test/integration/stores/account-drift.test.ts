@@ -14,10 +14,16 @@ import { closeConnections } from "../../support/run";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { driverReference } from "../../support/settings";
 import { changeSecret, disable, swapRights } from "../../support/stores/account-changes";
+import { addExtras, allowEverything, followStep, removeRecord } from "../../support/stores/account-extras";
 import { cephLacks } from "../../support/stores/ceph-features";
 import { assertDenied, assertWorks, inventory, keyOf, objectPermissions } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
+
+/** Ceph 16 erases a user's policy with its record, so the key authenticates but may do nothing. */
+function unlessDenied(error: unknown): void {
+  if ((error as Error).name !== "AccessDenied") throw error;
+}
 
 for (const name of STORE_NAMES) {
   describe(`a refresh that compares an access with its account on ${name} [DATA-014]`, function () {
@@ -137,6 +143,68 @@ for (const name of STORE_NAMES) {
       await assertHealthy(stack);
     });
 
+    // A Garage key has no other credentials, and the test above covers all of its rights.
+    if (name !== "garage")
+      it("names each added key, group and policy with the step that ends it, and removes none", async () => {
+        const stack = await deploy("extras");
+        const names = await addExtras(store, name, accountOf(stack));
+        await stack.refresh();
+        const { warnings } = stack;
+        assert.equal(warnings.length, names.length, warnings.join("\n"));
+        for (const [index, extra] of names.entries())
+          assertCode(warnings[index], "AccountChanged", new RegExp(`has [^,]*${extra}`));
+        assert.equal(await stack.hasChanges(), false);
+        await stack.up({ revokeNotFound: "ignore" });
+        await stack.refresh();
+        assert.deepEqual(stack.warnings, warnings);
+        for (const warning of warnings.toReversed()) await followStep(store, name, warning);
+        await stack.refresh();
+        assert.doesNotMatch(stack.warnings.join(), /did not grant|KeyUnverified/);
+      });
+
+    if (name !== "garage")
+      it("revokes an account without a record if the state's key authenticates as it", async () => {
+        const stack = await deploy("unrecorded");
+        const leaked = accountOf(stack);
+        await removeRecord(store, leaked);
+        await stack.refresh();
+        assertCode(stack.warnings.join(), "RecordMissing", "new trigger");
+        assert.equal(await stack.hasChanges(), false);
+        await stack.up({ rotation: { trigger: "leak-1", overlapHours: 0, whenInUse: "revoke" } });
+        await assert.rejects(s3Client(leaked).listBuckets({}), /InvalidAccessKeyId|No such key/);
+        await assertWorks(accountOf(stack));
+        await assertHealthy(stack);
+      });
+
+    if (name !== "garage")
+      it("keeps an account without a record if the state's key proves nothing, and names the step", async () => {
+        const stack = await deploy("unproven");
+        const [key, stored] = [accountOf(stack), JSON.stringify(stack.outputs)];
+        await removeRecord(store, key);
+        const other = await driver.grant("unproven", "bystander");
+        const withKey = ({ accessKeyId, secretAccessKey }: typeof key) => {
+          const outputs = JSON.parse(stored) as { granted: { secrets: object } };
+          Object.assign(outputs.granted.secrets, {
+            accessKeyID: accessKeyId,
+            accessSecretKey: secretAccessKey,
+          });
+          return outputs;
+        };
+        let step = "";
+        for (const held of [other, { ...key, secretAccessKey: "an-earlier-secret" }]) {
+          stack.outputs = withKey(held);
+          await assert.rejects(stack.destroy(), (error) => {
+            assertCode((step = String(error)), "RecordMissing", "repeat the command");
+            return true;
+          });
+        }
+        await assert.doesNotReject(s3Client(key).listBuckets({}).catch(unlessDenied));
+        await followStep(store, name, step);
+        await stack.destroy();
+        await assertDenied(key);
+        await assertWorks(other);
+      });
+
     it("reports a disabled account, and leaves it disabled", async () => {
       const stack = await deploy("disabled");
       await disable(store, accountOf(stack));
@@ -197,6 +265,50 @@ for (const name of STORE_NAMES) {
 
     // The remaining rules do not depend on the store.
     if (name !== "minio") return;
+
+    it("never changes an overwritten policy, and grants its account again once the user is deleted", async () => {
+      const stack = await deploy("overwritten");
+      const { accountId: accessKey } = accountOf(stack);
+      const admin = adminClient(store, "minio");
+      await removeRecord(store, accountOf(stack));
+      const policy = () => admin("GET", "info-canned-policy", { name: accessKey, v: "2" });
+      const overwritten = await policy();
+      await changeSecret(store, accountOf(stack));
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "RecordMissing", "up --refresh");
+      await followStep(store, name, stack.warnings.join());
+      await stack.refresh();
+      await stack.up();
+      await assertWorks(accountOf(stack));
+      await assertDenied({ ...accountOf(stack), bucket: "other" });
+      await assertHealthy(stack);
+
+      await admin("PUT", "add-canned-policy", { name: `${accessKey}-spare` }, allowEverything);
+      await stack.destroy();
+      assert.match(stack.warnings.join(), /is retained.*mc admin policy rm/);
+      await assertDenied(accountOf(stack));
+      assert.equal(await policy(), overwritten);
+    });
+
+    it("never revokes an adopted account, or one with another owner's record, although their keys work", async () => {
+      const stack = await deploy("taken");
+      const key = accountOf(stack);
+      const foreign = await driver.grant("taken", "foreign", {}, "f".repeat(32));
+      const admin = adminClient(store, "minio");
+      const policy = await admin("GET", "info-canned-policy", { name: foreign.accountId });
+      await admin("PUT", "add-canned-policy", { name: key.accountId }, policy);
+      await stack.destroy();
+      assertCode(stack.warnings.join(), "OtherOwner");
+      await assertWorks(key);
+
+      await removeRecord(store, key);
+      const { accountId, accessKeyId, secretAccessKey } = key;
+      const adopter = await deploy("adopter", {
+        existingAccount: { accountId, accessKeyId, secretAccessKey },
+      });
+      await adopter.destroy();
+      await assertWorks(key);
+    });
 
     it("never revokes an account that retainOnDelete left, even after the option is removed", async () => {
       const executor = await simulatedExecutor();

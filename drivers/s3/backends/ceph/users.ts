@@ -1,5 +1,6 @@
 import { GetUserPolicyCommand, ListUserPoliciesCommand, PutUserPolicyCommand } from "@aws-sdk/client-iam";
 import { warnCaller } from "../../../common/calls/call-warnings";
+import { command } from "../../../common/text";
 import type { Access, AccessKey, Permission, UserState, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
 import { isUnroutedRequest, rejectionReason, unlessGone, unlessTaken } from "../../core/store-error";
@@ -7,9 +8,11 @@ import { type Tags, TAG } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { type Statement, bucketArn } from "../access-policy";
 import { list, member, stringMember } from "../admin-api";
+import { inlinePolicy } from "../iam/extras";
 import { comparePolicy, narrowedPolicy, statementsIn } from "../policy-comparison";
 import { decodeRecord, encodeRecord } from "../record-text";
 import type { CephApi } from "./api";
+import { keyIdsIn, userExtras } from "./extras";
 import { cephPolicy } from "./policy";
 import { putTenantPolicy, tenantPolicies } from "./tenant-policy";
 
@@ -64,14 +67,32 @@ export class CephUsers implements UserStore {
     await this.#putPolicy(await this.#uid(user), cephPolicy(permissions, [otherBucketsDenied(permissions)]));
   }
 
-  async inspect(user: string, permissions: readonly Permission[]): Promise<UserState | undefined> {
+  async inspect(
+    user: string,
+    permissions: readonly Permission[],
+    { id }: AccessKey,
+  ): Promise<UserState | undefined> {
     const { uid } = (await this.#find(user)) ?? {};
     if (uid === undefined) return undefined;
-    const isSuspended = Boolean(member(await this.api.call("GET", "user", { uid }), "suspended"));
-    const actual = statementsIn((await this.#policiesOf(uid)).get(POLICY_NAME));
+    const info = await this.api.call("GET", "user", { uid });
+    const policies = await this.#policiesOf(uid);
+    const actual = statementsIn(policies.get(POLICY_NAME));
     const written = cephPolicy(permissions, []);
     const rights = comparePolicy(actual, written, [otherBucketsDenied(permissions)]);
-    return { key: isSuspended ? "disabled" : undefined, rights };
+    const others = [...policies.keys()].filter((name) => name !== POLICY_NAME);
+    const find = () => [...userExtras(info, uid, id), ...others.map((name) => inlinePolicy(uid, name))];
+    const searches = [{ subject: "keys and capabilities", permission: "users=read", find }];
+    return { key: member(info, "suspended") ? "disabled" : undefined, rights, searches };
+  }
+
+  async hasKey(user: string, keyId: string): Promise<boolean> {
+    const uid = await this.#uid(user);
+    const info = await unlessGone(this.api.call("GET", "user", { uid }));
+    return info !== undefined && keyIdsIn(info, uid).includes(keyId);
+  }
+
+  async removalStep(user: string): Promise<string> {
+    return `run ${command`radosgw-admin user rm --uid=${await this.#uid(user)}`}`;
   }
 
   async narrow(user: string, permissions: readonly Permission[]): Promise<void> {

@@ -14,8 +14,10 @@ import {
   paginateListUserPolicies,
 } from "@aws-sdk/client-iam";
 import { DriverError } from "../../../common/driver-error";
+import { command } from "../../../common/text";
+import { isAmazonIam } from "../../aws-partition";
 import type { StoreConfig } from "../../config";
-import type { Access, AccessKey, Permission, UserState, UserStore } from "../../core/backend";
+import type { Access, AccessKey, ExtraSearch, Permission, UserState, UserStore } from "../../core/backend";
 import type { RecentWrites } from "../../core/recent-writes";
 import { rollBack } from "../../core/roll-back";
 import type { Store } from "../../core/store";
@@ -32,6 +34,14 @@ import { type Tags, fromTagEntries, toTagEntries } from "../../core/tags";
 import { policyDocument, recordStatement } from "../access-policy";
 import { comparePolicy, narrowedPolicy, statementsIn } from "../policy-comparison";
 import { decodeRecord } from "../record-text";
+import {
+  attachedPolicies,
+  consolePassword,
+  groups,
+  inlinePolicy,
+  secondKey,
+  serviceAccounts,
+} from "./extras";
 import { putUserPolicy, userPolicy } from "./policy";
 
 const POLICY_NAME = "cosi-access";
@@ -70,8 +80,8 @@ export class IamUsers implements UserStore {
   async create(user: string, record: Tags): Promise<boolean> {
     const { iamPath: Path, permissionsBoundary: PermissionsBoundary } = this.config;
     const Tags = this.#hasTags ? toTagEntries(record) : undefined;
-    const command = new CreateUserCommand({ UserName: user, Tags, Path, PermissionsBoundary });
-    const isNew = await unlessTaken(this.#requireIam(this.store.once.iam.send(command)));
+    const request = new CreateUserCommand({ UserName: user, Tags, Path, PermissionsBoundary });
+    const isNew = await unlessTaken(this.#requireIam(this.store.once.iam.send(request)));
     this.recent.note(user);
     if (!isNew) return false;
     try {
@@ -120,14 +130,49 @@ export class IamUsers implements UserStore {
     if (keys === undefined) return undefined;
     const isInactive = keys.some(({ AccessKeyId, Status }) => AccessKeyId === id && Status === "Inactive");
     const key = isInactive ? "disabled" : undefined;
+    const searches = this.#searches(user, keys, id);
     // SeaweedFS 4.18 has no user tags.
     if (!this.#hasTags)
       return {
         key,
         rights: { reason: "this store does not return a policy as it was written", isPermanent: true },
+        searches,
       };
     const actual = statementsIn(await this.policyOf(user, POLICY_NAME));
-    return { key, rights: comparePolicy(actual, ...userPolicy(this.config, permissions)) };
+    return { key, rights: comparePolicy(actual, ...userPolicy(this.config, permissions)), searches };
+  }
+
+  #searches(user: string, keys: readonly AccessKeyMetadata[], keyId: string): ExtraSearch[] {
+    const { iam } = this.store;
+    const ids = keys.flatMap(({ AccessKeyId: id }) => id ?? []);
+    // If the caller's key is gone, the other one may be its successor from a later state.
+    const otherIds = ids.includes(keyId) ? ids.filter((id) => id !== keyId) : [];
+    const findPolicies = async () => {
+      const names = (await this.policyNames(user)) ?? [];
+      // SeaweedFS makes this name up for a user whose only policy was stored by an earlier version.
+      if (names.join() === `${user}_policy`) return [];
+      return names.filter((name) => name !== POLICY_NAME).map((name) => inlinePolicy(user, name));
+    };
+    return [
+      {
+        subject: "keys",
+        permission: "iam:ListAccessKeys",
+        find: () => otherIds.map((id) => secondKey(user, id)),
+      },
+      { subject: "inline policies", permission: "iam:ListUserPolicies", find: findPolicies },
+      attachedPolicies(iam, user),
+      groups(iam, user),
+      isAmazonIam(this.config.iamEndpoint) ? consolePassword(iam, user) : serviceAccounts(iam, user),
+    ];
+  }
+
+  async hasKey(user: string, keyId: string): Promise<boolean> {
+    return (await this.#unlessGone(user, () => this.#keyIds(user)))?.includes(keyId) === true;
+  }
+
+  removalStep(user: string): Promise<string> {
+    const deletion = command`aws iam delete-user --user-name ${user}`;
+    return Promise.resolve(`delete its keys and policies in IAM, then run ${deletion}`);
   }
 
   async narrow(user: string, permissions: readonly Permission[]): Promise<void> {

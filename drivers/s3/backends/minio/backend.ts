@@ -1,22 +1,37 @@
 import { randomBytes } from "node:crypto";
 import { GetBucketLocationCommand } from "@aws-sdk/client-s3";
+import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
+import { command, quote } from "../../../common/text";
 import type { Access, AccessKey, Backend, Permission, UserState, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
 import { isUnsupported, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { ATTRIBUTE_ACTIONS, policyDocument, recordStatement } from "../access-policy";
-import { list, member } from "../admin-api";
+import { member } from "../admin-api";
 import type { BackendContext } from "../context";
-import { type StoredStatement, comparePolicy, narrowedPolicy, statementsIn } from "../policy-comparison";
+import {
+  type StoredStatement,
+  allowsMore,
+  comparePolicy,
+  narrowedPolicy,
+  statementsIn,
+} from "../policy-comparison";
 import { FOREIGN, decodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
 import { type MinioApi, isUnknownRoute } from "./api";
 import { encryptBody } from "./encryption";
+import { MinioExtras } from "./extras";
 import { minioListing } from "./listing";
-import { CHANGE_OWN_SECRET, type MinioServer, minioPolicy, warnOfUnenforcedLimits } from "./policy";
+import {
+  CHANGE_OWN_SECRET,
+  type MinioServer,
+  SPARE_SUFFIX,
+  minioPolicy,
+  warnOfUnenforcedLimits,
+} from "./policy";
 import { MinioRoles } from "./roles";
 
 /** The groups of actions that only some releases know. */
@@ -80,18 +95,40 @@ class MinioBuckets extends TaggedBuckets {
 /**
  * An account is a policy and a user of the same name. The policy holds the record, so it is created first and deleted last.
  * A MinIO user is its access key, and therefore exists only once a key is issued.
+ *
+ * A policy without a record is never changed, because other users may have it. If it outlives its user, the next grant
+ * of that account writes a spare policy beside it.
  */
 class MinioUsers implements UserStore {
+  /** The users whose own policy is the spare one. Every change of an account reads its record first, which updates this. */
+  readonly #spare = new Set<string>();
+  readonly #extras: MinioExtras;
+
   constructor(
     private readonly api: MinioApi,
     private readonly store: Store,
     private readonly server: MinioServer,
-  ) {}
+  ) {
+    this.#extras = new MinioExtras(api, store);
+  }
 
   async recordOf(user: string): Promise<Tags | undefined> {
-    const policy = await this.#policyOf(user);
-    if (policy !== undefined) return decodeRecord(JSON.stringify(policy));
-    return (await this.exists(user)) ? FOREIGN : undefined;
+    const name = plainUserName(user);
+    const first = await this.#recordIn(name);
+    if (first !== undefined && first !== FOREIGN) {
+      this.#spare.delete(user);
+      return first;
+    }
+    const info = await this.#infoOf(user);
+    const hasSpare = first === FOREIGN || policyNamesIn(info).includes(name + SPARE_SUFFIX);
+    if (hasSpare) this.#spare.add(user);
+    else this.#spare.delete(user);
+    const second = hasSpare ? await this.#recordIn(name + SPARE_SUFFIX) : undefined;
+    return second ?? (info === undefined ? undefined : FOREIGN);
+  }
+
+  #policyName(user: string): string {
+    return plainUserName(user) + (this.#spare.has(user) ? SPARE_SUFFIX : "");
   }
 
   async exists(user: string): Promise<boolean> {
@@ -100,7 +137,7 @@ class MinioUsers implements UserStore {
 
   async create(user: string, record: Tags): Promise<boolean> {
     // MinIO overwrites an existing policy without an error.
-    if ((await this.#policyOf(user)) !== undefined) return false;
+    if ((await this.#recordIn(this.#policyName(user))) !== undefined) return false;
     await this.setRecord(user, record);
     return true;
   }
@@ -109,7 +146,7 @@ class MinioUsers implements UserStore {
     await this.api.call(
       "PUT",
       "add-canned-policy",
-      { name: plainUserName(user) },
+      { name: this.#policyName(user) },
       policyDocument(recordStatement(record)),
     );
   }
@@ -120,7 +157,7 @@ class MinioUsers implements UserStore {
     const put = async (omit: readonly string[]): Promise<void> => {
       const policy = minioPolicy(permissions, [recordStatement(record)], omit);
       try {
-        await this.api.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
+        await this.api.call("PUT", "add-canned-policy", { name: this.#policyName(user) }, policy);
       } catch (error) {
         // Releases report an unknown action with various codes.
         const isRejected = (action: string) => !omit.includes(action) && String(error).includes(action);
@@ -136,7 +173,7 @@ class MinioUsers implements UserStore {
     const name = plainUserName(user);
     await this.setPermissions(user, [access], access.record);
     const key = await this.#putUser(name, "enabled");
-    await this.#assignPolicy(name);
+    await this.#assignPolicy(name, this.#policyName(user));
     return key;
   }
 
@@ -144,23 +181,24 @@ class MinioUsers implements UserStore {
     const info = await this.#infoOf(user);
     if (info === undefined) return undefined;
     const key = member(info, "status") === "disabled" ? "disabled" : undefined;
-    const rights = comparePolicy(await this.#attachedTo(info), minioPolicy(permissions, []));
-    const groups = list(member(info, "memberOf") ?? []).join(", ");
-    if (groups === "" || rights.extra.length + rights.lost.length > 0) return { key, rights };
-    return {
-      key,
-      rights: { reason: `the policies of its groups are not compared: ${groups}`, isPermanent: true },
-    };
+    const [policies, written] = [await this.#attachedTo(info), minioPolicy(permissions, [])];
+    const { extra, lost } = comparePolicy([...policies.values()].flat(), written);
+    const wider = [...policies]
+      .filter(([name, statements]) => name !== this.#policyName(user) && allowsMore(statements, written))
+      .map(([name]) => `the policy ${quote(name)}`);
+    const searches = this.#extras.searches(plainUserName(user), info);
+    return { key, rights: { extra: [...wider, ...extra], lost }, searches };
   }
 
   /** The user's own policy becomes its only one, and takes over the restrictions of the others. */
   async narrow(user: string, permissions: readonly Permission[]): Promise<void> {
-    const name = plainUserName(user);
-    const record = decodeRecord(JSON.stringify(await this.#policyOf(user)));
-    const actual = [{ ...recordStatement(record) }, ...(await this.#attachedTo(await this.#infoOf(user)))];
+    const name = this.#policyName(user);
+    const record = (await this.#recordIn(name)) ?? FOREIGN;
+    const attached = await this.#attachedTo(await this.#infoOf(user));
+    const actual = [{ ...recordStatement(record) }, ...[...attached.values()].flat()];
     const policy = narrowedPolicy(actual, minioPolicy(permissions, [], [CHANGE_OWN_SECRET]));
     await this.api.call("PUT", "add-canned-policy", { name }, policy);
-    await this.#assignPolicy(name);
+    await this.#assignPolicy(plainUserName(user), name);
   }
 
   async resetKey(user: string): Promise<AccessKey> {
@@ -181,15 +219,15 @@ class MinioUsers implements UserStore {
     return unlessGone(this.api.call("GET", "user-info", { accessKey: plainUserName(user) }));
   }
 
-  /** The statements of all policies that a user has. */
-  async #attachedTo(info: unknown): Promise<StoredStatement[]> {
+  /** The statements of each policy that a user has, by name. */
+  async #attachedTo(info: unknown): Promise<Map<string, StoredStatement[]>> {
     const policies = policyNamesIn(info).map(async (name) => {
       const reply = await unlessGone(this.api.call("GET", "info-canned-policy", { name, v: "2" }));
       // Older releases return the policy itself.
       const policy = member(reply, "Policy") ?? member(reply, "policy") ?? reply;
-      return statementsIn(typeof policy === "string" ? policy : JSON.stringify(policy));
+      return [name, statementsIn(typeof policy === "string" ? policy : JSON.stringify(policy))] as const;
     });
-    return (await Promise.all(policies)).flat();
+    return new Map(await Promise.all(policies));
   }
 
   async remove(user: string): Promise<void> {
@@ -198,16 +236,34 @@ class MinioUsers implements UserStore {
   }
 
   async removeUnused(user: string): Promise<void> {
-    await unlessGone(this.api.call("DELETE", "remove-canned-policy", { name: plainUserName(user) }));
+    await unlessGone(this.api.call("DELETE", "remove-canned-policy", { name: this.#policyName(user) }));
+  }
+
+  hasKey(user: string, keyId: string): Promise<boolean> {
+    return Promise.resolve(keyId === plainUserName(user));
+  }
+
+  async removeUnrecorded(user: string): Promise<void> {
+    const name = plainUserName(user);
+    await unlessGone(this.api.call("DELETE", "remove-user", { accessKey: name }));
+    if (!this.#spare.has(user)) return;
+    warnCaller(
+      `The key is revoked. Its policy was overwritten in the store, and is retained because other users may have ` +
+        `it. If none does, run ${command`mc admin policy rm ALIAS ${name}`}.`,
+    );
+  }
+
+  removalStep(user: string): Promise<string> {
+    return Promise.resolve(`run ${command`mc admin user rm ALIAS ${plainUserName(user)}`}`);
   }
 
   /**
-   * Makes the policy of the same name the user's only one. The older request is tried first: it replaces all policies
+   * Makes a policy the user's only one. The older request is tried first: it replaces all policies
    * at once, while the server encrypts the response to an attach with Argon2id.
    */
-  async #assignPolicy(user: string): Promise<void> {
+  async #assignPolicy(user: string, policyName: string): Promise<void> {
     try {
-      const query = { policyName: user, userOrGroup: user, isGroup: "false" };
+      const query = { policyName, userOrGroup: user, isGroup: "false" };
       await this.api.call("PUT", "set-user-or-group-policy", query);
       return;
     } catch (error) {
@@ -216,8 +272,8 @@ class MinioUsers implements UserStore {
     const attached = policyNamesIn(await this.api.call("GET", "user-info", { accessKey: user }));
     const changes = {
       // MinIO rejects a change that has no effect.
-      attach: attached.includes(user) ? [] : [user],
-      detach: attached.filter((name) => name !== user),
+      attach: attached.includes(policyName) ? [] : [policyName],
+      detach: attached.filter((name) => name !== policyName),
     };
     for (const [change, policies] of Object.entries(changes)) {
       if (policies.length === 0) continue;
@@ -231,8 +287,10 @@ class MinioUsers implements UserStore {
     return encryptBody(secretAccessKey, JSON.stringify(content));
   }
 
-  #policyOf(user: string): Promise<unknown> {
-    return unlessGone(this.api.call("GET", "info-canned-policy", { name: plainUserName(user), v: "2" }));
+  /** Returns undefined if the policy does not exist. */
+  async #recordIn(name: string): Promise<Tags | undefined> {
+    const policy = await unlessGone(this.api.call("GET", "info-canned-policy", { name, v: "2" }));
+    return policy === undefined ? undefined : decodeRecord(JSON.stringify(policy));
   }
 }
 

@@ -9,6 +9,8 @@ const LAST_FRAGMENT = 0x80;
 const CHACHA_METHOD = 1;
 const FRAGMENT_BYTES = 16_384;
 const TAG_BYTES = 16;
+/** The salt, the method and the nonce. */
+const HEADER_BYTES = 41;
 
 /**
  * Encrypts a short request body for MinIO's admin API, as a single fragment.
@@ -33,6 +35,11 @@ export async function encryptBody(password: string, body: string): Promise<Buffe
   ]);
 }
 
+/** The length of the text in an encrypted response that has one fragment. */
+export function plainLength(body: Buffer): number {
+  return body.length - HEADER_BYTES - TAG_BYTES;
+}
+
 /**
  * Decrypts a response of MinIO's admin API.
  *
@@ -42,8 +49,8 @@ export async function decryptBody(password: string, body: Buffer): Promise<strin
   const [salt, method, nonce, sealed] = [
     body.subarray(0, 32),
     body[32],
-    body.subarray(33, 41),
-    body.subarray(41),
+    body.subarray(33, HEADER_BYTES),
+    body.subarray(HEADER_BYTES),
   ];
   const key =
     method === METHOD

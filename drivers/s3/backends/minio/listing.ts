@@ -6,15 +6,22 @@ import { listS3Buckets } from "../listed-buckets";
 import { FOREIGN, decodeRecord } from "../record-text";
 import type { MinioApi } from "./api";
 import { decryptBody } from "./encryption";
+import { SPARE_SUFFIX } from "./policy";
 
 /** Lists users together with the driver's policies, which hold the records and exist before their users. */
 export function minioListing({ s3 }: Store, api: MinioApi): Listing {
   const get = (name: string, decode?: (body: Buffer) => Promise<string>) =>
     api.call("GET", name, {}, undefined, decode).then(members);
-  const accounts = async () =>
-    (await get("list-canned-policies"))
-      .filter(([name]) => isDriversUserName(name))
-      .map(([name, policy]) => ({ name, record: decodeRecord(JSON.stringify(policy)) }));
+  const accounts = async () => {
+    const policies = (await get("list-canned-policies")).filter(([name]) => isDriversUserName(name));
+    const records = new Map(policies.map(([name, policy]) => [name, decodeRecord(JSON.stringify(policy))]));
+    for (const [name, record] of records) {
+      if (!name.endsWith(SPARE_SUFFIX) || record === FOREIGN) continue;
+      records.delete(name);
+      records.set(name.slice(0, -SPARE_SUFFIX.length), record);
+    }
+    return [...records].map(([name, record]) => ({ name, record }));
+  };
   return {
     buckets: () => listS3Buckets(s3),
     async *users() {

@@ -9,6 +9,9 @@ export type MinioServer = "MinIO" | "Silo" | "RustFS";
 /** Silo checks this action when a user changes its own secret. MinIO and RustFS check `admin:CreateUser`. */
 export const CHANGE_OWN_SECRET = "admin:ChangeMyPassword";
 
+/** An account's policy has the name of its user. If a policy without a record has that name, this is appended. */
+export const SPARE_SUFFIX = "-spare";
+
 /** Warns about the limits of an access that the server does not enforce. */
 export function warnOfUnenforcedLimits(server: MinioServer, permissions: readonly Permission[]): void {
   warnCaller(...rightsWarnings(server, permissions));

@@ -1,5 +1,5 @@
+import { ForeignAccountError } from "../../../common/calls/owner-guard";
 import { DriverError, type ErrorKind } from "../../../common/driver-error";
-import { ForeignAccountError } from "../../core/accounts";
 
 /** The RPC prefixes of the proposal's error names. */
 export type Call = "CREATE" | "DELETE" | "GRANT" | "REVOKE";

@@ -172,8 +172,10 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
         (await admin.query(`SELECT pg_has_role('${login.user}', '${role}', 'MEMBER') AS is`))[0]?.["is"];
       await asManager(`GRANT "${owner}" TO "${login.user}"`);
       await admin.query(`GRANT pg_monitor TO "${login.user}"`);
-      assertCode(await refreshed(), "AccountChanged", "has widened", owner);
+      const widened = await refreshed();
+      assertCode(widened, "AccountChanged", "has widened", owner, 'in the role "pg_monitor"');
       assert.deepEqual([await isMember(owner), await isMember("pg_monitor")], [false, true]);
+      await admin.query(/have a superuser run `(.*?)`/.exec(widened)?.[1] ?? assert.fail(widened));
 
       await admin.query(`GRANT "${owner}" TO "${login.user}"`);
       const output = await run(driver(), { refresh: true, fails: true });
@@ -183,6 +185,32 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       await asManager(`ALTER ROLE "${login.user}" NOLOGIN; REVOKE "${group}" FROM "${login.user}"`);
       assertCode(await refreshed(), "AccountChanged", "has disabled", "has restricted");
       assert.deepEqual([await admin.errorCodeOf(login), await isMember(group)], ["28000", false]);
+      await destroy();
+    });
+
+    it("revokes a login whose comment was replaced only if the state's password is still its own", async () => {
+      await run(driver());
+      const uncomment = ({ user }: { user: string }) => admin.query(`COMMENT ON ROLE "${user}" IS 'orders'`);
+      const { login: first } = await secret();
+      await admin.queryAs(first, "CREATE TABLE kept (id int)");
+      await uncomment(first);
+      assertCode(await refreshed(), "RecordMissing", "new trigger");
+      await run(driver(), { trigger: 2 });
+      assert.equal(await admin.errorCodeOf(first), "28P01");
+
+      const { login: second } = await secret();
+      await uncomment(second);
+      await admin.query(`ALTER ROLE "${second.user}" PASSWORD 'other'`);
+      const output = await run(driver(), { trigger: 3, fails: true });
+      assertCode(output, "RecordMissing");
+      assert.equal(await admin.errorCodeOf({ ...second, password: "other" }), undefined);
+      const step = /run `(ALTER ROLE .*?)` as the administrator/.exec(output)?.[1] ?? assert.fail(output);
+      await admin.queryAs({ ...manager, database: "postgres" }, step);
+      await run(driver(), { trigger: 3 });
+      assert.equal(await admin.errorCodeOf({ ...second, password: "other" }), "28P01");
+      const { login: third } = await secret();
+      assert.equal(await admin.errorCodeOf(third, "DROP TABLE kept"), undefined);
+      await admin.query(`DROP ROLE ${/"revoked-\d+"/.exec(step)?.[0] ?? assert.fail(step)}`);
       await destroy();
     });
 

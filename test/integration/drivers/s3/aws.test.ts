@@ -14,13 +14,15 @@ import { iamOk } from "../../../drivers/s3/support/fake-store";
 import { expiry } from "../../../drivers/s3/support/plain-calls";
 import { FakeAws, allBlocks, boundaryArn, failure } from "../../../support/stores/aws/fake-aws";
 import { publishedPolicy } from "../../../support/stores/aws/permissions";
+import { AccessStack } from "../../../support/access-stack";
 import { assertCode } from "../../../support/errors";
 import { failedResource, Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { bucketProvider } from "../../../support/providers";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
+import { addExtras, followStep, removeRecord } from "../../../support/stores/account-extras";
 import type { InventoryReport } from "../../../support/stores/inventory";
-import { assertWorks } from "../../../support/stores/probes";
+import { assertWorks, keyOf } from "../../../support/stores/probes";
 import { startStoreDriver, type StoreDriver } from "../../../support/stores/store-driver";
 
 const oidc = { S3_DRIVER_OIDC_ISSUER: "https://oidc.example.com", S3_DRIVER_OIDC_AUDIENCE: "sts" };
@@ -402,6 +404,34 @@ describe("the driver's AWS path, on a fake of AWS that enforces the published po
       return action === "iam:ListUserTags" ? { ...reply, body: iamOk("ListUserTags").body } : reply;
     };
     await assertWorks(await server.grant(Bucket, "untagged"));
+  });
+
+  it("names what was added to a user, with the earlier policy what it may list, and revokes it without tags", async () => {
+    await create();
+    const stack = new AccessStack({
+      driver: driver(),
+      logicalName: Bucket,
+      bucketName: Bucket,
+      bucketId: Bucket,
+    });
+    await stack.up();
+    const account = { ...keyOf(stack.outputs), accountId: String(stack.outputs["accountId"]) };
+    const names = await addExtras(aws.store, "aws", account);
+    await stack.refresh();
+    const { warnings } = stack;
+    assert.equal(warnings.length, names.length, warnings.join("\n"));
+    for (const [index, name] of names.entries()) assertCode(warnings[index], "AccountChanged", name);
+    aws.forbidden = /^iam:(ListAttachedUserPolicies|ListGroupsForUser|GetLoginProfile)$/;
+    await stack.refresh();
+    assert.deepEqual(stack.warnings, warnings.slice(0, 2));
+    aws.forbidden = undefined;
+    for (const warning of warnings) await followStep(aws.store, "aws", warning);
+    await stack.refresh();
+    assert.deepEqual(stack.warnings, []);
+
+    await removeRecord(aws.store, account);
+    await stack.destroy();
+    await assert.rejects(iamClient(aws.store).getUser({ UserName: account.accountId }), /NoSuchEntity/);
   });
 
   it("has used every action of the published policy", function () {
