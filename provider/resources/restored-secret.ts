@@ -1,7 +1,10 @@
 /*
- * A renamed component keeps the default name of its Secret only while the state has that Secret. If the component is
- * removed and declared again, its aliases show which names it may have had, but not whether it had one of them in this
- * stack. So these checks reject only if something is left of the component (DATA-016).
+ * Without `secretName`, a component's Secret gets the component's name, and keeps that first name when an alias renames
+ * the component. Workloads may refer to it literally, so a Secret under another name would leave them without a key.
+ *
+ * Only the Secret's state entry records the first name. If a renamed component is removed and declared again, that entry
+ * is gone. The aliases then show which names the component may have had, but not whether it ever existed in this stack.
+ * So the checks in this file reject an update only if they find something that is left of the component (DATA-016).
  */
 import { computedName } from "../contracts/fields/naming";
 import { listUsedSecrets } from "../keys/secret-users";
@@ -13,16 +16,26 @@ import { firstAccountOf, type DriverAccess, type DriverResource } from "../run/r
 import type { History } from "../run/steps";
 import { CosiError, withCode } from "../util/errors";
 import { belowStack, splitUrn } from "../util/type-token";
-import { hasStoredSecret } from "./secret-target";
+import { findStoredSecret } from "./secret-target";
 
-/** Call for a Secret with a default name and no state. Rejects it if the state has another child from before a rename. */
-export async function requireSecretName(ctx: RunContext, component: string): Promise<void> {
-  const name = ctx.steps
+/**
+ * Finds the first name of a renamed component's Secret when Pulumi passes `check` no state. That happens under
+ * `--replace`, and when the Secret is replaced along with a resource that it depends on.
+ *
+ * @returns `undefined` if the Secret should get the component's current name.
+ * @throws CosiError if the component's bucket or access is from before a rename, but the state has lost the Secret.
+ */
+export async function recoverSecretName(ctx: RunContext, component: string): Promise<string | undefined> {
+  const nameOfSibling = ctx.steps
     .all<DriverAccess>()
     .filter(({ inputs }) => belowStack(inputs?.parent ?? "") === component)
     .flatMap(({ stored }) => (stored === undefined ? [] : firstNameOf(ctx, component, stored)))
     .find((first) => first !== splitUrn(component)[1]);
-  if (name !== undefined && !(await hasStoredSecret(ctx, component))) throw lostSecretName(component, name);
+  // An export starts the CLI, so a component without any sign of a rename does not read the state.
+  if (nameOfSibling === undefined && formerNamesOf(ctx, component).length === 0) return undefined;
+  const stored = await findStoredSecret(ctx, component);
+  if (stored === undefined && nameOfSibling !== undefined) throw lostSecretName(component, nameOfSibling);
+  return stored?.isDefaultName === true ? stored.name : undefined;
 }
 
 /**
@@ -38,11 +51,11 @@ export async function requireRestorableSecret(
   const { __secretTarget: target } = options;
   if (target?.hasDefaultName !== true || stored !== undefined || inputs === undefined) return;
   const component = belowStack(inputs.parent ?? "");
-  await requireSecretName(ctx, component);
+  await recoverSecretName(ctx, component);
   const names = formerNamesOf(ctx, component);
   const [oldest] = names;
   if (oldest === undefined || ctx.drivers.of(inputs.driver.seed).isNew === true) return;
-  if (await hasStoredSecret(ctx, component)) return;
+  if ((await findStoredSecret(ctx, component)) !== undefined) return;
   const name = (await nameInUse(ctx, target, names)) ?? (isRestored ? oldest : undefined);
   if (name !== undefined) throw lostSecretName(component, name);
   if (!type.endsWith("access")) return;

@@ -96,10 +96,13 @@ async function clusterInState(
     : "the Secrets with these cluster settings are in several clusters";
 }
 
-/** True if the state has a Secret of the component, under its name or an alias. */
-export async function hasStoredSecret(ctx: RunContext, component: string): Promise<boolean> {
+/** The Secret that the state has for the component, under its name or an alias. Also `undefined` if the state is unknown. */
+export async function findStoredSecret(
+  ctx: RunContext,
+  component: string,
+): Promise<StoredSecret | undefined> {
   const state = await ctx.state.read();
-  return state?.secrets().some((secret) => isOfComponent(ctx, secret, component)) ?? false;
+  return state?.secrets().find((secret) => isOfComponent(ctx, secret, component));
 }
 
 /** Identifies the settings that select a cluster. The state has it for a kubeconfig, which an export does not reveal. */

@@ -137,6 +137,8 @@ export interface StoredResource {
 export interface StoredSecret extends ObjectReference {
   /** The URN of its component, below the stack. */
   readonly component: string;
+  /** The program has no `secretName`. */
+  readonly isDefaultName: boolean;
   readonly clusterUid: string | null;
   /** `undefined` if it is encrypted as a whole. */
   readonly target: KubernetesTarget | undefined;
@@ -284,6 +286,7 @@ export class ExportedState {
           namespace: stringAt(outputs, "namespace") ?? "",
           name: stringAt(outputs, "name") ?? "",
           component: belowStack(parent),
+          isDefaultName: outputs["isDefaultName"] === true,
           clusterUid: stringAt(outputs, "clusterUid") ?? stringAt(stored, "clusterUid"),
           target,
           isTargetReadable: target !== undefined && !isRecord(stored["kubeconfig"]),

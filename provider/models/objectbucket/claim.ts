@@ -14,7 +14,7 @@ import { relink } from "../../kubernetes/relink";
 import { keepTarget } from "../../kubernetes/target";
 import type { ObjectWrite } from "../../kubernetes/writers";
 import { warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
-import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
+import { type ArgsOf, objectProviderWithSteps } from "../../lifecycle/object-provider";
 import { blockedDeletion, recoveryAdvice, terminatingNotes } from "../../lifecycle/terminating";
 import { FailedResourceError } from "../../pulumi/failed";
 import { DynamicResource } from "../../pulumi/resource";
@@ -99,7 +99,7 @@ export class Claim extends DynamicResource {
 }
 
 export function createProvider(ctx: RunContext) {
-  return objectProvider<ClaimInputs, ClaimOutputs>(ctx, {
+  return objectProviderWithSteps<ClaimInputs, ClaimOutputs>(ctx, {
     type: "ObjectBucketClaim",
     identify: (claim) => identifyChild("claim", claim),
     inputKeys: claimInputKeys,

@@ -10,6 +10,7 @@ import { describe, pathOf, secretKind, type KubernetesObject } from "../../kuber
 import { resourceAnnotation } from "../../kubernetes/ownership";
 import { removeDataObject, writeDataObject } from "../../lifecycle/data-object";
 import type { RunContext } from "../../run/context";
+import { isDeclared, type DeleteStep } from "../../run/steps";
 import { errorDetail } from "../../util/errors";
 import { select } from "../../util/select";
 import { sameValue } from "../../util/values";
@@ -41,6 +42,7 @@ export async function removeSecret(
   ctx: RunContext,
   client: KubernetesClient,
   props: AppSecretOutputs,
+  step: DeleteStep,
 ): Promise<void> {
   const found = await client.get(secretKind, props);
   if (found === undefined) return;
@@ -55,7 +57,7 @@ export async function removeSecret(
   const record = isExclusive(found, props) ? undefined : await currentRecord(client, found, props);
   await (record === undefined || (await isDispensable(client, found, record, props.data))
     ? removeDataObject(client, secretFormat, props, found)
-    : release(ctx, client, props, [found, record]));
+    : release(ctx, client, props, [found, record], step));
 }
 
 /**
@@ -99,13 +101,14 @@ async function release(
   client: KubernetesClient,
   removed: AppSecretOutputs,
   [found, record]: readonly [KubernetesObject, Adoption],
+  { history }: DeleteStep,
 ): Promise<void> {
   const { namespace, name, data } = removed;
   const edited = editedKeys(found, record, data);
   const annotations = ownAnnotations(found.metadata.annotations);
   const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found, record, data));
   // A component that only moves to another Secret keeps its key. After an edit, Pods may have started with any key.
-  const isMoved = ctx.accesses.secretOf(removed.resource).declared !== undefined;
+  const isMoved = isDeclared(history);
   const empty = { namespace, name, data: {}, annotations, adoptSecret: true };
   if (since === undefined || isMoved || edited.length > 0)
     await rewrite(ctx, client, removed, empty, removed);

@@ -9,7 +9,7 @@ import {
   secretFormat,
   type DataObjectContent,
 } from "../../kubernetes/data-object-format";
-import { identityChanges, keepNamed } from "../../kubernetes/identity";
+import { identityChanges, keepResource } from "../../kubernetes/identity";
 import { isRejection } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
@@ -17,13 +17,15 @@ import { keepPriorData, type PriorData } from "../../kubernetes/prior-data";
 import { diffResult } from "../../kubernetes/recorded";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
-import { objectProvider, partialFailure } from "../../lifecycle/object-provider";
+import { objectProviderWithSteps, partialFailure } from "../../lifecycle/object-provider";
 import { stateFormatFor } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { identifyChild } from "../../run/resource-id";
+import type { History } from "../../run/steps";
 import { select } from "../../util/select";
 import { sameValue, secretOutput } from "../../util/values";
-import { requireSecretName } from "../restored-secret";
+import { recoverSecretName } from "../restored-secret";
 import { otherClusterError, requireStacksCluster, settingsOf } from "../secret-target";
 import { requireNoAdministratorEntry } from "./administrator-secret";
 import {
@@ -73,6 +75,8 @@ export type AppSecretOutputs = AppSecretInputs &
     __exclusive?: boolean;
   };
 
+type SecretHistory = History<AppSecretInputs, AppSecretOutputs>;
+
 const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName", "restartWorkloads"] as const;
 const inputKeys = [
   "kubernetes",
@@ -101,7 +105,11 @@ export function createProvider(ctx: RunContext) {
     return { client, otherCluster };
   }
 
-  async function write(inputs: AppSecretInputs, olds?: AppSecretOutputs): Promise<AppSecretOutputs> {
+  async function write(
+    inputs: AppSecretInputs,
+    history: SecretHistory,
+    olds?: AppSecretOutputs,
+  ): Promise<AppSecretOutputs> {
     rememberCredentials(ctx.log, inputs.data);
     const recorded = hasNewIdentifier(olds?.kubernetes, inputs.kubernetes) ? null : olds?.clusterUid;
     const expected = inputs.clusterUid ?? recorded ?? null;
@@ -134,7 +142,8 @@ export function createProvider(ctx: RunContext) {
         if (record.created !== true) await requireNoAdministratorEntry(ctx, found, content);
         return prepareAdoptedWrite(ctx.log, client, [found, record], content, olds);
       });
-      const access = ctx.accesses.at(inputs.resource);
+      // After a rename, `inputs` has the stored URN, but the access is recorded under the URN in the program.
+      const access = ctx.accesses.at((history.inputs ?? inputs).resource);
       await continueRestart(ctx, client, content, live, olds === undefined ? "create" : "update", access);
       return outputsOf({ ...written, ...recordOf(live), drift: [] });
     } catch (error) {
@@ -146,20 +155,18 @@ export function createProvider(ctx: RunContext) {
     }
   }
 
-  return objectProvider<AppSecretInputs, AppSecretOutputs>(ctx, {
+  return objectProviderWithSteps<AppSecretInputs, AppSecretOutputs>(ctx, {
     type: "Secret",
+    identify: (secret) => identifyChild("app Secret", secret),
     inputKeys,
 
-    async check(olds, news, failures) {
-      // The second check of a replacement has no state either.
-      const isNew = !("name" in olds) && ctx.accesses.secretOf(news.resource).declared === undefined;
-      if (isNew && news.isDefaultName === true) await requireSecretName(ctx, news.resource);
+    async check(olds, news, failures, history) {
+      const name = await nameOf(ctx, news, history);
       const { plan } = ctx.accesses.at(news.resource);
-      // Removing `secretName` restores the default name.
-      const inputs = keepNamed(
-        olds.isDefaultName === true ? olds : select(olds, ["resource"]),
-        keepPriorData(olds, planDatabaseSecret(olds, news, plan)),
-      );
+      const inputs = {
+        ...keepResource(olds, keepPriorData(olds, planDatabaseSecret(olds, news, plan))),
+        name,
+      };
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("secretName", inputs.name, objectNameProblem);
       for (const flag of ["restartWorkloads", "adoptSecret"] as const) {
@@ -197,9 +204,9 @@ export function createProvider(ctx: RunContext) {
       return { ...diffResult({ ...olds, drift }, news, replaces, isChanged), deleteBeforeReplace: false };
     },
 
-    create: async (inputs) => ({ id: pathOf(inputs), outs: await write(inputs) }),
+    create: async (inputs, history) => ({ id: pathOf(inputs), outs: await write(inputs, history) }),
 
-    update: async (_id, olds, news) => ({ outs: await write(news, olds) }),
+    update: async (_id, olds, news, history) => ({ outs: await write(news, history, olds) }),
 
     async refresh(props) {
       rememberCredentials(ctx.log, props.data);
@@ -226,17 +233,29 @@ export function createProvider(ctx: RunContext) {
       });
     },
 
-    async delete(_id, props) {
+    async delete(_id, props, step) {
       ctx.accesses.recordSecret(props.resource, { deleted: props, cluster: props.kubernetes ?? {} });
       rememberCredentials(ctx.log, props.data);
       const { client, otherCluster } = await connect(props, props.clusterUid);
       if (otherCluster !== undefined) throw otherCluster;
-      await removeSecret(ctx, client, props);
+      await removeSecret(ctx, client, props, step);
     },
   });
 }
 
 export const provider = createProvider(processContext);
+
+/**
+ * The name that the Secret gets. A default name stays when an alias renames the component, because workloads may refer to
+ * it literally. That must also hold when the Secret is replaced, as in a move to another namespace, although Pulumi
+ * passes no state to the `check` that decides the inputs of a replacement.
+ */
+async function nameOf(ctx: RunContext, news: AppSecretInputs, { stored }: SecretHistory): Promise<string> {
+  if (news.isDefaultName !== true) return news.name;
+  if (stored === undefined) return (await recoverSecretName(ctx, news.resource)) ?? news.name;
+  // If the program has just removed `secretName`, the Secret takes the component's current name.
+  return stored.isDefaultName === true ? stored.name : news.name;
+}
 
 function recordOf(live: KubernetesObject | undefined): Pick<AppSecretOutputs, "uid" | "adopted"> {
   return { uid: live?.metadata.uid ?? null, adopted: live !== undefined && isAdopted(live) };

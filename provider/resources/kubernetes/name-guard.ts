@@ -17,7 +17,7 @@ import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import { rejectRevertedRename } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { objectProvider } from "../../lifecycle/object-provider";
+import { objectProviderWithSteps } from "../../lifecycle/object-provider";
 import { identifyChild } from "../../run/resource-id";
 
 export interface NameGuardArgs {
@@ -130,7 +130,7 @@ const inputKeys = [
 ] as const satisfies readonly (keyof NameGuardInputs)[];
 
 export function createProvider(ctx: RunContext) {
-  return objectProvider<NameGuardInputs, NameGuardOutputs>(ctx, {
+  return objectProviderWithSteps<NameGuardInputs, NameGuardOutputs>(ctx, {
     type: "NameGuard",
     identify: (guard) => identifyChild(`guard of ${stringAt(guard, "kind", "kind") ?? ""}`, guard),
     inputKeys,

@@ -72,6 +72,21 @@ describe("the revert of a renamed resource's removal, on a simulated engine [DAT
     });
   }
 
+  it("keeps the first name of a renamed component's Secret through a move, its revert and --replace", async () => {
+    const paths = async () => [...(await stack.secrets()).keys()];
+    await rename(appBucket());
+    const data = await secret("first");
+    await stack.up(appBucket()("second", { namespace: "staging-other" }, alias));
+    assert.deepEqual(await paths(), ["staging-other/first"]);
+    await stack.up(appBucket()("second", {}, alias));
+    assert.deepEqual(await paths(), ["staging/first"]);
+    // Without the alias, only the state of the bucket and of the access shows the rename.
+    for (const options of [alias, {}]) {
+      await stack.up(appBucket()("second", {}, options), { replace: "Secret::second" });
+      assert.deepEqual([await paths(), await secret("first")], [["staging/first"], data]);
+    }
+  });
+
   it("returns an access to the Secret that a Pod refers to, and otherwise warns", async () => {
     await rename(appAccess);
     await stack.up(appBucket()("photos"));

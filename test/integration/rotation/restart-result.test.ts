@@ -31,20 +31,22 @@ describe("the result of restartWorkloads [DATA-015]", () => {
     readonly access?: Properties;
     readonly data?: object;
     readonly restartWorkloads?: boolean;
+    /** The component's new name, which it gets with an alias. */
+    readonly renamedTo?: string;
   }
 
   /** The steps of an update that precede those of the workloads. */
-  async function writeSecrets({ access: edits, data, restartWorkloads = true }: Program = {}) {
+  async function writeSecrets({ access: edits, data, restartWorkloads = true, renamedTo }: Program = {}) {
     beginRun();
     lines = [];
     ctx.log.redirect((line) => lines.push(line));
     ctx.state.resources = () => Promise.resolve(state);
     for (const { name, access, secret } of components) {
-      const resource = `cosi:index:AppBucket::${name}`;
+      const resource = `cosi:index:AppBucket::${renamedTo ?? name}`;
       const place = { kubernetes: api.target, namespace, name, restartWorkloads };
       await access.register({
         driver: driverReference(driver.fake.endpoint),
-        logicalName: name,
+        logicalName: renamedTo ?? name,
         parent: `urn:pulumi:dev::shop::${resource}`,
         bucketName: name,
         bucketId: name,
@@ -177,6 +179,12 @@ describe("the result of restartWorkloads [DATA-015]", () => {
     await pause(1000);
     await Promise.all([deleteOldKeys(), recreatePod(true)]);
     assert.deepEqual([await generation(), driver.liveKeys().length], [2, 1]);
+  });
+
+  it("also lets Pulumi update the workload first after the component was renamed", async () => {
+    await deploy();
+    await writeSecrets({ ...rights(1), renamedTo: "pictures" });
+    assert.equal(await generation(), 1);
   });
 
   it("restarts with a label if the annotation is reverted late in the wait", async () => {

@@ -233,6 +233,22 @@ describe("the Secret of an AppBucket", function () {
       assert.deepEqual(await secrets(), before);
     });
 
+    it("treats the move of a renamed component to another Secret as a move, and not as a revert", async () => {
+      const outputs = await created();
+      await startPod("late");
+      const moved = {
+        ...inputs,
+        resource: "cosi:index:AppBucket::pictures",
+        name: "other",
+        isDefaultName: false,
+      };
+      await secret.diff(outputs, (await secret.check(outputs, moved)).inputs);
+      await secret.create(moved);
+      // A revert would fail with RevertedKeyInUse, although the Pod's key stays valid.
+      await secret.delete(outputs);
+      assert.deepEqual(await liveData(), original);
+    });
+
     it("manages only its own keys, also once the input is removed", async () => {
       const outputs = await created();
       delete inputs["adoptSecret"];
