@@ -11,3 +11,11 @@ export function shorten(text: string, characters: number): string {
   const start = Array.from(text.slice(0, 2 * (characters + 1)));
   return start.length > characters ? `${start.slice(0, characters).join("")}…` : text;
 }
+
+/** A command line for a message, which users can paste into a POSIX shell whatever its arguments contain. */
+export function command(texts: TemplateStringsArray, ...values: readonly string[]): string {
+  const words = values.map((value) =>
+    /^[\w+=,.@:/-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`,
+  );
+  return `\`${String.raw({ raw: texts }, ...words)}\``;
+}

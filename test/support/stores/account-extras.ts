@@ -62,6 +62,8 @@ export async function addExtras(
   // This version cannot list inline policies.
   if (name !== "seaweedfs-4.18") await inline();
   const names = [AccessKeyId, ...(name === "seaweedfs-4.18" ? [] : ["wide"]), "managed", "auditors"];
+  // This version fails to create service accounts.
+  if (name === "seaweedfs-4.18") return names;
   if (name === "aws") {
     await iam.createLoginProfile({ UserName, Password: "password-of-the-console" });
     return [...names, "console"];
