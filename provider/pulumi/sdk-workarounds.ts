@@ -39,17 +39,69 @@ export const internalsOf = (output: pulumi.Output<unknown>) => output as unknown
 
 type Dependencies = pulumi.Resource | Iterable<pulumi.Resource>;
 
-/** The private constructor. If the value is an output, the result takes its value, secrecy and dependencies too. */
-export function createOutput<T>(
-  ...parts: [
-    resources: Dependencies,
-    value: Promise<unknown>,
-    isKnown: Promise<boolean>,
-    isSecret: Promise<boolean>,
-    allResources: Promise<Dependencies>,
-  ]
-): pulumi.Output<T> {
-  return new (pulumi.Output as unknown as new (...parts: unknown[]) => pulumi.Output<T>)(...parts);
+type OutputParts = [
+  resources: Dependencies,
+  value: Promise<unknown>,
+  isKnown: Promise<boolean>,
+  isSecret: Promise<boolean>,
+  allResources: Promise<Dependencies>,
+];
+
+/** The result of {@link probeOutputConstructor}, which runs once in each process. */
+let outputProbe: Promise<void> | "passed" | undefined;
+
+/**
+ * Calls the private constructor. If the value is an output, the result takes its value, secrecy and dependencies too.
+ *
+ * An SDK that reorders the constructor's arguments could write a secret to the state in plain text, without any error. So
+ * no output gets its value until the constructor has passed a test. If it fails, every output rejects.
+ */
+export function createOutput<T>(...[resources, value, ...marks]: OutputParts): pulumi.Output<T> {
+  outputProbe ??= probeOutputConstructor().then(() => void (outputProbe = "passed"));
+  const checked = outputProbe === "passed" ? value : outputProbe.then(() => value);
+  return constructOutput(resources, checked, ...marks);
+}
+
+function constructOutput<T>(...parts: OutputParts): pulumi.Output<T> {
+  try {
+    return new (pulumi.Output as unknown as new (...parts: OutputParts) => pulumi.Output<T>)(...parts);
+  } catch (error) {
+    throw changedOutputConstructor(`fails with "${errorText(error)}"`);
+  }
+}
+
+/** Constructs outputs from harmless values, and rejects unless each argument has the effect that this package expects. */
+async function probeOutputConstructor(): Promise<void> {
+  const [direct, indirect] = [resourceWithUrn("direct"), resourceWithUrn("indirect")];
+  const probe = (value: unknown, marks: { isKnown: boolean; isSecret: boolean }) =>
+    constructOutput(
+      direct,
+      Promise.resolve(value),
+      Promise.resolve(marks.isKnown),
+      Promise.resolve(marks.isSecret),
+      Promise.resolve(indirect),
+    );
+  const ordinary = { isKnown: true, isSecret: false };
+  const plain = internalsOf(probe("value", ordinary));
+  const secret = probe("value", { ...ordinary, isSecret: true });
+  const holdingSecret = probe(pulumi.secret("value"), ordinary);
+  const pending = internalsOf(probe(undefined, { ...ordinary, isKnown: false }));
+  const dependencies = await plain.allResources();
+  const preserves = {
+    secrecy:
+      (await pulumi.isSecret(secret)) &&
+      (await pulumi.isSecret(holdingSecret)) &&
+      (await internalsOf(secret).isSecret) &&
+      !(await plain.isSecret),
+    values: (await plain.promise(true)) === "value" && (await plain.isKnown) && !(await pending.isKnown),
+    dependencies: dependencies.has(direct) && dependencies.has(indirect),
+  };
+  const lost = Object.entries(preserves).flatMap(([property, isPreserved]) => (isPreserved ? [] : property));
+  if (lost.length > 0) throw changedOutputConstructor(`does not preserve ${lost.join(" and ")}`);
+}
+
+function changedOutputConstructor(problem: string): CosiError {
+  return unsupportedSdk("Outputs cannot be created safely", `has an Output constructor that ${problem}`);
 }
 
 /** True if the engine returned no value for a resource's output in a preview, not even an unknown one. */
@@ -152,7 +204,8 @@ export function requirePrivateFields(resource: pulumi.Resource, hasParent: boole
     ),
     ...OUTPUT_INTERNALS.filter((name) => !(name in resource.urn)).map((name) => `Output.${name}`),
   ];
-  if (missing.length > 0) throw unsupportedSdk("Resources cannot be created safely", missing);
+  if (missing.length > 0)
+    throw unsupportedSdk("Resources cannot be created safely", `lacks ${missing.join(", ")}`);
 }
 
 /** True if a resource has or inherits the `protect` option. */
@@ -171,10 +224,47 @@ export function typeToken(resource: pulumi.Resource): string {
   return fieldsOf(resource).__pulumiType ?? "unknown";
 }
 
-/** Call from a transformation of `resource`. Runs `last` after those of its ancestors and of the stack. */
+/**
+ * Call from a transformation of `resource`. Runs `last` after those of its ancestors and of the stack.
+ *
+ * This appends to the list over which the SDK's constructor is iterating. An SDK that iterates over a copy would skip
+ * `last` without any error, so the constructor fails unless `last` has run.
+ */
 export function appendTransformation(resource: pulumi.Resource, last: pulumi.ResourceTransformation): void {
-  // The constructor is iterating over this list, which children inherit.
-  fieldsOf(resource).__transformations?.push((args) => (args.resource === resource ? last(args) : undefined));
+  let hasRun = false;
+  fieldsOf(resource).__transformations?.push((args) => {
+    // Children inherit the list.
+    if (args.resource !== resource) return undefined;
+    hasRun = true;
+    return last(args);
+  });
+  afterTransformations(resource, () => {
+    if (hasRun) return;
+    throw unsupportedSdk(
+      "The options protect and retainOnDelete cannot be applied safely",
+      "skips a transformation that another transformation adds",
+    );
+  });
+}
+
+/**
+ * Runs `check` once the constructor of `resource` has finished its transformations. The constructor sets `__name` next, so
+ * an error at that point prevents the registration. If `__name` is already set, the error can only fail the program.
+ */
+function afterTransformations(resource: pulumi.Resource, check: () => void): void {
+  if (Object.hasOwn(resource, "__name")) {
+    queueMicrotask(check);
+    return;
+  }
+  Object.defineProperty(resource, "__name", {
+    configurable: true,
+    set(name: unknown) {
+      check();
+      // The assignment must still reach the setter of `registerWithoutTraces`.
+      Reflect.deleteProperty(resource, "__name");
+      Reflect.set(resource, "__name", name);
+    },
+  });
 }
 
 /**
@@ -267,13 +357,13 @@ function sdk(): PrivateFunctions {
   const exported: Record<string, unknown> = { ...sdkResource, ...sdkSettings, ...sdkState };
   const missing = PRIVATE_FUNCTIONS.filter((name) => typeof exported[name] !== "function");
   if (missing.length === 0) return exported as unknown as PrivateFunctions;
-  throw unsupportedSdk("Components cannot be created from this language", missing);
+  throw unsupportedSdk("Components cannot be created from this language", `lacks ${missing.join(", ")}`);
 }
 
-function unsupportedSdk(failure: string, missing: readonly string[]): CosiError {
+function unsupportedSdk(failure: string, problem: string): CosiError {
   return new CosiError(
     "UnsupportedPulumiSdk",
-    `${failure}, because the installed @pulumi/pulumi lacks ${missing.join(", ")}. ` +
+    `${failure}, because the installed @pulumi/pulumi ${problem}. ` +
       `The last version tested is ${LAST_TESTED_SDK}. Run "npm install --save-exact @pulumi/pulumi@${LAST_TESTED_SDK}", or upgrade pulumi-cosi.`,
   );
 }
