@@ -16,15 +16,17 @@ import { derive } from "../../provider/pulumi/derive";
 
 interface WrittenSecret {
   readonly outputs: Omit<AppComponent, keyof ComponentResource>;
-  /** For the component's other outputs. */
+  /** Makes another output of the component depend only on the Secret, so that a replaced key deletes no workload. */
   readonly publish: Publish;
   readonly secret: AppSecret;
 }
 
 /**
- * Validates the name of a component's Secret, and returns the function that declares the Secret.
+ * Validates the name of a component's Secret, and returns the function that declares the Secret. These are two steps so
+ * that an invalid name fails before the component registers its bucket or its key.
  *
- * @param content The arguments that decide the data together with the key.
+ * @param content The component's arguments that shape the Secret's data, such as `secretKeys`. A preview compares their
+ * hash to predict whether the data changes.
  */
 export function appSecret(
   scope: AppScope,
@@ -72,7 +74,8 @@ export function appSecret(
         ...ignoreChangesFor(scope, { secretLabels: ["labels"], secretAnnotations: ["annotations"] }),
       },
     );
-    // With the name, workloads also wait for the Secret.
+    // These outputs derive from the Secret resource's `name` output and not from the input, so that Pulumi creates a
+    // workload that uses them only after the Secret.
     const written = [secret.name, secret.__checksum] as const;
     const publish = publishThrough(secret);
     const outputs = {

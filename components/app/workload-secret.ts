@@ -32,7 +32,8 @@ export function standardKeys({ serviceAccountName }: AppAccessArgs): string[] {
     ...(serviceAccountName === undefined
       ? []
       : ["AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_ENDPOINT_URL_STS"]),
-    // Reserved with a role too, because SDKs would prefer the key.
+    // The Secret of a role has no key, but these two names stay reserved: if the user defined them, AWS SDKs would use
+    // that key instead of the role.
     "AWS_ACCESS_KEY_ID",
     "AWS_SECRET_ACCESS_KEY",
     "AWS_REGION",
@@ -43,14 +44,19 @@ export function standardKeys({ serviceAccountName }: AppAccessArgs): string[] {
   ];
 }
 
-/** An access that `--target` skips keeps its earlier kind of credentials. */
+/**
+ * If `--target` skips the access after a change of `serviceAccountName`, the access still has a key while the Secret
+ * expects a role, or the reverse.
+ */
 const targetAdvice =
   "If you changed serviceAccountName, first apply that with `pulumi up`, without --target.";
 
 /**
- * Validates the Secret's arguments, and returns the function that declares it for a key of any source.
+ * Validates the Secret's arguments, and returns the function that declares the Secret once the component has its grant.
+ * The grant can come from a Driver, a BucketClass or a StorageClass.
  *
- * @param variables If the key covers several buckets, the variable for each name, starting with the main bucket.
+ * @param variables If the key covers several buckets, the Secret's key for each bucket's name, starting with the main
+ * bucket.
  */
 export function workloadSecret(
   scope: AppScope,
@@ -122,13 +128,17 @@ export function workloadSecret(
   };
 }
 
+/** `output`, or the value of `expected` in a preview that does not know `output`. */
 function knownOr(output: pulumi.Output<string>, expected?: pulumi.Output<string>): pulumi.Output<string> {
   if (expected === undefined) return output;
   const isUnknown = valueWithoutDependencies(output).then((value) => value === undefined);
   return withValueOf(output, expected, isUnknown) as pulumi.Output<string>;
 }
 
-/** A preview expects a rotated or updated key to have the address of the stored one. */
+/**
+ * The endpoint and the region to show in a preview that rotates or updates the key, and so does not know them. The
+ * Secret's `check` supplies the stored address if it is expected to stay. Outside a preview, this returns `undefined`.
+ */
 function expectedAddress(scope: AppScope, args: AppAccessArgs, { __address: address }: AppSecret) {
   if (address === undefined) return undefined;
   return addressOf(
@@ -138,7 +148,10 @@ function expectedAddress(scope: AppScope, args: AppAccessArgs, { __address: addr
   );
 }
 
-/** Fills in what sources report differently, and rejects a key that the workload could not use. */
+/**
+ * The address and the key for the Secret. Drivers and controllers report the address in different forms, so it is
+ * normalized. A grant without an S3 key is rejected, unless the workload uses a role.
+ */
 function connectionOf(scope: AppScope, args: AppAccessArgs, grant: Grant) {
   const key = (value: pulumi.Output<string | null>) =>
     validateInput<string | null, string>(scope, value, (known) => {

@@ -39,14 +39,15 @@ export async function recoverSecretName(ctx: RunContext, component: string): Pro
 }
 
 /**
- * Call before a bucket, a database or a key is created.
+ * Call before an app component's bucket, database or key is created. Rejects the create if it restores a renamed
+ * component whose Secret would come back under another name. If nothing proves that, the create of a key only warns.
  *
- * @param isRestored The store shows that the component has existed.
+ * @param evidence `hasExisted`: the store still has the component's data.
  */
 export async function requireRestorableSecret(
   ctx: RunContext,
   { type, stored, inputs, options }: History<DriverResource>,
-  isRestored = false,
+  evidence = { hasExisted: false },
 ): Promise<void> {
   const { __secretTarget: target } = options;
   if (target?.hasDefaultName !== true || stored !== undefined || inputs === undefined) return;
@@ -56,7 +57,7 @@ export async function requireRestorableSecret(
   const [oldest] = names;
   if (oldest === undefined || ctx.drivers.of(inputs.driver.seed).isNew === true) return;
   if ((await findStoredSecret(ctx, component)) !== undefined) return;
-  const name = (await nameInUse(ctx, target, names)) ?? (isRestored ? oldest : undefined);
+  const name = (await nameInUse(ctx, target, names)) ?? (evidence.hasExisted ? oldest : undefined);
   if (name !== undefined) throw lostSecretName(component, name);
   if (!type.endsWith("access")) return;
   const text = `If this restores a removed component whose workloads use its earlier Secret, set ${secretNameInput(oldest)}.`;
@@ -67,13 +68,17 @@ export function secretNameInput(name: string): string {
   return `secretName: ${JSON.stringify(name)}`;
 }
 
-/** The other names in the component's aliases. */
+/** The names that the component may have had before, according to its aliases. */
 function formerNamesOf(ctx: RunContext, component: string): string[] {
   const names = (ctx.state.declared.get(component)?.aliases ?? []).map((alias) => splitUrn(alias)[1]);
   return [...new Set(names)].filter((name) => name !== splitUrn(component)[1]);
 }
 
-/** A rotation stores the current name of an access, but its accounts still start with the first one. */
+/**
+ * The name that the component had when this bucket or access was first created. After a rename, a rotation stores the
+ * new name as the access's `logicalName`. The name of the first account still starts with the old one, so that prefix
+ * selects among the stored name and the aliases.
+ */
 function firstNameOf(ctx: RunContext, component: string, stored: DriverAccess): string {
   const prefixOf = (name = "") => name.replace(/-[0-9a-f]+$/, "");
   const isFirst = (name: string) =>
@@ -81,7 +86,11 @@ function firstNameOf(ctx: RunContext, component: string, stored: DriverAccess): 
   return [stored.logicalName, ...formerNamesOf(ctx, component)].find(isFirst) ?? stored.logicalName;
 }
 
-/** The name of a missing Secret that Pods still refer to, or of one that the component may have adopted. */
+/**
+ * Looks in the cluster for a sign that the component's Secret had one of these names. One sign is a missing Secret that
+ * Pods still refer to. With `adoptSecret`, another is an existing Secret, which the component's removal would have
+ * left.
+ */
 async function nameInUse(
   ctx: RunContext,
   { namespace, adoptSecret = false, ...cluster }: SecretTarget,

@@ -1,4 +1,5 @@
-// The cluster and the namespace of an app component's Secret, for the steps that precede its write.
+// Checks the cluster and the namespace to which an app component writes its Secret. The bucket and the key are created
+// before the Secret, so their creates run these checks too, and a wrong cluster leaves nothing behind in the store.
 import type { KubernetesClient } from "../kubernetes/client";
 import { hasNewIdentifier, replacedProviderAdvice } from "../kubernetes/cluster-move";
 import { RejectedError } from "../kubernetes/kubernetes-error";
@@ -13,10 +14,17 @@ import { withCode } from "../util/errors";
 import { belowStack, splitUrn } from "../util/type-token";
 import { canonical, sha256 } from "../util/values";
 
-/** A text says why it is unknown. With `undefined`, any cluster will do. */
+/**
+ * The cluster in which a Secret belongs. `like` is another component's Secret from which that was inferred. A string is
+ * the reason why the cluster is unknown. `undefined` means that the state gives no expectation, so any cluster is
+ * accepted.
+ */
 type ExpectedCluster = { readonly clusterUid: string; readonly like?: StoredSecret } | string | undefined;
 
-/** The cluster of an app component's Secret, if this run has checked a child of it or deleted the Secret. */
+/**
+ * The cluster of an app component's Secret. This run knows it only if it has checked the component's bucket or access,
+ * or has deleted the Secret.
+ */
 export function secretClusterOf(ctx: RunContext, component: string): KubernetesTarget | undefined {
   const child = ctx.steps
     .all<DriverResource>()
@@ -38,10 +46,12 @@ export async function requireSecretTarget(ctx: RunContext, history: History<Driv
 }
 
 /**
- * Rejects a cluster other than that of the component's Secret. A new component must be in the cluster of the Secrets with
- * the same settings, because the shell decides where those lead.
+ * Keeps a key from being written to the wrong cluster. The same `kubeconfig` and `context` can lead to another cluster
+ * in another shell. So a component with a Secret in the state must reach that Secret's cluster, and a new component
+ * must reach the cluster of the stack's other Secrets that have the same settings. If the state cannot tell, this only
+ * warns.
  *
- * @param confirmed The component's `clusterUid`.
+ * @param confirmed The component's `clusterUid`, which takes precedence over the state.
  */
 export async function requireStacksCluster(
   ctx: RunContext,
@@ -74,7 +84,8 @@ async function clusterInState(
 ): Promise<ExpectedCluster> {
   const all = (await ctx.state.read())?.secrets();
   if (all === undefined) return ctx.state.failure;
-  // A new `clusterIdentifier` moves the Secrets on purpose.
+  // A changed `clusterIdentifier` says that the user is moving to another cluster on purpose. Secrets that were written
+  // under the old identifier therefore do not show where this one belongs.
   const staying = all.filter((secret) =>
     secret.target === undefined ? !target.clusterIdentifier : !hasNewIdentifier(secret.target, target),
   );
@@ -105,7 +116,10 @@ export async function findStoredSecret(
   return state?.secrets().find((secret) => isOfComponent(ctx, secret, component));
 }
 
-/** Identifies the settings that select a cluster. The state has it for a kubeconfig, which an export does not reveal. */
+/**
+ * A digest of the settings that select a cluster. A kubeconfig is encrypted in the exported state, so a Secret that has
+ * one also stores this digest, by which other Secrets can be compared with it.
+ */
 export function settingsOf({ kubeconfig, context }: KubernetesTarget): string {
   return sha256(canonical([kubeconfig, context]), 16);
 }
@@ -128,7 +142,10 @@ function isOfComponent(ctx: RunContext, secret: StoredSecret, component: string)
   return [component, ...(ctx.state.declared.get(component)?.aliases ?? [])].includes(secret.component);
 }
 
-/** `undefined` if the settings are encrypted, and no run has recorded their digest. */
+/**
+ * The digest of a stored Secret's cluster settings. `undefined` if they are encrypted, and no run has recorded their
+ * digest.
+ */
 function storedSettingsOf({ recordedSettings, target, isTargetReadable }: StoredSecret): string | undefined {
   return recordedSettings ?? (target !== undefined && isTargetReadable ? settingsOf(target) : undefined);
 }

@@ -37,7 +37,8 @@ export async function requireRestorable(
   const state = await ctx.state.read();
   const isLeft = async (id: string) => state && !state.hasId(id) && (await storeHas(ctx, inputs, id));
   const hasOwnName = await isLeft(name);
-  if (nameComputed !== true) return requireRestorableSecret(ctx, history, hasOwnName === true);
+  if (nameComputed !== true)
+    return requireRestorableSecret(ctx, history, { hasExisted: hasOwnName === true });
   for (const former of hasOwnName === true ? [] : formers) {
     const id = computeBucketName(former);
     const input = `${nameInputOf(parent)}: ${JSON.stringify(id)}`;

@@ -9,7 +9,12 @@ import type { RunContext } from "../../run/context";
 import type { ResolvedDriver } from "../../run/drivers";
 import { withoutNulls } from "../../util/values";
 
-/** Call before a write to a Secret that existed before its component. @throws RejectedError */
+/**
+ * Call before the component writes to a Secret that it did not create. That Secret may be where a Driver reads the
+ * administrator's credentials, and overwriting them would lock the Driver out of its store.
+ *
+ * @throws RejectedError if `content` would overwrite such an entry.
+ */
 export async function requireNoAdministratorEntry(
   ctx: RunContext,
   found: KubernetesObject,
@@ -21,16 +26,19 @@ export async function requireNoAdministratorEntry(
     const store = driver?.s3 ?? driver?.postgres;
     const secret = store?.credentialsFromSecret;
     if (driver === undefined || !secret || pathOf(secret) !== pathOf(content)) continue;
-    // Another Driver may be meant to use the component's key.
+    // An entry that the component already manages is normally no collision, because a second Driver may use the
+    // component's key on purpose. It is one if the Driver that issues the key reads that entry, and its value would
+    // change.
     const isOwnDriver = stackIdOfSeed(seed) === content.annotations?.[stackIdAnnotation];
-    const collisions = entriesOf(driver).filter(
+    const collisions = keysReadBy(driver).filter(
       (key) =>
         key in content.data && (!managed.includes(key) || (isOwnDriver && live[key] !== content.data[key])),
     );
     if (collisions.length === 0) continue;
+    // The Driver may read a Secret of the same name in another cluster, so compare the UIDs.
     const { kubeconfig, context } = store.service ?? secret;
-    const other = await ctx.clusters.connect({ kubeconfig, context });
-    if ((await other.get(secretKind, secret))?.metadata.uid !== found.metadata.uid) continue;
+    const driverCluster = await ctx.clusters.connect({ kubeconfig, context });
+    if ((await driverCluster.get(secretKind, secret))?.metadata.uid !== found.metadata.uid) continue;
     throw new RejectedError(
       "ForeignObject",
       `${describe(secretKind, content)} was not changed, because a Driver reads the administrator's credentials from ` +
@@ -40,7 +48,11 @@ export async function requireNoAdministratorEntry(
   }
 }
 
-function entriesOf({ s3, postgres }: ResolvedDriver): string[] {
+/**
+ * The keys of the Secret that the Driver reads: those that `credentialsFromSecret` names, and the defaults of the
+ * others.
+ */
+function keysReadBy({ s3, postgres }: ResolvedDriver): string[] {
   const keyPair = {
     accessKeyIdKey: s3Variables.accessKeyId,
     secretAccessKeyKey: s3Variables.secretAccessKey,

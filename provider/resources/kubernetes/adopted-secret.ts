@@ -1,9 +1,14 @@
 /*
- * A Secret with `adoptSecret`. The component owns single entries, and only while they have the values that it wrote. The
- * values that it overwrites return when it is removed.
+ * A Secret that an app component shares with others, because the program sets `adoptSecret`. The component owns only
+ * the entries that it has written, and only while they still have its values. When the component is removed, the values
+ * that it has overwritten are restored.
  *
- * The cluster has both records, so that a killed run or an older state loses neither (DATA-016). The overwritten data is
- * in a second Secret: an annotation would reveal it, and a key of the same Secret would hand it to the workloads.
+ * Two records make that possible. The adoption record, an annotation of the Secret, lists the component's entries with
+ * a digest of each value. The backup, a second Secret, has the overwritten values. Both are in the cluster and not in
+ * Pulumi's state, so they survive a killed run and the import of an older state (DATA-016).
+ *
+ * The backup is a separate Secret because an annotation would reveal its values, and extra keys in the shared Secret
+ * would hand them to the workloads.
  */
 import {
   adoptedAnnotation,
@@ -33,12 +38,15 @@ import { select } from "../../util/select";
 import { canonical, isRecord, mapValues, sha256 } from "../../util/values";
 
 const backupAnnotation = "pulumi-cosi/backup-of";
-/** Marks a backup that an edit has caused, so it is younger than the component's values. */
+/**
+ * Marks a backup that was created to save somebody's edit of the component's values. Such a backup is younger than the
+ * component's first write, so its creation time does not show since when Pods can have the component's key.
+ */
 const afterEditAnnotation = "pulumi-cosi/after-edit";
 
 export type SharedContent = DataObjectContent & { readonly adoptSecret?: boolean };
 
-/** What the state says that the component wrote. */
+/** The data, labels and annotations that the component has written, according to its state or its inputs. */
 export type Written = WrittenMetadata & Partial<Pick<DataObjectContent, "data"> & DataObjectRecord>;
 
 /** True if the component manages single entries of the Secret, or will after its next write. */
@@ -46,12 +54,20 @@ export function isShared(found: KubernetesObject, { adoptSecret }: SharedContent
   return adoptSecret === true || isAdopted(found);
 }
 
-/** True if the component owns the whole Secret. Older state does not say whether the program had `adoptSecret`. */
+/**
+ * True if the component owns the whole Secret, so that its removal may delete the Secret. The state of release 0.5.0
+ * and earlier does not say whether the program had `adoptSecret`. Such a Secret counts as shared, which keeps the
+ * values of others.
+ */
 export function isExclusive(found: KubernetesObject, state: { readonly __exclusive?: boolean }): boolean {
   return state.__exclusive === true && !isAdopted(found);
 }
 
-/** The content with which the Secret is created if it does not exist. */
+/**
+ * With `adoptSecret`, the component creates the Secret if it does not exist, and others may add entries later. This
+ * adds the adoption record for that case, which says that the component created the Secret and which entries are its
+ * own.
+ */
 export function withCreationRecord<Content extends SharedContent>(content: Content): Content {
   if (content.adoptSecret !== true) return content;
   const record = { ...recordOfOwnSecret(content), digests: mapValues(content.data, digestOf) };
@@ -65,17 +81,26 @@ export function managedPart(found: KubernetesObject, content: SharedContent): Ku
   return { ...found, data: select(dataOf(found), keys) };
 }
 
-/** The data that the component last wrote, even if the state is older. It has no value of anyone else. */
+/**
+ * The data that the component last wrote to a shared Secret. The state may be older than that write, so a live value
+ * takes precedence if the adoption record shows that the component wrote it. Values that others wrote are never
+ * returned.
+ */
 export function writtenData(found: KubernetesObject, { data }: DataObjectContent): Record<string, string> {
   const record = adoptionOf(found);
   return { ...data, ...(record && ownValues(found, record, data)) };
 }
 
 /**
- * The record of a Secret that this stack has written. Until this release writes it with `adoptSecret`, it has no digests,
- * and the API server knows who wrote each value. The state does not: a refresh of release 0.5.0 stored those of others.
+ * Returns the adoption record of a Secret that this stack has written, and reconstructs its digests if they are
+ * missing.
  *
- * @param written Decides only if `managedFields` were cleared, or the Secret was restored from a copy.
+ * They are missing if release 0.5.0 wrote the record, or if the Secret has never been written with `adoptSecret`. The
+ * API server's `managedFields` then show which values are the component's. The state is a worse source, because a
+ * refresh of release 0.5.0 also stored the values that others had written.
+ *
+ * @param written The data in the state or the inputs. A value is compared with it only if `managedFields` attribute no
+ * key to the component, as after they were cleared or the Secret was restored from a copy.
  */
 export async function currentRecord(
   client: KubernetesClient,
@@ -86,7 +111,8 @@ export async function currentRecord(
   if (record.digests !== undefined) return record;
   const ownKeys = await client.getWrittenKeys(found.metadata);
   if (ownKeys.length === 0 && record.created !== true) return record;
-  // A write does not change the manager of a value that it leaves as it is.
+  // If the component wrote a value that the Secret already had, `managedFields` still attribute that value to the
+  // earlier writer. So a value that equals its backup also counts as the component's.
   const backup = record.created === true ? undefined : await readBackup(client, found);
   const saved = backup === undefined ? {} : decoded(secretFormat, backup);
   const isOwnValue = ([key, value]: [string, string]) =>
@@ -98,7 +124,14 @@ export async function currentRecord(
   return { ...record, keys, digests: mapValues(own, digestOf) };
 }
 
-/** The record of a Secret that the stack does not own. If its backup remains, it has only lost its annotations. */
+/**
+ * Returns the adoption record to start from when the component adopts a Secret that has no ownership annotations.
+ * Normally no entry is the component's yet.
+ *
+ * If a backup exists, the component has adopted this Secret before, and somebody has removed the annotations. The
+ * entries that have the component's values then count as its own. Otherwise they would replace the originals in the
+ * backup.
+ */
 export async function recordOfForeignSecret(
   client: KubernetesClient,
   found: KubernetesObject,
@@ -113,9 +146,14 @@ export async function recordOfForeignSecret(
 }
 
 /**
- * Backs up the values of others that the content overwrites, and returns the conditional patch that writes it.
+ * Prepares the write to a shared Secret. Copies the values of others that `content` would overwrite to the backup, and
+ * returns the patch. The patch has the Secret's `resourceVersion`, so it fails if somebody changes the Secret in
+ * between.
  *
- * @returns `undefined` if the Secret must be recreated, and nothing of others is lost by that.
+ * @param former What the component wrote last time. Its entries that `content` lacks are removed, or restored from the
+ * backup.
+ * @returns `undefined` to let the caller recreate a Secret that is immutable or being deleted, if no value of others
+ * would be lost.
  */
 export async function prepareAdoptedWrite(
   log: Logger,
@@ -125,8 +163,8 @@ export async function prepareAdoptedWrite(
   former: Written | undefined,
 ): Promise<object | undefined> {
   const { resourceVersion, deletionTimestamp, labels, annotations } = found.metadata;
-  const isStuck = deletionTimestamp !== undefined || isLocked(secretFormat, found, content);
-  if (isStuck && (await isDispensable(client, found, before))) return undefined;
+  const needsRecreation = deletionTimestamp !== undefined || isLocked(secretFormat, found, content);
+  if (needsRecreation && (await isDispensable(client, found, before))) return undefined;
 
   const earlierLabels = stillManaged(before.labels, labels, former?.labels);
   const earlierAnnotations = stillManaged(before.annotations, annotations, former?.annotations);
@@ -137,7 +175,8 @@ export async function prepareAdoptedWrite(
     labels: earlierValues(content.labels, { ...labels, ...earlierLabels }),
     annotations: earlierValues(content.annotations, { ...annotations, ...earlierAnnotations }),
   };
-  // Without digests, an older state could take the component's later values for those of others.
+  // This deliberately does not compare with `former`. If the record has no digests and the state is older than the
+  // Secret, that would mistake our newer values for user edits, and save them in the backup.
   const own = ownValues(found, before);
   const overwritten = select(
     dataOf(found),
@@ -162,12 +201,13 @@ export async function prepareAdoptedWrite(
     },
   };
   if (Object.keys(overwritten).length === 0) return patch;
-  // A rejected adoption leaves no resource that would delete the backup.
+  // If the API server rejected the write after the backup was created, the state would have no resource that ever
+  // deletes the backup. So try the write as a dry run first.
   await client.patch(secretKind, content, patch, { dryRun: true });
   const edited = Object.keys(overwritten).filter(
     (key) => before.created === true || before.keys.includes(key),
   );
-  await addToBackup(client, found, overwritten, edited.length > 0);
+  await addToBackup(client, found, overwritten, { isEdit: edited.length > 0 });
   if (edited.length > 0) {
     const text = `Overwrites the edited values of ${edited.join(", ")}. The Secret ${backupOf(found).name} has them.`;
     log.warn("Secret", pathOf(content), text);
@@ -175,7 +215,10 @@ export async function prepareAdoptedWrite(
   return patch;
 }
 
-/** True if the component created the Secret, and neither it nor a backup has a value of others. */
+/**
+ * True if deleting the Secret loses nothing of others: the component created it, wrote all its values, and has no
+ * backup.
+ */
 export async function isDispensable(
   client: KubernetesClient,
   found: KubernetesObject,
@@ -194,7 +237,10 @@ export function editedKeys(found: KubernetesObject, record: Adoption, written: W
   return record.keys.filter((key) => key in dataOf(found) && own[key] === undefined);
 }
 
-/** Since when Pods can have read the component's values, if restoring the backup would change one. */
+/**
+ * The earliest time at which Pods can have read the values that the component wrote over those in the backup. Returns
+ * `undefined` if there is no backup, or if restoring it would change none of the component's values.
+ */
 export async function overwrittenSince(
   client: KubernetesClient,
   found: KubernetesObject,
@@ -206,11 +252,15 @@ export async function overwrittenSince(
   const saved = decoded(secretFormat, backup);
   const own = Object.entries(ownValues(found, record, written));
   const differs = own.some(([key, value]) => (saved[key] ?? value) !== value);
+  // An adoption creates the backup just before its first write. A backup of an edit is younger than that write, so the
+  // only safe bound is then the creation of the Secret itself.
   const { metadata } = backup.metadata.annotations?.[afterEditAnnotation] === undefined ? backup : found;
   return differs ? (stringAt(metadata, "creationTimestamp") ?? undefined) : undefined;
 }
 
-/** Call once the Secret has no managed entries. */
+/**
+ * Deletes the backup and removes this package's annotations. Call it after the component's entries have been removed.
+ */
 export async function endAdoption(client: KubernetesClient, found: KubernetesObject): Promise<void> {
   const backup = await readBackup(client, found);
   if (backup !== undefined) await deleteBackup(client, backup);
@@ -222,25 +272,30 @@ export async function endAdoption(client: KubernetesClient, found: KubernetesObj
   });
 }
 
-/** Describes a Secret that the component has created. A refresh of release 0.5.0 stored the keys of others too. */
+/**
+ * The adoption record for a Secret that has none, because the component created it without `adoptSecret`. The keys in
+ * the state are the component's, except those that the state's `drift` reports as added by others: a refresh of release
+ * 0.5.0 stored those in `data` too.
+ */
 function recordOfOwnSecret(...written: readonly Written[]): Adoption {
   const keys = written.flatMap(({ data = {}, drift }) =>
     Object.keys(data).filter((key) => !(drift ?? []).map(addedKeyIn).includes(key)),
   );
-  const withoutEarlier = (part: keyof WrittenMetadata) =>
+  const withoutEarlierValues = (part: keyof WrittenMetadata) =>
     earlierValues(Object.fromEntries(written.flatMap((each) => Object.entries(each[part] ?? {}))), {});
   return {
     created: true,
     keys: [...new Set(keys)].sort(),
-    labels: withoutEarlier("labels"),
-    annotations: withoutEarlier("annotations"),
+    labels: withoutEarlierValues("labels"),
+    annotations: withoutEarlierValues("annotations"),
   };
 }
 
 /**
- * The managed entries that still have the component's values.
+ * The entries in the adoption record whose live values are still the ones that the component wrote.
  *
- * @param written Stands in for the digests of a record that has none. Without either, every managed entry counts.
+ * @param written The values to compare with if the record has no digests. If this is absent too, an edit cannot be
+ * detected, and every entry in the record is returned.
  */
 function ownValues(
   found: KubernetesObject,
@@ -259,7 +314,10 @@ function digestOf(value: string, key: string): string {
   return sha256(canonical([key, value]), 16);
 }
 
-/** Omits the labels or annotations that others have changed since the component wrote them. */
+/**
+ * Selects the labels or annotations whose values from before the adoption may be restored. If somebody has changed one
+ * since the component wrote it, it is omitted, so that their change stays.
+ */
 function stillManaged(earlier: Entries, live: Entries | undefined, written?: Entries | null): Entries {
   return select(
     earlier,
@@ -267,18 +325,24 @@ function stillManaged(earlier: Entries, live: Entries | undefined, written?: Ent
   );
 }
 
-const isOwn = (key: string) => key.startsWith("pulumi-cosi/");
+const isPackageKey = (key: string) => key.startsWith("pulumi-cosi/");
 
 export function ownAnnotations(all: WrittenMetadata["annotations"]): Record<string, string> {
-  return Object.fromEntries(Object.entries(all ?? {}).filter(([key]) => isOwn(key)));
+  return Object.fromEntries(Object.entries(all ?? {}).filter(([key]) => isPackageKey(key)));
 }
 
+/**
+ * Maps each label or annotation that the user declares to its value from before the adoption, or to `null` if it had
+ * none.
+ */
 function earlierValues(declared: Entries | null | undefined, earlier: Entries): Entries {
-  const keys = Object.keys(declared ?? {}).filter((key) => !isOwn(key));
+  const keys = Object.keys(declared ?? {}).filter((key) => !isPackageKey(key));
   return Object.fromEntries(keys.map((key) => [key, earlier[key] ?? null]));
 }
 
-/** The values stay encoded, because they may be binary. */
+/**
+ * The data of a Secret, still in base64. Values that others wrote may be binary, and decoding them would corrupt them.
+ */
 function dataOf(secret: KubernetesObject | undefined): Entries {
   return isRecord(secret?.["data"]) ? secret["data"] : {};
 }
@@ -286,10 +350,13 @@ function dataOf(secret: KubernetesObject | undefined): Entries {
 /** Ignores the backup of a deleted Secret of the same name, which the garbage collector has not removed yet. */
 async function readBackup(client: KubernetesClient, secret: KubernetesObject) {
   const found = await client.get(secretKind, backupOf(secret));
-  return found && isBackupOf(secret, found) && !isOutdated(secret, found) ? found : undefined;
+  return found && isBackupOf(secret, found) && !belongsToDeletedSecret(secret, found) ? found : undefined;
 }
 
-function isOutdated({ metadata: { uid = "" } }: KubernetesObject, backup: KubernetesObject): boolean {
+function belongsToDeletedSecret(
+  { metadata: { uid = "" } }: KubernetesObject,
+  backup: KubernetesObject,
+): boolean {
   return backup.metadata.ownerReferences !== undefined && !isOwnedByUid(backup, uid);
 }
 
@@ -301,7 +368,7 @@ async function addToBackup(
   client: KubernetesClient,
   secret: KubernetesObject,
   data: Entries,
-  isEdit: boolean,
+  { isEdit }: { readonly isEdit: boolean },
 ): Promise<void> {
   const { name, uid = "" } = secret.metadata;
   const backup = backupOf(secret);
@@ -313,7 +380,7 @@ async function addToBackup(
         `${backup.name}. Rename that Secret, or set another secretName.`,
     );
   }
-  if (found !== undefined && !isOutdated(secret, found)) {
+  if (found !== undefined && !belongsToDeletedSecret(secret, found)) {
     await client.patch(secretKind, backup, { data });
     return;
   }

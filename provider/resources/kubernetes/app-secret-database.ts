@@ -1,4 +1,6 @@
-// A database's Secret from release 0.4.0 never gets the TLS defaults, because its Pods may find the CA in another way.
+// Decides whether a database's Secret gets the TLS defaults, the entries that point clients to the server's CA. Release
+// 0.4.0 did not write them, and the Pods of such a Secret may find the CA in another way. So that Secret stays without
+// them, unless the user adds `caBundle` and `secretMountPath`.
 import { caKey } from "../../contracts/credentials/postgres";
 import type { PriorData } from "../../kubernetes/prior-data";
 import type { KeyPlan } from "../../run/access-records";
@@ -7,11 +9,12 @@ import { isUnknown } from "../../util/values";
 import type { ChecksumInputs } from "./app-secret-checksum";
 
 /**
- * An output that older state lacks resolves to the program's input. The program therefore passes `__checksum` and
- * `__caFolder` as they are without the defaults.
+ * The program passes both variants, because only `check` sees the state. `data` has the TLS defaults, but the program
+ * passes `__checksum` and `__caFolder` without them: if the state of an unchanged older Secret lacks one of these
+ * outputs, Pulumi's SDK returns the program's input in its place.
  */
 export interface DatabaseSecretInputs {
-  /** Not stored. */
+  /** The values of the other variant, from which `check` chooses. They are not stored. */
   tlsDefaults?: {
     /** `data` without the defaults. */
     readonly dataWithout: Record<string, string>;
@@ -24,9 +27,9 @@ export interface DatabaseSecretInputs {
   };
   /** Where Pods must mount the CA, or `""`. */
   __caFolder?: string;
-  /** The output of an AppDatabaseAccess. */
+  /** The name of the PostgreSQL role, which an AppDatabaseAccess has as an output. */
   __roleName?: string;
-  /** Present if the Secret has the defaults. */
+  /** The stored `tlsDefaults.options`. Its presence marks a Secret that has the TLS defaults. */
   __tlsOptions?: string;
 }
 
@@ -34,7 +37,7 @@ export const databaseSecretKeys = ["__caFolder", "__roleName", "__tlsOptions"] a
 
 type Secret = DatabaseSecretInputs & ChecksumInputs & PriorData & { readonly data: Record<string, string> };
 
-/** Selects the content with or without the defaults. */
+/** Returns the inputs with or without the TLS defaults. A Secret that is not a database's is returned unchanged. */
 export function planDatabaseSecret<Inputs extends Secret>(
   olds: Partial<Secret>,
   news: Inputs,
@@ -49,7 +52,8 @@ export function planDatabaseSecret<Inputs extends Secret>(
     if (!addsCa) return { ...inputs, data: tls.dataWithout };
   }
   delete inputs.priorData;
-  // Like the checksum, the volume and the role stay known in the preview of a change to the login.
+  // A preview that changes the login does not know the CA's folder or the role, and an unknown volume would make a Helm
+  // chart render nothing. If the arguments that decide them are unchanged, the stored values are used.
   const keepsOptions =
     isUnknown(tls.caFolder) && key?.change !== undefined && tls.options === olds.__tlsOptions;
   return {

@@ -1,4 +1,6 @@
-// The delete of an app component's Secret: it is deleted, handed back to another resource, or released to others.
+// What Pulumi's delete does to the Secret of an app component. If the program still declares that Secret in another
+// resource, it stays and gets that resource's content. If others share it, only the component's values are removed.
+// Otherwise it is deleted.
 import { setTimeout as pause } from "node:timers/promises";
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import { requireNoReadersSince } from "../../keys/revoke";
@@ -35,7 +37,11 @@ import { continueRestart, restartDrift, withPendingRestart } from "./app-secret-
 import { foreignSecretError } from "./foreign-secret";
 import { withKeyTimes } from "./key-annotations";
 
-/** When a removed resource overwrote the Secret. It stays until no Pod has that content, so that a retry checks too. */
+/**
+ * The time from which Pods can have read the key of the resource that is being deleted. Restoring the Secret's earlier
+ * content erases every other trace of that time. So this annotation stays until no Pod has the key, and the retry of a
+ * failed delete checks the same Pods.
+ */
 const overwrittenAnnotation = "pulumi-cosi/overwritten-at";
 
 export async function removeSecret(
@@ -50,9 +56,11 @@ export async function removeSecret(
     ctx.log.warn("Secret", pathOf(props), "was not deleted, because this stack does not own it");
     return;
   }
-  // After `--replace`, or a rename without an alias, the program declares the same Secret under another resource.
+  // After `--replace`, or a rename without an alias, Pulumi deletes this entry although another resource of the program
+  // has the same Secret. The workloads still need that Secret, so it must not be deleted.
   const { declared } = ctx.accesses.secretOf(ctx.objectWriters.writerOf({ ...props, kind: secretKind }));
   if (declared !== undefined) return handBack(ctx, client, props, declared, found);
+  // Another component of this stack wrote the Secret last, so the Secret is left for that component's own delete.
   if ((found.metadata.annotations?.[resourceAnnotation] ?? props.resource) !== props.resource) return;
   const record = isExclusive(found, props) ? undefined : await currentRecord(client, found, props);
   await (record === undefined || (await isDispensable(client, found, record, props.data))
@@ -61,8 +69,12 @@ export async function removeSecret(
 }
 
 /**
- * Restores the declared content if a failed update overwrote it and was reverted (DATA-016). The declaring resource is
- * unchanged in the state, so Pulumi does not update it.
+ * Leaves the Secret to the resource that the program declares for it.
+ *
+ * A rename without an alias creates a second resource, which overwrites the Secret with another key. If that update
+ * fails and is reverted, Pulumi deletes the second resource. It does not update the first one, whose state is
+ * unchanged. So this delete has to write the declared content back, and then wait for the Pods that have read the other
+ * key (DATA-016).
  */
 async function handBack(
   ctx: RunContext,
@@ -95,7 +107,11 @@ async function handBack(
   await write({ annotations: { [overwrittenAnnotation]: since } });
 }
 
-/** Removes the component's values from a shared Secret. If that restores the application's earlier key, it is a revert. */
+/**
+ * Removes the component's values from a shared Secret, and restores those that it had overwritten. If that gives the
+ * application its earlier key back, {@link revertAdoption} also checks that no Pod is left with the component's key,
+ * which is revoked next.
+ */
 async function release(
   ctx: RunContext,
   client: KubernetesClient,
@@ -107,12 +123,14 @@ async function release(
   const edited = editedKeys(found, record, data);
   const annotations = ownAnnotations(found.metadata.annotations);
   const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found, record, data));
-  // A component that only moves to another Secret keeps its key. After an edit, Pods may have started with any key.
+  // Two cases need no check of the Pods here. If the component only moves to another Secret, its key is not revoked. If
+  // somebody has edited its values, the time of the adoption no longer shows which key a Pod has, so the delete of the
+  // access decides, as in any other removal.
   const isMoved = isDeclared(history);
-  const empty = { namespace, name, data: {}, annotations, adoptSecret: true };
+  const withoutValues = { namespace, name, data: {}, annotations, adoptSecret: true };
   if (since === undefined || isMoved || edited.length > 0)
-    await rewrite(ctx, client, removed, empty, removed);
-  else await revertAdoption(ctx, client, removed, found, [empty, since]);
+    await rewrite(ctx, client, removed, withoutValues, removed);
+  else await revertAdoption(ctx, client, removed, found, [withoutValues, since]);
   await endAdoption(client, found);
   const restored = since === undefined ? "" : ", and those that they had overwritten are restored";
   const kept = edited.length === 0 ? "" : ` The edited values of ${edited.join(", ")} are kept.`;
@@ -121,16 +139,22 @@ async function release(
   );
 }
 
-/** A failed delete leaves the state as it was, so no later update would notice that the Secret has changed (DATA-016). */
+/**
+ * Restores the application's earlier key, and waits until no Pod has the component's key.
+ *
+ * If that fails, the component's values are written back. A failed delete leaves the resource in the state unchanged,
+ * so a user who then keeps the component would get an empty update, while the Secret no longer had the component's key
+ * (DATA-016).
+ */
 async function revertAdoption(
   ctx: RunContext,
   client: KubernetesClient,
   removed: AppSecretOutputs,
   found: KubernetesObject,
-  [empty, since]: readonly [SharedContent, string],
+  [withoutValues, since]: readonly [SharedContent, string],
 ): Promise<void> {
   const mark = { [overwrittenAnnotation]: since };
-  const restored = { ...empty, ...select(removed, ["restartWorkloads"]) };
+  const restored = { ...withoutValues, ...select(removed, ["restartWorkloads"]) };
   const advice =
     `To return them to the earlier values, copy the data of ${describe(secretKind, backupOf(found))} into it, restart ` +
     "them and repeat the command.";
@@ -139,7 +163,7 @@ async function revertAdoption(
       ctx,
       client,
       removed,
-      { ...restored, annotations: { ...empty.annotations, ...mark } },
+      { ...restored, annotations: { ...withoutValues.annotations, ...mark } },
       removed,
     );
     await waitForReaders(ctx, removed, since, advice);
@@ -154,7 +178,12 @@ async function revertAdoption(
   }
 }
 
-/** Writes other content to the Secret of a removed resource. */
+/**
+ * Writes `content` to the Secret of a resource that is being deleted, and restarts the workloads if `content` has
+ * `restartWorkloads`.
+ *
+ * @param former The data, labels and annotations to remove unless `content` has them too.
+ */
 async function rewrite(
   ctx: RunContext,
   client: KubernetesClient,
@@ -169,12 +198,18 @@ async function rewrite(
     const record = await currentRecord(client, found, removed, content);
     return prepareAdoptedWrite(ctx.log, client, [found, record], marked, former);
   });
-  // Times have whole seconds, and a Pod that starts in the second of this write counts as holding the removed key.
+  // Kubernetes records times in whole seconds, so a Pod that starts in the same second as this write may have read the
+  // removed key, and would block its revoke. Wait for the next second before restarting any Pod.
   if (restartDrift(written).length > 0) await pause(1000);
   await continueRestart(ctx, client, marked, written, "delete");
 }
 
-/** The removed key is revoked next. Only this check can tell its Pods from those with the restored key. */
+/**
+ * Waits for the Pods that have read the deleted resource's key since `since`, and fails if they stay.
+ *
+ * The delete of the access follows and revokes that key. It does not know `since`, so it would take the Pods with the
+ * restored key for holders too. The Secret is therefore recorded as `restored`, which makes that delete skip it.
+ */
 async function waitForReaders(
   ctx: RunContext,
   removed: AppSecretOutputs,

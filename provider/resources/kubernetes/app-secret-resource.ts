@@ -12,15 +12,16 @@ export class AppSecret extends DynamicResource {
   declare readonly name: pulumi.Output<string>;
   /** The value for `podAnnotations`. */
   declare readonly __checksum: pulumi.Output<string>;
-  /** Registered only for a database. */
+  /** Where Pods must mount the server's CA. Only the Secret of a database has this output. */
   declare readonly __caFolder?: pulumi.Output<string>;
-  /** Registered only for an AppDatabaseAccess. */
+  /** The name of the PostgreSQL role. Only the Secret of an AppDatabaseAccess has this output. */
   declare readonly __roleName?: pulumi.Output<string>;
-  /** Registered only in a preview. */
+  /** The endpoint and the region that the key is expected to have. This output exists only in a preview. */
   declare readonly __address?: pulumi.Output<AppSecretInputs["__address"]>;
 
   constructor(name: string, args: AppSecretArgs, opts: pulumi.CustomResourceOptions) {
-    // The SDK creates an output and four stack traces for every key, even if its value is undefined.
+    // Pulumi's SDK creates an output and four stack traces for every property, even an undefined one. Leaving those
+    // properties out saves time and memory in a large program.
     const [given] = split(args, (_key, value) => value !== undefined);
     super(
       "cosi/kubernetes",
