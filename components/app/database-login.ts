@@ -45,7 +45,7 @@ export function databaseLogin(
   const given = select(args, ["caBundle", "secretMountPath", "secretKeys", "secretTemplates"]);
   const declareSecret = appSecret(scope, args, given);
   const options = validateInput(scope, given as DeepInput<SecretOptions>, (known: SecretOptions) => {
-    validateSecretOptions(known, reservedKeys, true, { mayHaveCa: true });
+    validateSecretOptions(known, reservedKeys, { driverDefined: true, mayHaveCa: true });
     return withoutNulls(known);
   });
   return (deployment, parameters) => {

@@ -99,7 +99,7 @@ export function secretCustomizer(
   if (!hasSecretOptions(args)) return (base) => base;
   const given = select(args, secretOptionNames) as DeepInput<SecretOptions>;
   const options = validateInput<SecretOptions, SecretOptions>(scope, given, (resolved) => {
-    validateSecretOptions(resolved, model.reservedKeys, model.driverDefined);
+    validateSecretOptions(resolved, model.reservedKeys, { driverDefined: model.driverDefined });
     return resolved;
   });
   // Separate, so that an unknown protocol does not delay the other checks.
@@ -108,7 +108,10 @@ export function secretCustomizer(
     [options, model.expected],
     ([resolved, expected]) => {
       if (expected !== undefined)
-        validateSecretOptions(resolved, model.reservedKeys, model.driverDefined, expected);
+        validateSecretOptions(resolved, model.reservedKeys, {
+          ...expected,
+          driverDefined: model.driverDefined,
+        });
       return resolved;
     },
   );

@@ -84,15 +84,15 @@ export function traitsOf(name: ContractName | undefined): ContractTraits | undef
  * Returns why a driver's contract does not support a resource, or `undefined`.
  *
  * @param resource The resource class, such as `cosi.Bucket`.
- * @param access True for the corresponding access resource.
+ * @param options `isAccess`: the resource is the access of that class, such as `cosi.BucketAccess`.
  */
 export function contractProblem(
   { contract }: { readonly contract?: ContractName },
   resource: string,
-  access = false,
+  { isAccess = false } = {},
 ): string | undefined {
   const terms = traitsOf(contract)?.terms;
   if (terms === undefined || terms.resource === resource) return undefined;
-  const right = access ? `${terms.resource}Access` : terms.resource;
+  const right = isAccess ? `${terms.resource}Access` : terms.resource;
   return `has the contract ${String(contract)}, which provisions ${terms.object}s. Use ${right} or another driver`;
 }

@@ -102,7 +102,7 @@ export function validateContractChange(
   failures: CheckFailures,
   { driver: before, name, objects }: Entry,
   driver: DriverReference,
-  isAccess = false,
+  { isAccess = false } = {},
 ): void {
   if (before === undefined || sharesIds(before.contract, driver.contract) || isOtherDriver(before, driver))
     return;

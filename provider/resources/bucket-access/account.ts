@@ -11,11 +11,13 @@ import { withCode } from "../../util/errors";
 import { describeResource, identifyAccess } from "../../run/resource-id";
 import { adopted } from "./existing-account";
 
-/** For contracts that revoke credentials individually. */
+/**
+ * The credentials of an account under a contract that revokes each one with a separate call, as `cosi-2020-07` does.
+ */
 export interface IssuedCredentials {
-  /** Absent if one revoke covers the whole account. */
+  /** The credentials that the grant returned. Absent if the contract revokes the whole account with one call. */
   issued?: readonly IssuedCredential[] | null;
-  /** Indices in `issued` that are already revoked. */
+  /** The indices in `issued` that a failed revoke has already revoked, so that its retry skips them. */
   revoked?: readonly number[];
 }
 
@@ -26,12 +28,19 @@ export function issuedFields({ issued, revoked }: IssuedCredentials): IssuedCred
   };
 }
 
-/** A contract with issued credentials may return an identity without keys, unless the Secret's layout requires them. */
+/**
+ * True if the grant is valid without an access key. A contract that lists its `issued` credentials may return only an
+ * identity, such as a role. That is accepted unless the Kubernetes model needs the keys of certain protocols for its
+ * Secret.
+ */
 export function needsNoKeys({ objects }: Pick<CheckedInputs, "objects">, issued: unknown): boolean {
   return issued !== undefined && issued !== null && (objects?.secretProtocols ?? undefined) === undefined;
 }
 
-/** Merges all entries. The adapter has already made their keys unique. */
+/**
+ * Merges the named entries of a grant into one map. No value is lost, because the contract's adapter has made the keys
+ * unique across entries.
+ */
 export function allSecrets(
   credentials: GrantedAccess["credentials"],
   protocol: GrantedSecrets["protocol"],
@@ -48,31 +57,48 @@ export interface GrantedAccount extends IssuedCredentials {
   /** `null` while the outcome of the grant is unknown. */
   accountId: string | null;
   granted: GrantedCredentials | null;
-  /** The class's values for a new account, if they differ from the inputs. They are stored in their place. */
+  /**
+   * The parameters and actions with which the account was granted, if its class had been edited and the inputs still
+   * had the older copy. `outputsOf` stores them instead of that copy.
+   */
   terms?: Omit<ClassTerms, "authenticationType">;
   /** RFC 3339. Absent in older states. */
   grantedAt?: string | null;
   /** Absent until the renewal of an expiring token is attempted. */
   renewal?: Renewal;
-  /** The identity of its store. Absent if the driver reports none. */
+  /** The identity of the store that has the account. Absent if the driver reports none. */
   __store?: string;
-  /** As `Succession.lineageId`. Absent for other drivers, and in the state of release 0.5.0. */
+  /**
+   * `<random ID>.<position>`. The accounts that an access has had in a row share the ID, and the position orders them.
+   * The bundled drivers record it with the account. Absent for other drivers, and in the state of release 0.5.0.
+   */
   __lineageId?: string;
-  /** The last change of its additional buckets failed, so the store may have either list. */
+  /** The last change of the account's additional buckets failed, so the store may have the old list or the new one. */
   __unconfirmedBuckets?: true;
-  /** The store rejected a new secret as it did the old one, so the next would fail too. */
+  /**
+   * An update gave the account a new secret because the store rejected its key, and the store rejected the new one too.
+   * The cause is then probably elsewhere, so later updates do not replace the secret again.
+   */
   __repairFailed?: true;
 }
 
 export interface Renewal {
-  /** The last renewal returned no token that lasts, so none is planned. */
+  /**
+   * The last renewal returned a token that expires soon too. Repeating it would not help, so no further renewal is
+   * planned.
+   */
   readonly stalled: boolean;
   readonly superseded: readonly WaitingToken[];
 }
 
-/** The waiting key that a renewal leaves. It waits for its expiry instead of for Pods. */
+/**
+ * An account whose token a renewal has replaced. It is revoked once that token has expired, whichever Pods are running.
+ */
 export interface WaitingToken {
-  /** The name with which an unconfirmed grant is repeated. */
+  /**
+   * The name that was sent in its grant. If `accountId` is unknown, repeating the grant with this name finds the
+   * account.
+   */
   readonly name: string;
   /** `null` if the outcome of its grant is unknown. */
   readonly accountId: string | null;

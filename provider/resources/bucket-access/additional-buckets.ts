@@ -9,7 +9,8 @@ import type { AccessInputs, AdditionalBucketInput } from "./inputs";
 import { accessModes, type AccessMode } from "../../contracts/contract";
 
 /**
- * Validates `additionalBuckets` and converts it to its stored form. Call it after the rotation is planned.
+ * Validates `additionalBuckets` and converts it to its stored form. Call it after the rotation is planned: an adopted
+ * account cannot have additional buckets, but the account that its first rotation grants can.
  *
  * @param driverSeed Identifies the Driver that the program gives the access.
  */
@@ -50,7 +51,8 @@ export function checkAdditionalBuckets(
       return seen.has(id) ? "is already covered by this access. List each bucket once." : undefined;
     });
     seen.add(bucketId);
-    // The same ID could name somebody else's bucket in another store.
+    // The access sends the bucket's ID to its own driver. If the bucket belongs to another Driver, the same ID could
+    // name somebody else's bucket in this store.
     failures.validate(`${path}.bucket`, seed, (value) =>
       isUnknown(driverSeed) || value === driverSeed
         ? undefined
@@ -61,7 +63,13 @@ export function checkAdditionalBuckets(
   });
 }
 
-/** For values of the class that `check` has not seen. @throws CosiError */
+/**
+ * Rejects an additional bucket whose `accessMode` is not allowed by the class. `check` has validated the modes against
+ * the class values in the inputs. Call this when a grant or an update uses other values, such as those of an edited
+ * class.
+ *
+ * @throws CosiError
+ */
 export function requireModesWithinClass(inputs: AccessInputs): void {
   for (const [index, { accessMode }] of (inputs.additionalBuckets ?? []).entries()) {
     const problem = accessMode && accessModeProblem(accessMode, inputs);
@@ -74,8 +82,11 @@ export function requireModesWithinClass(inputs: AccessInputs): void {
 }
 
 /**
- * An account cannot lose the bucket of its grant: its record names that bucket, and every revoke must. Another first
- * bucket is therefore a move, which also ends the key for the buckets that stay.
+ * Warns if an update changes the first bucket of a key while some of its buckets stay.
+ *
+ * Additional buckets change in place, but the first one cannot: the account's record names that bucket, and so must
+ * every revoke. The access is therefore replaced as in a move to another bucket, which has no overlap. Users may not
+ * expect the old key to stop working for the buckets that stay.
  */
 export function warnOfNewFirstBucket(ctx: RunContext, olds: AccessInputs, news: AccessInputs): void {
   if (news.bucketName === olds.bucketName || isOtherDriver(olds.driver, news.driver)) return;
@@ -92,7 +103,10 @@ export function warnOfNewFirstBucket(ctx: RunContext, olds: AccessInputs, news: 
   ctx.log.warn("access", olds.logicalName, withCode("FirstBucketChanged", text));
 }
 
-/** The preview of a bucket update has an unknown ID, but an unchanged name means the same bucket. */
+/**
+ * A preview that updates a bucket does not know its ID, which would make the access look changed. An unchanged name
+ * means the same bucket, so this fills in the stored ID.
+ */
 function keepBucketId(
   olds: readonly AdditionalBucketInput[],
   entry: AdditionalBucketInput,

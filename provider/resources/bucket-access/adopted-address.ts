@@ -9,7 +9,9 @@ import { connect, driverNameOf } from "../driver/driver-reference";
 import type { KnownAccount } from "./account";
 import type { CheckedInputs } from "./inputs";
 
-/** An adoption needs no driver, so it does not wait long for one. */
+/**
+ * An account can be adopted while its driver is unreachable, so the optional request for the address gives up early.
+ */
 const limitSeconds = 20;
 
 /**
@@ -34,7 +36,8 @@ export async function withStoreAddress(
   if (granted.protocol !== "S3" || missing.length === 0 || !servesExtension(ctx, driver)) return account;
   const driverName = driverNameOf(ctx, driver);
   const target = { bucket: bucketId, subject: `access ${name}`, driverName, limitSeconds };
-  // The store has no record of the account, so the access must not record or expect a store.
+  // Inside the access's store scope, this call would record the store's identity, and later calls would expect an
+  // ownership record there. An adopted account has no such record, so the call is made outside the scope.
   const address = await storeScope
     .exit(() => extensionClient(connect(ctx, driver), target).getCapabilities())
     .catch((error: unknown): Record<string, string> => {

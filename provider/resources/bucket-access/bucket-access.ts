@@ -210,7 +210,9 @@ export interface BucketAccessArgs extends BucketSecretOptions {
    * @default the driver grants an account
    */
   existingAccount?: ExistingBucketAccount;
-  /** The namespace that the bundled driver records for people. @internal */
+  /**
+   * A namespace that the bundled driver adds to the account's record, so that people can tell what it is for. @internal
+   */
   originNamespace?: pulumi.Input<string>;
   /** The Secret that an AppBucket writes the key to. @internal */
   workloadSecret?: DeepInput<WorkloadSecret>;
@@ -218,7 +220,10 @@ export interface BucketAccessArgs extends BucketSecretOptions {
   __liveClass?: pulumi.Input<object>;
   /** A `SecretTarget` to verify before the create. @internal */
   __secretTarget?: pulumi.Input<object | undefined>;
-  /** The parameters that the driver must confirm, because they come from typed inputs of a component. @internal */
+  /**
+   * The parameters that a component has derived from its inputs. The driver must report that it enforces them.
+   * @internal
+   */
   typedParameters?: string[];
   /** Kubernetes objects of an API model that describe this access; set by the components. @internal */
   objects?: pulumi.Input<AccessObjects>;
@@ -239,7 +244,9 @@ export class BucketAccess extends DynamicResource {
   declare readonly name: pulumi.Output<string>;
   /** Unlike the Bucket's output, this is known in a preview that updates the bucket. @internal */
   declare readonly bucketId: pulumi.Output<string>;
-  /** Registered only if the input is set. Its IDs are known like `bucketId`. @internal */
+  /**
+   * The checked list, if the input is set. Like `bucketId`, its IDs stay known in the preview of an update. @internal
+   */
   declare readonly additionalBuckets?: pulumi.Output<{ bucketId: string; bucketName: string }[]>;
   /** The account ID that the driver returned. */
   declare readonly accountId: pulumi.Output<string>;
@@ -268,7 +275,9 @@ export class BucketAccess extends DynamicResource {
   /** The keys that `caBundle`, `secretLayouts`, `secretKeys` and `secretTemplates` generate. Secret. */
   declare readonly secretData: pulumi.Output<Record<string, string> | null>;
 
-  /** Registered only if the input is set. Unlike the input, it ignores a later edit of the class. @internal */
+  /**
+   * The account's parameters, if the input is set. Unlike the input, they do not follow an edit of the class. @internal
+   */
   declare readonly parameters?: pulumi.Output<Record<string, string> | null | undefined>;
   readonly #definesPrefix: () => pulumi.Input<boolean>;
 
@@ -345,7 +354,12 @@ export class BucketAccess extends DynamicResource {
       driver.driverName.apply((known) => known === bundledDriverName);
   }
 
-  /** The prefix that the key is limited to, if any. Other drivers may give the parameter another meaning. @internal */
+  /**
+   * The prefix that the key is limited to, if any. The parameter `prefix` has that meaning only for the bundled driver,
+   * or if it comes from a component's input. Another driver may use the name for something else.
+   *
+   * @internal
+   */
   keyPrefix(): pulumi.Output<string | undefined> | undefined {
     if (this.parameters === undefined) return undefined;
     return pulumi

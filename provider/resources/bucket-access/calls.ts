@@ -37,7 +37,7 @@ import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./
 import { revokeUnrecorded } from "./unrecorded-account";
 import { select } from "../../util/select";
 
-/** Like {@link grantAccess}, with the values that the class has now. */
+/** Like {@link grantAccess}, but if the access's class has been edited, the account gets the class's current values. */
 export async function grantNewAccount(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -52,7 +52,9 @@ export async function grantNewAccount(
   const grant = () => grantAccess(ctx, { ...inputs, ...terms }, earlierAttempt, lifecycle);
   const account = await grant().catch(async (error: unknown) => {
     if (!earlierAttempt || !isAlreadyExists(error)) throw error;
-    // The earlier attempt created the account with the former values.
+    // An earlier attempt created the account before the class was edited, and the driver rejects the same name with
+    // other values. No workload got that account's key. So find the account by repeating the earlier request, revoke
+    // it, and grant again.
     const earlier = await recoverAccount(ctx, inputs).catch(fail);
     if (earlier !== null) {
       const shared = isShared(ctx, inputs, earlier.accountId);
@@ -94,7 +96,8 @@ export async function grantAccess(
     warnOfLongId(ctx.log, { kind: "access", name, field: "account_id", id: accountId, driver });
     warnOfLargeCredentials(ctx.log, name, credentials, driver);
     const account = { accountId, granted, ...issuedFields(reply) };
-    // A template that cannot be rendered must fail here, where the account is still rolled back.
+    // The result is not needed here. But if one of the user's templates cannot be rendered with these credentials, the
+    // error must occur inside this block, which revokes the new account.
     secretDataOf(inputs, account);
     if (inputs.additionalBuckets !== undefined) await setAdditionalBuckets(ctx, inputs, accountId);
     const { replaced } = ctx.accesses.of(inputs);
@@ -141,22 +144,23 @@ async function sendGrant(
   const retrying = (what: string): void => lifecycle?.retrying(what);
   const owner = ownerOf(inputs.driver, inputs.objects?.kubernetes.stackId);
   const target = { ...callTarget(ctx, inputs), owner, retrying };
-  const named = await serviceAccountParameters(ctx, inputs, target).catch((error: unknown) => {
+  const roleParameters = await serviceAccountParameters(ctx, inputs, target).catch((error: unknown) => {
     throw earlierAttempt ? failedAccess(inputs, null, errorText(error)) : error;
   });
   let result: CallResult<GrantedAccess>;
   try {
     const { bucketId, bucketInfo = null, name, authenticationType } = inputs;
-    const parameters = { ...inputs.parameters, ...named };
+    const parameters = { ...inputs.parameters, ...roleParameters };
     const terms = select(inputs, ["policyActions", "serviceAccount"]);
     const request = { bucketId, bucketInfo, name, authenticationType, parameters, secrets, ...terms };
     result = await connect(ctx, inputs.driver).client.grantAccess(request, target);
   } catch (error) {
-    const unknown = outcomeIsUnknown(error);
-    // GRPC-079: also a warning, so that a credential audit finds it.
-    if (unknown)
+    const isOutcomeUnknown = outcomeIsUnknown(error);
+    // GRPC-079: the error below says this too. The separate warning lets an audit for stray credentials find it in the
+    // log.
+    if (isOutcomeUnknown)
       ctx.log.warn("access", inputs.name, `the outcome of the grant is unknown: ${mayExistNotice(inputs)}`);
-    throw grantFailure(inputs, target, earlierAttempt || unknown, error);
+    throw grantFailure(inputs, target, { mayExist: earlierAttempt || isOutcomeUnknown }, error);
   }
   if (result.repeatedAfterUnknown) warnOfEarlierGrant(ctx, inputs);
   if (result.reply.accountId !== "") return result.reply;
@@ -171,15 +175,20 @@ async function sendGrant(
   );
 }
 
-/** Keeps the resource in the state unless the grant was definitely rejected. */
+/**
+ * The error for a failed grant.
+ *
+ * @param outcome `mayExist`: this or an earlier attempt may have created the account. The error then keeps the resource
+ * in the state, so that a later run can find and revoke the account.
+ */
 function grantFailure(
   inputs: CheckedInputs,
   { subject }: CallTarget,
-  unknown: boolean,
+  { mayExist }: { readonly mayExist: boolean },
   error: unknown,
 ): unknown {
   const exists = hasCode(error, status.ALREADY_EXISTS);
-  if (!unknown) {
+  if (!mayExist) {
     return exists
       ? new Error(
           withDiagnosticsLast(
@@ -200,7 +209,7 @@ function grantFailure(
   return failedAccess(inputs, null, `${errorText(error)} ${text}`, error);
 }
 
-/** GRPC-056. */
+/** GRPC-056: a grant whose response was lost may have issued credentials that no state has, so the user is told. */
 export function warnOfEarlierGrant(ctx: RunContext, inputs: CheckedInputs): void {
   ctx.log.warn("access", inputs.name, `an earlier attempt got no response: ${mayExistNotice(inputs)}`);
 }
@@ -244,7 +253,10 @@ async function rollBackUnusable(
   return new Error(`${text} Its account ${result}.`, { cause });
 }
 
-/** True if another resource of this run has the same account. */
+/**
+ * True if the account that a grant has returned is also in use elsewhere, so that rolling the grant back must not
+ * revoke it. A driver may return the account that this access is replacing, or the account of another resource.
+ */
 export function isShared(ctx: RunContext, inputs: CheckedInputs, accountId: string): boolean {
   const { driver, bucketId, name } = inputs;
   const account = { driver, ids: [[bucketId, accountId]] };
@@ -280,8 +292,11 @@ export interface RevocableAccount extends IssuedCredentials {
 }
 
 /**
- * Revokes an account if the evidence allows it, and returns true if it did. The account may never have existed, or an
- * interrupted run may have revoked it, so by default NOT_FOUND counts as success.
+ * Revokes an account without looking for its Pods, and returns true if it did. The caller passes the evidence that
+ * makes this safe, such as that the key was never handed out, and the shared decision judges it.
+ *
+ * @param earlierAttempt The account may never have existed, or an interrupted run may have revoked it. NOT_FOUND then
+ * counts as success.
  */
 export async function revokeAccount(
   ctx: RunContext,
@@ -367,7 +382,8 @@ function callTarget(
     objects === undefined
       ? ""
       : ` of ${modelNamed(objects.model).requests.access} ${objects.access.namespace}/${objects.access.name}`;
-  // OS1-059: the grant is the first call that can reveal a wrong ID of a static bucket.
+  // OS1-059: a static bucket is never created, so the grant is the first call that can fail on a wrong bucket ID. Its
+  // error therefore names the field that has the ID.
   const { object } = contractTerms(driver);
   const origin = objects?.staticBucket === true ? describeStaticId(object, objects) : "";
   return {

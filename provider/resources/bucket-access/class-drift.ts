@@ -25,7 +25,8 @@ export function warnOfClassDrift(
 ): void {
   const { bucketAccessClassName: className, objects } = checked;
   if (className === undefined || className !== olds.bucketAccessClassName) return;
-  // A claim or a request of cosi-2020-07 reports its own class, and an adopted account never had the class's permissions.
+  // An ObjectBucketClaim, and an access request of cosi-2020-07, warn about their own classes. An adopted account never
+  // had the permissions of the class, so an edit of the class does not concern it.
   if (objects?.model === objectBucketModel || isRecord(objects?.account) || adopted(checked) !== undefined)
     return;
   const access = isRecord(olds.objects)
@@ -36,7 +37,7 @@ export function warnOfClassDrift(
 }
 
 function whenApplied(olds: Partial<AccessInputs>, checked: AccessInputs): string {
-  // A role cannot be rotated.
+  // An access for a ServiceAccount has no key to rotate, so only a replacement applies the class.
   if (requiresRoles(checked))
     return "at the next replacement. To apply it now, use a class with another name";
   return (checked.rotation?.generation ?? 0) === (olds.rotation?.generation ?? 0)

@@ -1,4 +1,6 @@
-// DATA-014: an account keeps the values that it was granted with, but every new account gets those of its class now.
+// What happens after the class of an access is edited (DATA-014). The access has a copy of the class's values, its
+// "terms", in its inputs. An existing account keeps the terms that it was granted with, so an edit replaces nothing.
+// But every new account, such as that of a rotation, gets the terms that the class has at that time.
 import { sameDriverName } from "../../contracts/driver-name";
 import { rightsParameters } from "../../contracts/extension/key-rights";
 import { stringAt, stringsAt } from "../../kubernetes/fields";
@@ -21,16 +23,21 @@ import type { AccessRecord } from "../../run/access-records";
 
 const termKeys = [...classInputs, "secretParameters"] as const;
 
-/** Records where a grant in this run finds the class, because the checked inputs may hold an older copy. */
+/**
+ * Call from `check`, which keeps the stored copy of the class in the inputs. This records the class as the program has
+ * it, or how to read it from the cluster, so that a grant in this run can use its current values.
+ */
 export function recordClass(record: AccessRecord, checked: AccessInputs, current: CurrentClass): void {
   const isKnown = checked.bucketAccessClassName !== undefined && !containsUnknown([checked.objects, current]);
   record.declare({ currentClass: isKnown ? current : undefined });
 }
 
 /**
- * The values that a new account gets instead of the copy in its inputs. `undefined` if that copy is current.
+ * The class's current values, which a new account gets instead of the copy in its inputs. Returns `undefined` if they
+ * equal that copy, or if the class is not available.
  *
- * @throws CosiError if the access does not fit the class any more.
+ * @throws CosiError if the class now has another authentication type, or does not allow the mode of an additional
+ * bucket.
  */
 export async function currentTerms(ctx: RunContext, inputs: CheckedInputs): Promise<GrantedAccount["terms"]> {
   const current = ctx.accesses.of(inputs).currentClass;
@@ -56,7 +63,11 @@ export async function currentTerms(ctx: RunContext, inputs: CheckedInputs): Prom
   return result;
 }
 
-/** The state as `diff` compares it. The class's values replace no account, even if the inputs hold an older copy. */
+/**
+ * The stored outputs, as `diff` should compare them. After a grant with an edited class, the outputs have the new
+ * values while the inputs keep the older copy. `diff` would take that for a change of parameters and replace the
+ * account. So as long as the class's name is unchanged, the outputs get the copy from the inputs.
+ */
 export function withCheckedTerms(olds: AccessOutputs, news: AccessInputs): AccessOutputs {
   const terms = select(news, termKeys);
   if (!isSameClass(olds, news) || containsUnknown(terms) || sameTerms(olds, news)) return olds;
@@ -64,7 +75,10 @@ export function withCheckedTerms(olds: AccessOutputs, news: AccessInputs): Acces
   return { ...others, ...terms } as AccessOutputs;
 }
 
-/** The inputs of an update, with the values that the account was granted with. */
+/**
+ * The inputs for an update in place. They may have an older copy of the class than the account was granted with. The
+ * update stores its inputs as outputs, so this puts the account's real values into them first.
+ */
 export function withGrantedTerms(olds: AccessOutputs, news: AccessInputs): AccessInputs {
   if (!isSameClass(olds, news) || sameTerms(olds, news)) return news;
   const inputs = { ...news };
@@ -93,7 +107,7 @@ async function readTerms(
   const object = await client.get(live.kind, { name });
   const driverName = stringAt(object, "driverName") ?? stringAt(object, "provisioner") ?? "";
   if (object === undefined || !sameDriverName(driverName, live.driverName)) {
-    // Existing accesses outlive their class.
+    // Deleting a class does not affect its accesses, so a rotation must still work without it.
     const problem = object === undefined ? "no longer exists" : "now belongs to another driver";
     const text = `${describe(live.kind, { name })} ${problem}, so the new account has the stored values.`;
     ctx.log.warn("access", inputs.name, text);
@@ -108,7 +122,11 @@ async function readTerms(
   };
 }
 
-/** A StorageClass also describes the bucket and its store, which do not follow an edit. Only the rights do. */
+/**
+ * The parameters for a new account. An access class supplies all of them. The parameters of a StorageClass also
+ * describe the bucket and its store, which an edit of the class cannot change. So only those that define the key's
+ * rights are taken from it, and the others stay as stored.
+ */
 function parametersOf(
   object: KubernetesObject,
   { parameters = {} }: CheckedInputs,

@@ -8,9 +8,11 @@ import { adopted } from "./existing-account";
 import type { AccessInputs } from "./inputs";
 
 /**
- * The parameters that the driver must confirm as capabilities: those from a component's typed inputs, and those of the
- * bundled driver. A driver that ignored one would issue a key with other rights than the program declares. Elsewhere,
- * parameters mean whatever the driver defines.
+ * The parameters that limit the key's rights, and for which the driver must report a capability. A driver that silently
+ * ignored one would issue a key with more rights than the program declares.
+ *
+ * This covers the parameters that a component derives from its inputs, and those for the bundled driver. Parameters
+ * that the user passes to another driver mean whatever that driver defines, so they are not checked.
  */
 export function enforcedRights(inputs: AccessInputs): (RightsParameter | "accessMode")[] {
   if (adopted(inputs) !== undefined) return [];

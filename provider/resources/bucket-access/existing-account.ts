@@ -6,12 +6,18 @@ import type { KnownAccount } from "./account";
 import type { AccessInputs, ExistingAccount } from "./inputs";
 import type { RunContext } from "../../run/context";
 
-/** The adopted account. It applies only until the first rotation. */
+/**
+ * The account that the access adopts. The first rotation grants a new account, so from then on this returns
+ * `undefined`, even if the program still has `existingAccount`.
+ */
 export function adopted({ existingAccount, rotation }: AccessInputs): ExistingAccount | undefined {
   return isUnknown(rotation) || (rotation?.generation ?? 0) === 0 ? existingAccount : undefined;
 }
 
-/** The stored account, if the program declares it as existing. It is never revoked, even if this resource granted it. */
+/**
+ * Returns `existingAccount` if it names the account in the state. Such an account is never revoked. That also holds if
+ * this resource once granted it, and the program has since declared it as existing.
+ */
 export function retainedAccount({
   accountId,
   ...inputs
@@ -20,7 +26,7 @@ export function retainedAccount({
   return adopted(inputs) ?? (existingAccount?.accountId === accountId ? existingAccount : undefined);
 }
 
-/** Converts the adopted account to the result of a grant. */
+/** The adopted account in the form in which a grant returns an account, so that the later steps treat both alike. */
 export function adoptedAccount(inputs: AccessInputs): KnownAccount | undefined {
   const existing = adopted(inputs);
   if (existing === undefined) return undefined;
@@ -48,7 +54,11 @@ export function withStoredNames(existing: ExistingAccount): ExistingAccount {
     : { ...others, accessSecretKey: secretAccessKey };
 }
 
-/** Strips the line ends of a key. A stored key keeps them, because an upgrade must not change its Secret. */
+/**
+ * Removes trailing line breaks from the values of `existingAccount`, as a key that was read from a file often has. If
+ * the state already has exactly these values, they stay and this warns, because an upgrade of the package must not
+ * change a Secret.
+ */
 export function withoutLineEnds(
   ctx: RunContext,
   { existingAccount: stored }: Partial<AccessInputs>,

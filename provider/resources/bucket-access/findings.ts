@@ -6,26 +6,35 @@ import { withCode, type ErrorCode } from "../../util/errors";
 import type { AccountObservation, AccessObservation } from "./observation";
 import type { AccessOutputs, WaitingAccount } from "./state";
 
-/** These entries of `drift` are stored, and make the next update look at the store again. */
+/**
+ * A refresh stores these texts in `drift`. The next update finds them there, checks the store again, and repairs the
+ * account.
+ */
 export const findings = {
   deadKey: "the store rejects the key",
   extraRights: "the account has rights that were not granted",
   untrackedKeys: "the store has keys that the state lacked",
 } as const;
 
-const unasked: Unknown = { reason: "the store was not asked", isPermanent: true };
+const notAsked: Unknown = { reason: "the store was not asked", isPermanent: true };
 
 export function hasFinding({ drift }: Pick<AccessOutputs, "drift">, finding: keyof typeof findings): boolean {
   return drift?.includes(findings[finding]) === true;
 }
 
-/** Warns under the name of the resource. A database's account name is also its user name, which is masked. */
+/**
+ * Warns about an access, under its name in the program. The ID of a database account is also its user name, which the
+ * logger masks as a credential. The user needs that ID to find the account, so it is unmasked first.
+ */
 export function warnOfAccess(ctx: RunContext, access: AccessOutputs, code: ErrorCode, text: string): void {
   if (access.accountId !== null) ctx.log.secrets.forget(access.accountId);
   ctx.log.warn("access", access.logicalName, withCode(code, text));
 }
 
-/** Call before a change of an account's buckets, which rewrites its whole policy. */
+/**
+ * Call before the buckets of an account change. The driver then rewrites the account's whole policy, which undoes any
+ * restriction that an administrator has made in the store.
+ */
 export function warnOfEndedRestrictions(
   ctx: RunContext,
   access: AccessOutputs,
@@ -42,16 +51,17 @@ export function warnOfEndedRestrictions(
 }
 
 /**
- * A check without a result keeps its earlier finding.
+ * Warns of what a refresh has observed, and returns the outputs with the findings that the next update has to repair.
+ * If a check had no result this time, its finding from an earlier refresh stays.
  *
  * @param stored The outputs before the refresh.
- * @param refreshed The outputs after its other checks.
+ * @param refreshed The outputs after the refresh's other checks.
  */
 export function withFindings(
   ctx: RunContext,
   stored: AccessOutputs,
   refreshed: AccessOutputs,
-  observed: AccessObservation = { key: unasked, rights: unasked, untracked: unasked },
+  observed: AccessObservation = { key: notAsked, rights: notAsked, untracked: notAsked },
 ): AccessOutputs {
   const { key, rights, untracked } = observed;
   const outputs = { ...refreshed };
@@ -83,7 +93,7 @@ function reportAccount(ctx: RunContext, access: AccessOutputs, { key, rights }: 
   const warn = (code: ErrorCode, text: string) => {
     warnOfAccess(ctx, access, code, text);
   };
-  // `verifyCredentials` may have reported the key already.
+  // If `keyRejected` is set, the probe of `verifyCredentials` has already warned about this key.
   if (access.keyRejected !== true) {
     if (key === "dead" && access.__repairFailed === true) warnOfFailedRepair(ctx, access);
     else if (key === "dead")
@@ -105,10 +115,13 @@ function reportAccount(ctx: RunContext, access: AccessOutputs, { key, rights }: 
       "AccountChanged",
       `The store has widened ${account}: ${rights.extra.join("; ")}. The next \`pulumi up\` removes that.`,
     );
-  if (rights.lost.length > 0) warnOfLostRights(ctx, access, rights.lost, key === "dead");
+  if (rights.lost.length > 0) warnOfLostRights(ctx, access, rights.lost, { isKeyDead: key === "dead" });
 }
 
-/** These may be deliberate, or in use, so they leave nothing for the next update. */
+/**
+ * Warns of a lost ownership record, and of keys or rights that somebody has added. Those may be deliberate or in use,
+ * so no update removes them, and nothing is added to `drift`.
+ */
 function reportUnrepaired(
   ctx: RunContext,
   access: AccessOutputs,
@@ -136,9 +149,10 @@ export function warnOfLostRights(
   ctx: RunContext,
   access: AccessOutputs,
   lost: readonly string[],
-  isKeyDead = false,
+  { isKeyDead = false } = {},
 ): void {
-  // The PostgreSQL driver does not rotate such a login, because it could not carry the restriction over.
+  // A rotation is no remedy for a database: the PostgreSQL driver refuses to rotate a restricted login, because the new
+  // login would not have the restriction.
   const rotation =
     access.driver.contract === "deployment.v1alpha1"
       ? ""
@@ -157,7 +171,10 @@ export function warnOfFailedRepair(ctx: RunContext, access: AccessOutputs): void
   warnOfAccess(ctx, access, "KeyRejected", text);
 }
 
-/** Names each account, or says why there is no list. */
+/**
+ * Warns of each account that the state lacks, and returns them. If the store could not be listed, warns of that once
+ * for each Driver.
+ */
 export function nameUntracked(
   ctx: RunContext,
   access: AccessOutputs,
@@ -180,7 +197,10 @@ export function nameUntracked(
   return untracked;
 }
 
-/** As a waiting key, an untracked account takes the path of every other old key, through `decideRevoke`. */
+/**
+ * Converts an account that the state lacked to a waiting key. Pods may still use it, so it is revoked only through
+ * `decideRevoke`, like any other old key.
+ */
 export function waitingKeyOf(
   access: AccessOutputs,
   { name, accountId, bucketId, lineage, standing }: UntrackedAccount,
@@ -189,7 +209,8 @@ export function waitingKeyOf(
   return {
     name,
     accountId,
-    // An older key was replaced when the current one was granted, or before.
+    // `since` is when the key was replaced. For an older key, that was at the latest when the current key was granted.
+    // A newer key is being replaced only now.
     since: (isOlder ? access.grantedAt : undefined) ?? new Date().toISOString(),
     checksum: null,
     cause: isOlder ? "trigger" : "routine",
@@ -199,7 +220,10 @@ export function waitingKeyOf(
   };
 }
 
-/** What the source or the network never allows is not worth a warning in every run. */
+/**
+ * True for a check that failed this time. A check that can never run, for example because the driver lacks the call, is
+ * not a failure, and does not cause a warning in every run.
+ */
 function isFailure(value: unknown): value is Unknown {
   return isUnchecked(value) && !value.isPermanent;
 }

@@ -36,14 +36,18 @@ export function usableSecrets(
     keysOptional && inputs.protocol === undefined
       ? allSecrets(credentials, inputs.bucketInfo?.protocol ?? "S3")
       : pickCredentials(credentials, inputs.protocol, inputs.objects?.secretProtocols ?? undefined);
-  // No key of GCS is required by name, but a Secret without any would be useless.
+  // `pickCredentials` requires no particular value for GCS, and none for a contract whose keys are optional.
+  // Credentials without any value would still be useless, so at least one must be present.
   const needsAny = keysOptional || (granted.protocol === "GCS" && inputs.objects !== undefined);
   if (needsAny && inputs.authenticationType === "Key") requireAnyValue(granted);
-  // The output `issued` already has all values.
+  // The driver's other values are normally kept as extras. If keys are optional, the output `issued` already has all of
+  // them.
   return keysOptional ? granted : withExtraValues(granted, credentials);
 }
 
-/** DEP-045, DEP-088: keeps all entries unchanged. */
+/**
+ * DEP-045, DEP-088: the driver of a deployment chooses its own entries and keys, so all of them are stored unchanged.
+ */
 function allEntries(
   ctx: RunContext,
   { name, authenticationType }: CheckedInputs,
@@ -60,7 +64,10 @@ function allEntries(
   return { entries };
 }
 
-/** Masks stored credentials in later messages. The connection masks those in responses. */
+/**
+ * Registers the credentials in the state with the logger, which then masks them in every message. Credentials in a
+ * driver's response are registered by the connection.
+ */
 export function maskGranted(ctx: RunContext, outputs: AccessOutputs): void {
   const { name, bucketId, bucketName, accountId, granted } = outputs;
   const issued = outputs.issued ?? [];
@@ -94,7 +101,8 @@ export function warnOfMissingValues(
     const text = `the driver's key ${JSON.stringify(key)} is not written to the Secret, whose keys ${problem}`;
     ctx.log.warn("access", inputs.name, `${text}. Rename it with secretKeys.`);
   }
-  // A workload that gets its keys elsewhere gets the endpoint there too.
+  // The grant returned an identity without a key. Its workload then gets both the key and the endpoint from the
+  // platform, so a missing endpoint deserves no warning.
   if (needsNoKeys(inputs, account.issued) && credentials.accessKeyId === null) return;
   if (credentials.expiry !== null && isShortLived(credentials.expiry)) {
     const text = `The new token ${describeExpiry(credentials.expiry)}. Check the driver's clock and token lifetime.`;

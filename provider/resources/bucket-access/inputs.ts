@@ -16,7 +16,7 @@ export interface ExistingAccount {
   /** Only in the program. It is stored as `accessSecretKey`. */
   secretAccessKey?: string;
   accessToken?: string;
-  /** For contracts without protocols. */
+  /** The credentials by entry and key, for a contract whose driver chooses their names, such as that of deployments. */
   credentials?: CredentialEntries;
 }
 
@@ -28,7 +28,10 @@ export interface AdditionalBucketInput {
   driverSeed?: string;
 }
 
-/** The methods find the `Options` in their history, not here. */
+/**
+ * The inputs of an access. Those that come from `Options` are only part of the program's call: `withSteps` removes them
+ * before `check`, and the provider reads them from `history.options`.
+ */
 export interface AccessInputs
   extends SecretOptions, ReplacingInputs, Pick<Options, "nameIsSecret" | "workloadSecret" | "__liveClass"> {
   driver: DriverReference;
@@ -44,7 +47,10 @@ export interface AccessInputs
   parameters?: Record<string, string>;
   policyActions?: PolicyActions | null;
   serviceAccount?: { namespace: string; name: string } | null;
-  /** The parameters that come from typed inputs of a component. A change alone is no update. */
+  /**
+   * The names of the parameters that a component has derived from its own inputs, such as `prefix`. The driver must
+   * confirm that it enforces them. `diff` ignores this list.
+   */
   typedParameters?: string[];
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;
@@ -62,11 +68,17 @@ export interface AccessInputs
   rotation?: Rotation;
   /** Start of the current generation, in RFC 3339 format. Set by `check`. */
   rotationSince?: string;
-  /** Name of the first account, once a replacement has given the access an unrelated one. Set by `check`. */
+  /**
+   * The name of the access's first account, which identifies the access across replacements. `check` sets it once a
+   * replacement has generated a name that does not derive from the first one.
+   */
   lineage?: string;
   /** Where Pods mount the token of a role, unless that is the default. Set by `check`. */
   tokenFile?: string;
-  /** The layouts carry the key's prefix. Set by `check`, unless the access is unchanged since release 0.3.0. */
+  /**
+   * The files of `secretLayouts` include the key's prefix. Release 0.3.0 wrote them without it, and an upgrade must not
+   * change a Secret. So for an access from that release, `check` sets this only when its Secret options change.
+   */
   layoutsHavePrefix?: boolean;
   existingAccount?: ExistingAccount;
   additionalBuckets?: AdditionalBucketInput[];

@@ -12,7 +12,10 @@ import { probeBucket, type ProbeResult, type ProbeTarget } from "./s3-probe";
 import { parseStoreUrl } from "./secret-data";
 import { storeSetting } from "./store-address";
 
-/** Overrides the stored setting, because `destroy` runs no program. */
+/**
+ * Turns verification off whatever the state says. `destroy` runs no program, so changing `verifyCredentials` would not
+ * reach it.
+ */
 const overrideVariable = "PULUMI_COSI_VERIFY_CREDENTIALS";
 
 /** How long a grant or revoke may take to reach the S3 API. */
@@ -40,10 +43,12 @@ export class KeyVerifier {
     const { defaultEndpoint, defaultRegion, bucketInfo } = access;
     const defaults = { endpoint: defaultEndpoint, region: defaultRegion, bucketInfo };
     const { accessKeyId, accessSecretKey, endpoint, region } = readCredentials(granted, "IAM", defaults);
-    // Workloads often get an in-cluster address, but the bundled driver's own address works from this machine.
+    // The endpoint in the credentials is meant for workloads, and often works only inside the cluster. The address that
+    // the bundled driver uses works from this machine, so it is preferred.
     const service = driver.s3?.service;
-    const own = service ? `http://${serviceHost(service)}` : storeSetting(driver, "endpoint");
-    const addresses = own === undefined ? new Set([access.endpointOverride, endpoint]) : [own];
+    const driverAddress = service ? `http://${serviceHost(service)}` : storeSetting(driver, "endpoint");
+    const addresses =
+      driverAddress === undefined ? new Set([access.endpointOverride, endpoint]) : [driverAddress];
     const signsV2 = bucketInfo?.protocol === "S3" && bucketInfo.signatureVersion === "S3V2";
     const targets = [...addresses].flatMap((address): ProbeTarget[] => {
       const url = parseStoreUrl(address);
@@ -54,10 +59,11 @@ export class KeyVerifier {
           region: region ?? "us-east-1",
           bucket: granted.secrets["bucketName"] ?? access.bucketId,
           prefix: access.parameters?.["prefix"],
-          pathStyle: (own === undefined ? access : driver.s3)?.pathStyle ?? !isAmazonEndpoint(url.href),
+          pathStyle:
+            (driverAddress === undefined ? access : driver.s3)?.pathStyle ?? !isAmazonEndpoint(url.href),
           accessKeyId,
           secretAccessKey: accessSecretKey,
-          caBundle: own === undefined ? access.caBundle : undefined,
+          caBundle: driverAddress === undefined ? access.caBundle : undefined,
           caFile: storeSetting(driver, "caFile"),
         },
       ];
@@ -108,7 +114,8 @@ export class KeyVerifier {
   /**
    * Whether the store rejects the key. Warns and returns `undefined` if the response proves nothing.
    *
-   * @param grantedAt If given, a recent grant gets the rest of its propagation time.
+   * @param grantedAt A store can reject a new key until the grant has propagated. If this is given and recent, a
+   * rejection is retried until that time is over.
    */
   async isRejected(grantedAt?: string | null): Promise<boolean | undefined> {
     const since = typeof grantedAt === "string" ? Math.min(Date.parse(grantedAt), Date.now()) : 0;
@@ -152,7 +159,8 @@ export class KeyVerifier {
       if (remaining <= 0) break;
       await sleep(Math.min(delay, remaining));
       const next = await this.probe();
-      // A transient error must not erase what the store has already shown.
+      // If a later probe only fails to reach the store, keep the earlier result, which is the store's last real
+      // response.
       if (next.outcome !== "unreachable" && next.outcome !== "inconclusive") result = next;
     }
     return result;
@@ -170,7 +178,10 @@ export class KeyVerifier {
     return result;
   }
 
-  /** For a store behind a Service, the route provides the scheme, the port and the socket. */
+  /**
+   * Probes one address. A store behind a Kubernetes Service is reached through the Driver's port forward, which
+   * supplies the endpoint and a local socket.
+   */
   private async probeTarget(given: ProbeTarget): Promise<ProbeResult> {
     try {
       const target = {

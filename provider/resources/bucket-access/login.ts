@@ -4,10 +4,13 @@ import { secretsWithin } from "../../util/secrets/address-password";
 import { isRecord } from "../../util/values";
 import type { CredentialDetector } from "../../lifecycle/model";
 
-/** Shorter values can occur in a document by chance. */
+/** A credential is searched for inside longer text only if it has this length. A shorter one could match by chance. */
 const minTokenLength = 8;
 
-/** Keys that authenticate. Other values may be the same for all accounts of a driver. */
+/**
+ * The endings of the names under which drivers return credentials. Other values, such as a region, may be the same for
+ * all accounts, and so cannot tell accounts apart.
+ */
 const loginKey =
   /(?:key|keyid|secret|token|password|passwd|passphrase|pass|pwd|credentials?|signature|user|username|login|role)$/;
 
@@ -22,7 +25,10 @@ export function loginOf(granted: GrantedCredentials | null): string[] {
   return [...new Set((login.length === 0 ? candidates : login).map(([, value]) => value))];
 }
 
-/** The key of a bundled driver's account. Both parts are empty if it has none. */
+/**
+ * The access key of the bundled S3 driver, or the user and password of the PostgreSQL driver. Empty strings if there
+ * are none.
+ */
 export function keyIn(granted: GrantedCredentials | null): { keyId: string; secret: string } {
   const { accessKeyID, accessSecretKey, PGUSER, PGPASSWORD } =
     (granted && ("entries" in granted ? granted.entries["postgres"] : granted.secrets)) ?? {};
@@ -45,9 +51,11 @@ export function credentialDetector(
 ): CredentialDetector {
   const login = loginOf(granted).filter((secret) => !replacement.includes(secret));
   if (granted === null || login.length === 0) return () => false;
-  // A URL that repeats the password also has an address, which can change.
+  // A login value can be a URL that contains the password. Its address can change while the account stays the same, so
+  // the Secret need not have that URL, only the password.
   const repeatsPassword = (value: string) => secretsWithin(value).some((part) => login.includes(part));
-  // Other deployment entries are written verbatim. Bucket layouts omit or embed values, so one match is enough.
+  // A deployment's Secret has all values as the driver returned them, so each must be present. The Secret of a bucket
+  // may omit a value, or embed it in a JSON or configuration file, so one match anywhere is enough.
   return "entries" in granted
     ? (values) => login.every((secret) => values.includes(secret) || repeatsPassword(secret))
     : (values) => {

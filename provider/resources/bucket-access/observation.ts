@@ -1,4 +1,5 @@
-// What the store has of an access, for a refresh and for `pulumi-cosi status`. Nothing here writes or warns.
+// Compares an access with its account in the store, for a refresh and for `pulumi-cosi status`. Nothing here changes
+// the store or prints a warning.
 import { randomUUID } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import type { Extra, UnrecordedAccount } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
@@ -27,11 +28,17 @@ import type { AccessOutputs } from "./state";
 import { accessGuard } from "./store-record";
 
 export interface AccountObservation {
-  /** `missing`: the store lacks the account. A role works if it exists. */
+  /**
+   * `dead`: the account exists, but the store rejects its key. `missing`: the store lacks the account. A role has no
+   * key to test, so it counts as `works` if it exists.
+   */
   readonly key: "works" | "dead" | "missing" | "disabled" | Unknown;
-  /** How they differ from those that the driver wrote. */
+  /** The rights that the account has gained and lost, compared with those that the driver gave it. */
   readonly rights: { readonly extra: readonly string[]; readonly lost: readonly string[] } | Unknown;
-  /** The added credentials and rights that no update removes. Absent if the account was not searched. */
+  /**
+   * Keys, group memberships and policies that somebody has added to the account, and that no update removes. Absent if
+   * the driver was not asked to look for them.
+   */
   readonly extras?: { readonly found: readonly Extra[]; readonly unchecked: readonly Unknown[] };
   /** Present if the account has lost its ownership record. */
   readonly unrecorded?: UnrecordedAccount;
@@ -48,16 +55,27 @@ const olderDriver: Unknown = {
   isPermanent: true,
 };
 
-/** A check that takes longer is unknown, so that it cannot hold up a run. */
+/** A check that takes longer is given up and reported as unknown, so that a slow store cannot hold up a run. */
 const checkLimitSeconds = 30;
 
-/** A connection belongs to one run and one store. */
+/**
+ * Each store's accounts are listed once per run, and all its accesses share the result. The key is the driver
+ * connection, which belongs to one run and one store.
+ */
 const listings = new WeakMap<object, Promise<readonly ListedAccount[] | Unknown>>();
 
-/** The driver may answer the searches of one run from one listing. */
+/**
+ * A random ID for each run. The driver may list the store once for all requests with the same ID, instead of once for
+ * each access.
+ */
 const searchIds = new WeakMap<RunContext, string>();
 
-/** @param entries The resources of the exported state. By default, they are read if the store has an unknown account. */
+/**
+ * Checks the account's key and rights, and looks for accounts of the same access that the state lacks.
+ *
+ * @param entries The stack's exported resources, if the caller has them. Otherwise the state is exported, but only if
+ * the store has an account that the access does not list.
+ */
 export async function observeAccess(
   ctx: RunContext,
   access: AccessOutputs,
@@ -77,13 +95,20 @@ export async function observeAccess(
     const untracked = await findUntracked(ctx, access, entries);
     if (scope.presence === "present")
       return { ...(await inspectAccount(ctx, access, searchIdOf(ctx))), untracked };
-    // Another account of the lineage proves the store too.
+    // The store lacks the account. That counts as `missing` only if this is known to be the right store, and not
+    // another one at the same address. Either the driver has confirmed that, or the store has another account of this
+    // access.
     const isProven = scope.presence === "missing" || (!isUnchecked(untracked) && untracked.some(isOfLineage));
     return isProven ? { key: "missing", rights: { extra: [], lost: [] }, untracked } : unproven;
   });
 }
 
-/** Call it in the store scope of the access. @param searchId Also looks for extras. */
+/**
+ * Asks the driver whether the account's key works, and how its rights have changed. Call it in the store scope of the
+ * access.
+ *
+ * @param searchId If given, the driver also looks for added keys, groups and policies.
+ */
 export async function inspectAccount(
   ctx: RunContext,
   access: AccessOutputs,
@@ -108,7 +133,10 @@ export async function inspectAccount(
   };
 }
 
-/** Call it in the store scope of the access. */
+/**
+ * The accounts in the store that may belong to this access, but that no resource of the stack lists. Call it in the
+ * store scope of the access.
+ */
 export async function findUntracked(
   ctx: RunContext,
   access: AccessOutputs,
@@ -129,7 +157,8 @@ export async function findUntracked(
     )
     .map(({ accountId }) => accountId);
   if (accountIds.length === 0) return [];
-  // This run may have revoked some since the listing, which also has the records of deleted users.
+  // The shared listing may be outdated, because this run may have revoked accounts since. It also includes the records
+  // of users that were deleted in the store. So the remaining candidates are read again, one by one.
   const current = await accountClient(ctx, access).listAccounts({ accountIds }).catch(toUnknown);
   return isUnchecked(current) ? current : compareLineage(known, current.accounts, stack);
 }
@@ -146,7 +175,7 @@ export async function findRevoked(
   return accountIds.filter((id) => !found.accounts.some(({ accountId }) => accountId === id));
 }
 
-/** Reads one record. Returns `undefined` if the store has no such account. */
+/** The lineage ID in the store's record of an account. Returns `undefined` if the store has no such account. */
 export async function recordedLineage(
   ctx: RunContext,
   access: AccessOutputs,
@@ -183,7 +212,8 @@ function listOnce(ctx: RunContext, access: AccessOutputs): Promise<readonly List
       .then(
         ({ accounts, incomplete }) => (incomplete === "" ? accounts : failed(incomplete)),
         (error: unknown) => {
-          // The next access may belong to the store that responds.
+          // The driver has reached another store than this access expects. Another access on the connection may expect
+          // that store, so this failure is not cached.
           if (error instanceof CosiError && error.errorCode === "WrongStore") listings.delete(connection);
           return toUnknown(error);
         },
@@ -193,11 +223,12 @@ function listOnce(ctx: RunContext, access: AccessOutputs): Promise<readonly List
 }
 
 function whyNotCompared(access: AccessOutputs): Unknown | undefined {
-  const never = (reason: string) => ({ reason, isPermanent: true });
-  if (retainedAccount(access) !== undefined) return never("the account is adopted");
-  // The 2020 models are frozen.
+  const permanent = (reason: string) => ({ reason, isPermanent: true });
+  if (retainedAccount(access) !== undefined) return permanent("the account is adopted");
+  // Only the bundled drivers report a store, and can compare accounts. The contract of 2020 is frozen and does not get
+  // this feature.
   if (access.__store === undefined || access.driver.contract === "cosi-2020-07")
-    return never("its driver does not report accounts, or its state records no store");
+    return permanent("its driver does not report accounts, or its state records no store");
   return undefined;
 }
 

@@ -64,7 +64,9 @@ export function check(
   ctx.drivers.record(inputs.driver);
   const record = ctx.accesses.at(history);
   if (isNew(history)) {
-    // The engine can replace an access against the result of `diff`, which has kept its account.
+    // A `check` without state means that Pulumi creates a new entry. An option such as `replaceOnChanges` can force
+    // that although `diff` has recorded the old account as still in use. That record would keep the old account from
+    // being revoked, so it is withdrawn.
     record.use(undefined);
     if (history.entry !== undefined) ctx.accounts.release(history.entry.id);
   }
@@ -74,9 +76,55 @@ export function check(
   keepClassCopy(olds, inputs, "bucketAccessClassName", classInputs);
   keepServiceAccount(olds, inputs);
   const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketAccessClassName");
-  validateContractChange(failures, olds, inputs.driver, true);
+  validateContractChange(failures, olds, inputs.driver, { isAccess: true });
   const given = inputs.authenticationType;
   inputs.authenticationType = normalizeAuthenticationType(given);
+  validateInputs(ctx, failures, news, inputs, resourceKind);
+  const name = nameAccount(history, record, olds, news, inputs);
+  inputs.name = name;
+  ctx.accesses.declareSecret(record, news.parent ?? "", workloadSecret);
+  // Only a new access gets its own folder for the ServiceAccount's token. Changing the path of an existing one would
+  // restart its Pods.
+  const tokenFile = isNew(history) ? newTokenFile(inputs, history.options) : olds.tokenFile;
+  if (tokenFile !== undefined) inputs.tokenFile = tokenFile;
+  const declared = {
+    ...select(news, classInputs),
+    authenticationType: normalizeAuthenticationType(news.authenticationType),
+  };
+  warnOfClassDrift(ctx, olds, inputs, declared);
+  if (!keepsDriver)
+    recordClass(record, inputs, liveClass ?? { ...declared, ...select(news, ["secretParameters"]) });
+  checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
+  checkEnforcedRights(ctx, failures, inputs);
+  checkSecretOptions(failures, olds, inputs);
+  if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
+  declareAccount(ctx, failures, history, news, { ...inputs, name });
+  const { authenticationType } = inputs;
+  if (
+    olds.authenticationType !== authenticationType &&
+    typeof given === "string" &&
+    given !== authenticationType
+  ) {
+    const text = `authenticationType ${JSON.stringify(given)} is interpreted as "${authenticationType}"`;
+    ctx.log.warn("access", news.logicalName, text);
+  }
+  const kept = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
+  return failures.result(withSecretParameters(kept));
+}
+
+/**
+ * Validates the inputs that do not depend on the account's name.
+ *
+ * @param news The program's inputs.
+ * @param inputs The same with the defaults and the stored values.
+ */
+function validateInputs(
+  ctx: RunContext,
+  failures: CheckFailures,
+  news: AccessInputs,
+  inputs: AccessInputs,
+  resourceKind: string,
+): void {
   failures.validate("authenticationType", inputs.authenticationType, (value) =>
     choiceProblem(value, authenticationTypes),
   );
@@ -104,8 +152,8 @@ export function check(
   failures.validate("serviceAccount", inputs.serviceAccount ?? undefined, () =>
     inputs.driver.contract === "cosi.v1alpha1" ? undefined : unsupportedFieldProblem(inputs),
   );
-  checkServiceAccount(ctx, failures, inputs, news.rotation !== undefined);
-  const wrongContract = contractProblem(inputs.driver, resourceKind, true);
+  checkServiceAccount(ctx, failures, inputs, news.rotation);
+  const wrongContract = contractProblem(inputs.driver, resourceKind, { isAccess: true });
   if (wrongContract !== undefined) failures.add("driver", wrongContract);
   validateBucket(failures, inputs);
   if (knownContract(inputs.driver.contract)?.grantsAtCreate === true) {
@@ -117,38 +165,36 @@ export function check(
   }
   failures.validate("storeBucketName", inputs.storeBucketName, storeBucketNameProblem);
   failures.validate("revokeNotFound", inputs.revokeNotFound, revokeNotFoundProblem);
-  // A name taken from a Kubernetes object only has to satisfy that object's limit.
+  // If the account has its own Kubernetes object, the name comes from that object, and the API server's rules apply
+  // instead of the driver's.
   if (inputs.objects?.account === undefined)
     failures.validate("name", news.name, (value) => nameProblem(value, inputs.driver));
   failures.validate("rotation", news.rotation, rotationProblem);
   failures.validate("existingAccount", news.existingAccount, (value) =>
     existingAccountProblem(value, inputs),
   );
-  const name = nameAccount(history, record, olds, news, inputs);
-  inputs.name = name;
-  ctx.accesses.declareSecret(record, news.parent ?? "", workloadSecret);
-  // An existing access keeps the folder of its token, or its Pods would restart.
-  const tokenFile = isNew(history) ? newTokenFile(inputs, history.options) : olds.tokenFile;
-  if (tokenFile !== undefined) inputs.tokenFile = tokenFile;
-  const declared = {
-    ...select(news, classInputs),
-    authenticationType: normalizeAuthenticationType(news.authenticationType),
-  };
-  warnOfClassDrift(ctx, olds, inputs, declared);
-  if (!keepsDriver)
-    recordClass(record, inputs, liveClass ?? { ...declared, ...select(news, ["secretParameters"]) });
-  checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
-  checkEnforcedRights(ctx, failures, inputs);
-  checkSecretOptions(failures, olds, inputs);
-  if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
-  const { driver, authenticationType } = inputs;
+}
+
+/**
+ * Records the account and the Kubernetes objects that the program declares, so that no delete of this run removes them.
+ * Rejects an account name or a Secret that another access has too.
+ */
+function declareAccount(
+  ctx: RunContext,
+  failures: CheckFailures,
+  history: AccessHistory,
+  news: AccessInputs,
+  inputs: AccessInputs & { readonly name: string },
+): void {
+  const { driver, name } = inputs;
   // Grants are idempotent, so two resources with one name would share an account.
   const problem = duplicateNameProblem(ctx.accounts, "access", { driver, name, history });
   if (problem !== undefined) failures.add("name", problem, "DuplicateName");
-  // An aliased resource keeps its stored name until it is replaced.
-  const names = [history.id, identifyAccess(inputs).id] as const;
-  if (adopted(inputs) === undefined) ctx.accounts.declare(requestedAccount({ ...inputs, name }), ...names);
-  recordAdoption(ctx, inputs, names);
+  // After a rename with an alias, the program has the new name, while the inputs keep the stored one until the access is
+  // replaced. Later calls can identify the access by either.
+  const resourceIds = [history.id, identifyAccess(inputs).id] as const;
+  if (adopted(inputs) === undefined) ctx.accounts.declare(requestedAccount(inputs), ...resourceIds);
+  recordAdoption(ctx, inputs, resourceIds);
   if (!isUnknown(news.parent))
     failures.validate(
       "objects",
@@ -156,20 +202,7 @@ export function check(
       (known) => sharedSecretProblem(ctx, known, history.id),
       "DuplicateName",
     );
-  if (
-    olds.authenticationType !== authenticationType &&
-    typeof given === "string" &&
-    given !== authenticationType
-  ) {
-    ctx.log.warn(
-      "access",
-      news.logicalName,
-      `authenticationType ${JSON.stringify(given)} is interpreted as "${authenticationType}"`,
-    );
-  }
-  ctx.objectUsage.declare(inputs.objects, names);
-  const kept = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
-  return failures.result(withSecretParameters(kept));
+  ctx.objectUsage.declare(inputs.objects, resourceIds);
 }
 
 /** Reports a Secret that two accesses share, before the second account is granted. */
@@ -201,10 +234,17 @@ function checkSecretOptions(
   if (hasPrefixedLayouts && (olds.layoutsHavePrefix ?? !isUnchanged)) inputs.layoutsHavePrefix = true;
   if (containsUnknown(options)) return;
   const expected = expectedCredentials(inputs);
-  // Stored layouts were rendered, so the driver returns S3's key names for this protocol.
-  const isProven = olds.protocol === inputs.protocol && sameValue(olds.secretLayouts, inputs.secretLayouts);
+  // Layouts need S3 credentials, so they are normally rejected for another protocol. But if the same layouts are
+  // already in the state, they were rendered once, which proves that this driver returns S3's key names for the
+  // protocol.
+  const wereLayoutsRendered =
+    olds.protocol === inputs.protocol && sameValue(olds.secretLayouts, inputs.secretLayouts);
   try {
-    validateSecretOptions(options, [], false, isProven ? { ...expected, protocols: undefined } : expected);
+    validateSecretOptions(
+      options,
+      [],
+      wereLayoutsRendered ? { ...expected, protocols: undefined } : expected,
+    );
   } catch (error) {
     if (!(error instanceof LayoutError)) throw error;
     failures.add("", error.detail, error.errorCode);
@@ -214,7 +254,8 @@ function checkSecretOptions(
 function expectedCredentials({ protocol, authenticationType, driver }: AccessInputs): ExpectedCredentials {
   return {
     protocols: protocol === undefined || isUnknown(protocol) ? undefined : [protocol],
-    // Other drivers may return a key whatever the authentication type.
+    // Only the bundled driver is known to return no key for IAM. With another driver, a template that uses the key may
+    // work.
     keyless: authenticationType === "IAM" && isBundled(driver),
   };
 }
@@ -248,7 +289,10 @@ function withoutNestedNulls({ rotation, existingAccount, ...inputs }: AccessInpu
   };
 }
 
-/** A null `everyDays` is kept for validation, because NaN also arrives as null. */
+/**
+ * Treats `trigger: null` as absent. The numeric fields keep their `null`, which validation rejects, because Pulumi also
+ * passes `NaN` as `null`, and a miscalculated `everyDays` must not silently turn rotation off.
+ */
 function withoutNullTrigger(rotation: Rotation): Rotation {
   if (isUnknown(rotation) || !sameValue(rotation.trigger, null)) return rotation;
   const given = { ...rotation };
@@ -274,7 +318,10 @@ function validateBucket(
   );
 }
 
-/** The preview of a bucket update has an unknown ID, but an unchanged name means the same bucket. */
+/**
+ * A preview that updates the bucket does not know its ID and its `bucketInfo`, which would make the access look
+ * changed. An unchanged name means the same bucket, so this fills in the stored values.
+ */
 function keepBucket(olds: Partial<AccessInputs>, inputs: AccessInputs): void {
   if (olds.bucketName === undefined || olds.bucketName !== inputs.bucketName) return;
   if (isUnknown(inputs.bucketId) && olds.bucketId !== undefined) inputs.bucketId = olds.bucketId;
@@ -283,7 +330,7 @@ function keepBucket(olds: Partial<AccessInputs>, inputs: AccessInputs): void {
   else inputs.bucketInfo = olds.bucketInfo;
 }
 
-/** Drivers' examples use `KEY` and `key`. */
+/** Accepts any capitalization of the type, because the examples of several drivers use `KEY` or `key`. */
 function normalizeAuthenticationType(type: AuthenticationType | undefined): AuthenticationType {
   if (type === undefined) return "Key";
   if (typeof type !== "string") return type;

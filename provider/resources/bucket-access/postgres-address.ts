@@ -20,17 +20,21 @@ import type { CheckedInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
 import { withSecretCa, type DriverSettings } from "./store-address";
 
-/** `envFrom` also makes a variable of the CA, and Linux starts no process with a variable over 128 KiB. */
+/**
+ * A Pod that uses the Secret with `envFrom` gets the CA as an environment variable too. Linux starts no process with a
+ * variable over 128 KiB, so a larger CA is left out.
+ */
 const maxCaBytes = 131_000;
 
 const clientRootCert = "POSTGRES_DRIVER_CLIENT_SSLROOTCERT";
 
 /**
- * Returns the credentials with the Driver's current settings. A new grant needs this too, because the contract has no
- * room for a CA over 4 KB.
+ * Returns the credentials with the Driver's current address, TLS mode and CA. A new grant needs this too, because the
+ * contract limits a response to 4 KB, and the driver omits a CA that does not fit.
  *
- * @param before The Driver with which the credentials were stored.
- * @param after Without the address of its Service or the CA of its Secret, the stored one is kept.
+ * @param before The Driver's settings at the time when the credentials were stored.
+ * @param after Its current settings. If the caller has not resolved the address of its Service or the CA of its Secret,
+ * the stored value is kept.
  */
 export function followPostgresAddress(
   ctx: RunContext,
@@ -46,8 +50,8 @@ export function followPostgresAddress(
   };
   const earlier = loginIn(ctx.accesses.of(access).replaced?.granted) ?? stored;
   const client = after.postgres
-    ? typedClient(stored, earlier, after)
-    : commandClient(stored, before, access.driver, warn);
+    ? clientOfPostgresInput(stored, earlier, after)
+    : clientOfCommand(stored, before, access.driver, warn);
   if (client === undefined) return granted;
   const login = { ...stored, ...client };
   if (!fitsVariable(login.caCertificates)) {
@@ -60,7 +64,10 @@ export function followPostgresAddress(
   return { entries: { postgres: loginVariables(login) } };
 }
 
-/** For a refresh, which also finds the changes in the shell's variables and files, and in the CA's Secret. */
+/**
+ * True if the stored credentials no longer have the Driver's address, TLS mode or CA. A refresh asks this, because
+ * `diff` cannot see a change in the shell's variables or in the Secret that has the CA.
+ */
 export async function isAddressOutdated(ctx: RunContext, access: AccessOutputs): Promise<boolean> {
   const { granted, driver } = access;
   if (granted === null) return false;
@@ -69,7 +76,8 @@ export async function isAddressOutdated(ctx: RunContext, access: AccessOutputs):
     ctx.log.warn("access", access.name, `its CA could not be checked, so it is unchanged. ${error.message}`);
     return driver;
   };
-  // The refresh has already reported a server that it cannot reach.
+  // If this refresh could not reach the server, it has already warned. Reading the CA would probably fail too and warn
+  // again, so the stored CA is kept.
   const isUnreachable = storeScope.getStore()?.presence === "unknown";
   const current = isUnreachable ? driver : await withSecretCa(ctx, driver).catch(keepStoredCa);
   return !sameValue(followPostgresAddress(ctx, access, granted, driver, current), granted);
@@ -91,8 +99,13 @@ function loginIn(granted: GrantedCredentials | null | undefined): PostgresLogin 
   return login && sameValue(granted.entries, { postgres: loginVariables(login) }) ? login : undefined;
 }
 
-/** @param earlier The login that a rotation replaces, or else `stored`. */
-function typedClient(
+/**
+ * The client settings for a Driver with the `postgres` input. A value that cannot be determined stays as it is in
+ * `stored`.
+ *
+ * @param earlier The login that a rotation replaces, or else `stored`.
+ */
+function clientOfPostgresInput(
   stored: PostgresClient,
   earlier: PostgresClient,
   driver: DriverSettings,
@@ -105,41 +118,55 @@ function typedClient(
       ? (certificatesIn(setting("caBundle")) ??
         (driver.postgres?.caFromSecret ? stored.caCertificates : undefined))
       : (readCertificates(caFile) ?? stored.caCertificates);
-  // `postgres` has no input for the path that a Driver with `command` gave its clients. It is kept while it works.
-  const keepsRootCert =
-    earlier.sslRootCert === "system"
-      ? sslMode === "verify-full" && caCertificates === undefined
-      : sslMode !== "disable" && (caCertificates !== undefined || earlier.caCertificates === undefined);
   return {
     host: setting("clientHost") ?? setting("host") ?? stored.host,
     port: setting("clientPort") ?? setting("port") ?? (driver.postgres?.service ? stored.port : 5432),
     sslMode,
     caCertificates,
-    sslRootCert: declared(driver, clientRootCert) ?? (keepsRootCert ? earlier.sslRootCert : undefined),
+    sslRootCert:
+      declaredVariable(driver, clientRootCert) ?? stillUsableRootCert(earlier, { sslMode, caCertificates }),
   };
 }
 
 /**
- * The settings of a driver that `command` starts. The administrator's address counts only when the program changes it,
- * because that of a shell may be a tunnel that no Pod can reach.
+ * A Driver with `command` can give its clients a `PGSSLROOTCERT`, for which the `postgres` input has no field. When the
+ * program switches to `postgres`, running Pods may rely on that value, so it stays as long as it fits the TLS settings:
+ * `system` needs `verify-full` and no CA of its own, and a path needs TLS and the CA file that it may point to.
  */
-function commandClient(
+function stillUsableRootCert(
+  earlier: PostgresClient,
+  { sslMode, caCertificates }: Pick<PostgresClient, "sslMode" | "caCertificates">,
+): string | undefined {
+  const isUsable =
+    earlier.sslRootCert === "system"
+      ? sslMode === "verify-full" && caCertificates === undefined
+      : sslMode !== "disable" && (caCertificates !== undefined || earlier.caCertificates === undefined);
+  return isUsable ? earlier.sslRootCert : undefined;
+}
+
+/**
+ * The client settings for a Driver with `command`. `POSTGRES_DRIVER_CLIENT_*` variables always apply. The
+ * administrator's own `PG*` variables apply only when the program changes them in `environment`: a value from the shell
+ * may be a local tunnel that no Pod can reach.
+ */
+function clientOfCommand(
   stored: PostgresClient,
   before: DriverSettings,
   driver: DriverReference,
   warn: (text: string) => void,
 ): PostgresClient | undefined {
   if (driver.command === undefined) return undefined;
-  // Another command, such as a script, may not pass on the shell's variables.
-  const inherits = driver.command.some((part) => /(driver-postgres|postgres\/main\.js)$/.test(part));
-  const variables = { ...(inherits ? process.env : {}), ...driver.environment };
+  // The shell's variables are known to reach the driver only if the command is the bundled driver itself. A wrapper
+  // script may set others.
+  const inheritsShell = driver.command.some((part) => /(driver-postgres|postgres\/main\.js)$/.test(part));
+  const variables = { ...(inheritsShell ? process.env : {}), ...driver.environment };
   const current = (name: string) => nonEmpty(variables[name]);
-  const isEdited = (name: string) => declared(before, name) !== declared(driver, name);
+  const isEdited = (name: string) => declaredVariable(before, name) !== declaredVariable(driver, name);
   const setting = (suffix: string, old: string, fallback: string): string => {
     const [own, forClients] = [`PG${suffix}`, `POSTGRES_DRIVER_CLIENT_${suffix}`];
     const value = current(forClients) ?? current(own);
     if (current(forClients) !== undefined || isEdited(forClients) || isEdited(own))
-      return value ?? (inherits ? fallback : old);
+      return value ?? (inheritsShell ? fallback : old);
     if ((value ?? old) !== old)
       warn(
         `Its credentials keep their ${own}, which differs from the driver's. To change it, set ${forClients} in the Driver's environment.`,
@@ -161,7 +188,7 @@ function commandClient(
   };
 }
 
-function declared({ environment }: DriverSettings, name: string): string | undefined {
+function declaredVariable({ environment }: DriverSettings, name: string): string | undefined {
   return nonEmpty(environment?.[name]);
 }
 

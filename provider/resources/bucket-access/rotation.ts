@@ -4,7 +4,10 @@ import { rotationTime } from "../../keys/key-times";
 import { isTriggered, type RotationSchedule } from "../../keys/waiting-key";
 import { isUnknown } from "../../util/values";
 
-/** A schedule and its progress. The timestamp is stored separately, because a saved plan cannot predict it. */
+/**
+ * A schedule and its progress. The time of the last rotation is the separate input `rotationSince`, because it differs
+ * between a preview and its update, and a saved plan (`--plan`) could not predict it.
+ */
 export interface Rotation extends RotationSchedule {
   /** Rotations so far. */
   generation: number;
@@ -16,8 +19,8 @@ export interface Rotation extends RotationSchedule {
 const maxOverlapHours = 8760;
 
 /**
- * Applies the schedule to the stored rotation. The generation depends only on the state, so the run after a kill
- * requests the same account name.
+ * Decides whether a rotation is due, and if so advances the generation by one. The new generation follows from the
+ * stored one, so the retry of a killed run requests the same account name, and leaves no second account behind.
  *
  * @param olds `undefined` for a new access.
  * @returns The generation and its start in RFC 3339 format. `undefined` if the access never had a schedule.
@@ -30,7 +33,8 @@ export function planRotation(
   const known = olds?.rotation;
   if (news === undefined) {
     if (known === undefined) return undefined;
-    // Removing the schedule keeps the current account.
+    // The program has removed `rotation`. The generation stays, because resetting it would change the account's name
+    // and so replace the key.
     const kept = { ...known, since: known.since ?? now.toISOString() };
     delete kept.everyDays;
     delete kept.overlapHours;
@@ -54,21 +58,22 @@ export function rotatedName(firstName: string, generation: number): string {
 }
 
 export function rotationProblem(rotation: RotationSchedule): string | undefined {
-  const { trigger, everyDays, overlapHours, whenInUse = "keep", waitSeconds = 0 } = rotation;
+  const { trigger, everyDays, overlapHours, whenInUse = "keep", waitSeconds } = rotation;
   if (!isUnknown(whenInUse) && !["keep", "revoke"].includes(whenInUse))
     return `has whenInUse ${JSON.stringify(whenInUse)}. Use "keep" or "revoke".`;
-  if (!isUnknown(waitSeconds) && !(Number.isFinite(waitSeconds) && waitSeconds >= 0))
+  if (isInvalidNumber(waitSeconds, (seconds) => seconds >= 0))
     return `has waitSeconds ${JSON.stringify(waitSeconds)}. Use a number of at least 0.`;
   if (trigger !== undefined && !["string", "number", "boolean"].includes(typeof trigger)) {
     return `has a trigger that is an ${Array.isArray(trigger) ? "array" : typeof trigger}. Use a string, a number or a boolean.`;
   }
-  if (
-    overlapHours !== undefined &&
-    !isUnknown(overlapHours) &&
-    !(Number.isFinite(overlapHours) && overlapHours >= 0 && overlapHours <= maxOverlapHours)
-  )
+  if (isInvalidNumber(overlapHours, (hours) => hours >= 0 && hours <= maxOverlapHours))
     return `has overlapHours ${JSON.stringify(overlapHours)}. Use a number from 0 to ${maxOverlapHours}.`;
-  if (everyDays === undefined || isUnknown(everyDays)) return undefined;
-  if (typeof everyDays === "number" && Number.isFinite(everyDays) && everyDays > 0) return undefined;
-  return `has everyDays ${JSON.stringify(everyDays)}. Use a number greater than 0.`;
+  if (isInvalidNumber(everyDays, (days) => days > 0))
+    return `has everyDays ${JSON.stringify(everyDays)}. Use a number greater than 0.`;
+  return undefined;
+}
+
+/** False for an absent value, and for one that a preview does not know yet. */
+function isInvalidNumber(value: number | undefined, isInRange: (value: number) => boolean): boolean {
+  return value !== undefined && !isUnknown(value) && !(Number.isFinite(value) && isInRange(value));
 }

@@ -20,8 +20,8 @@ export interface ProbeTarget {
 
 export interface ProbeResult {
   /**
-   * `denied` proves nothing by itself: a valid key may lack the permission to list. Neither does `badSignature`,
-   * which a proxy that rewrites the Host header also causes.
+   * Only `rejected` proves that the store does not know the key. `denied` can come from a valid key that may not list
+   * the bucket. `badSignature` can mean a wrong secret, but also a proxy that rewrites the Host header.
    */
   readonly outcome:
     | "accepted"
@@ -61,7 +61,7 @@ export async function probeBucket(target: ProbeTarget): Promise<ProbeResult> {
     const { Name } = await client.send(list, {
       abortSignal: AbortSignal.timeout(timeoutMilliseconds),
     });
-    // A proxy's login page also has status 200.
+    // Status 200 alone proves nothing, because a proxy's login page has it too. A real listing names the bucket.
     return Name === undefined
       ? { outcome: "inconclusive", detail: `${endpoint} did not return a bucket listing` }
       : { outcome: "accepted", detail: `${endpoint} listed the bucket` };
@@ -80,7 +80,8 @@ function classify({ name, message }: Error): ProbeResult["outcome"] {
   if (name === "SignatureDoesNotMatch") return "badSignature";
   if (name === "NoSuchBucket") return "bucketMissing";
   if (name !== "AccessDenied") return "inconclusive";
-  // Garage uses one code for authentication and authorization failures.
+  // Garage returns AccessDenied for an unknown key and a wrong signature as well as for missing rights. Only the
+  // message tells them apart.
   if (message.startsWith("Forbidden: Invalid signature")) return "badSignature";
   return message.startsWith("Forbidden: No such key") ? "rejected" : "denied";
 }

@@ -96,9 +96,14 @@ export interface ExpectedCredentials {
   readonly keyless?: boolean | undefined;
   /** The driver can supply `caBundle` and `caFile`. @default false */
   readonly mayHaveCa?: boolean | undefined;
+  /** The driver chooses the names of the variables, so they cannot be validated before the grant. @default false */
+  readonly driverDefined?: boolean | undefined;
 }
 
-/** Where Pods mount the token of their ServiceAccount. The default is written to Secrets, so never change it. */
+/**
+ * Where Pods mount the token of their ServiceAccount. Existing Secrets contain the default path, so changing it would
+ * restart their Pods.
+ */
 export function tokenFileOf({ tokenFile }: Pick<WebIdentity, "tokenFile">): string {
   return tokenFile ?? "/var/run/secrets/pulumi-cosi/serviceaccount/token";
 }
@@ -151,14 +156,12 @@ export function hasSecretOptions(options: Partial<Record<keyof SecretOptions, un
  * Validates the options without credentials, so that mistakes fail the preview.
  *
  * @param reservedKeys Keys that the Secret has anyway.
- * @param driverDefined The driver defines the variables, so their names cannot be validated yet.
  * @throws LayoutError
  */
 export function validateSecretOptions(
   given: SecretOptions,
   reservedKeys: readonly string[] = [],
-  driverDefined = false,
-  { protocols, keyless = false, mayHaveCa = false }: ExpectedCredentials = {},
+  { protocols, keyless = false, mayHaveCa = false, driverDefined = false }: ExpectedCredentials = {},
 ): void {
   const options = withoutNulls(given);
   for (const name of secretOptionNames) {
@@ -186,7 +189,10 @@ export function requireS3(source: string, protocols: readonly string[] = ["S3"])
   );
 }
 
-/** The driver's other values as keys of a Secret. The grant warns about those that Kubernetes would reject. */
+/**
+ * The values that the driver returned besides the standard credentials, as entries of a Secret. Names that Kubernetes
+ * would reject are left out; the grant has already warned about them.
+ */
 export function extraSecretData({ extra = {} }: Pick<SecretConnection, "extra">): Record<string, string> {
   return Object.fromEntries(Object.entries(extra).filter(([key]) => secretKeyProblem(key) === undefined));
 }
@@ -204,13 +210,19 @@ export function renderSecretData(
 ): Record<string, string> {
   const options = withoutNulls(given);
   if (connection === undefined) return renderDeploymentData(options, base);
-  // The 2020 models copy the driver's keys, which include the endpoint.
+  // The Secrets of the two 2020 models have the driver's values under their own names, including `endpoint`.
+  // `endpointOverride` must replace that entry too.
   const { endpointOverride: endpoint } = options;
   const data = endpoint !== undefined && "endpoint" in base ? { ...base, endpoint } : base;
   return render(options, data, bucketValues(options, connection));
 }
 
-/** The user's own CA and path replace those of the driver. @throws LayoutError */
+/**
+ * Renders the Secret of a deployment. Defining a key that the driver also returns is normally an error, but the user
+ * may replace the driver's `ca.crt` and `PGSSLROOTCERT`.
+ *
+ * @throws LayoutError
+ */
 export function renderDeploymentData(
   options: SecretOptions,
   base: Readonly<Record<string, string>>,
@@ -231,8 +243,9 @@ export function definesKey({ caBundle, secretKeys, secretTemplates }: SecretOpti
 }
 
 /**
- * The keys that the layouts add or change for the key's prefix, except those that the user defines. They are separate
- * from {@link renderSecretData}, because a Secret of release 0.3.0 gets them only with its next change.
+ * The layouts' entries for a key that is limited to a prefix, except entries that the user defines. Release 0.3.0
+ * rendered layouts without the prefix, and an upgrade must not change a Secret. So {@link renderSecretData} still omits
+ * the prefix, and the caller adds these entries once the Secret changes for another reason.
  */
 export function prefixedLayouts(given: SecretOptions, connection: SecretConnection): Record<string, string> {
   const options = withoutNulls(given);
@@ -362,14 +375,16 @@ function variablesFor(source: string, values: Values, isPending: (name: string) 
     get: (name) => {
       if (!Object.hasOwn(values, name)) {
         if (isPending(name)) return "sample";
-        // The name is not quoted: it may be a secret that was passed in place of a variable name.
+        // The message does not repeat the name, because the user may have passed a secret value where a variable's name
+        // belongs.
         const others = "expiry" in values ? ` Other values of the driver are ${extraPrefix}<key>.` : "";
         throw new LayoutError(
           `${source} uses an unknown variable. Use one of: ${Object.keys(values).join(", ")}.${others}`,
         );
       }
       const value = values[name] ?? "";
-      // A key for the whole bucket has the empty prefix.
+      // An empty value normally means that the driver returned none. For `prefix` it is valid, and means the whole
+      // bucket.
       if (value === "" && name !== "prefix")
         throw new LayoutError(`${source} needs ${name}, which has no value. ${remedy(name, values)}`);
       return value;

@@ -69,7 +69,8 @@ function awsCredentials(values: Variables): Record<string, string> {
     cloud: lines(
       ...(keyless ? ["[default]", ...role(), "services = store"] : awsProfile(values)),
       values.has("region") && entry("region", "region"),
-      // endpoint_url applies to all services, and on AWS Velero also calls EC2 with this file.
+      // `endpoint_url` redirects every AWS service, not only S3. On AWS, Velero also calls EC2 with this file, so the
+      // line is omitted for Amazon's own endpoint.
       !usesDefaultAwsEndpoint(values) && entry("endpoint_url", "endpointUrl"),
       values.has("caBundle") && entry("ca_bundle", "caFile"),
       values.get("pathStyle") === "true" && "s3 =\n  addressing_style = path",
@@ -127,14 +128,17 @@ function rclone(values: Variables, prefix: string): Record<string, string> {
       "[bucket]",
       "type = alias",
       entry("remote", "bucketName", (bucket) => `store:${bucket}`),
-      // Existing paths below `bucket:` already contain the prefix.
+      // The prefix gets a remote of its own. Users' existing paths below `bucket:` already start with the prefix, so
+      // adding it to that remote would double it.
       prefix !== "" &&
         `\n[prefix]\ntype = alias\n${entry("remote", "bucketName", (bucket) => `store:${bucket}/${prefix}`)}`,
     ),
   };
 }
 
-/** Uses the specification's well-known entries where one exists. */
+/**
+ * Uses the entry names that the Service Binding specification defines, such as `uri` and `username`, where it has one.
+ */
 function serviceBinding(values: Variables, prefix: string): Record<string, string> {
   return {
     type: "s3",

@@ -13,7 +13,10 @@ import { isBundledS3Driver, recordedUnsupported, reportedCapabilities } from "..
 import { modelNamed } from "../model-registry";
 import type { AccessInputs } from "./inputs";
 
-/** COSI's grant has no field for a ServiceAccount. Drivers with the capability `roles` read it from a parameter. */
+/**
+ * True for an access that gets a role for a ServiceAccount instead of a key. COSI's grant request has no field for the
+ * ServiceAccount, so drivers with the capability `roles` read it from a parameter.
+ */
 function isKeyless({ driver, authenticationType }: AccessInputs): boolean {
   return driver.contract === "cosi.v1alpha1" && authenticationType === "IAM";
 }
@@ -26,30 +29,44 @@ function serviceAccountOf({ serviceAccount, objects }: AccessInputs): AccessInpu
   );
 }
 
-/** False for the BucketAccess object of another driver, which may find the ServiceAccount in its own way. */
+/**
+ * True if the driver must have the capability `roles`. That is not required for a BucketAccess object with a vendor's
+ * driver, which may find the ServiceAccount in its own way.
+ */
 export function requiresRoles(inputs: AccessInputs): boolean {
   return isKeyless(inputs) && ((inputs.serviceAccount ?? null) !== null || isBundledS3Driver(inputs.driver));
 }
 
-/** An access keeps the authentication type of an edited class, so it also keeps the ServiceAccount. */
+/**
+ * If a class is edited from IAM to Key, the program stops passing the ServiceAccount. An existing access keeps its
+ * stored authentication type, so it must keep its stored ServiceAccount too.
+ */
 export function keepServiceAccount(olds: Partial<AccessInputs>, inputs: AccessInputs): void {
   const { objects } = inputs;
   if (isKeyless(inputs) && objects?.serviceAccountName === null)
     inputs.objects = { ...objects, serviceAccountName: olds.objects?.serviceAccountName ?? null };
 }
 
-/** An account outlives a lost object, which may be created again with another ServiceAccount. */
+/**
+ * True if the BucketAccess object now names another ServiceAccount. Normally that replaces the object and the account
+ * with it. But an object that was deleted from the cluster is only created again, and the old account would still trust
+ * the old ServiceAccount.
+ */
 export function isOtherServiceAccount(olds: AccessInputs, news: AccessInputs): boolean {
   const [before, after] = [olds, news].map(({ objects }) => objects?.serviceAccountName ?? null);
   return isKeyless(news) && before !== null && !isUnknown(after) && after !== null && before !== after;
 }
 
-/** @param isRotated The program sets `rotation`. */
+/**
+ * Validates an access for a ServiceAccount.
+ *
+ * @param declaredRotation The program's `rotation`, which such an access must not have.
+ */
 export function checkServiceAccount(
   ctx: RunContext,
   failures: CheckFailures,
   inputs: AccessInputs,
-  isRotated: boolean,
+  declaredRotation: AccessInputs["rotation"],
 ): void {
   const { driver, authenticationType } = inputs;
   if (driver.contract === "cosi.v1alpha1" && authenticationType === "Key") {
@@ -72,7 +89,8 @@ export function checkServiceAccount(
       );
     }
   }
-  if (isRotated) failures.add("rotation", "does not apply to a ServiceAccount, which has no key. Remove it.");
+  if (declaredRotation !== undefined)
+    failures.add("rotation", "does not apply to a ServiceAccount, which has no key. Remove it.");
   const unsupported =
     isRecord(driver.s3) && (driver.s3.oidc ?? null) === null
       ? "Access for a ServiceAccount requires s3.oidc on the Driver, and SeaweedFS, MinIO, Ceph 20 or Amazon S3."
@@ -80,7 +98,10 @@ export function checkServiceAccount(
   if (unsupported !== undefined) failures.add("", unsupported, "UnsupportedFeature");
 }
 
-/** The parameter that names the ServiceAccount. OS1-028: warns if the driver cannot receive it. */
+/**
+ * The parameter that passes the ServiceAccount to the driver. If the driver lacks the capability `roles`, this warns
+ * and returns none (OS1-028).
+ */
 export async function serviceAccountParameters(
   ctx: RunContext,
   inputs: AccessInputs,
@@ -105,7 +126,10 @@ export async function serviceAccountParameters(
   return {};
 }
 
-/** True if the role still trusts the issuer or audience that the program gave the bundled driver before. */
+/**
+ * True if the program has changed the bundled driver's OIDC issuer or audience. The role still trusts the old one until
+ * it is granted again.
+ */
 export function isTrustChanged(olds: AccessInputs, news: AccessInputs): boolean {
   const oidcOf = ({ s3, environment }: DriverReference) =>
     oidcKeys.map((key) => s3?.oidc?.[key] ?? environment?.[oidcVariables[key]]);

@@ -47,15 +47,23 @@ interface ProtocolOutputs {
   expiry: string | null;
 }
 
-/** A waiting key in direct mode. */
+/** A waiting key in direct mode: a replaced key that stays valid for an overlap, or because Pods still use it. */
 export interface WaitingAccount extends WaitingKey {
-  /** The fields of its revoke request that can differ from those of its successor. Secret. */
+  /**
+   * The values that it was granted with. Its revoke must send these, and the current account may have others. Secret.
+   */
   readonly terms: Required<Pick<AccessOutputs, "parameters" | "policyActions" | "serviceAccount" | "issued">>;
   /** This and the following field are absent in the state of release 0.4.0. */
   readonly additionalBuckets?: AdditionalBucketInput[];
-  /** The owners that the store may have recorded for it. A renamed Driver gives new accounts another one. */
+  /**
+   * The owner IDs that its record in the store may have. The bundled drivers revoke an account only for its owner, and
+   * after a rename of the Driver, the current account has another owner than this one.
+   */
   readonly owners?: readonly string[];
-  /** The earlier tokens of a renewed account. Pods may hold them too, so they are revoked with it. */
+  /**
+   * The accounts of this key's earlier tokens, if it was renewed. Pods may hold those tokens too, so they are revoked
+   * together with the key.
+   */
   readonly tokens?: readonly WaitingToken[];
 }
 
@@ -64,15 +72,19 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, StoredNote
   checksum: string | null;
   /** Differences that a refresh found. The next `up` repairs them. */
   drift?: string[] | null;
-  /** The grant was rejected, and the resource is stored only to remove a finalizer later. */
+  /**
+   * The driver rejected the grant, so there is no account. The resource is in the state only because the finalizer of
+   * its Kubernetes object could not be removed, which its delete retries.
+   */
   nothingMade?: boolean;
   /** A refresh found that the store rejects the key. The next `up` reissues it. */
   keyRejected?: boolean;
   /** The waiting keys, oldest first. Absent if there are none. */
   retiredAccounts?: readonly (Omit<WaitingAccount, "terms"> & Partial<WaitingAccount>)[];
   /**
-   * Their `terms` by name, which release 0.4.0 stored in the list. A refresh encrypts a whole list that contains a
-   * secret, and `review` and `inventory` could not read it.
+   * The `terms` of the waiting keys, by key name. Release 0.4.0 stored them inside `retiredAccounts`. They are secret,
+   * and a refresh encrypts a whole list if any part of it is secret, so `review` and `inventory` could no longer read
+   * the list.
    */
   __waitingTerms?: Readonly<Record<string, WaitingAccount["terms"]>>;
   /** Absent for deployments, for the children of components, and in older states. */
@@ -83,7 +95,11 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, StoredNote
 export type AccessHistory = History<AccessInputs, AccessOutputs>;
 export type AccessDelete = DeleteStep<AccessInputs, AccessOutputs>;
 
-/** The account's entry in the ownership index. The name alone is not enough: some drivers create an account per grant. */
+/**
+ * Describes the account for `ctx.accounts`, which keeps a delete from revoking an account that another resource uses.
+ * It has both the requested name and the account ID, because some drivers create a new account for every grant of the
+ * same name.
+ */
 export function ownedAccount(
   inputs: CheckedInputs & { __store?: string },
   accountId: string | null,
@@ -94,7 +110,8 @@ export function ownedAccount(
   return {
     ...(adopted(inputs) === undefined ? requestedAccount(inputs) : { driver }),
     ids,
-    // Each operation knows the store, except `diff`, which passes the state.
+    // `diff` runs outside a store scope, but passes the stored outputs, which have `__store`. The other operations may
+    // pass only inputs, and their scope has the store that the driver reported.
     store: inputs.__store ?? storeScope.getStore()?.reported,
     ...(isGiven ? { isGiven } : {}),
   };
@@ -106,7 +123,10 @@ type AccountTerms = Pick<
   "driver" | "bucketId" | "authenticationType" | "parameters" | "policyActions" | "serviceAccount"
 >;
 
-/** The ownership entry of a grant that has not returned an ID yet. */
+/**
+ * Like {@link ownedAccount}, for a grant that has not returned an account ID yet. Only its name and its terms identify
+ * it.
+ */
 export function requestedAccount({ name, ...inputs }: AccountTerms & { readonly name: string }): OwnedObject {
   const { driver, bucketId, authenticationType = "Key", parameters = {} } = inputs;
   const terms = [authenticationType, parameters, inputs.policyActions, inputs.serviceAccount];
@@ -118,7 +138,10 @@ export function requestedAccount({ name, ...inputs }: AccountTerms & { readonly 
   };
 }
 
-/** Narrows the result of `check` and masks its secrets. */
+/**
+ * Asserts that `check` has filled in the name and the authentication type, and registers the inputs' secrets for
+ * masking in messages.
+ */
 export function checked(ctx: RunContext, inputs: AccessInputs): CheckedInputs {
   maskParameters(ctx, inputs);
   maskExisting(ctx, inputs);
@@ -146,13 +169,17 @@ export function credentialsOf(
   if (credentials.webIdentity !== undefined && inputs.tokenFile !== undefined)
     credentials.webIdentity = { ...credentials.webIdentity, tokenFile: inputs.tokenFile };
   const { webIdentity } = credentials;
-  // A store that serves STS at its S3 address does so at the workloads' address too.
+  // If the driver reported one address for both S3 and STS, then `endpointOverride`, the address at which workloads
+  // reach the store, replaces both.
   if (endpoint === null || webIdentity?.stsEndpoint !== credentials.endpoint)
     return { ...credentials, endpoint };
   return { ...credentials, endpoint, webIdentity: { ...webIdentity, stsEndpoint: endpoint } };
 }
 
-/** Each access of a component has its own folder for a token, so that a container can mount several. */
+/**
+ * The path at which Pods mount the ServiceAccount's token for a new keyless access. Each access gets its own folder, so
+ * that one container can use several. `undefined` for an access with a key, or without a component.
+ */
 export function newTokenFile(inputs: AccessInputs, { workloadSecret }: Options): string | undefined {
   const { authenticationType, objects, logicalName, parent } = inputs;
   if (authenticationType !== "IAM" || (workloadSecret ?? objects) === undefined) return undefined;
@@ -160,7 +187,12 @@ export function newTokenFile(inputs: AccessInputs, { workloadSecret }: Options):
   return `/var/run/secrets/pulumi-cosi/${folder}/token`;
 }
 
-/** The `secretData` output. Components generate their Secrets themselves. @throws LayoutError */
+/**
+ * The `secretData` output of a core access. It is `null` for the access of a Kubernetes model, whose component renders
+ * the Secret itself.
+ *
+ * @throws LayoutError
+ */
 export function secretDataOf(inputs: CheckedInputs, account: GrantedAccount): Record<string, string> | null {
   const { granted } = account;
   if (!hasSecretOptions(inputs) || inputs.objects !== undefined || granted === null || "entries" in granted)
@@ -185,7 +217,7 @@ export function outputsOf(given: CheckedInputs, account: GrantedAccount): Access
   const driverDefined = contractOf(inputs.driver.contract).credentialsAreFree;
   const credentials =
     granted === null || "entries" in granted ? null : credentialsOf(inputs, granted, account);
-  const kept = granted !== null && "entries" in granted ? granted.entries : credentials;
+  const storedCredentials = granted !== null && "entries" in granted ? granted.entries : credentials;
   const secretData = secretDataOf(inputs, account);
   return {
     ...withSecretParameters(inputs),
@@ -198,15 +230,18 @@ export function outputsOf(given: CheckedInputs, account: GrantedAccount): Access
     accountId: account.accountId,
     granted: secretOutput(granted),
     ...issuedOutput(account),
-    credentials: secretOutput(kept),
+    credentials: secretOutput(storedCredentials),
     ...(driverDefined ? {} : protocolOutputs(credentials, inputs)),
     grantedAt: account.grantedAt ?? null,
     ...select(account, ["renewal", "__repairFailed", "__unconfirmedBuckets"]),
     checksum:
-      kept === null ? null : checksumOf(secretData === null ? kept : { ...kept, secretData }, account),
+      storedCredentials === null
+        ? null
+        : checksumOf(secretData === null ? storedCredentials : { ...storedCredentials, secretData }, account),
     ...(driverDefined || inputs.objects !== undefined ? {} : { secretData: secretOutput(secretData) }),
     drift: null,
-    // Older releases could neither rotate nor revoke a login in this mode.
+    // Older releases do not know the newer Driver settings, and could neither rotate nor revoke a login with the mode
+    // `connect`. The higher version makes them reject this state.
     schemaVersion: stateFormatFor(hasNewerSettings(inputs.driver) || isConnectOnly(inputs)),
   };
 }

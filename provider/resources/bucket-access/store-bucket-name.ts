@@ -19,7 +19,7 @@ export function storeBucketName(
   credentials?: Pick<Credentials, "extra">,
 ): string {
   const reported = credentials?.extra?.["bucketName"];
-  // An ID such as `<region>/<name>` confirms the requested name.
+  // A driver may ignore the requested name. That name is trusted only if the ID contains it, as in `<region>/<name>`.
   const confirmed = bucketId.split("/").find((part) => part === requestedName);
   return given ?? [reported, bucketId, confirmed].find((name) => name !== undefined && isName(name)) ?? "";
 }
@@ -28,7 +28,10 @@ export function storeBucketNameProblem(name: string): string | undefined {
   return isName(name) ? undefined : "must be the name of a bucket, without a slash or a space.";
 }
 
-/** Clients also accept Ceph's `<tenant>:<name>` and the ARN of an access point. */
+/**
+ * True if an S3 client can use the value as a bucket name. Besides plain names, that includes Ceph's `<tenant>:<name>`
+ * and the ARN of an access point.
+ */
 function isName(value: string): boolean {
   return /^(arn:\S+|[^\s/]+)$/.test(value);
 }

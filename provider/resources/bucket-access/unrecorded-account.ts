@@ -12,8 +12,9 @@ import type { CheckedInputs } from "./inputs";
 import { keyIn } from "./login";
 
 /**
- * Answers the rejection of a revoke. The account is ours only if a grant of this state returned its key, and the driver
- * confirms that the key still authenticates as that account in the recorded store.
+ * Call when the driver has rejected a revoke. If the reason is that the account has lost its ownership record, this
+ * revokes the account with another proof of ownership: the state has the key that its grant returned, and the driver
+ * confirms that this key still authenticates as that account in the recorded store.
  *
  * @throws The rejection, if it has another cause or the state has no such key.
  */
@@ -31,12 +32,13 @@ export async function revokeUnrecorded(
   const isIssued = key.secret !== "" && retainedAccount({ ...inputs, accountId }) === undefined;
   if (!isUnrecorded || !isIssued || expected === undefined || formerStore !== undefined) throw rejection;
   const { driver, bucketId, parameters = {} } = inputs;
-  // The account IDs of this contract are not those of the store.
+  // The request needs the account's ID in the store, and cosi-2020-07 identifies accounts in another way.
   if (driver.contract === "cosi-2020-07") throw rejection;
   await extensionClient(connect(ctx, driver), target)
     .revokeUnrecordedAccount({ bucketId, accountId, parameters, ...key })
     .catch((error: unknown) => {
-      // The first rejection has the advice for a revoke.
+      // If the key proves nothing either, report the original rejection, whose message says how to remove the account
+      // by hand.
       const isUnproven = error instanceof CosiError && error.errorCode === "RecordMissing";
       throw isUnproven ? rejection : error;
     });
