@@ -19,7 +19,7 @@ interface InputCodes {
   UnsupportedOption: never;
   /** A newer version of pulumi-cosi wrote the state. Install the tarball of that version. */
   UnsupportedState: never;
-  /** The installed `@pulumi/pulumi` lacks a private function or field that this package needs. Install the version in the message, or a newer pulumi-cosi. */
+  /** The installed `@pulumi/pulumi` lacks or has changed a private function or field that this package needs. Install the version in the message, or a newer pulumi-cosi. */
   UnsupportedPulumiSdk: never;
   /** A bucket or account was not deleted, because another resource of the program may use it. Resolve the conflict in the message and run `pulumi up`. */
   OwnershipUnclear: never;
