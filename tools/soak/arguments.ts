@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import type { SoakOptions } from "./options";
 
@@ -15,13 +16,15 @@ export const usage = `usage: npm run soak -- [options]
   --minutes N      duration of the generated sequences (30)
   --engine NAME    run sequences with the "cli" or a "simulated" engine (cli)
   --searches N     short sequences on fake stores in the part "search" (2000)
+  --long-searches N  long ones (200); if only one of these two is given, the other is 0
+  --jobs N         processes of the search (one for each core)
   --seed S         the same seed tries the same cases (random)
   --model NAME     test only this API model; may be repeated (default: all)
   --point P        test only this kill point from a report; may be repeated
   --matrix FILE    test only this file of the part "matrices"; may be repeated
   --title TEXT     run only the tests of that file whose title contains the text
   --sequence TEXT  test only this sequence from a report
-  --in-memory      run that sequence on fake stores, with the simulated engine
+  --in-memory      run that sequence, or the search, only on fake stores
   --part NAME      only this part; may be repeated
   --report FILE    where the report is written (.setup/soak-report.txt)`;
 
@@ -44,7 +47,9 @@ export function soakArguments(
       replies: { type: "string", default: "100000" },
       minutes: { type: "string", default: "30" },
       engine: { type: "string", default: "cli" },
-      searches: { type: "string", default: "2000" },
+      searches: { type: "string" },
+      "long-searches": { type: "string" },
+      jobs: { type: "string", default: String(availableParallelism()) },
       sequence: { type: "string" },
       "in-memory": { type: "boolean", default: false },
       seed: { type: "string", default: String(Math.floor(Math.random() * 2 ** 31)) },
@@ -66,7 +71,8 @@ export function soakArguments(
   if (engine !== "cli" && engine !== "simulated") {
     throw new Error(`--engine ${engine}: the engines are cli, simulated`);
   }
-  if (values["in-memory"] && !sequence) throw new Error("--in-memory needs --sequence");
+  if (values["in-memory"] && !sequence && values.part.join() !== "search")
+    throw new Error("--in-memory needs --sequence or --part search");
   if (title !== undefined && matrices.length === 0) throw new Error("--title needs --matrix");
   const implied = [
     ...(values.point.length > 0 ? ["kills"] : []),
@@ -79,7 +85,8 @@ export function soakArguments(
     replies: count("replies", values.replies),
     minutes: count("minutes", values.minutes),
     engine,
-    searches: count("searches", values.searches),
+    ...searchSizes(values.searches, values["long-searches"]),
+    jobs: Math.max(1, count("jobs", values.jobs)),
     sequence,
     inMemory: values["in-memory"],
     seed: count("seed", values.seed),
@@ -90,6 +97,11 @@ export function soakArguments(
     parts: values.part.length > 0 ? values.part : chosen,
     report: values.report,
   };
+}
+
+function searchSizes(short?: string, long?: string): Pick<SoakOptions, "searches" | "longSearches"> {
+  if (short === undefined && long === undefined) return { searches: 2000, longSearches: 200 };
+  return { searches: count("searches", short ?? "0"), longSearches: count("long-searches", long ?? "0") };
 }
 
 function count(name: string, text: string): number {

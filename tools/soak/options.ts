@@ -20,7 +20,11 @@ export interface SoakOptions {
   readonly engine: "cli" | "simulated";
   /** The number of short sequences that run on fake stores in memory. */
   readonly searches: number;
-  /** The given sequence runs on fake stores. */
+  /** The number of long ones. */
+  readonly longSearches: number;
+  /** The number of processes that share them. */
+  readonly jobs: number;
+  /** The given sequence runs on fake stores, and the search replays nothing on real ones. */
   readonly inMemory: boolean;
   /** An explicit sequence from a report. Overrides `minutes`. */
   readonly sequence: string | undefined;

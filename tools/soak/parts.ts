@@ -13,9 +13,7 @@ export const parts: Readonly<Record<string, (options: SoakOptions) => AsyncItera
   async *replies({ replies, seed }) {
     yield await soakReplies({ count: replies, seed });
   },
-  async *search(options) {
-    yield await soakSearch(options);
-  },
+  search: soakSearch,
   async *sequences(options) {
     yield await soakSequences(options);
   },

@@ -4,14 +4,18 @@ export interface SoakReport {
   readonly title: string;
   /** How many cases were tried. */
   readonly tried: number;
+  /** Results that do not fail the soak test. */
+  readonly notes?: readonly string[];
   /** One message per failure, with the seed and case that reproduce it. */
   readonly failures: readonly string[];
 }
 
 /** The reports of all parts as one text. */
 export function reportText(seed: number, reports: readonly SoakReport[]): string {
-  const parts = reports.map(({ title, tried, failures }) =>
-    [`${title}: ${tried} tried, ${failures.length} failed`, ...failures.map(indented)].join("\n\n"),
+  const parts = reports.map(({ title, tried, notes = [], failures }) =>
+    [`${title}: ${tried} tried, ${failures.length} failed`, ...[...notes, ...failures].map(indented)].join(
+      "\n\n",
+    ),
   );
   return `soak with seed ${seed}\n\n${parts.join("\n\n")}\n`;
 }

@@ -2,9 +2,17 @@ import { SequenceHarness, type Outcome } from "../../test/support/sequences/harn
 import { cliExecutor } from "../../test/support/sequences/executors/cli";
 import type { Executor } from "../../test/support/sequences/executors/executor";
 import { simulatedExecutor } from "../../test/support/sequences/executors/simulated";
+import type { Finding } from "../../test/support/sequences/findings";
 import { generateSequence } from "../../test/support/sequences/generate";
 import { parseSequence } from "../../test/support/sequences/sequence";
-import { failureText, shrink } from "../../test/support/sequences/shrink";
+import {
+  failureText,
+  optionsFor,
+  sameFinding,
+  shrink,
+  worstFinding,
+} from "../../test/support/sequences/shrink";
+import { classCounts } from "./classes";
 import type { SoakOptions } from "./options";
 import type { SoakReport } from "./report";
 
@@ -30,23 +38,30 @@ export async function soakSequences({
   const simulated = await simulatedExecutor({ sharesDrivers: !inMemory });
   const executor = engine === "cli" && !inMemory ? cliExecutor : simulated;
 
-  const shrinkWith = (each: Executor, failed: Outcome): Promise<Outcome> => {
+  const shrinkWith = (each: Executor, failed: Outcome, finding: Finding): Promise<Outcome> => {
     const deadline = Date.now() + shrinkMilliseconds;
-    return shrink(failed, async (steps) => (Date.now() < deadline ? bench.run(steps, each) : undefined));
+    return shrink(failed, finding, async (steps, options) =>
+      Date.now() < deadline ? bench.run(steps, each, options) : undefined,
+    );
   };
   /** The simulated engine shrinks much faster. Its result counts if the CLI fails in the same way. */
-  const shortest = async (failed: Outcome): Promise<Outcome> => {
-    const isSame = ({ failure }: Outcome) => failure?.invariant === failed.failure?.invariant;
-    const quick = executor === simulated ? undefined : await bench.run(failed.sequence, simulated);
-    if (quick !== undefined && isSame(quick)) {
-      const confirmed = await bench.run((await shrinkWith(simulated, quick)).sequence, executor);
-      if (isSame(confirmed)) return confirmed;
+  const shortest = async (failed: Outcome, finding: Finding): Promise<Outcome> => {
+    const options = optionsFor(finding);
+    const quick = executor === simulated ? undefined : await bench.run(failed.sequence, simulated, options);
+    if (quick !== undefined && sameFinding(quick, finding)) {
+      const confirmed = await bench.run(
+        (await shrinkWith(simulated, quick, finding)).sequence,
+        executor,
+        options,
+      );
+      if (sameFinding(confirmed, finding)) return confirmed;
     }
-    return shrinkWith(executor, failed);
+    return shrinkWith(executor, failed, finding);
   };
 
   const deadline = Date.now() + minutes * 60_000;
-  const failures: string[] = [];
+  const [failures, wrongMessages]: [string[], string[]] = [[], []];
+  const findings: Finding[] = [];
   const runs = { succeeded: 0, failed: 0, killed: 0 };
   let tried = 0;
   try {
@@ -56,18 +71,20 @@ export async function soakSequences({
       const outcome = await bench.run(
         given ?? generateSequence(seed + tried),
         executor,
-        tried === 0 ? Infinity : deadline,
+        tried === 0 ? {} : { deadline },
       );
       tried += 1;
       for (const { result } of outcome.runs) runs[result.status] += 1;
+      findings.push(...[outcome.failure ?? [], outcome.notes].flat());
+      const finding = worstFinding(outcome);
       log(
-        `${name}: ${outcome.runs.length} commands, ${outcome.failure ? `FAILED: ${outcome.failure.invariant}` : "ok"}`,
+        `${name}: ${outcome.runs.length} commands, ${finding ? `${finding.class}: ${finding.title}` : "ok"}`,
       );
-      if (outcome.failure === undefined) continue;
-      failures.push(
-        `${name}:\n${failureText(given ? outcome : await shortest(outcome), inMemory ? "memory" : engine)}`,
-      );
-      log(failures.at(-1) ?? "");
+      if (finding === undefined) continue;
+      const shown = given ? outcome : await shortest(outcome, finding);
+      const text = `${name}:\n${failureText(shown, inMemory ? "memory" : engine)}`;
+      (outcome.failure ? failures : wrongMessages).push(text);
+      log(text);
     } while (given === undefined && Date.now() < deadline && failures.length < enoughFailures);
   } finally {
     await simulated.stop();
@@ -77,6 +94,7 @@ export async function soakSequences({
   return {
     title: `sequences with the ${inMemory ? "simulated" : engine} engine (${counts})`,
     tried,
+    notes: [classCounts(findings), ...wrongMessages],
     failures,
   };
 }

@@ -3,8 +3,9 @@ import { endings, SequenceHarness } from "../../support/sequences/harness";
 import { cliExecutor } from "../../support/sequences/executors/cli";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
+import { unforeseenStops } from "../../support/sequences/seeds";
 import { parseSequence } from "../../support/sequences/sequence";
-import { failureText } from "../../support/sequences/shrink";
+import { failureText, worstFinding } from "../../support/sequences/shrink";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 /** Uses each feature of the simulated engine once. */
@@ -53,17 +54,17 @@ describe("a sequence with the Pulumi CLI", function () {
   });
 
   it("keeps every invariant, and each command ends as it does with the simulated engine", async () => {
-    const real = await harness.run(sequence, cliExecutor);
-    assert.equal(real.failure, undefined, failureText(real, "cli"));
+    const real = await harness.run(sequence, cliExecutor, unforeseenStops);
+    assert.equal(worstFinding(real), undefined, failureText(real, "cli"));
     assert.ok(endings(real).includes("up killed") && endings(real).includes("up failed [DataProtected]"));
-    assert.deepEqual(endings(await harness.run(sequence, simulated)), endings(real));
+    assert.deepEqual(endings(await harness.run(sequence, simulated, unforeseenStops)), endings(real));
   });
 
   it("fails at the same steps and calls as with the simulated engine, and imports an older state", async () => {
-    const real = await harness.run(failing, cliExecutor);
-    assert.equal(real.failure, undefined, failureText(real, "cli"));
+    const real = await harness.run(failing, cliExecutor, unforeseenStops);
+    assert.equal(worstFinding(real), undefined, failureText(real, "cli"));
     assert.deepEqual(real.sequence.steps.slice(0, failing.steps.length), failing.steps);
     assert.equal(real.runs.filter(({ result }) => result.output.includes("the injected fault")).length, 2);
-    assert.deepEqual(endings(await harness.run(failing, simulated)), endings(real));
+    assert.deepEqual(endings(await harness.run(failing, simulated, unforeseenStops)), endings(real));
   });
 });

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { endings, SequenceHarness, type Outcome } from "../../support/sequences/harness";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
-import { recoverySequences, searchSequences } from "../../support/sequences/fixed-sequences";
-import { generateShortSequence } from "../../support/sequences/generate";
+import { recoverySequences, recoveryStops, searchSequences } from "../../support/sequences/fixed-sequences";
+import { generateLongSequence, generateShortSequence } from "../../support/sequences/generate";
 import { holderSequences } from "../../support/sequences/holders/fixed-sequences";
 import { operations } from "../../support/sequences/operations";
-import { assertSafe, shortSeeds } from "../../support/sequences/seeds";
+import { assertSafe, longSeedsInMemory, shortSeeds } from "../../support/sequences/seeds";
 import { parseSequence } from "../../support/sequences/sequence";
-import { failureText } from "../../support/sequences/shrink";
+import { failureText, worstFinding } from "../../support/sequences/shrink";
 
 const seeds = shortSeeds.integration;
 const sequences = { ...recoverySequences, ...searchSequences };
@@ -36,13 +36,21 @@ describe("sequences with failures and older states, on fake stores", function ()
     });
   }
 
+  for (const seed of longSeedsInMemory) {
+    it(`keep data, keys and Secrets safe with the long sequence of seed ${seed}`, async () => {
+      assertSafe(await harness.run(generateLongSequence(seed), executor), seed, "long, in memory");
+    });
+  }
+
   for (const [name, text] of Object.entries(sequences)) {
     it(`keep data, keys and Secrets safe after ${name}`, async () => {
       const sequence = parseSequence(text);
       const outcome = await harness.run(sequence, executor);
       outcomes.push(outcome);
-      assert.equal(outcome.failure, undefined, failureText(outcome, "memory"));
+      assert.equal(worstFinding(outcome), undefined, failureText(outcome, "memory"));
       assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);
+      const unforeseen = outcome.stops.filter(({ isForeseen }) => !isForeseen).map(({ code }) => code);
+      assert.deepEqual([...new Set(unforeseen)], recoveryStops[name] ?? []);
     });
   }
 
@@ -50,7 +58,7 @@ describe("sequences with failures and older states, on fake stores", function ()
     it(`${name} [DATA-015]`, async () => {
       const outcome = await harness.run(sequence, executor);
       outcomes.push(outcome);
-      assert.equal(outcome.failure, undefined, failureText(outcome, "memory"));
+      assert.equal(worstFinding(outcome), undefined, failureText(outcome, "memory"));
       assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);
       const [, ...later] = outcome.runs.filter(({ command }) => command.command === "up");
       assert.equal(

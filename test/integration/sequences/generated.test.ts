@@ -5,9 +5,9 @@ import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { generateSequence } from "../../support/sequences/generate";
 import { fixedSequences, recoverySequences } from "../../support/sequences/fixed-sequences";
 import { holderOperations, operations } from "../../support/sequences/operations";
-import { assertSafe, longSeeds } from "../../support/sequences/seeds";
+import { assertSafe, longSeeds, unforeseenStops } from "../../support/sequences/seeds";
 import { parseSequence } from "../../support/sequences/sequence";
-import { failureText } from "../../support/sequences/shrink";
+import { failureText, worstFinding } from "../../support/sequences/shrink";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 const seeds = longSeeds.integration;
@@ -33,7 +33,7 @@ describe("generated sequences over two stacks and two stores", function () {
 
   for (const seed of seeds) {
     it(`keep data and keys safe with seed ${seed} [DATA-003] [DATA-011] [DATA-012] [DATA-013] [DATA-014] [DATA-015]`, async () => {
-      const outcome = await harness.run(generateSequence(seed), executor);
+      const outcome = await harness.run(generateSequence(seed), executor, unforeseenStops);
       outcomes.push(outcome);
       assertSafe(outcome, seed, "long");
     });
@@ -42,19 +42,22 @@ describe("generated sequences over two stacks and two stores", function () {
   for (const [name, text] of Object.entries(fixedSequences)) {
     it(`keep data and keys safe after ${name}`, async () => {
       const sequence = parseSequence(text);
-      const outcome = await harness.run(sequence, executor);
+      const outcome = await harness.run(sequence, executor, unforeseenStops);
       outcomes.push(outcome);
-      assert.equal(outcome.failure, undefined, failureText(outcome, "simulated"));
+      assert.equal(worstFinding(outcome), undefined, failureText(outcome, "simulated"));
       assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);
     });
   }
 
   for (const [name, text] of Object.entries(recoverySequences)) {
     it(`end as they do on the fake stores after ${name}`, async () => {
-      const outcome = await harness.run(parseSequence(text), executor);
+      const outcome = await harness.run(parseSequence(text), executor, unforeseenStops);
       outcomes.push(outcome);
-      assert.equal(outcome.failure, undefined, failureText(outcome, "simulated"));
-      assert.deepEqual(endings(await fakes.run(parseSequence(text), inMemory)), endings(outcome));
+      assert.equal(worstFinding(outcome), undefined, failureText(outcome, "simulated"));
+      assert.deepEqual(
+        endings(await fakes.run(parseSequence(text), inMemory, unforeseenStops)),
+        endings(outcome),
+      );
     });
   }
 

@@ -296,3 +296,19 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging change-bucket slot=b bucket=photos; staging up-failing-step at=1 of=access then=revert
     staging change-bucket slot=a bucket=photos; staging up-once`,
 };
+
+/**
+ * The sequences above in which a revert, a retry or an import ends in a safe stop, with its error codes. A search
+ * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
+ */
+export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "a failed rename of a claim with an alias, its rejected revert, and the advised alias": ["ForeignObject"],
+  "a claim's new parent in a rejected update, and its revert": ["ForeignObject"],
+  "a failed second rename of an AppBucket and of a Bucket, and its revert": ["DataProtected"],
+  "a failed second rename of an AppBucket with a bucketName, and its revert": ["DataProtected"],
+  "a failed second rename of an AppBucketAccess, and its revert": ["DataProtected"],
+  "the failed removal of a renamed AppBucket, and its revert": ["NameRequired"],
+  "an alias that is added only after the failed move to a parent": ["DataProtected"],
+  "the revert of a removal whose revoke lost its response under a stuck rollout": ["OldKeyHeld"],
+  "the removal of a bucket whose imported state still has emptyOnDelete": ["DriverCallFailed"],
+};

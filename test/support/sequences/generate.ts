@@ -270,3 +270,8 @@ export function generateShortSequence(seed: number): Sequence {
   if (variant.includes("moves")) return sample(seed, fc.constant(["minio", "minio"]), variant, moveSteps);
   return sample(seed, fakePairs, variant, shortStepsOf);
 }
+
+/** Like {@link generateSequence}, for the stores that have a fake. */
+export function generateLongSequence(seed: number): Sequence {
+  return sample(seed, fakePairs, [], stepsOf);
+}

@@ -1,5 +1,6 @@
 import { errorText } from "../../../provider/util/error-text";
 import type { Executor } from "./executors/executor";
+import { isFailure, runText, type Finding } from "./findings";
 import { KeyHistory } from "./holders/key-history";
 import { Timeline } from "./holders/timeline";
 import { FakeApiServer } from "./memory/fake-api-server";
@@ -8,6 +9,9 @@ import { wireInMemory } from "./memory/wiring";
 import { holderOperations, operations } from "./operations";
 import type { Sequence, Step } from "./sequence";
 import { Session } from "./session";
+import { advice } from "./stops/advice";
+import { judgeStop } from "./stops/follower";
+import type { Stop } from "./stops/stop";
 import { TestCluster } from "./stores/test-cluster";
 import { TestStore, type Backend } from "./stores/test-store";
 import { Violation, InvariantChecker } from "./invariant-checker";
@@ -16,9 +20,33 @@ export interface Outcome {
   /** The steps that were performed, up to the one that failed. */
   readonly sequence: Sequence;
   readonly runs: InvariantChecker["runs"];
-  /** The violated invariant, or "error" if the test itself could not continue. */
-  readonly failure?: { readonly invariant: string; readonly message: string };
+  /** The stops of the sequence's own commands, without their repeats. */
+  readonly stops: readonly Stop[];
+  /** The harm or the dead end that the sequence has met. */
+  readonly failure?: Finding | undefined;
+  /** Its safe stops and wrong messages. */
+  readonly notes: readonly Finding[];
 }
+
+export interface RunOptions {
+  /** After this time, in epoch milliseconds, only the destroys remain. */
+  readonly deadline?: number;
+  /** Selects the stops whose advice is followed. Each costs a replay of the steps before it. @default all */
+  readonly follows?: (stop: Stop) => boolean;
+}
+
+/** Ends a step at a stop, before the sequence reacts to it. */
+class Interruption extends Error {
+  constructor(readonly stop: Stop) {
+    super(stop.code);
+  }
+}
+
+const closingSteps = (["staging", "production"] as const).map((stack): Step => ({
+  stack,
+  operation: "destroy",
+  args: {},
+}));
 
 /** How each command ended, with the code of its error. */
 export function endings({ runs }: Outcome): string[] {
@@ -47,11 +75,33 @@ export class SequenceHarness {
   }
 
   /**
-   * Runs a sequence on empty stores, then destroys both stacks.
-   *
-   * @param deadline After this time, in epoch milliseconds, only the destroys remain.
+   * Runs a sequence on empty stores, then destroys both stacks. The sequence reacts to a stop as its steps say, mostly
+   * with a revert. So each stop is then reached once more in a replay, in which the user follows its advice instead.
    */
-  async run({ backends, steps }: Sequence, executor: Executor, deadline = Infinity): Promise<Outcome> {
+  async run(sequence: Sequence, executor: Executor, options: RunOptions = {}): Promise<Outcome> {
+    const { outcome, unproven } = await this.#play(sequence, executor, options);
+    const notes = [...outcome.notes];
+    for (const { stop, steps, index } of outcome.failure ? [] : unproven) {
+      const replay = await this.#play({ ...sequence, steps }, executor, options, index);
+      const { failure, notes: found } = replay.outcome;
+      if (failure !== undefined) return { ...outcome, sequence: { ...sequence, steps }, failure, notes };
+      const proof = found.filter((finding) => finding.stop === stop.code);
+      if (proof.length === 0) {
+        const title = "a replay reaches the same stop";
+        return { ...outcome, failure: { class: "harm", title, message: runText(stop.run) }, notes };
+      }
+      notes.push(...found.filter((finding) => finding.stop !== undefined));
+    }
+    return { ...outcome, notes };
+  }
+
+  /** @param branchesAt For a replay: the index of the stop whose advice is followed. The replay ends there. */
+  async #play(
+    { backends, steps }: Sequence,
+    executor: Executor,
+    { deadline = Infinity, follows = () => true }: RunOptions,
+    branchesAt?: number,
+  ): Promise<{ outcome: Outcome; unproven: { stop: Stop; steps: Step[]; index: number }[] }> {
     const [first, second] = await Promise.all([
       this.#store("first", backends[0]),
       this.#store("second", backends[1]),
@@ -71,31 +121,47 @@ export class SequenceHarness {
     const fakes = [first, second].filter((store) => store instanceof MemoryStore);
     const timeline = hasPods ? new Timeline(this.#fakeCluster, fakes) : undefined;
     const checker = new InvariantChecker({ first, second }, cluster, timeline && new KeyHistory(timeline));
-    const sessions = {
-      staging: new Session("staging", staging, checker),
-      production: new Session("production", production, checker),
-    };
     const performed: Step[] = [];
-    const outcome = { sequence: { backends, steps: performed }, runs: checker.runs };
-    const ending = (["staging", "production"] as const).map((stack): Step => ({
-      stack,
-      operation: "destroy",
-      args: {},
-    }));
+    const stops: Stop[] = [];
+    const unproven: { stop: Stop; steps: Step[]; index: number }[] = [];
+    const onStop = (stop: Stop) => {
+      if (isRepeat(stop, stops.at(-1), checker.runs)) return;
+      const index = stops.push(stop) - 1;
+      // Nothing comes after a closing destroy, so its advice can be followed at once.
+      const isClosing = closingSteps.some((step) => step === performed.at(-1));
+      if (index === branchesAt || (isClosing && follows(stop))) throw new Interruption(stop);
+      if (follows(stop)) unproven.push({ stop, steps: [...performed], index });
+    };
+    const sessions = {
+      staging: new Session("staging", staging, checker, onStop),
+      production: new Session("production", production, checker, onStop),
+    };
+    const findings: Finding[] = [];
+    const result = () => ({
+      unproven,
+      outcome: {
+        sequence: { backends, steps: performed },
+        runs: checker.runs,
+        stops,
+        failure: findings.find(isFailure),
+        notes: [...findings.filter((each) => !isFailure(each)), ...checker.wrongMessages.map(wrongMessage)],
+      },
+    });
     const disconnect = isReal ? undefined : wireInMemory([first, second], this.#fakeCluster, timeline);
     try {
-      for (const step of [...steps, ...ending]) {
-        if (Date.now() > deadline && !ending.includes(step)) continue;
+      for (const step of branchesAt === undefined ? [...steps, ...closingSteps] : steps) {
+        if (Date.now() > deadline && branchesAt === undefined && !closingSteps.includes(step)) continue;
         performed.push(step);
-        if (!(await operations[step.operation].perform(sessions[step.stack], step.args))) performed.pop();
+        const session = sessions[step.stack];
+        try {
+          if (!(await operations[step.operation].perform(session, step.args))) performed.pop();
+        } catch (error) {
+          if (error instanceof Interruption) findings.push(...(await judgeStop(session, error.stop, advice)));
+          else findings.push(harm(error));
+        }
+        if (findings.some(isFailure)) break;
       }
-      return outcome;
-    } catch (error) {
-      const failure =
-        error instanceof Violation
-          ? { invariant: error.invariant, message: error.message }
-          : { invariant: "error", message: (error as Error).stack ?? errorText(error) };
-      return { ...outcome, failure };
+      return result();
     } finally {
       disconnect?.();
       timeline?.stop();
@@ -124,4 +190,21 @@ export class SequenceHarness {
     this.#stores.set(key, store);
     return store;
   }
+}
+
+/** A retry that has failed like the run just before it. */
+function isRepeat({ run, error }: Stop, previous: Stop | undefined, runs: Outcome["runs"]): boolean {
+  const isRetry = run.retries !== undefined && previous?.run.result === runs.at(-2)?.result;
+  return isRetry && previous?.error === error;
+}
+
+/** Whatever else ends a sequence counts as harm, also an error of the test itself. */
+function harm(error: unknown): Finding {
+  return error instanceof Violation
+    ? { class: "harm", title: error.invariant, message: error.message }
+    : { class: "harm", title: "error", message: (error as Error).stack ?? errorText(error) };
+}
+
+function wrongMessage({ invariant, message }: Violation): Finding {
+  return { class: "wording", title: invariant, message };
 }

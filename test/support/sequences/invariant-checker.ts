@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { stringAt } from "../../../provider/kubernetes/fields";
 import type { Result, StateResource } from "./executors/executor";
+import { runText } from "./findings";
 import type { KeyHistory } from "./holders/key-history";
 import { workloadName } from "./model/declarations";
 import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
-import { keyInvariants } from "./model/held-keys";
+import { keyInvariants, keyMessages } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
 import { invariants } from "./model/invariants";
 import { isLeftToUser, lineageInvariants } from "./model/lineage";
@@ -30,20 +31,16 @@ import {
   type StackName,
 } from "./model/world";
 import { observeRights, observeStores, seedBuckets, type Stores } from "./observer";
+import { stopOf, type Stop } from "./stops/stop";
 import type { Cluster, Secrets } from "./stores/test-cluster";
 
 export class Violation extends Error {
   constructor(
     readonly invariant: string,
     details: readonly string[],
-    { stack, command, result }: Run,
+    run: Run,
   ) {
-    const lines = [
-      `Violated: ${invariant}.`,
-      ...details,
-      `${stack.name}'s ${command.command} ${result.status}:`,
-    ];
-    super([...lines, result.output.trim()].join("\n"));
+    super([`Violated: ${invariant}.`, ...details, runText(run)].join("\n"));
   }
 }
 
@@ -58,6 +55,8 @@ export class InvariantChecker {
   readonly creators = new Map<Address, StackName>();
   /** Every run so far. */
   readonly runs: Pick<Run, "command" | "result" | "keys">[] = [];
+  /** The runs whose result was right, and whose output was not. */
+  readonly wrongMessages: Violation[] = [];
   observation: Observation = {
     buckets: new Map(),
     accounts: new Set(),
@@ -81,7 +80,7 @@ export class InvariantChecker {
     result: Result,
     stateAfter: readonly StateResource[],
     history: Pick<Run, "retries" | "reverts">,
-  ): Promise<Run> {
+  ): Promise<{ run: Run; stop: Stop | undefined }> {
     const keys = this.keyHistory?.endRun({ stack, command, result, stateAfter });
     this.runs.push({ command, result, keys });
     const secrets = await this.#secrets();
@@ -124,6 +123,18 @@ export class InvariantChecker {
       const details = [...violations(run)];
       if (details.length > 0) throw new Violation(invariant, details, run);
     }
+    for (const [rule, violations] of Object.entries(keyMessages)) {
+      const details = [...violations(run)];
+      if (details.length > 0) this.wrongMessages.push(new Violation(rule, details, run));
+    }
+    const stop = stopOf(run);
+    this.#learn(run);
+    return { run, stop };
+  }
+
+  /** Updates what the model knows, after a run that has violated nothing. */
+  #learn(run: Run): void {
+    const { stack, command, result, after, keyLocations } = run;
     this.#recordChanges(stack.name, run);
     recordHazards(run);
     for (const key of this.#keys.values()) {
@@ -153,7 +164,6 @@ export class InvariantChecker {
         if (creator === stack.name) this.creators.delete(address);
       stack.accepted.clear();
     }
-    return run;
   }
 
   async recordAdministration(): Promise<void> {
@@ -199,9 +209,11 @@ export class InvariantChecker {
   }
 
   /** The user confirms that the program's store replaces the former one. That covers no other stack's bucket. */
-  acceptStore({ program, state, accepted }: StackModel): void {
+  acceptStore({ program, inForce, state, accepted }: StackModel): void {
+    // The update also looks for the buckets that it removes in that store.
+    const programs = [program, ...inForce.map((earlier) => ({ ...earlier, store: program.store }))];
     for (const address of this.observation.buckets.keys()) {
-      if (!this.creators.has(address) && declarationsFor(address, [program], state).length > 0)
+      if (!this.creators.has(address) && declarationsFor(address, programs, state).length > 0)
         accepted.add(address);
     }
   }

@@ -8,6 +8,7 @@ import {
   bucketIn,
   limits,
   logicalName,
+  removeBucket,
   type AccessSpec,
   type BucketSpec,
   type Limit,
@@ -388,12 +389,7 @@ export const operations = {
     { ...everyTheme(1), ownership: 4, recovery: 2, holders: 1 },
     {},
     (bucket, _args, program) => {
-      program.buckets = program.buckets.filter((other) => other !== bucket && other.shares !== bucket.slot);
-      for (const other of program.buckets) {
-        if (other.replaceWith === bucket.slot) other.replaceWith = undefined;
-        for (const access of accessesOf(other))
-          if (access.alsoReads === bucket.slot) access.alsoReads = undefined;
-      }
+      removeBucket(program, bucket);
     },
   ),
   rename: bucketEdit(

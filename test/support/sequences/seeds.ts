@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { seedsPerVariant } from "./generate";
-import type { Outcome } from "./harness";
-import { failureText } from "./shrink";
+import type { Outcome, RunOptions } from "./harness";
+import { failureText, worstFinding } from "./shrink";
 
 const range = (length: number, first = 0) => Array.from({ length }, (_, index) => first + index);
 
@@ -13,6 +13,9 @@ export const longSeeds = {
   integration: oneOfEachTheme,
   full: range(18).filter((seed) => !oneOfEachTheme.includes(seed)),
 };
+
+/** The seeds of `generateLongSequence`. */
+export const longSeedsInMemory = range(6);
 
 /** Keys, roles, claims, Pods, adopted Secrets, moves, adopted Secrets with Pods, and accounts that differ from the state. */
 const byVariant = [seedsPerVariant, 12, 12, 24, 10, 12, 10, 12].map((length, variant) =>
@@ -26,13 +29,21 @@ export const shortSeeds = {
   integration: byVariant.flatMap((seeds) => seeds.slice(sampleSize)),
 };
 
-/** Fails with the commands that repeat and shrink the sequence of a seed. */
-export function assertSafe(outcome: Outcome, seed: number, kind: "long" | "short"): void {
-  if (outcome.failure === undefined) return;
-  const [engine, part, limit] =
-    kind === "long"
-      ? (["simulated", "sequences", "--minutes 0"] as const)
-      : (["memory", "search", "--searches 1"] as const);
-  const shrink = `npm run soak -- --part ${part} --engine simulated --seed ${seed} ${limit}`;
-  assert.fail(`${failureText(outcome, engine)}\nshrink: ${shrink}`);
+/**
+ * Follows only the advice of stops that the model does not foresee. The tests on real stores use it, because a replay
+ * takes seconds there, and the same advice is followed in memory.
+ */
+export const unforeseenStops: RunOptions = { follows: ({ isForeseen }) => !isForeseen };
+
+const shrinkOptions = {
+  short: "--part search --in-memory --searches 1",
+  "long, in memory": "--part search --in-memory --long-searches 1",
+  long: "--part sequences --engine simulated --minutes 0",
+};
+
+/** Fails for any finding but a safe stop, with the commands that repeat and shrink the sequence of a seed. */
+export function assertSafe(outcome: Outcome, seed: number, kind: keyof typeof shrinkOptions): void {
+  if (worstFinding(outcome) === undefined) return;
+  const text = failureText(outcome, kind === "long" ? "simulated" : "memory");
+  assert.fail(`${text}\nshrink: npm run soak -- ${shrinkOptions[kind]} --seed ${seed}`);
 }

@@ -33,6 +33,7 @@ import {
   type StackModel,
   type StackName,
 } from "./model/world";
+import type { Stop } from "./stops/stop";
 import type { DeleteStage } from "./stores/garage-proxy";
 import type { MinioAccounts } from "./stores/minio-accounts";
 import { recordedOwner, type Documents, type TestStore } from "./stores/test-store";
@@ -56,12 +57,16 @@ export class Session {
   #isStateOld = false;
   /** The states after the complete updates of this deployment, oldest first. */
   #backups: Backup[] = [];
+  /** The state that the last import has overwritten. */
+  #beforeImport: Backup | undefined;
   #stopsDeletesAfter: DeleteStage | undefined;
 
   constructor(
     name: StackName,
     private readonly executor: StackExecutor,
-    private readonly checker: InvariantChecker,
+    readonly checker: InvariantChecker,
+    /** Sees each stop of the sequence's own commands. It can throw to end the step. */
+    private readonly onStop: (stop: Stop) => void,
   ) {
     const program: Program = { store: "first", usesShell: false, buckets: [], renames: 0 };
     const memory = {
@@ -182,15 +187,33 @@ export class Session {
     const backup = this.#backups.slice(0, -1).at(-age);
     const programs = [this.program, ...this.model.inForce, ...(backup?.inForce ?? [])];
     if (backup === undefined || programs.some(({ store }) => store !== this.program.store)) return false;
-    await backup.restore();
-    Object.assign(this.model, { state: backup.state, inForce: backup.inForce, hasImported: true });
-    this.checker.recordImport(this.model);
-    this.#isStateOld = true;
-    this.#hasNews = true;
+    this.#beforeImport = {
+      state: this.model.state,
+      inForce: this.model.inForce,
+      restore: this.executor.backUp(),
+    };
+    await this.#import(backup);
     const command = destroys
       ? ({ command: "destroy" } as const)
       : ({ command: "up", refresh: true } as const);
     return this.run({ ...command, skipPreview: true }, then);
+  }
+
+  /** Takes back the last import. @returns False if an update has completed since. */
+  async importNewerState(): Promise<boolean> {
+    const newer = this.#beforeImport;
+    if (newer === undefined || !this.#isStateOld) return false;
+    this.#beforeImport = undefined;
+    await this.#import(newer);
+    return true;
+  }
+
+  async #import({ restore, state, inForce }: Backup): Promise<void> {
+    await restore();
+    Object.assign(this.model, { state, inForce, hasImported: true });
+    this.checker.recordImport(this.model);
+    this.#isStateOld = true;
+    this.#hasNews = true;
   }
 
   /** Returns to the program of the last complete update but one, with the aliases and the store that this needs. */
@@ -451,6 +474,17 @@ export class Session {
     history: Pick<Run, "retries" | "reverts"> = {},
     variables: Record<string, string> = {},
   ): Promise<Run> {
+    const { run, stop } = await this.attempt(command, history, variables);
+    if (stop !== undefined) this.onStop(stop);
+    return run;
+  }
+
+  /** Runs a command once, checks it, and does nothing about a failure. */
+  async attempt(
+    command: Command,
+    history: Pick<Run, "retries" | "reverts">,
+    variables: Record<string, string>,
+  ): Promise<{ run: Run; stop: Stop | undefined }> {
     const { model, checker } = this;
     checker.keyHistory?.beginRun(command);
     // A run that is killed before its retry must leave the rest of the bucket, which the invariants cannot describe.
@@ -461,7 +495,7 @@ export class Session {
       for (const garage of garages) garage.stopsDeletesAfter = undefined;
     });
     const stateAfter = (await this.executor.state()).map(withParentInName);
-    const run = await checker.check(model, command, result, stateAfter, history);
+    const { run, stop } = await checker.check(model, command, result, stateAfter, history);
     const hadEffect =
       !isDeepStrictEqual(comparable(model.state), comparable(stateAfter)) ||
       !isDeepStrictEqual(run.before, run.after);
@@ -478,7 +512,7 @@ export class Session {
       const [applied = empty, ...partial] = model.inForce;
       model.inForce = [applied, ...partial, command.command === "up" ? model.program : applied];
     }
-    return run;
+    return { run, stop };
   }
 
   #invocation(given: Command, variables: Record<string, string>): Invocation {
@@ -507,6 +541,7 @@ export class Session {
           SEQUENCES_UNREACHABLE:
             given.unreachable === "cluster" ? "cluster" : stores[given.unreachable].server.endpoint,
         }),
+        ...(given.ignoresPods && { PULUMI_COSI_POD_WAIT_SECONDS: "0" }),
         ...variables,
       },
       targets:

@@ -1,16 +1,18 @@
-import type { Outcome } from "./harness";
+import type { Finding } from "./findings";
+import type { Outcome, RunOptions } from "./harness";
 import { operations } from "./operations";
 import { sequenceText, type Sequence, type Step } from "./sequence";
 
 /**
- * Removes steps and optional arguments for as long as the same invariant fails. fast-check's own shrinking takes
+ * Removes steps and optional arguments for as long as the sequence has the same finding. fast-check's own shrinking takes
  * thousands of runs, most of them on steps that were skipped; a run here takes seconds.
  *
  * @param run Returns `undefined` once the time is up.
  */
 export async function shrink(
   failed: Outcome,
-  run: (sequence: Sequence) => Promise<Outcome | undefined>,
+  finding: Finding,
+  run: (sequence: Sequence, options: RunOptions) => Promise<Outcome | undefined>,
 ): Promise<Outcome> {
   let best = failed;
   const tried = new Set<string>();
@@ -18,8 +20,8 @@ export async function shrink(
     const sequence = { ...best.sequence, steps };
     if (tried.has(sequenceText(sequence))) return false;
     tried.add(sequenceText(sequence));
-    const outcome = await run(sequence);
-    if (outcome === undefined || outcome.failure?.invariant !== failed.failure?.invariant) return false;
+    const outcome = await run(sequence, optionsFor(finding));
+    if (outcome === undefined || sameFinding(outcome, finding) === undefined) return false;
     // The closing destroys can make up for the removed steps.
     if (sequenceText(outcome.sequence).length >= sequenceText(best.sequence).length) return false;
     best = outcome;
@@ -43,12 +45,31 @@ export async function shrink(
   return best;
 }
 
-/** The steps of a failed sequence, the violation, and the command that repeats it. */
-export function failureText({ sequence, failure }: Outcome, engine: "cli" | "simulated" | "memory"): string {
+/** Follows only the stops that can lead to the finding. */
+export function optionsFor({ stop }: Finding): RunOptions {
+  return { follows: ({ code }) => code === stop };
+}
+
+export function sameFinding({ failure, notes }: Outcome, { title }: Finding): Finding | undefined {
+  return [failure, ...notes].find((each) => each?.title === title);
+}
+
+/** The failure of a sequence, or else its first wrong message. */
+export function worstFinding({ failure, notes }: Pick<Outcome, "failure" | "notes">): Finding | undefined {
+  return failure ?? notes.find((note) => note.class === "wording");
+}
+
+/** The steps of a sequence, its finding, and the command that repeats it. */
+export function failureText(
+  outcome: Pick<Outcome, "sequence" | "failure" | "notes">,
+  engine: "cli" | "simulated" | "memory",
+): string {
+  const { sequence } = outcome;
+  const finding = worstFinding(outcome);
   const option = engine === "memory" ? "--in-memory" : `--engine ${engine}`;
   return [
     sequenceText(sequence, "\n"),
-    failure?.message,
+    finding && `${finding.class}: ${finding.title}\n${finding.message}`,
     `again: npm run soak -- ${option} --sequence "${sequenceText(sequence)}"`,
   ].join("\n\n");
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { soakArguments } from "../../../tools/soak/arguments";
+import { classCounts } from "../../../tools/soak/classes";
 import { fixedTestText } from "../../../tools/soak/fixed-test";
 import { allPoints, pickPoints } from "../../../tools/soak/random-points";
 import { reportText } from "../../../tools/soak/report";
@@ -41,9 +42,20 @@ describe("the soak command line", () => {
     );
   });
 
-  it("searches 2000 short sequences, and runs only a given sequence in memory", () => {
-    assert.equal(soakArguments([], parts, models).searches, 2000);
+  it("searches 2000 short and 200 long sequences, or only the kind that is given", () => {
+    const sizes = (...args: string[]) => {
+      const { searches, longSearches } = soakArguments(args, parts, models);
+      return [searches, longSearches];
+    };
+    assert.deepEqual(sizes(), [2000, 200]);
+    assert.deepEqual(sizes("--searches", "1"), [1, 0]);
+    assert.deepEqual(sizes("--long-searches", "1"), [0, 1]);
+    assert.deepEqual(sizes("--searches", "4000", "--long-searches", "300"), [4000, 300]);
+  });
+
+  it("runs only a given sequence or the search in memory", () => {
     assert.ok(soakArguments(["--in-memory", "--sequence", "minio minio"], parts, models).inMemory);
+    assert.ok(soakArguments(["--in-memory", "--part", "search"], ["search"], models).inMemory);
     assert.throws(() => soakArguments(["--in-memory"], parts, models), /--in-memory needs --sequence/);
   });
 
@@ -97,6 +109,20 @@ describe("the soak report", () => {
     assert.ok(readFileSync(file, "utf8").includes(`export const ${table}:`), text);
     const entries = JSON.parse(`{${entry}}`) as Record<string, string>;
     assert.deepEqual(Object.values(entries).map(parseSequence), [sequence]);
+  });
+
+  it("counts each class of findings, also an empty one", () => {
+    const stop = (title: string) => ({ class: "safe stop", title }) as const;
+    const findings = [
+      stop("WrongStore"),
+      stop("OldKeyHeld"),
+      stop("OldKeyHeld"),
+      { class: "harm", title: "lost" } as const,
+    ];
+    assert.equal(
+      classCounts(findings),
+      "harm: 1\n  1 lost\ndead end: 0\nsafe stop: 3\n  2 OldKeyHeld\n  1 WrongStore\nwording: 0",
+    );
   });
 
   it("lists the seed, the cases run and how to reproduce each failure", () => {

@@ -54,6 +54,11 @@ export class FakeApiServer implements Cluster {
     return Promise.resolve();
   }
 
+  request(method: "PATCH" | "DELETE", path: string, patch?: object): Promise<void> {
+    this.answer({ method, path, body: patch ?? {} });
+    return Promise.resolve();
+  }
+
   clear(): Promise<void> {
     this.#objects.clear();
     this.failsPodLists = false;

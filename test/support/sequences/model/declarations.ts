@@ -58,6 +58,7 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
             namespace,
             serviceAccountName: serviceAccount,
             restartWorkloads: access.restartWorkloads,
+            secretName: access.secretName,
             ...(access.adoptedSecret && { secretName: access.adoptedSecret, adoptSecret: true }),
           }
         : { parameters, ...role }),
@@ -149,6 +150,7 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
       ? [driver("other-driver", program.usesShell ? { s3 } : { command, environment: store.variables })]
       : []),
     ...(program.buckets.some(isWrapped) ? [{ type: "Parent", name: "parent", args: {} }] : []),
+    ...(hasClaims(program) && program.stackId !== undefined ? [installation(program.stackId)] : []),
     ...(hasClaims(program)
       ? [
           {
@@ -169,11 +171,16 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
   ];
 }
 
+function installation(stackId: string): Declaration {
+  const source = `require("pulumi-cosi").objectstorage.install({ stackId: "${stackId}" });`;
+  return { type: "Script", name: "installation", args: { source } };
+}
+
 function databaseDeclarations(access: AccessSpec, namespace: string): Declaration[] {
   const args = {
     namespace,
     driver: { $resource: "databases" },
-    secretName: "database",
+    secretName: access.secretName ?? "database",
     restartWorkloads: access.restartWorkloads,
     rotation: rotationOf(access),
   };
@@ -187,6 +194,7 @@ function readerDeclarations(access: AccessSpec): Declaration[] {
   const args = {
     database: { $resource: "database" },
     accessMode: access.mode,
+    secretName: access.secretName,
     restartWorkloads: access.restartWorkloads,
     rotation: rotationOf(access),
   };

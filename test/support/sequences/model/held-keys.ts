@@ -1,11 +1,10 @@
 // The rules of docs/rotate-keys.md, restated from what a user can observe. They share no code with the decision.
-import { isDeepStrictEqual } from "node:util";
 import type { Holder } from "../holders/fake-application";
 import type { KeyEvents, OldKey } from "../holders/key-history";
 import { accountOf, type Ending } from "../holders/timeline";
 import { isForeign } from "./adopted-secrets";
 import { namesWithGap } from "./gaps";
-import { accessAt, bucketIn, driverOf, placesOf, type Program, type RotationSpec } from "./program";
+import { accessAt, bucketIn, type RotationSpec } from "./program";
 import {
   isConclusive,
   isFullUpdate,
@@ -26,12 +25,8 @@ const catchUpSeconds = 120;
 /** What must hold in the sequences that have Pods. Each yields its violations. */
 export const keyInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
   *"no held key ends unless the table says so"(run) {
-    if (run.keys === undefined) return;
-    for (const key of run.keys.ended) {
-      const objection = objectionToEnding(run, run.keys, key);
-      if (objection !== undefined)
-        yield `the key of ${accountOf(key.login)} was ${key.isReissued ? "reissued" : "revoked"} ${objection}`;
-    }
+    for (const { text, objection } of objectionsToEndings(run))
+      if (typeof objection === "string") yield `${text} ${objection}`;
   },
 
   *"no valid key is missing from the state"(run) {
@@ -43,24 +38,9 @@ export const keyInvariants: Readonly<Record<string, (run: Run) => Iterable<strin
     }
   },
 
-  *"an update keeps an old key only if the table says so, and names its holders"(run) {
-    if (run.keys === undefined || !isFullUpdate(run)) return;
-    for (const key of run.keys.kept) {
-      const objection = objectionToKeeping(run, run.keys, key);
-      if (objection !== undefined) yield `the key of ${accountOf(key.login)} was kept ${objection}`;
-    }
-  },
-
-  *"a key that a run calls valid is valid, and has one warning"({ keys, command, result, stack }) {
-    if (keys === undefined) return;
-    const warnings = [...result.output.matchAll(/\[OldKeyValid\] The old account (\S+) stays valid(.*)/g)];
-    for (const [, account = "", detail = ""] of warnings) {
-      if (warnings.filter(([, other]) => other === account).length > (command.skipPreview ? 1 : 2))
-        yield `${account} has several warnings`;
-      // An older state lists keys that were revoked since.
-      if (keys.validBefore.includes(account) || stack.hasImported) continue;
-      if (!detail.includes("unless an earlier update has revoked it")) yield `${account} is revoked`;
-    }
+  *"an update keeps an old key only if the table says so"(run) {
+    for (const { text, objection } of objectionsToKeptKeys(run))
+      if (typeof objection === "string") yield `${text} ${objection}`;
   },
 
   *"nothing is left behind in a store that responds"({ command, result, after }) {
@@ -81,8 +61,54 @@ export const keyInvariants: Readonly<Record<string, (run: Run) => Iterable<strin
   },
 };
 
-function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & Ending): string | undefined {
-  const { at, holders } = key;
+/** What the output must say. A violation is a fault of wording, because {@link keyInvariants} have accepted the result. */
+export const keyMessages: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
+  *"a key that a run calls valid is valid, and has one warning"({ keys, command, result, stack }) {
+    if (keys === undefined) return;
+    const warnings = [...result.output.matchAll(/\[OldKeyValid\] The old account (\S+) stays valid(.*)/g)];
+    for (const [, account = "", detail = ""] of warnings) {
+      if (warnings.filter(([, other]) => other === account).length > (command.skipPreview ? 1 : 2))
+        yield `${account} has several warnings`;
+      // An older state lists keys that were revoked since.
+      if (keys.validBefore.includes(account) || stack.hasImported) continue;
+      if (!detail.includes("unless an earlier update has revoked it")) yield `${account} is revoked`;
+    }
+  },
+
+  *"a run names the workloads that it cuts off, and those for which it keeps a key"(run) {
+    for (const { text, objection } of [...objectionsToEndings(run), ...objectionsToKeptKeys(run)])
+      if (objection instanceof Silence) yield `${text} without naming ${names(objection.holders)}`;
+  },
+};
+
+/** The key was treated as the table says, but no warning names these holders. */
+class Silence {
+  constructor(readonly holders: readonly Holder[]) {}
+}
+
+type Objection = string | Silence | undefined;
+
+function objectionsToEndings(run: Run): { text: string; objection: Objection }[] {
+  const { keys } = run;
+  if (keys === undefined) return [];
+  return keys.ended.map((key) => ({
+    text: `the key of ${accountOf(key.login)} was ${key.isReissued ? "reissued" : "revoked"}`,
+    objection: objectionToEnding(run, keys, key),
+  }));
+}
+
+function objectionsToKeptKeys(run: Run): { text: string; objection: Objection }[] {
+  const { keys } = run;
+  if (keys === undefined || !isFullUpdate(run)) return [];
+  return keys.kept.map((key) => ({
+    text: `the key of ${accountOf(key.login)} was kept`,
+    objection: objectionToKeeping(run, keys, key),
+  }));
+}
+
+function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & Ending): Objection {
+  const { at } = key;
+  const holders = run.command.ignoresPods ? [] : key.holders;
   const { overlapHours, whenInUse, waitSeconds = defaultWaitSeconds } = rotationOf(run, key);
   if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
   // After an import, a claim revokes the account whose key the state lacks, and then grants it again.
@@ -122,7 +148,7 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   return run.result.status === "killed" ? undefined : objectionToSilence(run, holders);
 }
 
-function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | undefined {
+function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection {
   const { overlapHours, whenInUse } = rotationOf(run, key);
   const holding = (holders: readonly Holder[]) => holders.filter(({ login }) => login === key.login);
   const staying = holding(events.holdersAfter).filter(({ isLeaving }) => !isLeaving);
@@ -162,30 +188,18 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): string | 
   return objectionToSilence(run, staying);
 }
 
-/** True if the table lets the run fail for Pods. Those that nothing moves get a waiting key, also in a retry. */
-export function mayFailForHolders({ keys, command, stack, result: { output } }: Run): boolean {
+/** True if the table lets the run fail for Pods. Those that nothing moves get a waiting key. */
+export function mayFailForHolders({ keys, command, result: { output } }: Run): boolean {
   if (keys === undefined || command.command !== "up") return false;
   const named = keys.holdersAfter.filter(({ application }) =>
     new RegExp(`error: .*${application}`).test(output),
   );
   if (output.includes("granting the same account again"))
-    return named.length > 0 && (stack.hasImported || command.replace !== undefined || hasLostEntry(stack));
-  // A stuck rollout also counts if its Pods have the team's key, or one that a failed update has revoked unnoticed.
-  const isUnseen = (account: string) =>
-    isForeign(account) ||
-    (stack.inForce.length > 1 && !keys.validBefore.includes(account) && output.includes(account));
-  if (named.some(({ login, isLeaving }) => isLeaving && isUnseen(accountOf(login)))) return true;
-  const isReverted = output.includes("[RevertedKeyInUse]") && (stack.inForce.length > 1 || stack.hasImported);
-  return named.some(({ login, isLeaving }) => keys.replaced.includes(login) && (isLeaving || isReverted));
-}
-
-/** After a failed rename or move, the program can request an account as new that the state has under another resource. */
-function hasLostEntry({ program, inForce }: Run["stack"]): boolean {
-  const identities = (each: Program) => [
-    placesOf(each).map(([, { name }]) => name),
-    each.buckets.map((bucket) => [bucket.name, bucket.bucket, driverOf(bucket)]),
-  ];
-  return inForce.slice(1).some((partial) => !isDeepStrictEqual(identities(partial), identities(program)));
+    return named.length > 0 && command.replace !== undefined;
+  // A stuck rollout also counts if its Pods have the team's key, because no Pod shows which key it has read.
+  return named.some(
+    ({ login, isLeaving }) => isLeaving && (keys.replaced.includes(login) || isForeign(login)),
+  );
 }
 
 function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {
@@ -205,11 +219,11 @@ function isRolledByUpdate(
   return kind === "annotated" || (isApp && restarts && kind !== "job");
 }
 
-function objectionToSilence({ result }: Run, holders: readonly Holder[]): string | undefined {
+function objectionToSilence({ result }: Run, holders: readonly Holder[]): Silence | undefined {
   const unnamed = holders.filter(
     ({ application }) => !new RegExp(`warning: .*${application}`).test(result.output),
   );
-  return unnamed.length === 0 ? undefined : `without naming ${names(unnamed)}`;
+  return unnamed.length === 0 ? undefined : new Silence(unnamed);
 }
 
 function names(holders: readonly Holder[]): string {

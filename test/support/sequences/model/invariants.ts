@@ -17,7 +17,6 @@ import {
   type Program,
 } from "./program";
 import { allNamesWithGap, announcedGaps } from "./gaps";
-import { hasReasonToFail } from "./rejections";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import {
   addressOf,
@@ -264,17 +263,14 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       }
     }
   },
-
-  *"an ordinary run succeeds, and any other fails with the matching error"(run) {
-    if (run.result.status !== "failed") return;
-    if (!hasReasonToFail(run)) yield "nothing in the program or the stores explains the error";
-  },
 };
 
 /** True if the stack created the bucket, and its programs say that it is deleted with its objects in this run. */
 function asksForDeletion(run: Run, address: Address): boolean {
   const { stack, command, creators } = run;
-  if (creators.get(address) !== stack.name || command.command === "refresh") return false;
+  const isOwn =
+    creators.get(address) === stack.name || (command.emptied === address && stack.accepted.has(address));
+  if (!isOwn || command.command === "refresh") return false;
   // An older state does not take back what the user has declared since.
   if (stack.retained.has(address) && !declaresDeletion(run, address)) return false;
   // A moved Driver does not change which bucket a resource stands for.
@@ -284,7 +280,8 @@ function asksForDeletion(run: Run, address: Address): boolean {
     store: partsOf(address)[0],
   }));
   return declarationsFor(address, programs, stack.state).some((earlier) => {
-    if (earlier.policy !== "Delete" || !earlier.settings.includes("empty")) return false;
+    const mayBeEmptied = earlier.settings.includes("empty") || command.emptied === address;
+    if (earlier.policy !== "Delete" || !mayBeEmptied) return false;
     const later = successorOf(run, earlier);
     if (later !== undefined) {
       // Pulumi gives a provider no chance to reject `--replace`.

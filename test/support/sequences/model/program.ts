@@ -58,6 +58,8 @@ export interface AccessSpec extends Named, Terms {
   serviceAccount?: string | undefined;
   /** The name of an existing Secret that an app component adopts. */
   adoptedSecret?: string | undefined;
+  /** The name that an error has advised for the Secret of an app component. */
+  secretName?: string | undefined;
   /** Moves the Secret of an `AppBucket` or `AppBucketAccess`. */
   usesOtherNamespace?: boolean;
   /** Another bucket that the key can read. */
@@ -105,6 +107,8 @@ export interface Program {
   database?: AccessSpec | undefined;
   /** An `AppDatabaseAccess` for it. */
   reader?: AccessSpec | undefined;
+  /** The argument of `install()` that an error has advised. */
+  stackId?: string | undefined;
   /** Makes new logical names unique. */
   renames: number;
 }
@@ -151,6 +155,15 @@ export function placesOf({ buckets, database, reader }: Program): [Place, Access
 
 export function withoutResources(program: Program): Program {
   return { ...program, buckets: [], database: undefined, reader: undefined };
+}
+
+/** Also removes the resources that share the bucket, and all references to it. */
+export function removeBucket(program: Program, { slot }: BucketSpec): void {
+  program.buckets = program.buckets.filter((other) => other.slot !== slot && other.shares !== slot);
+  for (const other of program.buckets) {
+    if (other.replaceWith === slot) other.replaceWith = undefined;
+    for (const access of accessesOf(other)) if (access.alsoReads === slot) access.alsoReads = undefined;
+  }
 }
 
 export function hasRoles({ buckets }: Program): boolean {

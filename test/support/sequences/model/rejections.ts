@@ -8,12 +8,9 @@ import {
   continues,
   declaredSettings,
   driverOf,
-  hasClaims,
   logicalName,
   owns,
-  withReverseAliases,
   type BucketSpec,
-  type Named,
   type Program,
 } from "./program";
 import { changesIdentity, isForced, successorOf } from "./replacements";
@@ -30,7 +27,37 @@ interface Reason {
   readonly applies: (run: Run) => boolean;
 }
 
-/** The situations in which a run may fail, and the errors that they explain. In any other, it must succeed. */
+/** The faults that a sequence injects, and the errors that they cause. The sequence itself then retries or reverts. */
+const faults: Readonly<Record<string, Reason>> = {
+  "a rollout fails": { error: /the rollout failed/, applies: ({ command }) => command.failsRollout === true },
+
+  "a step or a call fails": {
+    error: /the injected fault/,
+    applies: ({ command }) => (command.stepFault ?? command.outage) !== undefined,
+  },
+
+  "a store is down, and an update needs it or its loss is not confirmed": {
+    error: /\[DriverCallFailed\] .*UNAVAILABLE/s,
+    applies: ({ command: { command, unreachable, confirmsLoss } }) =>
+      unreachable !== undefined && (command === "up" || !confirmsLoss),
+  },
+
+  "the cluster is down, and its loss is not confirmed": {
+    error: /PULUMI_K8S_DELETE_UNREACHABLE=true/,
+    applies: ({ command }) => command.unreachable === "cluster" && !command.confirmsLoss,
+  },
+
+  "Pods cannot be listed": {
+    error: /\[(OldKeyHeld|RevertedKeyInUse|KubernetesUnavailable)\]/,
+    applies: ({ command }) => command.failsPodLists === true,
+  },
+};
+
+/**
+ * The situations that call for an error. Advice such as "remove the input" works even if the package should have
+ * accepted the input, so only this table shows that an ordinary edit is not rejected. It has no entry for the stops after
+ * a failed update or an import, which only need advice that works.
+ */
 const reasons: Readonly<Record<string, Reason>> = {
   "the shell has another store's variables": {
     error: /\[WrongStore\]/,
@@ -45,30 +72,6 @@ const reasons: Readonly<Record<string, Reason>> = {
       );
       return new Set(fields).size < fields.length;
     },
-  },
-
-  "a rollout fails": { error: /the rollout failed/, applies: ({ command }) => command.failsRollout === true },
-
-  "Pods cannot be listed": {
-    error: /\[(OldKeyHeld|RevertedKeyInUse|KubernetesUnavailable)\]/,
-    applies: ({ command }) => command.failsPodLists === true,
-  },
-
-  "a store is down, and an update needs it or its loss is not confirmed": {
-    error: /UNAVAILABLE/,
-    applies: ({ command: { command, unreachable, confirmsLoss } }) =>
-      unreachable !== undefined && (command === "up" || !confirmsLoss),
-  },
-
-  "a store is gone after a create or grant whose outcome is unknown": {
-    error: /\[(UnconfirmedCreate|GrantUnconfirmed)\] .*pulumi state delete/s,
-    applies: ({ command, stack }) =>
-      command.unreachable !== undefined && stack.state.some(({ isComplete }) => !isComplete),
-  },
-
-  "the cluster is down, and its loss is not confirmed": {
-    error: /PULUMI_K8S_DELETE_UNREACHABLE=true/,
-    applies: ({ command }) => command.unreachable === "cluster" && !command.confirmsLoss,
   },
 
   "a Driver requests the name of a bucket that another Driver created": {
@@ -98,25 +101,6 @@ const reasons: Readonly<Record<string, Reason>> = {
     applies: releasesHeldSecret,
   },
 
-  "a renamed resource is declared again, after the state has lost its Secret or its bucket": {
-    error: /\[NameRequired\] .*set (bucketName|secretName|name): "/,
-    applies: ({ stack: { program, state } }) =>
-      program.buckets.some((bucket) => {
-        const lacks = (type: string, { name, aliases }: Named) =>
-          aliases.length > 0 &&
-          !state.some(({ urn }) => [name, ...aliases].some((each) => urn.endsWith(`:${type}::${each}`)));
-        return (
-          lacks("Bucket", bucket) ||
-          (bucket.isApp && accessesOf(bucket).some((each) => lacks("Secret", each)))
-        );
-      }),
-  },
-
-  "a step or a call fails": {
-    error: /the injected fault/,
-    applies: ({ command }) => (command.stepFault ?? command.outage) !== undefined,
-  },
-
   "the store has moved": {
     error:
       /\[(WrongStore|OtherOwner|BucketMissing|BucketNotFound|BucketAlreadyExists|UnsupportedFeature|SettingRejected|DriverCallFailed)\]/,
@@ -133,14 +117,6 @@ const reasons: Readonly<Record<string, Reason>> = {
           earlier(run).some((each) => each.address === address)
         );
       }),
-  },
-
-  "a grant was never confirmed, and its bucket is missing": {
-    error: /\[GrantUnconfirmed\] .*no such bucket/,
-    applies: (run) =>
-      earlier(run).some(
-        ({ address }) => address && ![run.before, run.after].every(({ buckets }) => buckets.has(address)),
-      ),
   },
 
   "--target or --run-program skips an AppBucket that changes between a key and a role": {
@@ -195,45 +171,6 @@ const reasons: Readonly<Record<string, Reason>> = {
       }),
   },
 
-  "a rename is reverted without an alias": {
-    error: /\[(ForeignObject|DataProtected)\] .*To revert the rename/,
-    applies: ({ stack: { program, inForce } }) =>
-      !isDeepStrictEqual(withReverseAliases(program, inForce), program),
-  },
-
-  "an alias is added after a failed update has created the resource under its new name": {
-    error: /\[DataProtected\] .*it got its name without an alias/,
-    applies: (run) =>
-      wanted(run).some(({ bucket: { name, aliases } }) =>
-        earlier(run).some(({ bucket }) => bucket.name === name && bucket.aliases.length < aliases.length),
-      ),
-  },
-
-  "the imported state is older than the stack's first claim, so it lacks the id on the objects": {
-    error: /\[ForeignObject\] .*install\(\{ stackId/,
-    applies: ({
-      stack: {
-        hasImported,
-        inForce: [imported],
-      },
-    }) => hasImported && imported !== undefined && !hasClaims(imported),
-  },
-
-  "the imported state is older than the access object that owns a Secret": {
-    error: /\[ForeignObject\] Secret .*no ownerReference has its UID/,
-    applies: ({ stack }) => stack.hasImported && hasClaims(stack.program),
-  },
-
-  "the imported state lacks the account of a claim's access, and the claim moves to another bucket": {
-    error: /\[(GrantUnconfirmed|DriverCallFailed)\] .*the account belongs to bucket /,
-    applies: (run) => forgottenAccounts(run).some((account) => run.result.output.includes(account)),
-  },
-
-  "the imported state lacks an access whose claim is deleted": {
-    error: /\[UntrackedResource\] The bucket was not deleted: .*whose account was not revoked/,
-    applies: (run) => forgottenAccounts(run).length > 0,
-  },
-
   "a revert keeps an explicit name that another resource requests again": {
     error: /\[DuplicateName\] (bucketName|name) /,
     applies: (run) =>
@@ -251,19 +188,19 @@ const reasons: Readonly<Record<string, Reason>> = {
       stack.program.buckets.some(({ slot, accesses: { second } }) => second?.name === `${slot}-main`),
   },
 
-  "the imported state has an account that was revoked since": {
-    error: /\[DriverCallFailed\] .*no such account/,
-    applies: ({ stack, before }) =>
-      stack.hasImported &&
-      stack.state.some(
-        ({ outputs: { accountId } }) =>
-          typeof accountId === "string" && !before.accounts.has(`${stack.program.store}/${accountId}`),
-      ),
-  },
-
-  "the Secret of a claim's access would get a key that may be revoked": {
-    error: /\[CredentialsRevoked\]/,
-    applies: ({ keyLocations }) => keyLocations.some(({ key }) => key.isDeleted),
+  "an access reads a second bucket, and keeps the write-only mode that it has copied from its class": {
+    error: /\[InvalidArgument\] additionalBuckets.* allows only "wo"/,
+    applies: ({ stack, keyLocations }) =>
+      stack.program.buckets
+        .flatMap(accessesOf)
+        .some(
+          (access) =>
+            access.alsoReads !== undefined &&
+            keyLocations.some(
+              ({ key, access: name }) =>
+                key.grantedAs?.mode === "wo" && continues(access, { name, aliases: [] }),
+            ),
+        ),
   },
 
   "a bucket has another owner than takeOwnershipFrom names": {
@@ -303,17 +240,6 @@ const reasons: Readonly<Record<string, Reason>> = {
       ),
   },
 
-  "the imported state is older than the Driver that wrote a Secret": {
-    error: /\[ForeignObject\]/,
-    applies: (run) => run.stack.hasImported && wanted(run).some(({ bucket }) => bucket.usesOtherDriver),
-  },
-
-  "the imported state is older than the Driver of the database": {
-    error: /\[ForeignObject\] Secret \S+\/(database|reader) .*with another state or Driver/,
-    applies: ({ stack: { hasImported, inForce, program } }) =>
-      hasImported && program.database !== undefined && inForce[0]?.database === undefined,
-  },
-
   "the store cannot limit a key": {
     error: /\[UnsupportedFeature\] .*(prefix|allowDelete)/,
     applies: (run) =>
@@ -328,40 +254,6 @@ const reasons: Readonly<Record<string, Reason>> = {
         ({ bucket }) =>
           bucket.policy === "Delete" && !bucket.settings.includes("empty") && !isKept(run, bucket),
       ),
-  },
-
-  "the imported state has an emptyOnDelete that a later update removed from the store": {
-    error: /\[DriverCallFailed\] .*not empty/,
-    applies: (run) =>
-      run.stack.hasImported &&
-      earlier(run).some(({ bucket, address }) => {
-        const tags = address && run.before.buckets.get(address)?.documents.tagging;
-        return (
-          bucket.policy === "Delete" &&
-          !isKept(run, bucket) &&
-          !tags?.includes("empty-on-delete</Key><Value>true")
-        );
-      }),
-  },
-
-  "an update created a bucket or took it over, and failed before it applied emptyOnDelete": {
-    error: /\[DriverCallFailed\] .*not empty/,
-    applies: (run) =>
-      run.stack.inForce
-        .slice(1)
-        .flatMap(({ buckets }) => buckets)
-        .some(
-          (bucket) =>
-            bucket.policy === "Delete" &&
-            !isKept(run, bucket) &&
-            !run.stack.inForce[0]?.buckets.some(
-              (applied) =>
-                continues(bucket, applied) &&
-                isDeepStrictEqual(applied.settings, bucket.settings) &&
-                !changesIdentity(applied, bucket) &&
-                applied.takesFrom === bucket.takesFrom,
-            ),
-        ),
   },
 
   "a replacement would delete protected data": {
@@ -425,14 +317,16 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 };
 
-export function hasReasonToFail(run: Run): boolean {
-  return Object.values(reasons).some(({ error, applies }) => error.test(run.result.output) && applies(run));
+export function isCausedByFault(run: Run): boolean {
+  return explains(faults, run);
 }
 
-/** The accounts of claims that no stack knows, because an older state was imported. */
-function forgottenAccounts({ stack, before, creators }: Run): string[] {
-  const unknown = stack.hasImported ? [...before.accounts].filter((account) => !creators.has(account)) : [];
-  return unknown.map((account) => partsOf(account)[1]).filter((name) => name.startsWith("cosi-ba-"));
+export function isForeseen(run: Run): boolean {
+  return explains(reasons, run);
+}
+
+function explains(table: Readonly<Record<string, Reason>>, run: Run): boolean {
+  return Object.values(table).some(({ error, applies }) => error.test(run.result.output) && applies(run));
 }
 
 /** True if the bucket's record names none of the stack's Drivers (`seed`) or CRD resources (`stackId`). */

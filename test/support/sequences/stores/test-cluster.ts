@@ -19,6 +19,8 @@ export interface Cluster {
   secrets(): Promise<Secrets>;
   createSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void>;
   editSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void>;
+  /** As `kubectl patch --type=merge` and `kubectl delete`. */
+  request(method: "PATCH" | "DELETE", path: string, patch?: object): Promise<void>;
   clear(): Promise<void>;
   /** Returns a function that restores the present content. Only a fake can. */
   snapshot?(): () => void;
@@ -68,6 +70,10 @@ export class TestCluster implements Cluster {
 
   async editSecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
     await this.#request("PATCH", `/api/v1/namespaces/${namespace}/secrets/${name}`, { stringData: data });
+  }
+
+  async request(method: "PATCH" | "DELETE", path: string, patch?: object): Promise<void> {
+    await this.#request(method, path, patch);
   }
 
   async clear(): Promise<void> {

@@ -214,8 +214,15 @@ export class TestStore {
       await this.#request("DELETE", `/${bucket}`, "", isLocked ? {} : { "x-minio-force-delete": "true" });
       return;
     }
-    for (const object of await this.#objects(bucket)) await this.#request("DELETE", `/${bucket}/${object}`);
+    await this.emptyBucket(bucket);
     await garageCall(admin, `DeleteBucket?id=${this.#garageIds.get(bucket) ?? ""}`);
+  }
+
+  /** Deletes all objects and their versions, even under retention. */
+  async emptyBucket(bucket: string): Promise<void> {
+    if (this.server.admin === undefined) await this.#deleteVersions(bucket);
+    else
+      for (const object of await this.#objects(bucket)) await this.#request("DELETE", `/${bucket}/${object}`);
   }
 
   async deleteAccount(accessKey: string): Promise<void> {

@@ -1,0 +1,246 @@
+// Advice about buckets and their settings.
+import {
+  accessesOf,
+  bucketIn,
+  continues,
+  removeBucket,
+  withReverseAliases,
+  type BucketSpec,
+  type Program,
+} from "../model/program";
+import { changesIdentity } from "../model/replacements";
+import { fieldOf, isSupported, settingNamed, type SettingName } from "../model/settings";
+import { partsOf } from "../model/world";
+import type { Advice, Follower } from "./follower";
+import { accessIn, bucketNameIn, earlierDeclarations, nameInUrn, ownBucketIn, subjectsOf } from "./subjects";
+
+/** Changes the first declaration that the error can be about, and that the change affects. */
+function changeSubject(user: Follower, change: (bucket: BucketSpec, program: Program) => void): boolean {
+  return subjectsOf(user).some(({ slot }) =>
+    user.changePlan((program) => {
+      for (const bucket of program.buckets.filter((each) => each.slot === slot)) change(bucket, program);
+    }),
+  );
+}
+
+function newName(program: Program): string {
+  program.renames += 1;
+  return `advised-${program.renames}`;
+}
+
+function removeSetting(bucket: BucketSpec, field: string): void {
+  bucket.settings = bucket.settings.filter((name) => !(field in (settingNamed(name).settings ?? {})));
+}
+
+function adopt(bucket: BucketSpec, id: string): void {
+  Object.assign(bucket, { bucket: id, adopts: true, policy: "Retain", parameter: undefined });
+  removeSetting(bucket, "emptyOnDelete");
+}
+
+/** Applies a change to the program that declared the bucket, in an update of its own. Then returns to the present one. */
+async function updateFirst(user: Follower, change: (bucket: BucketSpec) => void): Promise<boolean> {
+  const { model } = user.session;
+  const wanted = structuredClone(model.program);
+  const declarations = earlierDeclarations(user, bucketNameIn(user.stop.error));
+  const isBeforeChange = ({ bucket }: (typeof declarations)[number]) =>
+    wanted.buckets.some((later) => continues(later, bucket) && changesIdentity(bucket, later));
+  const earlier = declarations.find(isBeforeChange) ?? declarations.at(-1);
+  if (earlier === undefined) return false;
+  const first = withReverseAliases(earlier.program, [...model.inForce, wanted]);
+  for (const bucket of first.buckets) if (bucket.slot === earlier.bucket.slot) change(bucket);
+  await user.update({ ...first, renames: wanted.renames });
+  const later = withReverseAliases(wanted, [first]);
+  for (const bucket of later.buckets) if (continues(bucket, earlier.bucket)) change(bucket);
+  model.program = later;
+  return true;
+}
+
+export const bucketAdvice: readonly Advice[] = [
+  {
+    says: /deletionPolicy to "Retain" and run pulumi up before this change/,
+    follow: (user) =>
+      updateFirst(user, (bucket) => {
+        bucket.policy = "Retain";
+      }),
+  },
+  {
+    says: /To start with an empty bucket, run `(?:PULUMI_COSI_ACCEPT_STORE=(\S+) )?pulumi up --replace '([^']+)'`/,
+    follow(user, store, urn) {
+      const bucket = user.session.program.buckets.find(({ name }) => name === nameInUrn(urn));
+      if (bucket === undefined) return false;
+      if (store !== "") user.variables["PULUMI_COSI_ACCEPT_STORE"] = store;
+      user.options = { command: "up", replace: bucket.slot };
+      user.giveUpRevert();
+      return true;
+    },
+  },
+  {
+    says: /`pulumi up --replace <URN of the bucket>`/,
+    follow(user) {
+      const { program } = user.session;
+      const [subject] = subjectsOf(user);
+      const owner = bucketIn(program, subject?.shares) ?? subject;
+      if (owner === undefined || owner.adopts) return false;
+      user.options = { command: "up", replace: owner.slot };
+      user.giveUpRevert();
+      return true;
+    },
+  },
+  {
+    says: /check existingBucketId if it was adopted|Correct existingBucketId|correct its id/,
+    async follow(user) {
+      const { session } = user;
+      const slots = subjectsOf(user).flatMap(({ adopts, slot }) => (adopts ? slot : []));
+      const id = `advised-${session.program.renames + 1}`;
+      const isChanged =
+        slots.length > 0 &&
+        user.changePlan((program) => {
+          program.renames += 1;
+          for (const bucket of program.buckets.filter(({ slot, shares }) => slots.includes(slot) && !shares))
+            Object.assign(bucket, { bucket: id }, bucket.takesFrom && { takesFrom: "none" });
+        });
+      const store = bucketIn(session.program, slots[0])?.usesNextDriver ? "second" : session.program.store;
+      return isChanged && session.createBucket(`${store}/${id}`, {});
+    },
+  },
+  {
+    says: /Remove it from the program and run pulumi up/,
+    follow: (user) =>
+      changeSubject(user, (bucket, program) => {
+        removeBucket(program, bucket);
+      }),
+  },
+  {
+    says: /its owner is "(\w+)".* set takeOwnershipFrom to its owner/,
+    follow: (user, owner) =>
+      changeSubject(user, (bucket) => {
+        bucket.takesFrom &&= owner;
+      }),
+  },
+  {
+    says: /adopt it with existingBucketId "([^"]+)"\. (?:Add|Replace \w+ with) existingBucketId, and run/,
+    follow: (user, id) =>
+      changeSubject(user, (bucket) => {
+        adopt(bucket, id);
+      }),
+  },
+  {
+    says: /existingBucketId "([^"]+)".* \(1\) Undo only the change to (\w+)(.*)\. \(2\) (?:Add|Replace \w+ with) existingBucketId\. \(3\) Change/,
+    async follow(user, id, field, more) {
+      const { session } = user;
+      const [subject] = subjectsOf(user);
+      if (subject === undefined) return false;
+      // Object lock includes versioning.
+      const isOfField = (name: SettingName) =>
+        [fieldOf(name), fieldOf(name).replace("objectLock", "versioning")].includes(field);
+      const valueOf = ({ settings }: BucketSpec) => settings.filter(isOfField).join();
+      const applied = session.model.inForce
+        .flatMap(({ buckets }) => buckets)
+        .findLast((each) => continues(subject, each) && valueOf(each) !== valueOf(subject));
+      const step = (settings: BucketSpec["settings"], change: (bucket: BucketSpec) => void) => {
+        const program = structuredClone(session.program);
+        for (const bucket of program.buckets.filter(({ slot }) => slot === subject.slot)) {
+          bucket.settings = [
+            ...bucket.settings.filter((name) => !isOfField(name)),
+            ...settings.filter(isOfField),
+          ];
+          change(bucket);
+        }
+        return program;
+      };
+      await user.update(
+        step(applied?.settings ?? [], (bucket) => {
+          if (more.includes('deletionPolicy to "Retain"')) bucket.policy = "Retain";
+        }),
+      );
+      await user.update(
+        step(applied?.settings ?? [], (bucket) => {
+          adopt(bucket, id);
+        }),
+      );
+      session.model.program = step(subject.settings, () => undefined);
+      return true;
+    },
+  },
+  {
+    says: /(?:[cC]hoose|[uU]se|[sS]et|Give one of them) another (?:name|bucketName)/,
+    follow: (user) =>
+      changeSubject(user, (bucket, program) => {
+        if (!bucket.adopts) bucket.bucket = newName(program);
+      }),
+  },
+  {
+    says: /it is not empty.*; remove them|remove the object or its protection, then delete again/,
+    async follow(user) {
+      const { checker } = user.session;
+      const address = ownBucketIn(user);
+      if (address === undefined) return false;
+      await checker.stores[partsOf(address)[0]].emptyBucket(partsOf(address)[1]);
+      user.options = { emptied: address };
+      return true;
+    },
+  },
+  {
+    says: /cannot delete bucket .* delete it in the store/,
+    async follow(user) {
+      const address = ownBucketIn(user);
+      if (address === undefined) return false;
+      await user.session.checker.stores[partsOf(address)[0]].deleteBucket(partsOf(address)[1]);
+      user.options = { emptied: address };
+      return true;
+    },
+  },
+  {
+    says: /The setting was not applied\. .* or set protectData to false/,
+    follow: (user) =>
+      changeSubject(user, (bucket) => {
+        bucket.protectData = false;
+      }),
+  },
+  {
+    says: /setting "(\w+)".* Change or remove the setting/,
+    follow: (user, field) =>
+      changeSubject(user, (bucket) => {
+        removeSetting(bucket, field);
+      }),
+  },
+  {
+    says: /settings: (\w+) of this bucket is also set .* Set it in only one of them/,
+    follow: (user, field) =>
+      changeSubject(user, (bucket) => {
+        bucket.settings = bucket.settings.filter((name) => fieldOf(name) !== field);
+      }),
+  },
+  {
+    says: /(?:Cannot configure bucket|settings: Driver) .* Remove the input that needs it/,
+    follow: (user) =>
+      changeSubject(user, (bucket, { store }) => {
+        const { backend } = user.session.checker.stores[store];
+        bucket.settings = bucket.settings.filter((name) => isSupported(settingNamed(name), backend));
+      }),
+  },
+  {
+    says: /Cannot configure access .* does not support (\w+).* Remove the input that needs it/,
+    follow: (user, feature) =>
+      user.changePlan((program) => {
+        const change = feature === "roles" ? { serviceAccount: undefined } : { limit: undefined };
+        Object.assign(accessIn(user.stop, program) ?? {}, change);
+      }),
+  },
+  {
+    says: /Use objectLock: \{\} to remove only the default retention/,
+    follow: (user) =>
+      changeSubject(user, (bucket) => {
+        removeSetting(bucket, "objectLock");
+        bucket.settings.push("lock");
+      }),
+  },
+  {
+    says: /additionalBuckets\[0\]\.accessMode .* Remove it or use another class/,
+    follow: (user) =>
+      user.changePlan((program) => {
+        for (const access of program.buckets.flatMap(accessesOf))
+          if (access.name === accessIn(user.stop, program)?.name) access.alsoReads = undefined;
+      }),
+  },
+];

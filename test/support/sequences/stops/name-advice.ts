@@ -1,0 +1,131 @@
+// Advice about the names and aliases of resources and Kubernetes objects.
+import { apiVersion } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
+import { accessesOf, hasClaims, logicalName, type Named, type Program } from "../model/program";
+import type { Advice, Follower } from "./follower";
+import { accessIn, nameInUrn, resourceNamed, subjectsOf } from "./subjects";
+
+const kubectlCommand =
+  /^kubectl (patch|delete)(?: -n (\S+))? (\w+)\.objectstorage\S+ (\S+)(?:.* -p '([^']+)')?/;
+
+/** Changes a resource. An AppBucket and its main access are one. */
+function changeNamed(program: Program, name: string, change: (resource: Named) => Partial<Named>): void {
+  const resource = resourceNamed(program, name);
+  if (resource === undefined) return;
+  const changes = change(resource);
+  for (const each of program.buckets.flatMap((bucket) => [bucket, ...accessesOf(bucket)]))
+    if (each.name === name) Object.assign(each, structuredClone(changes));
+}
+
+/** Adds the alias as the message prints it. It inherits what it leaves out from the resource. */
+function addAlias({ session }: Follower, urn: string, alias: string): boolean {
+  const name = nameInUrn(urn);
+  const [, formerUrn] = /"(urn:[^"]+)"/.exec(alias) ?? [];
+  const [, formerName = logicalName(name)] = /name: "([^"]+)"/.exec(alias) ?? [];
+  const hasParent = alias.includes("parent: ") ? !alias.includes("rootStackResource") : name.includes("/");
+  const former =
+    formerUrn === undefined ? `${hasParent ? "parent/" : ""}${formerName}` : nameInUrn(formerUrn);
+  return session.edit((program) => {
+    changeNamed(program, name, ({ aliases }) => ({ aliases: [...new Set([...aliases, former])] }));
+  });
+}
+
+function renameWithoutAlias(program: Program, resource: Named | undefined): void {
+  if (resource === undefined) return;
+  program.renames += 1;
+  const name = `${resource.name.replace(/\d+$/, "")}${program.renames}`;
+  changeNamed(program, resource.name, () => ({ name, aliases: [] }));
+}
+
+export const nameAdvice: readonly Advice[] = [
+  {
+    says: /To revert the rename, add aliases: (\[.*?\]) to "([^"]+)"/,
+    follow: (user, alias, urn) => addAlias(user, urn, alias),
+  },
+  { says: /If you renamed it to "([^"]+)", add aliases: (\[.*?\])/, follow: addAlias },
+  {
+    says: /alias of "([^"]+)".* rename the resource to "([^"]+)", remove its aliases/,
+    follow: (user, from, to) =>
+      user.changePlan((program) => {
+        changeNamed(program, nameInUrn(from), () => ({ name: nameInUrn(to), aliases: [] }));
+      }),
+  },
+  {
+    says: /\[NameRequired\] [^"]*"([^"]+)".* set (\w+Name: "[^.]*)\./,
+    follow: ({ session }, name, inputs) =>
+      session.edit(({ buckets }) => {
+        const [, bucketName] = /bucketName: "([^"]+)"/.exec(inputs) ?? [];
+        const [, secretName] = /secretName: "([^"]+)"/.exec(inputs) ?? [];
+        const isNamed = (each: Named) => logicalName(each.name) === name;
+        Object.assign(buckets.find(isNamed) ?? {}, bucketName && { bucket: bucketName });
+        Object.assign(buckets.flatMap(accessesOf).find(isNamed) ?? {}, secretName && { secretName });
+      }),
+  },
+  {
+    says: /\[NameRequired\] [^"]*"([^"]+)".* set name: "([^"]+)"/,
+    follow: ({ session }, name, bucket) =>
+      session.edit(({ buckets }) => {
+        Object.assign(buckets.find((each) => logicalName(each.name) === name) ?? {}, { bucket });
+      }),
+  },
+  {
+    says: /adopt all of its objects with the module's install\(\{ stackId: "([^"]+)" \}\)/,
+    follow: ({ session }, stackId) =>
+      hasClaims(session.program) &&
+      session.edit((program) => {
+        program.stackId = stackId;
+      }),
+  },
+  {
+    says: /by the access .*Give one of them another name/,
+    follow: (user) =>
+      user.changePlan((program) => {
+        renameWithoutAlias(program, accessIn(user.stop, program));
+      }),
+  },
+  {
+    says: /\] BucketClaim .*[cC]hoose another name/,
+    follow: (user) =>
+      user.changePlan((program) => {
+        renameWithoutAlias(program, subjectsOf(user, program)[0]);
+      }),
+  },
+  {
+    says: /Secret ([\w-]+)\/([\w-]+) exists and does not belong to .* or delete it first/,
+    async follow({ session }, namespace, name) {
+      await session.checker.cluster?.request("DELETE", `/api/v1/namespaces/${namespace}/secrets/${name}`);
+      return session.administered();
+    },
+  },
+  {
+    says: /Secret [\w-]+\/([\w-]+) .*[sS]et another secretName/,
+    follow: (user, name) =>
+      user.changePlan((program) => {
+        const access =
+          [program.database, program.reader].find(
+            (each) => each && secretNames(program, each).includes(name),
+          ) ?? program.buckets.flatMap(accessesOf).find((each) => secretNames(program, each).includes(name));
+        Object.assign(access ?? {}, { secretName: `advised-${name}`, adoptedSecret: undefined });
+      }),
+  },
+  {
+    says: /run: (kubectl .*)/,
+    async follow({ session }, commands) {
+      for (const command of commands.split(" && ")) {
+        const [, verb, namespace, plural = "", name = "", patch] = kubectlCommand.exec(command) ?? [];
+        if (verb === undefined) throw new Error(`The model cannot run: ${command}`);
+        const path = `/apis/${apiVersion}${namespace ? `/namespaces/${namespace}` : ""}/${plural}/${name}`;
+        const body = JSON.parse(patch ?? "{}") as object;
+        await session.checker.cluster?.request(verb === "patch" ? "PATCH" : "DELETE", path, body);
+      }
+      return session.administered();
+    },
+  },
+];
+
+function secretNames(
+  { database }: Program,
+  access: NonNullable<Program["database"]>,
+): (string | undefined)[] {
+  if (access === database) return ["database"];
+  return [access.adoptedSecret, ...[access.name, ...access.aliases].map(logicalName)];
+}
