@@ -21,6 +21,11 @@ export interface StoreScope {
   reported?: string;
   /** The recorded address, if the user has accepted a store that has no record of the resource. */
   formerStore?: string;
+  /**
+   * The recorded address of an access, if the store that responds has an account of the same name but not the state's key.
+   * That happens when a move is reverted. The state's key is then still valid at the recorded address.
+   */
+  returnedFrom?: string;
   /** Whether the resource exists, if this operation has asked. `unknown` if a refresh could not. */
   presence?: Presence | "unknown";
   /** The resource is being deleted, and the user has confirmed that its unreachable store no longer exists. */

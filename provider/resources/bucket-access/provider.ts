@@ -17,6 +17,7 @@ import { withCheckedTerms, withGrantedTerms } from "./current-class";
 import { diff, renewsCredentials } from "./diff";
 import type { AccessInputs } from "./inputs";
 import { create, read, update } from "./lifecycle";
+import { inspectAccount } from "./observation";
 import { check } from "./plan";
 import { remove } from "./remove";
 import { accountOf } from "./replacement";
@@ -26,7 +27,7 @@ import { inheritingKeys, revokingDueKeys, withSecretTerms } from "./waiting-keys
 
 /** The operations that `BucketAccess` and `DeploymentAccess` share. @param target The type of the accessed resource. */
 export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.Deployment") {
-  const store = accessGuard(ctx);
+  const store = accessGuard(ctx, async (access) => (await inspectAccount(ctx, access)).key === "dead");
   return withSteps<AccessInputs, AccessOutputs>(ctx, identifyAccess, {
     async check(olds, news, history) {
       const result = await withReplacedEntries(ctx, history, check(ctx, olds, news, history, target));

@@ -1,92 +1,127 @@
-// Repairs the account of an access in place. A refresh only prompts it: the update looks at the store again.
+// Repairs the account of an access in place. A refresh only stores a finding, and the store may have changed since. So the
+// update inspects the account again before it changes anything.
 import { loginVariables, readPostgresLogin } from "../../contracts/credentials/postgres";
 import type { GrantedCredentials } from "../../contracts/credentials/reader";
 import { isSameLocation } from "../../contracts/metadata";
-import { storeScope } from "../../driver/call/store-scope";
+import { storeScope, type StoreScope } from "../../driver/call/store-scope";
 import { isUnchecked } from "../../keys/lineage";
 import { revokeByEvidence } from "../../keys/revoke";
 import type { RunContext } from "../../run/context";
-import { addressOfStore, isFormerStore } from "../driver/store-record";
 import type { KnownAccount } from "./account";
 import { hasFinding, warnOfAccess, warnOfFailedRepair } from "./findings";
 import type { CheckedInputs } from "./inputs";
-import { accountClient, inspectAccount } from "./observation";
+import { accountClient, inspectAccount, type AccountObservation } from "./observation";
 import { guardReissue, isOutdatedBySecret } from "./replacement";
 import type { AccessOutputs } from "./state";
 
 type NewKey = Pick<KnownAccount, "grantedAt" | "__repairFailed"> & { readonly granted: GrantedCredentials };
 
-/** Removes extra rights, and replaces a dead or outdated secret. @returns The new key, if there is one. */
+/**
+ * Removes rights that someone has added to the account, and gives the account a new secret if the state's secret is dead
+ * or outdated. An account that cannot be repaired is marked in the store scope, and the caller replaces it.
+ *
+ * @returns The new key, if there is one.
+ */
 export async function repairAccount(
   ctx: RunContext,
   olds: AccessOutputs,
   inputs: CheckedInputs,
 ): Promise<NewKey | undefined> {
   const scope = storeScope.getStore();
-  const { accountId, granted, bucketId, additionalBuckets = [], __store: recorded } = olds;
-  if (scope === undefined || recorded === undefined || accountId === null || granted === null)
-    return undefined;
-  if (scope.formerStore !== undefined || scope.presence === "missing") return undefined;
-  // An account of the same name proves no move: a reverted one returns to the account that it left behind.
-  const isElsewhere = () => !isSameLocation(scope.reported ?? recorded, recorded);
-  const hasNewerKey =
-    hasFinding(olds, "untrackedKeys") && olds.retiredAccounts?.some(({ untracked }) => untracked?.isNewer);
-  if (!isElsewhere() && olds.keyRejected !== true && !hasFinding(olds, "extraRights") && !hasNewerKey)
-    return undefined;
-
-  // The driver may have moved, so use its new settings.
+  const { granted } = olds;
+  if (scope === undefined || granted === null || !needsInspection(olds, scope)) return undefined;
+  // The Driver's address or credentials may have changed, so the calls use the program's settings.
   const stored = { ...olds, driver: inputs.driver };
-  const { key, rights } = await inspectAccount(ctx, stored);
-  const repair = (part: { removeExtraRights: true } | { resetKey: true }) =>
-    accountClient(ctx, stored, Infinity).repairAccount({
-      ...{ bucketId, accountId, additionalBuckets, removeExtraRights: false, resetKey: false },
-      ...part,
-    });
-  if (hasFinding(olds, "extraRights") && !isUnchecked(rights) && rights.extra.length > 0) {
-    await repair({ removeExtraRights: true });
-    warnOfAccess(
-      ctx,
-      olds,
-      "AccountChanged",
-      `Removed from account ${accountId}: ${rights.extra.join("; ")}.`,
-    );
-  }
-  // The refresh has found the store's proof in another account of the lineage.
-  if (key === "missing" && olds.keyRejected === true && !isElsewhere()) scope.presence ??= "missing";
-  // In a store that a move has left, the key is dead even if no check can show that.
-  const isReverted = key !== "works" && key !== "missing" && isFormerStore(olds, scope.reported);
-  const isRepairable = !(isUnchecked(key) && key.isPermanent && isUnchecked(rights));
-  if (isReverted && (key === "disabled" || !isRepairable)) {
-    // The update then replaces the account, as in any other move.
-    scope.formerStore = addressOfStore(recorded);
-    return undefined;
-  }
-  if (isUnchecked(key) && !isReverted && (!key.isPermanent || (isElsewhere() && isRepairable)))
-    warnOfAccess(ctx, olds, "KeyUnverified", `Could not check the key, so it is unchanged: ${key.reason}`);
+  const found = await inspectAccount(ctx, stored);
+  await removeExtraRights(ctx, stored, found);
 
   let issued: { keyId: string; secret: string } | undefined;
   const reset = async () => {
-    issued = await repair({ resetKey: true });
+    issued = await sendRepair(ctx, stored, { resetKey: true });
   };
-  if (isReverted || (key === "dead" && (olds.__repairFailed !== true || isElsewhere()))) {
-    // A state that has been replaced since may have put a later secret of this account into the Secret.
+  const damage = damageToKey(ctx, olds, scope, found);
+  if (damage === "replaced" || damage === "rejectsKey") {
+    // If the state is outdated, Pods may be using a later secret of this account, which the reset would end.
     await guardReissue(ctx, inputs, olds);
-    await revokeByEvidence({ store: isReverted ? "replaced" : "rejectsKey" }, reset);
-    if (isElsewhere()) scope.formerStore = addressOfStore(recorded);
-  } else if (
-    key !== "missing" &&
-    key !== "disabled" &&
-    hasNewerKey &&
-    (await isOutdatedBySecret(ctx, olds))
-  ) {
+    await revokeByEvidence({ store: damage }, reset);
+  } else if (damage === undefined && hasNewerKey(olds) && (await isOutdatedBySecret(ctx, olds)))
     await reset();
-  }
   if (issued === undefined) return undefined;
 
   const repaired = { granted: withKey(granted, issued), grantedAt: new Date().toISOString() };
   if ((await inspectAccount(ctx, { ...stored, ...repaired })).key !== "dead") return repaired;
   warnOfFailedRepair(ctx, olds);
   return { ...repaired, __repairFailed: true };
+}
+
+/** An account that is missing or in another store gets replaced. Any other is inspected if something puts it in doubt. */
+function needsInspection(olds: AccessOutputs, scope: StoreScope): boolean {
+  if (olds.__store === undefined || olds.accountId === null) return false;
+  if (scope.formerStore !== undefined || scope.presence === "missing") return false;
+  const isDoubted = olds.keyRejected === true || hasFinding(olds, "extraRights") || hasNewerKey(olds);
+  return isDoubted || isAtOtherAddress(olds, scope);
+}
+
+function isAtOtherAddress(
+  { __store: recorded }: AccessOutputs,
+  { reported = recorded }: StoreScope,
+): boolean {
+  return !isSameLocation(reported, recorded);
+}
+
+/** True if the last refresh found an account that is newer than the state's, as after the import of an outdated state. */
+function hasNewerKey(olds: AccessOutputs): boolean {
+  const isListed = olds.retiredAccounts?.some(({ untracked }) => untracked?.isNewer) === true;
+  return isListed && hasFinding(olds, "untrackedKeys");
+}
+
+/** Acts only if a refresh has reported the rights, so that a preview has shown their removal. */
+async function removeExtraRights(ctx: RunContext, stored: AccessOutputs, { rights }: AccountObservation) {
+  if (!hasFinding(stored, "extraRights") || isUnchecked(rights) || rights.extra.length === 0) return;
+  await sendRepair(ctx, stored, { removeExtraRights: true });
+  const text = `Removed from account ${stored.accountId ?? ""}: ${rights.extra.join("; ")}.`;
+  warnOfAccess(ctx, stored, "AccountChanged", text);
+}
+
+/**
+ * Why the account needs a new secret. `beyondRepair`: a new secret would not help. `undefined`: the key is not known to be dead.
+ */
+function damageToKey(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  scope: StoreScope,
+  { key, rights }: AccountObservation,
+): "replaced" | "rejectsKey" | "beyondRepair" | undefined {
+  const isRepairable = !(isUnchecked(key) && key.isPermanent && isUnchecked(rights));
+  const isElsewhere = isAtOtherAddress(olds, scope);
+  // The account in a former store has an earlier secret, so the state's key is dead there even if no check can show that.
+  if (scope.returnedFrom !== undefined && key !== "works") {
+    if (key !== "missing" && key !== "disabled" && isRepairable) return "replaced";
+    // The caller then replaces the account, as in any other move.
+    scope.formerStore = scope.returnedFrom;
+    return "beyondRepair";
+  }
+  // An absent account means nothing unless this is the right store. The refresh that reported the rejected key has proved
+  // that, by finding another account of the same lineage here.
+  if (key === "missing" && olds.keyRejected === true && !isElsewhere) scope.presence ??= "missing";
+  if (key === "missing" || key === "disabled") return "beyondRepair";
+  if (isUnchecked(key) && (!key.isPermanent || (isElsewhere && isRepairable)))
+    warnOfAccess(ctx, olds, "KeyUnverified", `Could not check the key, so it is unchanged: ${key.reason}`);
+  // If the store also rejected the secret from the last repair, another secret would only restart the workloads again.
+  return key === "dead" && olds.__repairFailed !== true ? "rejectsKey" : undefined;
+}
+
+function sendRepair(
+  ctx: RunContext,
+  stored: AccessOutputs,
+  part: { removeExtraRights: true } | { resetKey: true },
+) {
+  const { bucketId, accountId, additionalBuckets = [] } = stored;
+  const account = { bucketId, accountId: accountId ?? "", additionalBuckets };
+  return accountClient(ctx, stored, Infinity).repairAccount({
+    ...{ ...account, removeExtraRights: false, resetKey: false },
+    ...part,
+  });
 }
 
 function withKey(

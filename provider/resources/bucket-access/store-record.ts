@@ -11,28 +11,38 @@ import { possibleFirstNames } from "./naming";
 import { rotatedName } from "./rotation";
 import type { AccessOutputs } from "./state";
 
-/** Guards the calls of an access with its own record and with those of its buckets. */
-export function accessGuard(ctx: RunContext) {
-  return new StoreGuard<AccessInputs, AccessOutputs>(ctx, (olds, news) => ({
-    store: olds === undefined ? news && storeOfGrant(ctx, news) : storeOfAccess(ctx, olds, news),
-    // A delete expects nothing of the buckets: the account must be revoked whoever has them now.
-    buckets:
-      news === undefined
-        ? []
-        : [news, ...(news.additionalBuckets ?? [])].map(
-            ({ bucketId }) => [bucketId, ctx.bucketRecords.get(news.driver, bucketId)?.ownership] as const,
-          ),
-    succession: news && successionOf(ctx, news),
-    account: ownershipOfAccounts(olds, news),
-    created: olds?.granted && retainedAccount(olds) === undefined ? "account" : undefined,
-  }));
+/**
+ * Makes every driver call of an access state which store and which owners it expects, for the account and for its buckets.
+ *
+ * @param rejectsKey See {@link StoreGuard}. A caller that only needs the scope can omit it.
+ */
+export function accessGuard(ctx: RunContext, rejectsKey?: (access: AccessOutputs) => Promise<boolean>) {
+  return new StoreGuard<AccessInputs, AccessOutputs>(
+    ctx,
+    (olds, news) => ({
+      store: olds === undefined ? news && storeOfGrant(ctx, news) : storeOfAccess(ctx, olds, news),
+      // A delete does not check the owners of the buckets. The account must be revoked even if another stack owns them now.
+      buckets:
+        news === undefined
+          ? []
+          : [news, ...(news.additionalBuckets ?? [])].map(
+              ({ bucketId }) => [bucketId, ctx.bucketRecords.get(news.driver, bucketId)?.ownership] as const,
+            ),
+      succession: news && successionOf(ctx, news),
+      account: ownershipOfAccounts(olds, news),
+      created: olds?.granted && retainedAccount(olds) === undefined ? "account" : undefined,
+    }),
+    rejectsKey,
+  );
 }
 
+/** Tells the PostgreSQL driver which logins the new login succeeds, so that it can use the objects that they created. */
 function successionOf(ctx: RunContext, access: AccessInputs): Succession | undefined {
   const { driver, rotation } = access;
   const lineage = firstAccountOf(access);
   if (driver.contract !== "deployment.v1alpha1" || lineage === undefined) return undefined;
-  // The retry of a failed rotation is an update, which knows of no replaced account.
+  // Pulumi retries a failed grant as an update, in which the run records no replaced account. The name of the previous
+  // account is then derived from the rotation's generation.
   const previous = rotation?.generation
     ? rotatedName(rotation.firstName, rotation.generation - 1)
     : undefined;
@@ -40,7 +50,10 @@ function successionOf(ctx: RunContext, access: AccessInputs): Succession | undef
   return { lineage, replaces: ctx.accesses.of(access).replaced?.name ?? previous, formerLineages };
 }
 
-/** Publishes the record of a bucket that the provider has not seen in this run. */
+/**
+ * Records the store and the owners of an access's bucket from the access's options. With `--target`, the provider gets no
+ * call for the bucket itself, and the grant would otherwise be sent without those checks.
+ */
 export function publishHiddenBucket(
   ctx: RunContext,
   access: AccessInputs,
@@ -63,11 +76,12 @@ function storeOfAccess(
   if (recorded !== undefined || news === undefined || retainedAccount(olds) !== undefined) return recorded;
   const [before, after] = [olds, news].map(({ driver }) => storeSetting(driver, "endpoint"));
   if (olds.accountId === null || before === undefined || before === after) return storeOfGrant(ctx, news);
-  // Release 0.1.0 recorded no store, but its key must not follow the endpoint to a store without the account.
+  // Release 0.1.0 recorded no store, and the program has changed the endpoint. Expecting the old endpoint makes the driver
+  // reject a store that lacks the account, so that the Secret does not get an address at which its key fails.
   return storeOf({ ...olds, __store: JSON.stringify({ address: before, principal: "" }) });
 }
 
-/** The store of the account that a rotation replaces, or else that of the bucket. */
+/** A rotation must grant in the store of the account that it replaces. A first grant must use the bucket's store. */
 function storeOfGrant(ctx: RunContext, access: AccessInputs): ExpectedStore | undefined {
   return (
     ctx.accesses.of(access).replaced?.store ?? ctx.bucketRecords.get(access.driver, access.bucketId)?.store

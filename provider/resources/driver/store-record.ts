@@ -57,6 +57,7 @@ export interface StoredResource extends OwnedResource, RecordOutputs {
   readonly accountId?: string | null;
   readonly objectsUnreachable?: boolean;
   readonly drift?: readonly string[] | null;
+  readonly keyRejected?: boolean;
   readonly issued?: IssuedCredential | readonly IssuedCredential[] | null;
   readonly retiredAccounts?: readonly { readonly accountId: string }[];
 }
@@ -82,10 +83,14 @@ export interface Expectation {
  * Each method runs the operation in its `storeScope`.
  */
 export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredResource> {
-  /** @param expect Receives no `olds` on create, and no `news` on read and delete. */
+  /**
+   * @param expect Receives no `olds` on create, and no `news` on read and delete.
+   * @param rejectsKey Asks the store that responds whether it rejects the key of an access. An unknown answer gives false.
+   */
   constructor(
     private readonly ctx: RunContext,
     private readonly expect: (olds: Outputs | undefined, news: Inputs | undefined) => Expectation,
+    private readonly rejectsKey?: (access: Outputs) => Promise<boolean>,
   ) {}
 
   /** Runs a create or an update, and adds the record to its outputs. */
@@ -106,6 +111,7 @@ export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredReso
           scope,
           isDoubted ? this.#findable(olds) : undefined,
         );
+        await this.#recognizeFormerStore({ ...olds, driver: news.driver }, scope);
       }
       return operation();
     });
@@ -118,7 +124,9 @@ export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredReso
     // An import has no state, and the operation rejects it.
     if (olds === undefined || !("driver" in olds)) return operation();
     const scope = this.scopeOf(olds);
-    const isLost = await refreshPresence(this.ctx, olds, scope, this.#findable(olds));
+    const isMissing = await refreshPresence(this.ctx, olds, scope, this.#findable(olds));
+    await this.#recognizeFormerStore(olds, scope);
+    const isLost = isMissing || scope.returnedFrom !== undefined;
     const result = await storeScope.run(scope, operation);
     const { props } = result;
     if (props === undefined) return result;
@@ -136,8 +144,36 @@ export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredReso
 
   async delete(olds: Outputs, operation: () => Promise<void>): Promise<void> {
     await this.#record(olds, undefined, undefined, (scope) =>
-      withGoneStore(this.ctx, olds, scope, operation).then(() => ({})),
+      withGoneStore(this.ctx, olds, scope, async () => {
+        // A delete that keeps its key as a waiting key makes no driver call. If the Driver now reaches another store, the
+        // key would stay valid in the recorded store without a warning, so the store is asked first.
+        const driver = { ...olds.driver, ...this.ctx.drivers.current(olds.driver) };
+        const hasKey = scope.expected !== undefined && this.#findable(olds) === "account";
+        if (hasKey && scope.isGone !== true && mayBeOtherStore(olds, driver)) {
+          await askStore(this.ctx, olds, scope);
+          await this.#recognizeFormerStore(olds, scope);
+        }
+        await operation();
+      }).then(() => ({})),
     );
+  }
+
+  /**
+   * Decides for every method whether the store that has just responded is the one that has the key of an access.
+   *
+   * At another address, the driver accepts a store that has an account of the recorded name and owner. But a move leaves
+   * such an account behind, with an earlier secret. If the Driver returns to that store, a revoke there would succeed and
+   * leave the state's key valid in the other store. Older states do not list their former stores, so a store that rejects
+   * the key counts as one too.
+   */
+  async #recognizeFormerStore(olds: Outputs, scope: StoreScope): Promise<void> {
+    const { __store: recorded, __formerStores: formerStores = [] } = olds;
+    const { reported = recorded, formerStore } = scope;
+    if (recorded === undefined || formerStore !== undefined || isSameLocation(reported, recorded)) return;
+    const isFormer =
+      formerStores.some((former) => isSameLocation(former, reported)) ||
+      (await storeScope.run(scope, () => this.rejectsKey?.(olds))) === true;
+    if (isFormer) scope.returnedFrom = addressOfStore(recorded);
   }
 
   /** A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created. */
@@ -158,7 +194,7 @@ export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredReso
     const scope: StoreScope = { ...scopeOf(this.expect(olds, news)), origin };
     const record = <T extends object>(outputs: T): T => ({
       ...outputs,
-      ...recordOutputs(olds, news, scope.reported, scope.formerStore !== undefined),
+      ...recordOutputs(olds, news, scope.reported, { hasMoved: leftStore(scope) !== undefined }),
     });
     try {
       const result = await storeScope.run(scope, () => operation(scope));
@@ -203,7 +239,7 @@ function recordOutputs(
   olds: StoredResource | undefined,
   news: OwnedResource | undefined,
   reported: string | undefined,
-  hasMoved = false,
+  { hasMoved } = { hasMoved: false },
 ): RecordOutputs {
   const identity = reported ?? olds?.__store;
   const left = hasMoved && olds?.accountId !== undefined ? (olds.__store ?? []) : [];
@@ -271,10 +307,21 @@ export function isReconfigured(before: DriverReference, after: DriverReference):
 
 /** Changed store settings are checked before they replace the working ones in the resource's state. */
 function needsVerification(olds: StoredResource, driver: DriverReference): boolean {
-  // The driver's variables may have changed outside the program.
-  return (
-    isReconfigured(olds.driver, driver) || process.env[acceptStoreVariable] !== undefined || wasNotFound(olds)
-  );
+  return mayBeOtherStore(olds, driver) || wasNotFound(olds) || olds.keyRejected === true;
+}
+
+/**
+ * The driver's variables can change outside the program, so equal settings do not prove the store. The driver rejects an
+ * unrelated store by itself, but not one that the user has accepted, or one that the access has been in before.
+ */
+function mayBeOtherStore(olds: StoredResource, driver: DriverReference): boolean {
+  const isAccepted = process.env[acceptStoreVariable] !== undefined;
+  return isReconfigured(olds.driver, driver) || isAccepted || olds.__formerStores !== undefined;
+}
+
+/** The address of the store that the resource has left, if the driver now reaches another one. */
+function leftStore({ formerStore, returnedFrom }: StoreScope): string | undefined {
+  return formerStore ?? returnedFrom;
 }
 
 function wasNotFound({ drift }: StoredResource): boolean {
@@ -321,25 +368,14 @@ export async function servesStoreOf(
   }
 }
 
-/** True if a driver reports a store from which the access was moved. */
-export function isFormerStore(
-  { __formerStores = [] }: StoredResource,
-  reported: string | undefined,
-): boolean {
-  return __formerStores.some((former) => isSameLocation(former, reported));
-}
-
 /** The address in a store's identity. */
-export function addressOfStore(identity: string): string {
+function addressOfStore(identity: string): string {
   return readString(tryParseRecord(identity)?.["address"]);
 }
 
 /** Names the bucket or the keys that stay in the former store, because no later run can reach them. */
-function warnOfLeftBehind(
-  ctx: RunContext,
-  olds: StoredResource | undefined,
-  { expected, formerStore }: StoreScope,
-): void {
+function warnOfLeftBehind(ctx: RunContext, olds: StoredResource | undefined, scope: StoreScope): void {
+  const [expected, formerStore] = [scope.expected, leftStore(scope)];
   if (olds === undefined || formerStore === undefined || expected?.bucketId === undefined) return;
   const { accountId, bucketId } = expected;
   const accounts = [accountId ?? "", ...(olds.retiredAccounts ?? []).map((key) => key.accountId)];
