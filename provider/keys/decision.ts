@@ -1,67 +1,73 @@
-// The only place that decides whether a key is revoked. Read this folder in the order decision.ts, situation.ts (the
-// cause and the limits), holders.ts (the Pods), facts.ts (the requests), revoke.ts and waiting-list.ts (the actions).
+// The only place that decides whether a key is revoked. Read this folder in this order: decision.ts, situation.ts (why
+// the key ends), periods.ts (which Pods may hold it), holders.ts (what moves those Pods), facts.ts (the requests), and
+// then revoke.ts and waiting-list.ts (the actions).
 
 /** Why a key is due to be revoked. */
 export type RevokeCause =
-  /** A schedule, a change of rights or a revert replaced it. */
+  /** A schedule, a change of rights or a revert has replaced the key. */
   | "routine"
-  /** `rotation.trigger` changed, so it may have leaked. */
+  /** `rotation.trigger` has changed, so the key may have leaked. */
   | "trigger"
-  /** Its access moved to another bucket or Driver. */
+  /** The access has moved to another bucket or Driver. */
   | "move"
-  /** Its access is removed, swapped for another, destroyed, or deleted before its replacement. */
+  /** The access is removed, swapped for another, destroyed, or deleted before its replacement. */
   | "removal"
-  /** A grant for the same account, or its forced replacement, would end it before any Pod has the new key. */
+  /** The same account is granted again, as by `--replace`. That ends the key before any Pod can have a new one. */
   | "reissue";
 
 /** What happens to a key whose Pods nothing restarts. */
 export type WhenInUse = "keep" | "revoke";
 
-/** The Pods that hold a key, by what moves them to the new one. */
+/** The Pods that hold a key, by what moves them to the new key. */
 export interface Holders<Pod = unknown> {
-  /** Terminating, or in a rollout. */
+  /** These Pods are terminating, or a rollout is replacing them. */
   readonly leaving: readonly Pod[];
-  /** A later step of this update rolls them out, so waiting for them now would never end. */
+  /** A later step of this update rolls these Pods out. Waiting for them now would block that step. */
   readonly upcoming: readonly Pod[];
+  /** Nothing restarts these Pods. */
   readonly staying: readonly Pod[];
 }
 
 /** What is known about one key. An absent fact does not apply. */
 export interface RevokeFacts {
   readonly cause: RevokeCause;
-  /** The account existed before its resource did. */
+  /** The user created the account, and the program uses it through `existingAccount`. */
   readonly adopted?: boolean | undefined;
   /** Another resource has the same account. */
   readonly shared?: boolean | undefined;
-  /** Why the new key cannot take its place yet. */
+  /** Why the new key cannot take the old key's place: its grant failed, it is the same key, or the Secret lacks it. */
   readonly replacement?: "notGranted" | "sameKey" | "notInSecret" | undefined;
-  /** The current account lists it as a waiting key. Only then does keeping it leave it in the state. */
+  /** The current account lists the key as a waiting key. An unlisted key that stays valid would vanish from the state. */
   readonly listed?: boolean | undefined;
-  /** The store had it and the state did not, and it is newer than the state's key. */
+  /** A refresh found the key in the store, and it is newer than the key of the state, which is therefore outdated. */
   readonly isNewer?: boolean | undefined;
-  /** The Secret through which its Pods are found. */
+  /** The store has confirmed that it no longer has the key. */
+  readonly isGone?: boolean | undefined;
+  /** The Secret through which the key's Pods are found. */
   readonly secret?: unknown;
   /** `cancelled`: the key was already waiting, and the program sets `overlapHours` to 0. */
   readonly overlap?: "running" | "cancelled" | undefined;
   /** `forbidden`: the user may not list Pods. `unknown`: the request failed. */
   readonly holders?: Holders | "forbidden" | "unknown" | undefined;
+  /** Decide as if a Pod that nothing restarts held the key, although the holders are unknown. */
+  readonly assumeHeld?: boolean | undefined;
   readonly whenInUse?: WhenInUse | undefined;
   /** `PULUMI_COSI_POD_WAIT_SECONDS` is 0. */
   readonly forced?: boolean | undefined;
-  /** The limit of the wait has not been reached. */
+  /** The time limit for waiting has not been reached. */
   readonly mayWait?: boolean | undefined;
-  /** The Secret has just changed, so Reloader or a mounted file may still follow. */
+  /** The Secret has just changed, so Reloader may still restart the Pods, or they may reread a mounted file. */
   readonly mayCatchUp?: boolean | undefined;
 }
 
 export type RevokeDecision =
   | { readonly action: "revoke" }
   | { readonly action: "wait"; readonly reason: "leaving" | "unknown" | "catchUp" }
-  /** The account is not this resource's to revoke, and leaves its state. */
+  /** The key stays valid, and this resource stops tracking it. */
   | { readonly action: "release"; readonly reason: "adopted" | "shared" | "sameKey" | "unseen" }
   /** The key stays in the state as a waiting key. */
   | { readonly action: "keep"; readonly reason: "overlap" | "notInSecret" | "upcoming" | "staying" }
-  /** The key stays in the state because the operation fails. */
+  /** The operation fails, so the key stays valid and its state entry remains. */
   | {
       readonly action: "reject";
       readonly reason: "notGranted" | "notInSecret" | "leaving" | "unknown" | "staying" | "reissue";
@@ -76,8 +82,10 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   if (facts.adopted === true) return { action: "release", reason: "adopted" };
   if (replacement === "notGranted") return { action: "reject", reason: replacement };
   if (replacement === "sameKey") return { action: "release", reason: replacement };
-  // A newer key may be the one in use, so only the sight of its Pods, a removal or the user ends it.
-  const isUnseen = facts.secret === undefined || typeof holders === "string";
+  if (facts.isGone === true) return revoke;
+  // If the state is outdated, the application probably uses the newer key. When its Pods cannot be listed, revoking could
+  // cut the application off unnoticed, so the key is revoked only by a removal or when the user forces it.
+  const isUnseen = facts.secret === undefined || (typeof holders === "string" && facts.assumeHeld !== true);
   if (facts.isNewer === true && isUnseen && cause !== "removal" && facts.forced !== true)
     return { action: "release", reason: "unseen" };
   if (facts.overlap === "cancelled" && facts.isNewer !== true) return revoke;
@@ -87,8 +95,10 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
 
   const waitFor = (reason: "leaving" | "unknown") =>
     ({ action: mayWait ? "wait" : "reject", reason }) as const;
-  // A removal cannot keep its key, so at the limit it revokes where the other causes fail.
+  // At the time limit, other causes fail the update and keep the key. A removal revokes, so that `destroy` always ends.
   if (cause === "removal" && !mayWait) return revoke;
+  if (holders === "unknown" && facts.assumeHeld === true && staysForPods(facts))
+    return { action: "keep", reason: "staying" };
   if (holders === "unknown") return waitFor("unknown");
   if (cause === "removal") return holders.leaving.length > 0 ? waitFor("leaving") : revoke;
 
@@ -102,29 +112,35 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   return isStaying && mayWait && facts.mayCatchUp === true ? { action: "wait", reason: "catchUp" } : revoke;
 }
 
-/** After a move the old bucket may be deleted, and after a removal no state can list the key. So neither keeps it. */
+/**
+ * True if the key can become a waiting key. After a move, the old bucket may be deleted. After a removal, no state entry
+ * remains that could list the key and revoke it later.
+ */
 function canStay(cause: RevokeCause): boolean {
   return cause !== "move" && cause !== "removal";
 }
 
-/** True if Pods that nothing restarts keep the key valid. After a `trigger` it may have leaked, so by default they do not. */
+/**
+ * True if the key stays valid for Pods that nothing restarts. After a `trigger` the key may have leaked, so the default is
+ * to revoke it.
+ */
 export function staysForPods({ cause, whenInUse }: Pick<RevokeFacts, "cause" | "whenInUse">): boolean {
   return canStay(cause) && (whenInUse ?? (cause === "trigger" ? "revoke" : "keep")) === "keep";
 }
 
 /** What a caller knows about a key whose Pods are not looked up. An absent fact does not apply. */
 export interface KeyEvidence extends Pick<RevokeFacts, "adopted" | "shared"> {
-  /** False if its grant failed, was interrupted or is being rolled back, so that no Secret got the key. */
+  /** False if the key's grant failed, was interrupted or is being rolled back, so that no Secret got the key. */
   readonly handedOut?: boolean;
-  /** False if the state lacks its credentials, so that no update can write them to a Secret. */
+  /** False if the state lacks the key's secret, so that no update can write the key to a Secret. */
   readonly hasCredentials?: boolean;
-  /** An earlier run has sent its revoke. */
+  /** An earlier run has already asked the driver to revoke the key. */
   readonly revokeSent?: boolean;
-  /** The store rejects the key or lacks its account, or another store has taken its place. */
+  /** The store rejects the key or lacks its account, or the Driver now points at another store. */
   readonly store?: "rejectsKey" | "lacksAccount" | "replaced";
-  /** When its token expires, in RFC 3339 format. */
+  /** When the token expires, in RFC 3339 format. */
   readonly expiry?: string | null;
-  /** The state entry or Kubernetes object that lists the key is about to drop it. */
+  /** The last state entry or Kubernetes object that records the key is about to be deleted. */
   readonly losesRecord?: boolean;
 }
 
@@ -136,7 +152,7 @@ export function decideByEvidence(key: KeyEvidence, now: number): EvidenceDecisio
   if (key.adopted === true) return { action: "release", reason: "adopted" };
   if (key.handedOut === false || key.hasCredentials === false) return revoke;
   if (key.revokeSent === true || key.store !== undefined) return revoke;
-  if (Date.parse(key.expiry ?? "") <= now) return revoke;
+  if (typeof key.expiry === "string" && Date.parse(key.expiry) <= now) return revoke;
   // The key still works, and Pods may hold it. Without a record no later run could revoke it, so it is revoked now.
   if (key.losesRecord === true) return revoke;
   return { action: "keep" };

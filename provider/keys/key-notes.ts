@@ -1,4 +1,5 @@
-// The notes of a state entry: what a retry or a removal needs to know about its keys, and cannot find out any more.
+// Reads and writes the output `__keyNotes` of an access. It stores two things that a later run could not find out again:
+// the names that the access's Secret has had, and the replaced keys whose state entries still have to be deleted.
 import { pathOf } from "../kubernetes/object";
 import type { Account, KeyNotes, UnlistedKey, WorkloadSecret } from "../run/access-records";
 import { select } from "../util/select";
@@ -11,14 +12,15 @@ export interface StoredNotes {
   __keyNotes?: string;
 }
 
-/** A key of an entry that is replaced, but not deleted yet. */
+/** A key of a state entry that is replaced, but not deleted yet. */
 export interface ReplacedKey<Key extends WaitingKey> {
   readonly account: Account<Key>;
   readonly key: Key;
+  /** An earlier update replaced the entry, and may have revoked the key before it failed. */
   readonly isFromNotes?: boolean;
 }
 
-/** One secret string, because the notes have a kubeconfig, and any name in them may be secret in the program. */
+/** The notes are stored as one secret string, because they contain a kubeconfig, and the program may mark names as secret. */
 export function notesOutput(notes: KeyNotes | undefined): StoredNotes {
   return notes === undefined ? {} : { __keyNotes: secretOutput(JSON.stringify(notes)) };
 }
@@ -26,11 +28,14 @@ export function notesOutput(notes: KeyNotes | undefined): StoredNotes {
 export function notesIn<Key extends WaitingKey>({
   __keyNotes: text,
 }: StoredNotes): KeyNotes<Key> | undefined {
-  // An operation passes its own outputs too, in which the string is still marked as secret.
+  // Pulumi passes the state with its secrets unwrapped, but the outputs that an operation has just built are still wrapped.
   return text === undefined ? undefined : (JSON.parse(plain(text) as string) as KeyNotes<Key>);
 }
 
-/** A renamed component keeps the default name of its Secret, so the declared name does not replace the earlier ones. */
+/**
+ * Builds the notes of an entry. The declared Secret is added to the earlier ones instead of replacing them: Pods may still
+ * use an earlier name, and a renamed component keeps the Secret that has its first name.
+ */
 export function notesOf<Key extends WaitingKey>(
   { record: { secret } }: Account,
   earlier: readonly WorkloadSecret[],
@@ -42,7 +47,8 @@ export function notesOf<Key extends WaitingKey>(
   return { secrets: [...new Map(secrets.map((one) => [pathOf(one), one])).values()], unlisted };
 }
 
-export function noted<Key extends WaitingKey>(
+/** Converts a replaced key to the form in which the notes store it. */
+export function toUnlistedKey<Key extends WaitingKey>(
   { account, key }: ReplacedKey<Key>,
   successor: Account,
   facts: GatheredFacts,
@@ -59,8 +65,13 @@ export function noted<Key extends WaitingKey>(
   };
 }
 
-/** The inverse of {@link noted}, as far as the decision goes. @param later The entry that has the notes. */
-export function restored<Key extends WaitingKey>(
+/**
+ * Rebuilds as much of a replaced entry as the decision about its key needs. The notes store only the fields that can
+ * differ from the later entry, which supplies the others.
+ *
+ * @param later The entry that has the notes.
+ */
+export function fromUnlistedKey<Key extends WaitingKey>(
   later: Account<Key>,
   { key, wasWaiting, formerDriver: seed, ...entry }: UnlistedKey<Key>,
 ): ReplacedKey<Key> {
@@ -73,6 +84,7 @@ export function restored<Key extends WaitingKey>(
   return { account, key, isFromNotes: true };
 }
 
+/** Stores when the key left the Secret. A time that is already stored is earlier, and so more exact, and is kept. */
 export function withOverwrite<Key extends WaitingKey>(key: Key, { overwrittenAt }: GatheredFacts): Key {
   return overwrittenAt === undefined ? key : { overwrittenAt: new Date(overwrittenAt).toISOString(), ...key };
 }

@@ -6,7 +6,7 @@ const dayInMilliseconds = 86_400_000;
 
 interface StoredKey extends ExpiryOutputs {
   readonly rotation?: RotationSchedule | undefined;
-  /** Absent in controller mode, where the schedule starts with the grant. */
+  /** The start of the rotation schedule. Absent in controller mode, where the schedule starts with the grant. */
   readonly rotationSince?: string | undefined;
 }
 
@@ -16,11 +16,20 @@ export function keyTimesOf(access: StoredKey): KeyTimes {
   return { issuedAt: timestamp(Date.parse(grantedAt)), rotatesAt: timestamp(Math.min(...due)) };
 }
 
-/** When a schedule that began at `since` is due, in milliseconds since the epoch. Infinite without one. */
+/**
+ * When the next scheduled rotation is due, in milliseconds since the epoch. Without a schedule or its start, a rotation is
+ * never due, so the result is `Infinity`.
+ */
 export function rotationTime(since: string | undefined, schedule: RotationSchedule | undefined): number {
   const days = schedule?.everyDays;
-  const time = typeof days === "number" ? Date.parse(since ?? "") + days * dayInMilliseconds : NaN;
-  return Number.isNaN(time) ? Infinity : time;
+  const start = parseTime(since);
+  return typeof days === "number" && start !== undefined ? start + days * dayInMilliseconds : Infinity;
+}
+
+/** Parses an RFC 3339 time to milliseconds since the epoch. Returns `undefined` for an absent or invalid value. */
+export function parseTime(text: string | null | undefined): number | undefined {
+  const time = Date.parse(text ?? "");
+  return Number.isNaN(time) ? undefined : time;
 }
 
 /** Formats milliseconds since the epoch. Returns `null` for a value that is not a date. */

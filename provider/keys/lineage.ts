@@ -1,8 +1,9 @@
-// Pure rules for the accounts that the store has and the state lacks. They only classify: decision.ts decides.
+// Classifies the accounts that the store has and the state lacks. A lineage is the series of accounts that one access has
+// had. The store records it with each account as `<random ID>.<position>`. decision.ts decides whether any is revoked.
 import { lineageIdFormat } from "../contracts/metadata";
 import { isRecord } from "../util/values";
 
-/** A check without a result. `isPermanent` if this kind of source, store or network never allows it. */
+/** Why a check has no result. `isPermanent` if the check can never run with this driver, store or network. */
 export interface Unknown {
   readonly reason: string;
   readonly isPermanent: boolean;
@@ -12,7 +13,7 @@ export function isUnchecked(value: unknown): value is Unknown {
   return isRecord(value) && "isPermanent" in value;
 }
 
-/** An account and its record in the store. An absent owner or lineage is empty. */
+/** An account and its record in the store. If the record lacks an owner or a lineage, the field is the empty string. */
 export interface ListedAccount {
   readonly accountId: string;
   readonly name: string;
@@ -26,15 +27,15 @@ export interface KnownLineage {
   readonly lineageId: string;
   readonly bucketId: string;
   readonly owners: readonly string[];
-  /** The names and the IDs of its own account and of its waiting keys. */
+  /** The names and the IDs of the entry's own account and of its waiting keys. */
   readonly tracked: readonly string[];
-  /** True for a name that the access may have had. That is no proof, because a later access can get it too. */
+  /** True for an account name that the access may have used. Another access can get the same name, so this is no proof. */
   readonly mayHaveHad: (name: string) => boolean;
 }
 
 /** What the rest of the stack's state says. */
 export interface StackFacts {
-  /** The names and the IDs of the accounts that any entry has, adopts or has requested. */
+  /** The names and the IDs of the accounts that any state entry has, adopts or has requested. */
   readonly tracked: ReadonlySet<string>;
   /** The entry has the option `retainOnDelete`. */
   readonly retains: boolean;
@@ -43,7 +44,10 @@ export interface StackFacts {
 }
 
 export interface UntrackedAccount extends ListedAccount {
-  /** An `older` or a `newer` account becomes a waiting key, and a removal also revokes an `unseen` one. */
+  /**
+   * How the account relates to the access. A refresh lists an `older` or a `newer` account as a waiting key, and a removal
+   * also revokes an `unseen` one. All others are only reported.
+   */
   readonly standing: keyof typeof standings;
 }
 
@@ -62,7 +66,7 @@ const standings = {
     "may belong to this access. It stays valid, because `pulumi stack export` did not return this stack.",
 } as const;
 
-/** True if the account is certain to be a key of this access, which nothing has left on purpose. */
+/** True if the account certainly belongs to this access, and was not kept on purpose with `retainOnDelete`. */
 export function isOfLineage({ standing }: UntrackedAccount): boolean {
   return standing === "older" || standing === "newer" || standing === "unseen";
 }
@@ -107,12 +111,12 @@ function standingOf(
   if (other === undefined) return "noLineage";
   if (!hasLineage) return "otherLineage";
   if (!hasOwner) return "otherOwner";
-  // An equal position is the work of a state that has been replaced since, so it may be in use.
+  // An account at the same position was granted from another copy of the state. Pods may use it, so it counts as newer.
   if (other.position < own.position) return "older";
   return stack.hasSecret ? "newer" : "unseen";
 }
 
-/** The ID for the account that succeeds this one. */
+/** The lineage ID of the account that replaces the account with this ID. */
 export function nextLineageId(lineageId: string): string | undefined {
   const parsed = parseLineageId(lineageId);
   return parsed && `${parsed.id}.${parsed.position + 1}`;

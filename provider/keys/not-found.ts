@@ -8,13 +8,13 @@ import { CosiError, errorDetail } from "../util/errors";
 /** How to treat NOT_FOUND in response to a revoke. */
 export type RevokeNotFound = "fail" | "ignore";
 
-/** A resource that has left the program has no `revokeNotFound` input to edit, so this takes its place. */
+/** A resource that has left the program has no `revokeNotFound` input to edit, so the user sets this variable instead. */
 const revokeNotFoundVariable = "PULUMI_COSI_REVOKE_NOT_FOUND";
 
 export interface RevokedFrom {
   readonly kind: string;
   readonly name: string;
-  /** The recorded setting. The current program takes precedence. @default "fail" */
+  /** The setting in the state. If the program still declares the resource, its setting takes precedence. @default "fail" */
   readonly revokeNotFound?: RevokeNotFound | undefined;
   readonly entry: Identity;
 }
@@ -40,11 +40,13 @@ export function requireRevoked(
     return;
   }
   if (!isNotFound) throw error;
-  // Pulumi never updates the state of an entry that is pending deletion, so the program's input counts.
+  // Pulumi never updates a replaced entry that awaits its delete. An edit of the input would not reach that entry, so the
+  // program's value is used.
   const { inputs } = ctx.steps.of<Pick<RevokedFrom, "revokeNotFound">>(entry);
   const policy = inputs === undefined ? revokeNotFound : inputs.revokeNotFound;
   if (policy !== "ignore" && process.env[revokeNotFoundVariable] !== "ignore") {
-    // The input cannot help a resource that the program has removed. A `destroy` runs no program.
+    // Recommend the input only if setting it can help. It cannot if the program has run and no longer declares the resource.
+    // A `destroy` runs no program, so there the resource may still be declared.
     const isConfigurable = inputs !== undefined || !ctx.steps.all(entry.type).some(isDeclared);
     const byProgram = isConfigurable ? 'revokeNotFound to "ignore", or ' : "";
     throw new CosiError(

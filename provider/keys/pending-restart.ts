@@ -1,6 +1,7 @@
 /*
- * Follows a restart to its result. The write that changes a Secret's data also marks the Secret, and the mark stays until
- * the workloads are available again, so that any later call or run can continue (DATA-016).
+ * Waits until the workloads that `restartWorkloads` has restarted are available again. The write that changes a Secret's
+ * data also marks the Secret with two annotations, which stay until that wait has succeeded. If the update fails or is
+ * killed, a later call or run finds the mark and continues the restart (DATA-016).
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { Progress, wholeSeconds } from "../driver/progress";
@@ -16,28 +17,33 @@ import { isRunning, type SecretUser } from "./secret-users";
 import { limitsOf, waitVariable } from "./situation";
 import type { RotationSchedule } from "./waiting-key";
 
-/** The time of the write. */
+/** Marks a Secret whose workloads have yet to restart. Its value is the time of the write that changed the data. */
 const pendingAnnotation = "pulumi-cosi/restart-pending";
-/** The replicas that were available before it, such as `Deployment/web=2,StatefulSet/db=3`. */
+/** The replicas that each workload had available before that write, such as `Deployment/web=2,StatefulSet/db=3`. */
 const availableAnnotation = "pulumi-cosi/available-before";
 
 const pollMs = 1000;
-/** The time that an operator gets to revert a restart, even if there is nothing else to wait for. */
+/** An operator may revert our restart. So every restart is watched for at least this long, and repeated if necessary. */
 const operatorDelayMs = 2000;
 
 export interface PendingRestart extends SecretChange {
-  /** By `<kind>/<name>`. */
+  /** The available replicas before the write, by `<kind>/<name>`. */
   readonly availableBefore: ReadonlyMap<string, number>;
 }
+
+type RestartTiming = Pick<SecretChange, "precedesWorkloads">;
 
 export interface RestartWait {
   readonly rotation: RotationSchedule | undefined;
   readonly startedAt: number;
-  /** What a failure leaves, as a sentence. */
+  /** A sentence for the error message, which says what a failed wait means for the key. */
   readonly consequence?: string;
 }
 
-/** The annotations that mark a Secret. A workload that an earlier restart has left down keeps its earlier count. */
+/**
+ * The annotations that mark a Secret. If an earlier restart has left a workload down, the count from before that restart
+ * is kept, so that the wait does not accept the broken workload as recovered.
+ */
 export function restartMark(
   found: KubernetesObject | undefined,
   users: readonly SecretUser[],
@@ -60,7 +66,8 @@ export function isMarked({ metadata }: KubernetesObject): boolean {
 }
 
 export async function removeMark(client: KubernetesClient, secret: SecretReference): Promise<void> {
-  // Removing a field keeps the time of the last write, which separates the old Pods from the new ones.
+  // A patch that only removes fields does not advance the time in `managedFields`. That matters, because the time tells
+  // the Pods with the old data from those with the new data.
   const annotations = { [pendingAnnotation]: null, [availableAnnotation]: null };
   await client.patch(secretKind, secret, { metadata: { annotations } });
 }
@@ -73,7 +80,7 @@ function availableBefore(secret: KubernetesObject | undefined): Map<string, numb
 export async function readPendingRestart(
   client: KubernetesClient,
   secret: SecretReference,
-  precedesWorkloads: boolean,
+  { precedesWorkloads }: RestartTiming,
 ): Promise<PendingRestart | undefined> {
   const live = await client.getWithWriteTime(secretKind, secret, "data");
   if (live === undefined || !isMarked(live.object)) return undefined;
@@ -93,15 +100,16 @@ export async function readPendingRestart(
 export async function pendingRestartOf(
   ctx: RunContext,
   secret: WorkloadSecret | undefined,
-  precedesWorkloads: boolean,
+  timing: RestartTiming,
 ): Promise<PendingRestart | undefined> {
   if (secret?.restartWorkloads !== true) return undefined;
-  return readPendingRestart(await ctx.clusters.connect(secret.kubernetes ?? {}), secret, precedesWorkloads);
+  return readPendingRestart(await ctx.clusters.connect(secret.kubernetes ?? {}), secret, timing);
 }
 
 /**
- * Runs the delete of an access's state entry, and then completes the restart. Pulumi deletes a replaced entry after it
- * has written all Secrets and updated all workloads, so one restart serves every Secret, and waiting blocks no fix.
+ * Runs the delete of an access's state entry, and then completes the restart of its workloads. Pulumi deletes a replaced
+ * entry only after it has written all Secrets and updated all workloads. So a workload restarts once for all its Secrets,
+ * and the wait cannot hold back an update of the workload that would fix it.
  */
 export async function completingRestart(
   ctx: RunContext,
@@ -112,7 +120,7 @@ export async function completingRestart(
   ctx.restarts.deleted.add(record);
   await remove();
   const { current, secret } = record;
-  const restart = current && (await pendingRestartOf(ctx, secret, false));
+  const restart = current && (await pendingRestartOf(ctx, secret, { precedesWorkloads: false }));
   if (restart === undefined) return;
   await awaitRestart(ctx, restart, { rotation: current?.rotation, startedAt });
   await removeMark(restart.client, restart.secret);
@@ -121,8 +129,8 @@ export async function completingRestart(
 /**
  * Restarts the workloads, and waits until each is as available as before.
  *
- * @param wait Without it, or with a limit of 0, this only watches briefly for a revert.
- * @throws RejectedError at the limit.
+ * @param wait If it is absent or its time limit is 0, this only watches briefly whether an operator reverts the restart.
+ * @throws RejectedError if a workload is not available at the time limit.
  */
 export async function awaitRestart(
   ctx: RunContext,
@@ -161,7 +169,7 @@ export async function awaitRestart(
   }
 }
 
-/** Names the workloads that this run has restarted, for a caller that cannot wait for them. */
+/** Warns that this run has restarted workloads without waiting for them to become available. */
 export function warnOfUncheckedRestart(ctx: RunContext, restart: PendingRestart): void {
   const { client, secret } = restart;
   const restarted = [...restart.availableBefore.keys()]
@@ -182,7 +190,8 @@ async function unavailableWorkloads(
   { client, secret: { namespace }, availableBefore: counts }: PendingRestart,
   moving: readonly SecretUser[],
 ): Promise<string[]> {
-  // The status also looks complete just after a revert.
+  // Just after an operator has reverted a restart, the workload's status looks complete. So a workload also counts as
+  // unfinished while one of its old Pods is running.
   const unfinished = moving
     .filter((pod) => isRunning(pod) && pod.terminatesAt === undefined)
     .map(workloadName);

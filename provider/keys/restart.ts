@@ -26,17 +26,20 @@ export interface SecretReference {
 export interface SecretChange {
   readonly client: KubernetesClient;
   readonly secret: SecretReference;
-  /** Just before the write, on our clock. */
+  /** The time just before the write, on the clock of the machine that runs Pulumi. */
   readonly requestedAt: number;
-  /** On the API server's clock, in whole seconds. */
+  /** The time of the write on the API server's clock, in whole seconds. */
   readonly writtenAt: number;
   /** Pulumi has yet to update the workloads, so those with `podAnnotations` need no restart. */
   readonly precedesWorkloads: boolean;
 }
 
-/** Pulumi and Helm leave it alone under our field manager, and some operators preserve only this key. */
+/**
+ * The annotation that `kubectl rollout restart` sets. Pulumi and Helm leave it alone because our field manager owns it, and
+ * some operators keep this annotation while they revert any other.
+ */
 const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
-/** Argo CD and Flux can revert that annotation, but keep a label that is not in Git. */
+/** The fallback if Argo CD or Flux reverts the restart annotation. Both keep a label that is not in Git. */
 const restartLabel = "pulumi-cosi/restarted-at";
 
 /** Checks the rights to find and restart any workload of the Secret's namespace. It changes nothing. */
@@ -52,7 +55,8 @@ export async function requireRestartRights(client: KubernetesClient, secret: Sec
 }
 
 async function missingRights(client: KubernetesClient, namespace: string): Promise<string[]> {
-  // The server authorizes a request before it looks for the object, so a request for an absent one tests the right.
+  // The server authorizes a request before it looks for the object, so a request for an object that does not exist
+  // tests the right and changes nothing.
   const absent = { namespace, name: "pulumi-cosi-rights-check" };
   const denied = (right: string, request: Promise<unknown>) =>
     request.then(
@@ -75,10 +79,10 @@ async function missingRights(client: KubernetesClient, namespace: string): Promi
 }
 
 /**
- * Starts the rollouts that are missing, and names the workloads that cannot have one. Call it repeatedly: it leaves a
- * running rollout alone, whoever started it, and repeats a restart that was reverted.
+ * Restarts each workload that has Pods from before the change, and warns of the workloads that cannot be restarted. The
+ * caller polls this function: it leaves a running rollout alone, whoever started it, and repeats a restart that was reverted.
  *
- * @returns The Pods from before the change that a rollout replaces, and the time of the last restart among them.
+ * @returns The old Pods that a rollout is replacing, and the time of the latest restart of their workloads.
  */
 export async function restartOldPods(
   ctx: RunContext,
@@ -108,12 +112,13 @@ export function workloadName({ namespace, workload }: SecretUser): string {
 function predates(pod: SecretUser, { secret, requestedAt, writtenAt }: SecretChange): boolean {
   const { createdAt, annotations, labels } = pod;
   if (createdAt !== writtenAt) return createdAt < writtenAt;
-  // Times have whole seconds, so the rollout that follows the write can create a Pod in the same second.
+  // Times have whole seconds, so a Pod that was created in the second of the write may be older or newer than the write.
+  // It counts as newer if it has our restart's mark or `podAnnotations`, because the rollout then created it.
   const restarts = [Date.parse(annotations[restartAnnotation] ?? ""), Number(labels[restartLabel])];
   return !restarts.some((time) => time >= requestedAt) && !(checksumAnnotation(secret.name) in annotations);
 }
 
-/** Makes sure that a rollout replaces the Pod. @returns Why none does. */
+/** Restarts the Pod's workload unless a rollout is under way. @returns Why the workload cannot be restarted, if so. */
 async function restartFor(
   ctx: RunContext,
   change: SecretChange,
@@ -126,12 +131,13 @@ async function restartFor(
   const kind = rollingKinds.find((known) => known.kind === pod.workload.kind);
   if (kind === undefined || object === undefined) return "unsupported kind";
 
-  const { attempts } = ctx.restarts;
-  const earlier = attempts.get(id);
+  const earlier = ctx.restarts.attempts.get(id);
+  // This copy of the workload was read before our last restart reached it.
   if (generationOf(object) < (earlier?.generation ?? 0)) return undefined;
   const annotation = stringAt(object, "spec", "template", "metadata", "annotations", restartAnnotation);
   const label = stringAt(object, "spec", "template", "metadata", "labels", restartLabel);
-  // A `Recreate` Deployment gets its new revision only after the old Pods have exited.
+  // If the template has a newer restart than the Pod, a rollout is under way. The status of a `Recreate` Deployment does
+  // not show that, because it gets its new revision only after the old Pods have exited.
   if (
     annotation !== stringAt(pod.annotations, restartAnnotation) ||
     label !== stringAt(pod.labels, restartLabel)
@@ -139,10 +145,29 @@ async function restartFor(
     return undefined;
   if (earlier?.label !== undefined && earlier.label !== label) return "the restart was reverted";
 
-  const at = Date.now();
   const isReverted = earlier !== undefined && earlier.annotation !== annotation;
+  await restartWorkload(ctx, change, { kind, object, id }, { isReverted });
+  ctx.log.info(
+    isReverted
+      ? `Restarting ${workloadName(pod)} with a label, because the annotation was reverted.`
+      : `Restarting ${workloadName(pod)}, because ${describe(secretKind, change.secret)} changed.`,
+  );
+  return undefined;
+}
+
+/** Patches the workload's Pod template, and records the attempt for the rest of the run. */
+async function restartWorkload(
+  ctx: RunContext,
+  change: SecretChange,
+  { kind, object, id }: { kind: KubernetesKind; object: KubernetesObject; id: string },
+  { isReverted }: { isReverted: boolean },
+): Promise<void> {
+  const { attempts } = ctx.restarts;
+  const earlier = attempts.get(id);
+  const at = Date.now();
   const values = isReverted ? { ...earlier, label: String(at) } : { annotation: new Date(at).toISOString() };
-  // The calls for other Secrets run at the same time, and must see this before the first `await`.
+  // The calls for other Secrets run concurrently. Recording the attempt before the first `await` keeps them from restarting
+  // the same workload again.
   attempts.set(id, { ...values, at, generation: Infinity });
   try {
     const patched = await patchTemplate(change, kind, object, values);
@@ -152,12 +177,6 @@ async function restartFor(
     else attempts.set(id, earlier);
     throw error;
   }
-  ctx.log.info(
-    isReverted
-      ? `Restarting ${workloadName(pod)} with a label, because the annotation was reverted.`
-      : `Restarting ${workloadName(pod)}, because ${describe(secretKind, change.secret)} changed.`,
-  );
-  return undefined;
 }
 
 async function patchTemplate(

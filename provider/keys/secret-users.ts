@@ -1,18 +1,27 @@
+// Finds the Pods that use a Secret, and the times at which their containers read it.
 import { backupOf, ownedKeys } from "../kubernetes/adoption";
 import type { KubernetesClient } from "../kubernetes/client";
-import { fieldAt, listAt, stringsAt } from "../kubernetes/fields";
+import { fieldAt, listAt, stringAt, stringsAt } from "../kubernetes/fields";
 import { podKind, secretKind, type KubernetesObject } from "../kubernetes/object";
 import { workloadReader, type Workload } from "../kubernetes/workloads";
+import { parseTime } from "./key-times";
 
 /** A Pod that reads a Secret and has not finished. Times are in milliseconds since the epoch. */
 export interface SecretUser {
   readonly namespace: string;
   readonly name: string;
   readonly createdAt: number;
-  /** When the oldest container whose copy is still in use read the Secret. Infinite if none has started. */
+  /**
+   * The earliest time at which the Pod read values that it may still use: the start of its oldest running container, or
+   * of a completed init container that read the Secret. `Infinity` until a container starts, so that a Pod which has
+   * read nothing compares as later than every write.
+   */
   readonly readAt: number;
-  /** When its newest container did. A mounted Secret can be read at any time, so this is then infinite. */
-  readonly lastReadAt: number;
+  /** The start of the Pod's newest container. A container reads its variables again when it restarts. */
+  readonly lastStartedAt: number;
+  /** The variables of its running containers that come from the Secret. They keep their values until a restart. */
+  readonly variables: readonly { readonly readAt: number; readonly keys: Reference["keys"] }[];
+  readonly mountsSecret: boolean;
   /** The end of its grace period, if it is terminating. */
   readonly terminatesAt: number | undefined;
   readonly workload: Workload;
@@ -24,21 +33,24 @@ export function isRunning({ readAt }: SecretUser): boolean {
   return Number.isFinite(readAt);
 }
 
-/** The state of a component's Secret also has its data, which a removal has taken out of a shared Secret. */
 interface UsedSecret {
   readonly namespace: string;
   readonly name: string;
   readonly adopted?: boolean | undefined;
+  /** The component's values in the state. After a removal, a shared Secret no longer shows which data keys they had. */
   readonly data?: Readonly<Record<string, string>> | undefined;
 }
 
-/** A variable or a volume that names a Secret. It gets the values of `keys`, or all if there are none. */
+/** A variable or a volume that names a Secret. `keys` lists the data keys that it selects, and is empty if it takes all. */
 interface Reference {
   readonly name: unknown;
   readonly keys: readonly unknown[];
 }
 
-/** Lists the Pods that use the Secret in a variable or a volume, unless they read only the values of others. */
+/**
+ * Lists the Pods that use the Secret in a variable or a volume. A Pod that selects only the user's own entries of an
+ * adopted Secret holds none of our keys, so it is left out.
+ */
 export async function listSecretUsers(client: KubernetesClient, secret: UsedSecret): Promise<SecretUser[]> {
   const { namespace, name } = secret;
   const pods = await listPods(client, namespace);
@@ -55,7 +67,10 @@ export async function listSecretUsers(client: KubernetesClient, secret: UsedSecr
   );
 }
 
-/** The data keys of an adopted Secret that are not the component's. A key in the backup has been, so a Pod may hold it. */
+/**
+ * The data keys of an adopted Secret that the component has never written. The backup lists the entries that the component
+ * has overwritten, so a Pod that selects one of those may hold our key even if the entry has been restored since.
+ */
 async function keysOfOthers(client: KubernetesClient, secret: UsedSecret): Promise<string[]> {
   const live = await client.get(secretKind, secret);
   const owned = live && (ownedKeys(live) ?? (secret.adopted === true ? [] : undefined));
@@ -86,10 +101,13 @@ export function usedSecretsOf(pod: KubernetesObject): string[] {
     .filter((name) => typeof name === "string");
 }
 
+function containersOf(pod: KubernetesObject): unknown[] {
+  return [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")];
+}
+
 function referencesOf(pod: KubernetesObject): Reference[] {
-  const containers = [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")];
   return [
-    ...containers.flatMap(variableReferencesOf),
+    ...containersOf(pod).flatMap(variableReferencesOf),
     ...listAt(pod, "spec", "volumes").flatMap(volumeReferencesOf),
   ];
 }
@@ -116,7 +134,7 @@ function volumeReferencesOf(volume: unknown): Reference[] {
   return [referenceOf(volume, "secretName"), ...projected];
 }
 
-/** @param otherKeys The data keys whose readers do not count. */
+/** @param otherKeys The data keys that belong to the user. A reference that selects only those is ignored. */
 export function userOf(
   pod: KubernetesObject,
   secretName: string,
@@ -125,34 +143,43 @@ export function userOf(
   const isOurs = readsFrom(secretName, otherKeys);
   const { metadata, status } = pod;
   const { name, annotations = {}, labels = {}, deletionTimestamp } = metadata;
+  const statuses = [...listAt(status, "containerStatuses"), ...listAt(status, "initContainerStatuses")];
   const nameOf = (named: unknown) => fieldAt(named, "name");
   const volumes = listAt(pod, "spec", "volumes")
     .filter((one) => volumeReferencesOf(one).some(isOurs))
     .map(nameOf);
+  const variablesOf = (container: unknown) => variableReferencesOf(container).filter(isOurs);
   const readsSecret = (container: unknown) =>
-    variableReferencesOf(container).some(isOurs) ||
+    variablesOf(container).length > 0 ||
     listAt(container, "volumeMounts").some((mount) => volumes.includes(nameOf(mount)));
-  // An init container can copy the key into a file, and does not run again when another container restarts. So the Pod
-  // keeps what a successful one has read. One that has failed reads the Secret again.
-  const readers = listAt(pod, "spec", "initContainers").filter(readsSecret).map(nameOf);
-  const initialized = listAt(status, "initContainerStatuses")
-    .filter((container) => readers.includes(nameOf(container)))
-    .map((container) => fieldAt(container, "state", "terminated"))
-    .filter((run) => fieldAt(run, "exitCode") === 0);
-  const running = [...listAt(status, "containerStatuses"), ...listAt(status, "initContainerStatuses")].map(
-    (container) => fieldAt(container, "state", "running"),
-  );
-  const starts = [...initialized, ...running]
-    .map((run) => Date.parse(String(fieldAt(run, "startedAt"))))
-    .filter(Number.isFinite);
   // A node's clock can be behind, so a start before the Pod's creation counts as that creation.
   const createdAt = Date.parse(String(fieldAt(metadata, "creationTimestamp")));
+  const startsOf = (runs: readonly unknown[]) =>
+    runs
+      .flatMap((run) => parseTime(stringAt(run, "startedAt")) ?? [])
+      .map((time) => Math.max(createdAt, time));
+  const statusesOf = (containers: readonly unknown[]) =>
+    statuses.filter((one) => containers.map(nameOf).includes(nameOf(one)));
+  const runsOf = (found: readonly unknown[], state: string) =>
+    found.map((one) => fieldAt(one, "state", state));
+
+  // An init container can copy the key into a file, and does not run again when another container restarts. So the Pod
+  // keeps what a successful init container has read. An init container that has failed reads the Secret again.
+  const initReaders = statusesOf(listAt(pod, "spec", "initContainers").filter(readsSecret));
+  const completed = runsOf(initReaders, "terminated").filter((run) => fieldAt(run, "exitCode") === 0);
+  const starts = startsOf([...completed, ...runsOf(statuses, "running")]);
   return {
     name,
     createdAt,
-    readAt: Math.max(createdAt, Math.min(...starts)),
-    lastReadAt: volumes.length > 0 ? Infinity : Math.max(createdAt, ...starts),
-    terminatesAt: deletionTimestamp === undefined ? undefined : Date.parse(deletionTimestamp),
+    readAt: Math.min(...starts),
+    lastStartedAt: Math.max(createdAt, ...starts),
+    variables: containersOf(pod).flatMap((container) =>
+      startsOf(runsOf(statusesOf([container]), "running")).flatMap((readAt) =>
+        variablesOf(container).map(({ keys }) => ({ readAt, keys })),
+      ),
+    ),
+    mountsSecret: volumes.length > 0,
+    terminatesAt: parseTime(deletionTimestamp),
     annotations,
     labels,
   };

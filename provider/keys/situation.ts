@@ -1,4 +1,5 @@
-// Pure rules for what the state and the program say about a key, before any request.
+// Derives from the state and the program why a key ends, which limits apply, and which Secrets had the key. These
+// functions are pure.
 import type { Account, WorkloadSecret } from "../run/access-records";
 import { CosiError } from "../util/errors";
 import type { RevokeCause, RevokeFacts } from "./decision";
@@ -16,24 +17,28 @@ export interface Situation {
   /** The state entry that has the key, as its own or as a waiting key. */
   readonly account: Entry;
   readonly key: WaitingKey;
-  /** The account that takes its place. In an `update`, that is `account` itself. */
+  /** The account that takes the key's place. An `update` decides about waiting keys, so there it is `account` itself. */
   readonly successor: Entry | undefined;
-  /** The program still declares the access. If it has no successor yet, it is deleted before its replacement. */
+  /** The program still declares the access. Without a successor, this means that Pulumi deletes before it creates. */
   readonly isDeclared?: boolean;
   /** `--replace` deletes the access, and then grants the same account again. */
   readonly isForced?: boolean;
-  /** The entry that this update replaces. `account` is another one if a failed update has left it behind. */
+  /**
+   * The state entry that this update replaces. `account` differs from it when Pulumi deletes an older entry, which an
+   * earlier update replaced but failed to delete.
+   */
   readonly replaced?: { readonly account: Entry; readonly losesBucket?: boolean } | undefined;
-  /** The Secret of an app component, as the program declares it or as a removal has deleted it. */
+  /** The Secret of an app component, as the program declares it. */
   readonly declaredSecret?: WorkloadSecret | undefined;
+  /** The Secrets of an app component that has left the program. */
   readonly removedSecrets?: readonly WorkloadSecret[];
-  /** The update that replaced the key has not reached its end, so its rollouts may still be to come. */
+  /** The update that replaced the key failed before its last step, so a retry may still roll out the workloads. */
   readonly isUnfinished?: boolean;
-  /** That update has failed for Pods that nothing moved, even if they seemed to have a rollout. */
+  /** An earlier update expected a rollout from `podAnnotations` or `restartWorkloads`, and the Pods stayed. */
   readonly hasLeftPods?: boolean;
-  /** When the data of the Secret last changed, by our clock. Absent if only an earlier release has changed it. */
-  readonly dataChangedAt?: string | undefined;
-  /** How long the call has waited for Pods. Absent at its limit. */
+  /** See `expectedOverwriteTime` in periods.ts. */
+  readonly expectedOverwriteAt?: number | undefined;
+  /** How long the call has waited for Pods. Absent once the time limit is reached. */
   readonly waitedMs?: number | undefined;
 }
 
@@ -52,44 +57,41 @@ export function situationFacts(situation: Situation, now: number): Omit<RevokeFa
   };
 }
 
-/** A `create` or an `update` can still list any key. By the time of a `delete`, the successor's list is stored. */
+/**
+ * The key as the successor lists it among its waiting keys. A `create` or an `update` has yet to store that list, so it can
+ * list any key. A `delete` cannot change the state, so it can keep only a key that the successor has already listed.
+ */
 export function listingOf({ method, key, successor }: Situation): WaitingKey | undefined {
   return method === "delete" ? successor?.waitingKeys.find(({ name }) => name === key.name) : key;
 }
 
-/** When the key left the Secret, if an entry has stored that. The Secret shows it only until it gets the next key. */
-export function storedOverwriteOf({ key, successor }: Situation): string | undefined {
-  const copies = [
-    key,
-    ...(successor?.waitingKeys ?? []),
-    ...(successor?.notes?.unlisted ?? []).map((old) => old.key),
-  ];
-  return copies.find(({ name, overwrittenAt }) => name === key.name && overwrittenAt)?.overwrittenAt;
-}
-
-/** A retry must find the same cause (DATA-016), so this compares the stored entries. */
+/** Compares the old state entry with its successor, so that a retry finds the same cause as the first run (DATA-016). */
 function causeOf(situation: Situation): RevokeCause {
   const { method, account, key, successor, isForced = false, replaced } = situation;
   if (successor === undefined) return isForced ? "reissue" : "removal";
   const listed = listingOf(situation);
   if (method !== "create" && listed !== undefined) return listed.cause ?? "routine";
-  // The new Driver could not revoke a waiting key in the old store, so this is a move even if the bucket's ID stays.
-  if (successor.driver && account.driver?.differsFrom(successor.driver.reference)) return "move";
-  // The update that replaces an additional bucket knows that it does. A retry sees only the two lists, so it takes
-  // one bucket removed and another added for a replacement.
-  const lacksSome = (one: Entry, other: Entry) => other.buckets.some((id) => !one.buckets.includes(id));
-  const isSwapped =
-    replaced?.account.name === account.name
-      ? replaced.losesBucket === true
-      : lacksSome(successor, account) && lacksSome(account, successor);
-  if (account.buckets[0] !== successor.buckets[0] || isSwapped) return "move";
-  // The key of an entry that a failed update left behind may have leaked too, so the replaced entry's trigger counts.
+  if (isMove(situation, successor)) return "move";
+  // After a failed update, the state has two old entries. If the trigger has changed since either of them, the user wants
+  // to end every key from before that change.
   const earlier = [account, replaced?.account ?? account];
   const hasLeaked = earlier.some(({ rotation }) => isTriggered(rotation, successor.rotation));
   return hasLeaked && key.isFromLaterState !== true ? "trigger" : (key.cause ?? "routine");
 }
 
-/** @param given The value of {@link waitVariable}, which overrides `waitSeconds`. */
+/** True if the successor has another Driver or bucket than the old state entry. */
+function isMove({ account, replaced }: Situation, successor: Entry): boolean {
+  // The new Driver could not revoke a waiting key in the old store later, so this is a move even if the bucket's ID stays.
+  if (successor.driver && account.driver?.differsFrom(successor.driver.reference)) return true;
+  if (account.buckets[0] !== successor.buckets[0]) return true;
+  if (replaced?.account.name === account.name) return replaced.losesBucket === true;
+  // Only the update that replaces an additional bucket knows of that replacement. Its retry sees just the two lists of
+  // buckets, so it takes one removed and one added bucket for a replacement.
+  const lacksSome = (one: Entry, other: Entry) => other.buckets.some((id) => !one.buckets.includes(id));
+  return lacksSome(successor, account) && lacksSome(account, successor);
+}
+
+/** The settings that limit a wait for Pods. @param given The value of {@link waitVariable}, which overrides `waitSeconds`. */
 export function limitsOf(rotation: RotationSchedule | undefined, waitedMs: number, given = "") {
   if (!/^\d*$/.test(given)) {
     const text = `${waitVariable} is ${JSON.stringify(given)}. Use a whole number of seconds.`;
@@ -103,7 +105,7 @@ export function limitsOf(rotation: RotationSchedule | undefined, waitedMs: numbe
   };
 }
 
-/** The Secret that gets the new key, then the others from which Pods may have read the old one. */
+/** The Secret that gets the new key, followed by the other Secrets from which Pods may have read the old key. */
 export function secretsOf(situation: Situation): WorkloadSecret[] {
   const { account, key, successor, declaredSecret: secret, removedSecrets = [] } = situation;
   const formerSecret =
@@ -112,7 +114,8 @@ export function secretsOf(situation: Situation): WorkloadSecret[] {
       : { namespace: secret.formerNamespace ?? secret.namespace, name: secret.formerName };
   const known = [secret, ...(successor?.secrets ?? []), formerSecret, ...account.secrets];
   if (successor === undefined) known.unshift(...removedSecrets);
-  // A waiting key stores its Secrets without their cluster, so they count only if another Secret names the cluster.
+  // A waiting key stores only the namespaces and names of its Secrets. They can be looked up only if one of the other
+  // Secrets says which cluster to ask.
   const { secrets = [] } = listingOf(situation) ?? key;
   return known.some(Boolean) ? [...known, ...secrets].filter((one) => one !== undefined) : [];
 }

@@ -24,32 +24,44 @@ export interface WaitingKey {
   /** The name that was sent to the driver, or in controller mode that of the BucketAccess object. */
   readonly name: string;
   readonly accountId: string;
-  /** When it was replaced. */
+  /** When the key was replaced. */
   readonly since: string;
-  /** The `checksum` output while it was the current account. */
+  /** The access's `checksum` output while this key was the current one. Pods may have it in an annotation. */
   readonly checksum: string | null;
   /** This and the following fields are absent in the state of release 0.4.0. */
   readonly cause?: "routine" | "trigger";
-  /** The overlap that was last announced. It holds while the program sets none. */
+  /** The last value of `rotation.overlapHours`. It still applies to this key if the program removes the input. */
   readonly overlapHours?: number;
   readonly grantedAt?: string | null;
-  /** Its record, if a refresh found it in the store and no state listed it. */
+  /** The account's record in the store. Present if a refresh found the account there and no state entry listed it. */
   readonly untracked?: { readonly bucketId: string; readonly lineage: string; readonly isNewer: boolean };
-  /** A later state granted it, and no update has run since a refresh found it. So no `trigger` has changed for it. */
+  /**
+   * The key is newer than the imported state, and no update has run since a refresh found it. The program's `trigger` may
+   * differ from the outdated state only because it caused this very key, so the difference does not mark the key as leaked.
+   */
   readonly isFromLaterState?: boolean;
-  /** The Secrets that had it, which may have been renamed since. */
+  /** The Secrets that had the key. The access may have moved to another Secret since. */
   readonly secrets?: readonly { readonly namespace: string; readonly name: string }[];
-  /** By this time the Secret had a newer key. */
+  /** A time by which a newer key had replaced this one in the Secret. Pods that started later do not hold this key. */
   readonly overwrittenAt?: string;
-  /** It was listed only for Pods. If they left sooner than expected, the same update has revoked it. */
+  /**
+   * The update listed the key because it expected Pods to keep using it. If those Pods exited first, the last step of that
+   * update revoked the key, and could no longer change this list.
+   */
   readonly mayBeRevoked?: boolean;
-  /** A failed update was to revoke it even if Pods used it, and the retry's program keeps it. */
+  /**
+   * A failed update was going to revoke the key even while Pods used it, and the retry's program keeps the key instead.
+   * So a Pod that still has the key does not prove that the key is valid.
+   */
   readonly wasDueDespitePods?: boolean;
 }
 
 const hourInMilliseconds = 3_600_000;
 
-/** The waiting keys of a stored access. Release 0.4.0 stored no cause, so with a trigger its keys count as leaked. */
+/**
+ * The waiting keys of a stored access. Release 0.4.0 did not store why a key was replaced. If the access has a trigger, the
+ * trigger may have been the cause, so such a key counts as leaked.
+ */
 export function waitingKeysOf<Key extends Partial<WaitingKey>>(stored: {
   readonly retiredAccounts?: readonly Key[] | undefined;
   readonly rotation?: RotationSchedule | undefined;
@@ -59,7 +71,10 @@ export function waitingKeysOf<Key extends Partial<WaitingKey>>(stored: {
   return (stored.retiredAccounts ?? []).map((key) => ({ cause, overlapHours, ...key }));
 }
 
-/** The end of a key's overlap in milliseconds since the epoch. Infinite while the input is unknown, and 0 without one. */
+/**
+ * The end of a key's overlap in milliseconds since the epoch. It is 0 for a key without an overlap, and `Infinity` in a
+ * preview that does not know `overlapHours` yet.
+ */
 export function overlapEnd(
   key: Pick<WaitingKey, "since" | "overlapHours">,
   rotation: RotationSchedule | undefined,
@@ -69,7 +84,11 @@ export function overlapEnd(
   return hours === 0 ? 0 : Date.parse(key.since) + hours * hourInMilliseconds;
 }
 
-/** @param wasWaiting An earlier update replaced the key. */
+/**
+ * Whether the key's overlap is running, or the program has cancelled it with `overlapHours: 0`.
+ *
+ * @param wasWaiting An earlier update replaced the key. Only such a key has an overlap that can be cancelled.
+ */
 export function overlapOf(
   key: Pick<WaitingKey, "since" | "overlapHours">,
   rotation: RotationSchedule | undefined,

@@ -2,21 +2,19 @@
 // new entry lists the keys that stay valid, and its later updates and its delete revoke them.
 import type { Account, KeyNotes, UnlistedKey } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { noted, restored, notesOf, withOverwrite, type ReplacedKey } from "./key-notes";
-import { gatherRevokeFacts, type Observations, type OldKey } from "./facts";
+import { fromUnlistedKey, notesOf, toUnlistedKey, withOverwrite, type ReplacedKey } from "./key-notes";
+import { gatherRevokeFacts, type OldKey } from "./facts";
 import { decideRevoke, staysForPods } from "./decision";
 import { describeUntracked } from "./lineage";
 import { withCode } from "../util/errors";
 import { pick } from "../util/select";
 import { overlapEnd, type WaitingKey } from "./waiting-key";
-import { doubtOf, revokeKey, warnOfValidKey, workloadsOf, type RevokePermit } from "./revoke";
+import { maybeRevokedSuffix, warnOfValidKey, workloadsOf } from "./messages";
+import { revokeKey, type KeyAccess } from "./revoke";
 import type { DeleteStep } from "../run/steps";
 
-/** How a mode revokes a waiting key. */
-export interface Revoker<Key extends WaitingKey> {
-  observe(key: Key): Observations;
-  send(permit: RevokePermit, key: Key): Promise<void>;
-}
+/** Says how to reach a waiting key. Direct mode calls the driver, and controller mode deletes a BucketAccess object. */
+export type Revoker<Key extends WaitingKey> = (key: Key) => KeyAccess;
 
 /** What a state entry stores about its old keys. */
 export interface KeyList<Key extends WaitingKey> {
@@ -24,13 +22,18 @@ export interface KeyList<Key extends WaitingKey> {
   readonly notes: KeyNotes<Key> | undefined;
 }
 
-/** Says what happens to each waiting key. @returns True if an update has to decide about one. */
+/**
+ * Reports from `diff` what happens to each waiting key.
+ *
+ * @returns True if a key's overlap has ended or a key has to be listed, so that the access needs an update.
+ */
 export async function announceWaitingKeys(ctx: RunContext, account: Account): Promise<boolean> {
   const { label, rotation, credentials, waitingKeys } = account;
-  // After a failed grant the Secret still has the listed key, so even an overlap of 0 does not end it.
+  // After a failed grant there is no new key, and the Secret still has the waiting key. So even `overlapHours: 0` does not
+  // revoke that key.
   const isCancelled = rotation?.overlapHours === 0 && credentials !== undefined;
   const due = waitingKeys.filter((key) => !announceOverlap(ctx, account, key));
-  // The last update may have revoked the key after it stored the list, so this does not call it valid.
+  // The last update may have revoked the key after it stored the list, so this message does not say that the key is valid.
   for (const key of due) {
     const condition = isCancelled && !key.untracked?.isNewer ? "" : conditionOf(key, account);
     ctx.log.info(`This update revokes the old account ${key.accountId} of access ${label}${condition}.`);
@@ -43,24 +46,25 @@ function conditionOf({ cause = "routine" }: WaitingKey, { rotation }: Account): 
   return `, ${stays ? "unless" : "even if"} Pods still use it`;
 }
 
-/** @returns False if the key's overlap has ended. */
+/** Warns that a key stays valid during its overlap. @returns False if the overlap has ended. */
 function announceOverlap(ctx: RunContext, account: Account, key: WaitingKey, workloads = ""): boolean {
   const { label, rotation } = account;
-  // Many stores use the access key ID as the account's ID. The Secret has masked it, so unmask it for the message.
+  // Many stores use the access key ID as the account's ID. The logger masks that ID because it is in the Secret, but the
+  // user needs it to find the account.
   ctx.log.secrets.forget(key.accountId);
   const end = overlapEnd(key, rotation);
   if (Date.now() >= end) return false;
   const until = Number.isFinite(end) ? new Date(end).toISOString() : "its overlap ends";
   const text =
-    ` until ${until}${doubtOf(key)}. The first update after that revokes it${conditionOf(key, account)}.` +
+    ` until ${until}${maybeRevokedSuffix(key)}. The first update after that revokes it${conditionOf(key, account)}.` +
     (workloads === "" ? "" : ` Restart the workloads that use it before its overlap ends: ${workloads}.`);
   warnOfValidKey(ctx, label, key, text);
   return true;
 }
 
 /**
- * The keys that a new account lists. It is stored before the old entry is deleted, so this predicts which keys that
- * delete will keep.
+ * The waiting keys that a new account lists. Pulumi stores the new account before it deletes the old entry, and only that
+ * delete decides about the old keys. So this predicts which keys the delete will keep.
  *
  * @returns The keys, and a function that announces their overlaps once the account is granted.
  */
@@ -69,7 +73,7 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
   successor: Account<Key>,
 ): Promise<KeyList<Key> & { announce: (listed: readonly Key[]) => void }> {
   const { replaced, earlierUpdate } = successor.record;
-  // A record belongs to one mode, so its accounts have the same type of key.
+  // An access is either in direct mode or in controller mode, so the replaced account has the successor's type of key.
   const account = (replaced?.account ?? successor) as Account<Key>;
   const own = replaced?.adopted === false ? account.credentials?.key : undefined;
   const undeleted = earlierUpdate === undefined ? [] : (account.notes?.unlisted ?? []);
@@ -78,13 +82,13 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
   const secrets = [...(account.notes?.secrets ?? [])];
   const keys = [...account.waitingKeys, ...(own === undefined ? [] : [own])];
   for (const old of [
-    ...undeleted.map((one) => restored(account, one)),
+    ...undeleted.map((one) => fromUnlistedKey(account, one)),
     ...keys.map((key) => ({ account, key })),
   ]) {
     const { listed, facts } = await predict(ctx, old, successor);
     if (facts.secret !== undefined) secrets.push(facts.secret);
     if (listed !== undefined) holders.set(listed, workloadsOf(facts));
-    else if (facts.secret !== undefined) unlisted.push(noted(old, successor, facts));
+    else if (facts.secret !== undefined) unlisted.push(toUnlistedKey(old, successor, facts));
   }
   return {
     waitingKeys: [...holders.keys()],
@@ -96,7 +100,8 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
 }
 
 /**
- * The delete of a replaced entry fails if it finds Pods that the prediction missed, because no entry lists their key.
+ * Repeats the prediction in a retry. If the delete of a replaced entry finds Pods that the first prediction missed, it has
+ * to fail, because no entry lists their key. The retry then lists that key, so that the delete can keep it.
  *
  * @returns True if the retry has to list such a key.
  */
@@ -105,14 +110,14 @@ async function findLateKeys(ctx: RunContext, account: Account): Promise<boolean>
   if (record.earlierUpdate !== "unfinished") return false;
   const lateKeys: WaitingKey[] = [];
   for (const old of notes?.unlisted ?? []) {
-    const { listed } = await predict(ctx, restored(account, old), account);
+    const { listed } = await predict(ctx, fromUnlistedKey(account, old), account);
     if (listed !== undefined) lateKeys.push(listed);
   }
   record.expect({ lateKeys });
   return lateKeys.length > 0;
 }
 
-/** @returns The key as the successor lists it, if the delete of its entry will keep it. */
+/** Predicts the decision about a replaced key. @returns In `listed`, the key as a waiting key, if it will stay valid. */
 async function predict<Key extends WaitingKey>(
   ctx: RunContext,
   { account, key, isFromNotes = false }: ReplacedKey<Key>,
@@ -120,11 +125,11 @@ async function predict<Key extends WaitingKey>(
 ) {
   const facts = await observe(ctx, account, successor, key);
   const isInOverlap = facts.overlap === "running";
-  // If the Pods cannot be read, the delete may find some. It can still revoke a listed key, so assume that one stays.
-  const assumed = facts.holders === "unknown" ? { leaving: [], upcoming: [], staying: [{}] } : facts.holders;
-  // An earlier delete may have revoked an unlisted key, so only Pods that are seen to hold it keep it.
+  // The delete of an earlier run may have revoked a key in the notes, so list that key only if a Pod is seen to hold it.
   if (isFromNotes && workloadsOf(facts, "staying") === "") return { facts };
-  if (decideRevoke({ ...facts, holders: assumed }).action !== "keep") return { facts };
+  // If the Pods cannot be listed now, the delete may still find some. That delete can revoke a listed key, but it cannot
+  // keep an unlisted one, so assume that a Pod holds the key.
+  if (decideRevoke({ ...facts, assumeHeld: facts.holders === "unknown" }).action !== "keep") return { facts };
   const listed: Key = {
     secrets: (facts.secrets ?? []).map((secret) => pick(secret, ["namespace", "name"])),
     ...withOverwrite(withOverlap(key, successor), facts),
@@ -138,7 +143,7 @@ function observe(ctx: RunContext, account: Account, successor: Account, key: Wai
   return gatherRevokeFacts(ctx, { method: "create", account, successor, key, startedAt: Date.now() });
 }
 
-/** Revokes the waiting keys of an updated account that need not stay. @returns The others. */
+/** Revokes the waiting keys of an updated account that are no longer needed. @returns The keys and notes to store. */
 export async function updateWaitingKeys<Key extends WaitingKey>(
   ctx: RunContext,
   account: Account<Key>,
@@ -157,7 +162,8 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
         );
   const waitingKeys = [...record.lateKeys] as Key[];
   for (const key of remaining) {
-    // During an unfinished update, Pods can still read the key from a former Secret.
+    // Store when the key left the Secret, but not during an unfinished update: a Secret that the update has yet to delete
+    // can still give the key to new Pods.
     const isDated = key.overwrittenAt !== undefined || !isFinished;
     const dated = isDated ? key : withOverwrite(key, await observe(ctx, account, account, key));
     waitingKeys.push(withOverlap(dated, account));
@@ -168,12 +174,12 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
   return { waitingKeys, notes: notesOf(account, notes?.secrets ?? [], isFinished ? [] : (unlisted ?? [])) };
 }
 
-/** A call from Pulumi, before one of the account's keys is chosen. */
+/** What all keys of an account have in common during one call from Pulumi. */
 export type KeyCall<Key extends WaitingKey> = Omit<OldKey, "key" | "account"> & {
   readonly account: Account<Key>;
 };
 
-/** The call in which a state entry is deleted. */
+/** Describes the delete of a state entry, and finds the account that takes the entry's place. */
 export function deleteCall<Key extends WaitingKey>(
   ctx: RunContext,
   entry: Account<Key>,
@@ -188,7 +194,7 @@ export function deleteCall<Key extends WaitingKey>(
   return { method: "delete", account, successor, isDeclared, isForced, startedAt: Date.now() };
 }
 
-/** Decides about each waiting key, oldest first. @returns Those that are kept. */
+/** Decides about each waiting key, oldest first. @returns The keys that stay valid. */
 export async function revokeWaitingKeys<Key extends WaitingKey>(
   ctx: RunContext,
   call: KeyCall<Key>,
@@ -198,8 +204,7 @@ export async function revokeWaitingKeys<Key extends WaitingKey>(
   const kept: Key[] = [];
   for (const key of waitingKeys) {
     if (record.key(key.name).revokedAs !== undefined) continue;
-    const send = (permit: RevokePermit) => revoker.send(permit, key);
-    const decision = await revokeKey(ctx, { ...call, key }, revoker.observe(key), send);
+    const decision = await revokeKey(ctx, { ...call, key }, revoker(key));
     const { action } = decision;
     if (action === "release" && decision.reason === "unseen") {
       const text = describeUntracked({ accountId: key.accountId, standing: "unseen" });
@@ -211,7 +216,7 @@ export async function revokeWaitingKeys<Key extends WaitingKey>(
   return kept;
 }
 
-/** The key as an update lists it. */
+/** Stores the program's current overlap with the key. The update has now seen the key, so later triggers apply to it. */
 function withOverlap<Key extends WaitingKey>(key: Key, { rotation }: Account): Key {
   const listed = { ...key, overlapHours: rotation?.overlapHours ?? key.overlapHours ?? 0 };
   Reflect.deleteProperty(listed, "isFromLaterState");

@@ -25,6 +25,11 @@ export function isAdopted({ metadata }: KubernetesObject): boolean {
   return metadata.annotations?.[adoptedAnnotation] !== undefined;
 }
 
+/** True if the component created the Secret before it shared it, so that the Secret never had a key of the user's. */
+export function wasCreatedByComponent(secret: KubernetesObject): boolean {
+  return parse(secret)?.created === true;
+}
+
 /** The data keys that the component manages. `undefined` if it owns the whole Secret, or if the record is invalid. */
 export function ownedKeys(secret: KubernetesObject): readonly string[] | undefined {
   return parse(secret)?.keys;

@@ -38,6 +38,15 @@ export const issuedAnnotation = "pulumi-cosi/key-issued-at";
 /** When this package last changed the data of a Secret. `managedFields` may be cleared, and date other writes too. */
 export const writtenAtAnnotation = "pulumi-cosi/written-at";
 
+/** When this package last replaced the key in a Secret. */
+export const keyWrittenAtAnnotation = "pulumi-cosi/key-written-at";
+
+/** When this package replaced the user's own key in a Secret with a key that it had issued. */
+export const ownKeysSinceAnnotation = "pulumi-cosi/own-keys-since";
+
+/** The Secrets that the component had before this one, as comma-separated values of the form `<namespace>/<name>`. */
+export const formerSecretsAnnotation = "pulumi-cosi/former-secrets";
+
 /** The account whose key some Pods of a Secret did not pick up. */
 export const leftBehindAnnotation = "pulumi-cosi/pods-behind";
 

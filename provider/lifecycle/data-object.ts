@@ -11,7 +11,13 @@ import { fieldAt } from "../kubernetes/fields";
 import { releaseAndDelete } from "../kubernetes/finalizers";
 import { KubernetesError, RejectedError } from "../kubernetes/kubernetes-error";
 import { retryOnConflict, withNulls } from "../kubernetes/metadata";
-import { writtenAtAnnotation } from "../kubernetes/names";
+import { adoptedAnnotation, isAdopted } from "../kubernetes/adoption";
+import {
+  issuedAnnotation,
+  keyWrittenAtAnnotation,
+  ownKeysSinceAnnotation,
+  writtenAtAnnotation,
+} from "../kubernetes/names";
 import { describe, secretKind, type KubernetesObject } from "../kubernetes/object";
 import { requireOwnedByUid } from "../kubernetes/ownership";
 import { targetOutput } from "../kubernetes/target";
@@ -123,8 +129,24 @@ function withWriteTime(found: KubernetesObject, patch: object): object {
   const metadata = readRecord(fieldAt(patch, "metadata"));
   // Whole seconds, like the times of Pods.
   const time = new Date().toISOString().replace(/\.\d+/, "");
-  const annotations = { ...readRecord(metadata["annotations"]), [writtenAtAnnotation]: time };
-  return { ...patch, metadata: { ...metadata, annotations } };
+  const written = readRecord(metadata["annotations"]);
+  const times = [writtenAtAnnotation, ...keyTimeAnnotations(found, written)].map(
+    (name) => [name, time] as const,
+  );
+  return { ...patch, metadata: { ...metadata, annotations: { ...written, ...Object.fromEntries(times) } } };
+}
+
+/**
+ * The annotations that date a write which replaces the Secret's key. With them, `status` can tell a Pod with a revoked key
+ * from a Pod that is only older than some other write, or that has the user's own key.
+ */
+function keyTimeAnnotations(found: KubernetesObject, written: Readonly<Record<string, unknown>>): string[] {
+  const [before, after] = [found.metadata.annotations?.[issuedAnnotation], written[issuedAnnotation]];
+  if (typeof after !== "string" || after === before) return [];
+  if (before !== undefined)
+    return [keyWrittenAtAnnotation, ...(before === "unknown" ? [ownKeysSinceAnnotation] : [])];
+  const isAdoption = adoptedAnnotation in written && !isAdopted(found);
+  return isAdoption ? [keyWrittenAtAnnotation, ownKeysSinceAnnotation] : [];
 }
 
 /** Prevents deleting an object that workloads use if the API server would reject its replacement. */

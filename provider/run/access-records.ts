@@ -19,6 +19,8 @@ export interface WorkloadSecret {
   /** Its name and namespace in the state, which running Pods still use if this update moves it. */
   readonly formerName?: string | undefined;
   readonly formerNamespace?: string | undefined;
+  /** All Secrets that its component had before, as in the annotation `pulumi-cosi/former-secrets`. */
+  readonly __formerSecrets?: string | undefined;
   /** Until it exists with this owner, workloads still use the controller's Secret, as after `--target`. */
   readonly ownerUid?: string | undefined;
   /** A change of the Secret restarts the workloads that use it. */
@@ -227,7 +229,10 @@ export class AccessRecords {
     // `--replace` can give a component an unrelated account. Its Secret stays, so that account is the successor.
     const declared = this.#records.get(belowStack(component));
     if (declared?.current === undefined) return record;
-    return this.deletedSecretOf(account) === undefined ? declared : record;
+    // The revert of a failed rename also deletes a Secret entry, but the program declares the same Secret again.
+    const deleted = this.deletedSecretOf(account);
+    const keepsSecret = deleted === undefined || pathOf(deleted) === pathOf(declared.secret ?? { name: "" });
+    return keepsSecret ? declared : record;
   }
 
   /** Records the Secret that an app component declares for its access. */
@@ -268,13 +273,35 @@ export class AccessRecords {
   removedSecretsOf(account: Account): readonly WorkloadSecret[] {
     const deleted = this.deletedSecretOf(account);
     if (deleted !== undefined) return [deleted];
-    return account.record.secret === undefined ? this.notedSecretsOf(account) : [];
+    return account.record.secret === undefined ? this.formerSecretsOf(account) : [];
   }
 
-  /** A change of `secretName` keeps the key, so Pods may have read it under any name in the entry's notes. */
-  notedSecretsOf({ notes, component }: Account, except: readonly WorkloadSecret[] = []): WorkloadSecret[] {
-    const paths = [...except, this.secretOf(component).restored].map((one) => one && pathOf(one));
-    return (notes?.secrets ?? []).filter((one) => !paths.includes(pathOf(one)));
+  /** True if an earlier run has removed the Secret of an app component, so that only the access's notes describe it. */
+  hasLostSecretEntry(account: Account): boolean {
+    const { record, notes, component } = account;
+    const known = record.secret ?? this.deletedSecretOf(account) ?? this.secretOf(component).restored;
+    return known === undefined && (notes?.secrets.length ?? 0) > 0;
+  }
+
+  /**
+   * A change of `secretName` keeps the key, so Pods may have read it under any earlier name.
+   *
+   * @param annotation The earlier Secrets that the current Secret lists. The notes change only when the access is updated.
+   */
+  formerSecretsOf(
+    account: Account,
+    except: readonly WorkloadSecret[] = [],
+    annotation = "",
+  ): WorkloadSecret[] {
+    const { restored } = this.secretOf(account.component);
+    // A removal has already deleted or released the Secret, so there the list comes from the Secret's state entry.
+    const removed = this.deletedSecretOf(account) ?? restored;
+    const recorded = [
+      ...`${annotation},${removed?.__formerSecrets ?? ""}`.matchAll(/([^,/]+)\/([^,/]+)/g),
+    ].map(([, namespace = "", name = ""]) => ({ kubernetes: removed?.kubernetes, namespace, name }));
+    const paths = [...except, restored].map((one) => one && pathOf(one));
+    const all = new Map([...(account.notes?.secrets ?? []), ...recorded].map((one) => [pathOf(one), one]));
+    return [...all.values()].filter((one) => !paths.includes(pathOf(one)));
   }
 
   /** The account that the program uses, and whose key is in the data of its Secret. */

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
-import { warnOfGap } from "../../keys/revoke";
+import { warnOfGap } from "../../keys/messages";
 import type { RunContext } from "../../run/context";
 import { identifyAccess } from "../../run/resource-id";
 import type { DiffStep } from "../../run/steps";

@@ -1,9 +1,12 @@
+// The create, update and read of an access in direct mode.
 import type * as pulumi from "@pulumi/pulumi";
+import type { GrantedCredentials } from "../../contracts/credentials/reader";
 import { isFinalFailure, isAlreadyExists } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { KeyEvidence } from "../../keys/decision";
 import { isUnchecked } from "../../keys/lineage";
+import { reportReplacedKey } from "../../keys/revoke";
 import { driftOf } from "../../lifecycle/objects";
 import { UnwantedGrantError } from "../../lifecycle/model";
 import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
@@ -11,7 +14,7 @@ import type { RunContext } from "../../run/context";
 import type { ReplacedAccount } from "../../run/access-records";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
-import { sameValue } from "../../util/values";
+import { plain, sameValue } from "../../util/values";
 import { identifyAccess } from "../../run/resource-id";
 import {
   grantAccess,
@@ -35,7 +38,8 @@ import {
   type AccessHistory,
   type AccessOutputs,
 } from "./state";
-import { activateAccount, guardReissue } from "./replacement";
+import { loginOf } from "./login";
+import { accountOf, activateAccount, guardReissue } from "./replacement";
 import { errorDetail } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
@@ -64,12 +68,13 @@ export async function create(
   const { replaced } = ctx.accesses.at(history);
   const inState = inputs.rotation === undefined ? undefined : history.entry?.name;
   const outs = await activateAccount(ctx, inputs, async () => {
-    // A rotation creates no object for a sidecar to act on, and replacing a leaked key must remain possible.
+    // A running COSI sidecar would grant a second account for a new BucketAccess object. A rotation creates no such object,
+    // and replacing a leaked key must remain possible, so it skips this check.
     if (replaced === undefined) {
       await lifecycleOf(ctx, inputs)?.requireNoController(inputs.driver.driverName);
     }
     await guardReissue(ctx, inputs);
-    return grant(ctx, inputs, false, replaced?.account.waitingKeys, inState);
+    return grant(ctx, inputs, { waitingKeys: replaced?.account.waitingKeys, inState });
   });
   return { id: inputs.name, outs };
 }
@@ -81,16 +86,21 @@ export async function update(
   news: AccessInputs,
 ): Promise<pulumi.dynamic.UpdateResult<AccessOutputs>> {
   const inputs = checked(ctx, withStoredLineage(olds, news));
-  return { outs: await activateAccount(ctx, inputs, () => reconcile(ctx, olds, inputs)) };
+  const outs = await activateAccount(ctx, inputs, () => reconcile(ctx, olds, inputs));
+  // A repair ends the old key at once. A renewed token is different, because the old token works until it expires.
+  const [before, after] = [olds, plain(outs) as AccessOutputs].map(({ granted }) => loginOf(granted));
+  if (!sameValue(before, after) && !needsRenewal(olds, inputs) && adopted(inputs) === undefined)
+    await reportReplacedKey(ctx, accountOf(ctx, olds));
+  return { outs };
 }
 
 async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedInputs): Promise<KnownAccount> {
   const { accountId, granted } = olds;
   maskGranted(ctx, olds);
   if (accountId === null) {
-    const requested = olds.nothingMade !== true;
-    if (requested) warnOfEarlierGrant(ctx, inputs);
-    return grant(ctx, inputs, requested, olds.retiredAccounts);
+    const isRetry = olds.nothingMade !== true;
+    if (isRetry) warnOfEarlierGrant(ctx, inputs);
+    return grant(ctx, inputs, { isRetry, waitingKeys: olds.retiredAccounts });
   }
   const account: KnownAccount = {
     accountId,
@@ -100,7 +110,8 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     ...select(olds, ["renewal", "__repairFailed"]),
   };
   if (granted === null) {
-    // Revoke the unusable account first. Use the new inputs, because the driver may have moved.
+    // The state has the account but not its credentials, so the account is revoked and granted again. The calls use the
+    // program's inputs, because the Driver's address may have changed.
     await lifecycleOf(ctx, inputs)?.requireGrantable();
     if (retainedAccount({ ...inputs, accountId }) === undefined)
       await revokeBeforeRegrant(ctx, inputs, account, { hasCredentials: false });
@@ -110,7 +121,8 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     adopted(inputs) === undefined &&
     (await lifecycleOf(ctx, inputs)?.mayBeRevoked({ name: inputs.name, accountId })) === true
   ) {
-    // An interrupted `destroy` already sent the revoke, or the state is older than a rotation.
+    // The BucketAccess object records a revoke of this account: a `destroy` was interrupted, or the state is from before
+    // a rotation. The key cannot be trusted, so the revoke is completed and the account is granted again.
     await lifecycleOf(ctx, inputs)?.requireGrantable();
     await guardReissue(ctx, inputs, olds);
     await revokeBeforeRegrant(ctx, inputs, account, { revokeSent: true });
@@ -120,29 +132,51 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   if (repaired !== undefined) delete account.__repairFailed;
   const store = repaired === undefined ? await whyKeyIsDead(ctx, olds, inputs) : undefined;
   if (store !== undefined || isTrustChanged(olds, inputs)) return reissue(ctx, inputs, account, store);
-  const settings = () => withServiceEndpoint(ctx, inputs.driver);
-  const key = repaired?.granted ?? granted;
-  let current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
+  const current = (await withStoreAddress(ctx, inputs, adoptedAccount(inputs), granted)) ?? {
     ...account,
     ...repaired,
-    granted:
-      "entries" in key
-        ? followPostgresAddress(ctx, inputs, key, olds.driver, await settings())
-        : followStoreAddress(key, olds.driver, await settings()),
+    granted: await withCurrentAddress(ctx, olds, inputs, repaired?.granted ?? granted),
   };
+  return keepAccount(ctx, olds, inputs, current);
+}
+
+/** Gives the credentials the address that the Driver has now. */
+async function withCurrentAddress(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  inputs: CheckedInputs,
+  granted: GrantedCredentials,
+): Promise<GrantedCredentials> {
+  const settings = await withServiceEndpoint(ctx, inputs.driver);
+  return "entries" in granted
+    ? followPostgresAddress(ctx, inputs, granted, olds.driver, settings)
+    : followStoreAddress(granted, olds.driver, settings);
+}
+
+/** Updates an account whose key works: its token, its additional buckets and its Kubernetes objects. */
+async function keepAccount(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  inputs: CheckedInputs,
+  account: KnownAccount,
+): Promise<KnownAccount> {
+  let current = account;
   ctx.objectUsage.use(inputs.objects);
   if (needsRenewal(olds, inputs)) {
     await lifecycleOf(ctx, inputs)?.requireGrantable();
     current = await renew(ctx, inputs, current);
   }
   ctx.accounts.keep(ownedAccount(inputs, current.accountId));
-  await revokeOrphans(ctx, { ...inputs, accountId: current.accountId }, false);
+  await revokeOrphans(ctx, { ...inputs, accountId: current.accountId }, { deletesObjects: false });
   await updateAdditionalBuckets(ctx, olds, inputs, current);
   await restoreObjects(ctx, inputs, current);
   return revokeExpired(ctx, inputs, current);
 }
 
-/** A key is dead if the store was replaced without the account, or if a refresh's finding is confirmed. */
+/**
+ * A key is dead if the user has accepted another store that lacks the account. It is also dead if a refresh found it
+ * rejected or missing, and a second check now confirms that.
+ */
 async function whyKeyIsDead(
   ctx: RunContext,
   olds: AccessOutputs,
@@ -161,7 +195,8 @@ async function whyKeyIsDead(
  * Replaces a dead key while the Kubernetes objects stay bound. After an interruption the state still reports the dead
  * key, so the next update repeats this.
  *
- * @param store Absent if only a role's issuer has changed. The driver keeps the old role unless the store knows the new issuer.
+ * @param store Why the key is dead. Absent if only the issuer of a role has changed. The role is then not revoked first, so
+ * that it keeps working if the store rejects the new issuer.
  */
 async function reissue(
   ctx: RunContext,
@@ -171,11 +206,15 @@ async function reissue(
 ): Promise<KnownAccount> {
   await lifecycleOf(ctx, inputs)?.requireGrantable();
   ctx.objectUsage.use(inputs.objects);
-  await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, false);
+  await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, { deletesObjects: false });
   await revokeWaitingTokens(ctx, inputs, old);
-  // Some drivers would return the dead key again. NOT_FOUND is fine: the account may have been deleted with its key.
-  if (store) await revokeAccount(ctx, inputs, old, { store });
-  const granted = await (store ? grantNewAccount : grantAccess)(ctx, inputs, false);
+  let granted: KnownAccount;
+  if (store === undefined) granted = await grantAccess(ctx, inputs, false);
+  else {
+    // Some drivers would return the dead key again, so the account is revoked first. It may already be deleted.
+    await revokeAccount(ctx, inputs, old, { store });
+    granted = await grantNewAccount(ctx, inputs, false);
+  }
   const account = { ...granted, grantedAt: new Date().toISOString() };
   ctx.accounts.keep(ownedAccount(inputs, account.accountId));
   await restoreObjects(ctx, inputs, account);
@@ -183,8 +222,9 @@ async function reissue(
 }
 
 /**
- * Sends the list even if it is unchanged, because an interrupted update may have applied another one. That rewrites the
- * whole policy, so an unchanged list is sent only if the account is known to have all its rights.
+ * Sends the list of additional buckets even if it is unchanged, because an interrupted update may have applied another
+ * list. The call rewrites the account's whole policy, which would restore rights that an administrator removed to stop a
+ * leak. So an unchanged list is sent only if the account is known to have all its rights.
  */
 async function updateAdditionalBuckets(
   ctx: RunContext,
@@ -206,7 +246,8 @@ async function updateAdditionalBuckets(
   try {
     await setAdditionalBuckets(ctx, inputs, account.accountId);
   } catch (error) {
-    // Storing a list makes the next update send one, even if the program has none by then.
+    // The call may have taken effect. Storing the list makes the next update send the program's list again, even if the
+    // program has removed all additional buckets by then.
     const unconfirmed = { ...account, __unconfirmedBuckets: true } as const;
     throw failedAccess({ ...inputs, additionalBuckets }, unconfirmed, errorText(error), error);
   }
@@ -240,7 +281,7 @@ export async function read(
   ]);
 }
 
-/** Returns `undefined` if the check of the account's presence has already said why there is nothing to compare. */
+/** Compares the account with the store. Returns `undefined` if the store could not be asked, or is not the recorded one. */
 async function observeInRefresh(
   ctx: RunContext,
   access: AccessOutputs,
@@ -262,7 +303,9 @@ async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<b
   maskGranted(ctx, outputs);
   const isMissing = presence === "missing" || formerStore !== undefined;
   const isUndecided = verifier !== undefined || presence === "unknown";
-  if (!((await verifier?.isRejected()) ?? (isMissing || (isUndecided && outputs.keyRejected === true)))) {
+  const probed = await verifier?.isRejected();
+  const inferred = isMissing || (isUndecided && outputs.keyRejected === true);
+  if (!(probed ?? inferred)) {
     if (presence === "unproven") {
       const text =
         "The store does not have the account, and may be another store at the same address. If it is the right " +
@@ -287,7 +330,7 @@ async function regrant(
 ): Promise<KnownAccount> {
   try {
     await releaseObjects(ctx, inputs, { name: inputs.name, accountId });
-    return await grant(ctx, inputs, false, retiredAccounts);
+    return await grant(ctx, inputs, { waitingKeys: retiredAccounts });
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
     const text = "The access now has no account. Run pulumi up to grant one.";
@@ -295,67 +338,97 @@ async function regrant(
   }
 }
 
-/**
- * Grants access and records it in the Kubernetes objects.
- *
- * @param retried The state contains an earlier attempt.
- * @param waitingKeys The state lists them, so they are not revoked here.
- * @param inState Name of the stored account that this one replaces.
- */
-async function grant(
-  ctx: RunContext,
-  inputs: CheckedInputs,
-  retried: boolean,
-  waitingKeys: readonly { readonly accountId: string }[] = [],
-  inState?: string,
-): Promise<KnownAccount> {
+interface GrantOptions {
+  /** The state contains an earlier attempt, which may have created the account. */
+  readonly isRetry?: boolean;
+  /** The state lists these accounts, so the grant does not take them for lost ones. */
+  readonly waitingKeys?: readonly { readonly accountId: string }[] | undefined;
+  /** The name of the stored account that the new account replaces. */
+  readonly inState?: string | undefined;
+}
+
+/** Grants access, or adopts the existing account, and records the account in the Kubernetes objects. */
+async function grant(ctx: RunContext, inputs: CheckedInputs, options: GrantOptions): Promise<KnownAccount> {
   const lifecycle = lifecycleOf(ctx, inputs);
-  const { name } = inputs;
   const resource = identifyAccess(inputs).id;
-  const { replaced } = ctx.accesses.of(inputs);
   const existing = await withStoreAddress(ctx, inputs, adoptedAccount(inputs));
-  const isAdopted = existing !== undefined;
-  const rotates = inputs.rotation !== undefined || isAdopted;
-  const requested = { name, rotates, adopted: isAdopted, inState, replaced };
-  let before = await lifecycle?.beforeGrant(requested);
-  // GRPC-055: revoke an account that only the object's status records, because its credentials are lost.
-  const recorded = before?.recordedAccountId;
-  const isKnown = [existing, ...waitingKeys].some((account) => account?.accountId === recorded);
-  if (recorded !== undefined && !isKnown && before?.blocked === undefined) {
-    await revokeOrphanInStatus(ctx, inputs, recorded);
-    // Clear the status, so that a later run does not repeat the revoke.
-    await lifecycle?.revoked({ name, accountId: recorded });
-    before = await lifecycle?.beforeGrant(requested);
-  }
-  if (before?.blocked !== undefined) {
-    const accountId = before.recordedAccountId;
-    throw failedAccess(inputs, accountId === undefined ? null : { accountId, granted: null }, before.blocked);
-  }
+  const { earlierAttempt } = await prepareObjects(ctx, inputs, existing, options, lifecycle);
   // Even a failed call may create the account.
   if (existing === undefined) ctx.accounts.recordRequest(requestedAccount(inputs), resource);
   ctx.objectUsage.use(inputs.objects);
-  let account: KnownAccount;
-  try {
-    account =
-      existing ?? (await grantNewAccount(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle));
-  } catch (error) {
-    const mayExist = error instanceof FailedResourceError;
-    if (!mayExist) ctx.accounts.recordRejection(requestedAccount(inputs), resource, isAlreadyExists(error));
-    const reason = ctx.log.secrets.apply(errorText(error));
-    const released = await lifecycle?.failed({ name, mayExist, isFinal: isFinalFailure(error), reason });
-    if (mayExist || released !== false) throw error;
-    const text =
-      "Its finalizer could not be removed, so the resource stays in the state as failed. Run pulumi destroy to remove it.";
-    throw withNothingCreated(failedAccess(inputs, null, `${errorText(error)} ${text}`, error));
-  }
+  const isRetry = options.isRetry === true || earlierAttempt;
+  const account =
+    existing ??
+    (await grantNewAccount(ctx, inputs, isRetry, lifecycle).catch((error: unknown) =>
+      recordFailedGrant(ctx, inputs, lifecycle, error),
+    ));
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
-    warnOfSameAccount(ctx, inputs, account, replaced);
+    warnOfSameAccount(ctx, inputs, account, ctx.accesses.of(inputs).replaced);
   }
   warnOfSharedAccount(ctx, inputs, account.accountId);
   ctx.accounts.recordCreated(ownedAccount(inputs, account.accountId), resource);
   await recordGrant(ctx, inputs, account, lifecycle);
   return account;
+}
+
+/**
+ * Records the coming grant in the Kubernetes objects.
+ *
+ * @returns `earlierAttempt` is true if the objects show that a killed run has already sent this grant.
+ */
+async function prepareObjects(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  existing: KnownAccount | undefined,
+  { waitingKeys = [], inState }: GrantOptions,
+  lifecycle: AccessLifecycle | undefined,
+): Promise<{ earlierAttempt: boolean }> {
+  if (lifecycle === undefined) return { earlierAttempt: false };
+  const { name } = inputs;
+  const isAdopted = existing !== undefined;
+  const rotates = inputs.rotation !== undefined || isAdopted;
+  const requested = {
+    name,
+    rotates,
+    adopted: isAdopted,
+    inState,
+    replaced: ctx.accesses.of(inputs).replaced,
+  };
+  let before = await lifecycle.beforeGrant(requested);
+  // GRPC-055: if only the object's status records an account, the state has lost its credentials, so it is revoked.
+  const recorded = before.recordedAccountId;
+  const isKnown = [existing, ...waitingKeys].some((account) => account?.accountId === recorded);
+  if (recorded !== undefined && !isKnown && before.blocked === undefined) {
+    await revokeOrphanInStatus(ctx, inputs, recorded);
+    // Clear the status, so that a later run does not repeat the revoke.
+    await lifecycle.revoked({ name, accountId: recorded });
+    before = await lifecycle.beforeGrant(requested);
+  }
+  if (before.blocked !== undefined) {
+    const accountId = before.recordedAccountId;
+    throw failedAccess(inputs, accountId === undefined ? null : { accountId, granted: null }, before.blocked);
+  }
+  return { earlierAttempt: before.earlierAttempt === true };
+}
+
+/** Records a failed grant in the run and in the Kubernetes objects, and throws its error. */
+async function recordFailedGrant(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  lifecycle: AccessLifecycle | undefined,
+  error: unknown,
+): Promise<never> {
+  const mayExist = error instanceof FailedResourceError;
+  const resource = identifyAccess(inputs).id;
+  if (!mayExist) ctx.accounts.recordRejection(requestedAccount(inputs), resource, isAlreadyExists(error));
+  const reason = ctx.log.secrets.apply(errorText(error));
+  const failure = { name: inputs.name, mayExist, isFinal: isFinalFailure(error), reason };
+  const isReleased = await lifecycle?.failed(failure);
+  if (mayExist || isReleased !== false) throw error;
+  const text =
+    "Its finalizer could not be removed, so the resource stays in the state as failed. Run pulumi destroy to remove it.";
+  throw withNothingCreated(failedAccess(inputs, null, `${errorText(error)} ${text}`, error));
 }
 
 function warnOfSameAccount(

@@ -16,7 +16,10 @@ import type { AccessHistory, AccessOutputs } from "./state";
 
 type LineageInputs = AccessInputs & Pick<GrantedAccount, "__lineageId">;
 
-/** Release 0.5.0 stored no ID. One that follows from its state is the same for every copy of that state. */
+/**
+ * Release 0.5.0 stored no lineage ID. For its entries the ID is derived from stored values, so that every copy of such a
+ * state, including an imported backup, gets the same ID.
+ */
 export function lineageIdOf({ __lineageId, name, bucketId, grantedAt = null }: AccessOutputs): string {
   return __lineageId ?? `${sha256(canonical(["lineage", name, bucketId, grantedAt]), 16)}.0`;
 }
@@ -27,8 +30,9 @@ export function withStoredLineage(olds: AccessOutputs, news: AccessInputs): Line
 }
 
 /**
- * Adds the lineage to the inputs of a create. It is random, because a new access can have the name, the owner and the
- * bucket that a renamed one began with. A killed create has no state, and its repeated grant replaces the recorded ID.
+ * Adds the lineage ID to the inputs of a create. A replacement continues the lineage of the old account. A new access gets
+ * a random ID, because its name, owner and bucket can equal those with which a renamed access once began. The randomness
+ * is safe after a killed create: the retry grants the same account again, which overwrites the ID in the store's record.
  */
 export async function withNewLineage(
   ctx: RunContext,
@@ -43,7 +47,7 @@ export async function withNewLineage(
   return inLineage(inputs, next ?? `${randomBytes(8).toString("hex")}.0`);
 }
 
-/** The grants of the running operation send the lineage, and its outputs copy it from the inputs. */
+/** Puts the ID into the store scope, so that this operation's grants send it, and into the inputs, so that it is stored. */
 function inLineage(inputs: AccessInputs, lineageId: string): LineageInputs {
   const scope = storeScope.getStore();
   if (scope !== undefined)
@@ -51,13 +55,17 @@ function inLineage(inputs: AccessInputs, lineageId: string): LineageInputs {
   return { ...inputs, __lineageId: lineageId };
 }
 
-/** An account that is left on purpose ends its lineage, so that no later comparison takes it for a forgotten key. */
+/**
+ * True if the old account stays valid on purpose: it is adopted, shared, or kept by `retainOnDelete`. Its successor then
+ * starts a new lineage, or a later refresh would take the old account for a forgotten key and revoke it.
+ */
 async function mayStayValid(ctx: RunContext, olds: AccessOutputs): Promise<boolean> {
   const { driver, bucketId, accountId } = olds;
   if (retainedAccount(olds) !== undefined) return true;
   if (ctx.accounts.isInUse({ driver, ids: [[bucketId, accountId ?? ""]] }, identifyAccess(olds).id))
     return true;
-  // A component revokes a replaced key whatever its options are. Only the state shows those of a core resource.
+  // A component revokes a replaced key even with `retainOnDelete`. For a core resource that option applies, and a provider
+  // can see it only in the exported state.
   if (olds.objects !== undefined || ctx.accesses.of(olds).secret !== undefined) return false;
   return stackFactsOf(ctx, olds, await ctx.state.readUnconfirmed())?.retains ?? true;
 }
@@ -65,7 +73,7 @@ async function mayStayValid(ctx: RunContext, olds: AccessOutputs): Promise<boole
 export function knownLineageOf(access: AccessOutputs): KnownLineage {
   const { bucketId, retiredAccounts = [] } = access;
   const firstNames = [firstAccountOf(access), access.rotation?.firstName ?? access.name];
-  // A change of rights gives a generated name another hash.
+  // A generated name ends in a hash that changes with the account's rights, so names are compared without that hash.
   const stemOf = (name: string) => /^(.+)-[0-9a-f]{16}(?:-r\d+-[0-9a-f]{6})?$/.exec(name)?.[1] ?? name;
   return {
     lineageId: lineageIdOf(access),

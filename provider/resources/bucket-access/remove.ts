@@ -4,7 +4,7 @@ import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccountKey } from "../../lifecycle/account-record";
 import type { CredentialDetector } from "../../lifecycle/model";
-import type { KeyEvidence } from "../../keys/decision";
+import type { KeyEvidence, RevokeDecision } from "../../keys/decision";
 import { revokeByEvidence, revokeKey, type RevokePermit } from "../../keys/revoke";
 import { deleteCall, revokeWaitingKeys } from "../../keys/waiting-list";
 import { maskParameters } from "../../pulumi/secret-input";
@@ -25,7 +25,7 @@ import { revokeWaitingTokens } from "./renewal";
 import { accountOf, oldCredentialDetector, sharesLogin, warnOfSharedLogin } from "./replacement";
 import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { failedAccess, requestedAccount, type AccessDelete, type AccessOutputs } from "./state";
-import { narrowWaitingKeys, revokerOf, withUntrackedKeys } from "./waiting-keys";
+import { isAccountGone, narrowWaitingKeys, revokerOf, withUntrackedKeys } from "./waiting-keys";
 
 /** Revokes the keys of a state entry that its successor does not keep, then releases its Kubernetes objects. */
 export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: AccessDelete): Promise<void> {
@@ -46,55 +46,79 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
   };
   const send = async (permit: RevokePermit) => {
     await revokeWaitingTokens(ctx, outputs, outputs);
-    await revokeEntry(permit, ctx, outputs, deletion.planned !== "deleteFirst");
+    await revokeEntry(permit, ctx, outputs, { isFinal: deletion.planned !== "deleteFirst" });
     record.recordKey(outputs.name, { revokedAs: "entry" });
   };
   const decision = await (credentials === undefined
     ? revokeByEvidence({ ...observed, hasCredentials: false }, send)
-    : revokeKey(ctx, { ...call, key: credentials.key }, observed, send));
+    : revokeKey(
+        ctx,
+        { ...call, key: credentials.key },
+        { observed, send, isGone: () => isAccountGone(ctx, outputs) },
+      ));
   if (decision.action !== "revoke") {
-    // Release 0.5.0 listed a waiting key without its tokens.
+    // The tokens of a waiting key are revoked with that key. Release 0.5.0 listed a key without its tokens, so nothing
+    // would revoke them later.
     const areTokensListed = call.successor?.waitingKeys.some(
       (key) => key.name === outputs.name && "tokens" in key,
     );
     if (decision.action !== "keep" || !areTokensListed) await revokeWaitingTokens(ctx, outputs, outputs);
-    if (decision.action === "keep") {
-      await narrowWaitingKeys(ctx, outputs, credentials ? [credentials.key] : [], buckets);
-      return;
-    }
-    if (decision.reason === "sameKey") {
-      warnOfSharedLogin(ctx, outputs);
-      return lifecycleOf(ctx, outputs)?.secretUnchanged();
-    }
-    if (decision.reason === "shared") return releaseUnusedObjects(ctx, outputs);
-    await lifecycleOf(ctx, outputs)?.requireOwn();
-    const { accountId = "" } = outputs.existingAccount ?? {};
-    const text = `the adopted account ${accountId} was retained. Delete it in the store once nothing uses its key.`;
-    ctx.log.warn("access", outputs.name, text);
   }
-  await revokeOrphans(ctx, outputs, true);
+  if (decision.action === "keep")
+    await narrowWaitingKeys(ctx, outputs, credentials ? [credentials.key] : [], buckets);
+  else if (decision.action === "release") await releaseAccount(ctx, outputs, decision.reason);
+  else await releaseAllObjects(ctx, outputs);
+}
+
+/** Drops an account from the state without revoking it. */
+async function releaseAccount(
+  ctx: RunContext,
+  outputs: AccessOutputs,
+  reason: Extract<RevokeDecision, { action: "release" }>["reason"],
+): Promise<void> {
+  if (reason === "sameKey") {
+    warnOfSharedLogin(ctx, outputs);
+    return lifecycleOf(ctx, outputs)?.secretUnchanged();
+  }
+  if (reason === "shared") return releaseUnusedObjects(ctx, outputs);
+  await lifecycleOf(ctx, outputs)?.requireOwn();
+  const { accountId = "" } = outputs.existingAccount ?? {};
+  const text = `the adopted account ${accountId} was retained. Delete it in the store once nothing uses its key.`;
+  ctx.log.warn("access", outputs.name, text);
+  await releaseAllObjects(ctx, outputs);
+}
+
+/** The objects are the only record of the accounts that killed rotations have left, so those are revoked first. */
+async function releaseAllObjects(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+  await revokeOrphans(ctx, outputs, { deletesObjects: true });
   await releaseObjects(ctx, outputs, outputs);
 }
 
-/** @param isFinal False if the replacement is granted next. It may reuse the objects, and the Secret still has this key. */
+/**
+ * Revokes the account of a state entry.
+ *
+ * @param options `isFinal` is false if Pulumi grants the replacement next. The replacement may reuse the Kubernetes
+ * objects, and the Secret is expected to have the old key until then.
+ */
 async function revokeEntry(
   permit: RevokePermit,
   ctx: RunContext,
   outputs: AccessOutputs,
-  isFinal: boolean,
+  { isFinal }: { isFinal: boolean },
 ): Promise<void> {
   const lifecycle = lifecycleOf(ctx, outputs);
   if (outputs.accountId === null) await lifecycle?.requireOwn();
   if (outputs.nothingMade === true) return lifecycle?.markRevoked(outputs);
-  if (outputs.accountId === null) return revokeUnconfirmed(ctx, outputs, isFinal);
+  if (outputs.accountId === null) return revokeUnconfirmed(ctx, outputs, { deletesObjects: isFinal });
   const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
   await revoke(permit, ctx, outputs, account, {
     journal: lifecycle,
     ...(isFinal && { containsCredentials: oldCredentialDetector(ctx, outputs) }),
     deletesObjects: isFinal,
   }).catch((error: unknown) => {
-    // Pulumi keeps the state of a failed delete as it was, so a revert would find nothing to repair.
-    // An account with a successor is never used again, and the advice would end the successor's key.
+    // The revoke may have succeeded, but Pulumi leaves the state of a failed delete unchanged. If the user then restores
+    // the access in the program, the update sees no change and the key is dead. So warn, unless the account has a
+    // successor: nothing will use this key again, and following the advice would end the successor's key.
     const { current } = ctx.accesses.of(outputs);
     const hasSuccessor = current?.credentials !== undefined && current.name !== outputs.name;
     if (outcomeIsUnknown(error) && !hasSuccessor) {
@@ -107,7 +131,10 @@ async function revokeEntry(
   });
 }
 
-/** The account's new owner may use other objects. Release these, or their finalizers would block deletion. */
+/**
+ * Another resource has taken over the account. If that resource uses other Kubernetes objects, this entry's objects must
+ * be released, or their finalizers would block their deletion.
+ */
 async function releaseUnusedObjects(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
   if (ctx.objectUsage.isUsed(outputs.objects, identifyAccess(outputs).id)) return;
   await lifecycleOf(ctx, outputs)?.requireOwn();
@@ -131,7 +158,7 @@ export async function releaseObjects(ctx: RunContext, inputs: CheckedInputs, key
 async function revokeUnconfirmed(
   ctx: RunContext,
   outputs: AccessOutputs,
-  deletesObjects: boolean,
+  { deletesObjects }: { deletesObjects: boolean },
 ): Promise<void> {
   const account = await recoverAccount(ctx, outputs);
   if (account === null) return;
@@ -153,12 +180,12 @@ async function revokeUnconfirmed(
 /**
  * Revokes the accounts of killed rotations, which are not in the state.
  *
- * @param deletesObjects The access is being deleted.
+ * @param options `deletesObjects` is true if the access is being deleted, and with it the objects that record those accounts.
  */
 export async function revokeOrphans(
   ctx: RunContext,
   inputs: CheckedInputs & { accountId: string | null },
-  deletesObjects: boolean,
+  { deletesObjects }: { deletesObjects: boolean },
 ): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
   const key = { name: inputs.name, accountId: inputs.accountId, deletesObjects };
@@ -177,7 +204,7 @@ export async function revokeOrphans(
   }
 }
 
-/** Revokes an account that only the status of the access's object names. */
+/** Revokes an account that the status of the BucketAccess object records and the state lacks. Its secret is lost. */
 export async function revokeOrphanInStatus(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -201,7 +228,7 @@ export async function revokeOrphanInStatus(
   }
 }
 
-/** Revokes an account before a new grant. Partial progress is saved in the state. */
+/** Revokes an account before a new grant. If only some of its credentials are revoked, the state records which. */
 export async function revokeBeforeRegrant(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -246,7 +273,7 @@ async function revoke(
   try {
     await sendRevoke(permit, ctx, inputs, account, earlierAttempt, journal);
   } catch (error) {
-    // NOT_FOUND is ambiguous, unless the store confirms that the key is gone.
+    // Some drivers return NOT_FOUND although the key is still valid. Accept it only if the store itself rejects the key.
     const isNotFound = error instanceof CosiError && error.errorCode === "RevokeNotFound";
     if (isNotFound && (await verifier?.isRejected()) === true) return;
     const hadEffect = outcomeIsUnknown(error) || error instanceof PartialRevokeError;

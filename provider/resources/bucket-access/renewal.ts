@@ -1,5 +1,5 @@
-// Renews expiring tokens. Unlike a rotation this is an update, so it also works for a protected access, and for one
-// that Pulumi would delete before replacing it. The old account stays valid until its token expires.
+// Renews expiring tokens. A rotation replaces the resource, but a renewal updates it in place. So a renewal also works for
+// a protected access, and for one that Pulumi would delete before replacing it. The old account stays valid until its token expires.
 import { expiringToken, isShortLived } from "../../contracts/credentials/expiry";
 import { computedName } from "../../contracts/fields/naming";
 import { FailedResourceError } from "../../pulumi/failed";
@@ -41,12 +41,14 @@ export async function renew(
   old: KnownAccount,
 ): Promise<KnownAccount> {
   const oldExpiry = expiryOf(inputs, old);
-  // A driver would return the old token for the old name. This one depends only on the state, so a retry repeats it.
+  // For the old name, a driver would return the old token. The new name is derived only from the state, so a retry sends
+  // the same name and creates no second account.
   const name = computedName(inputs.driver.seed, inputs.name, [old.grantedAt, oldExpiry]);
   const earlier = old.renewal?.superseded ?? [];
   const others = earlier.filter((account) => account.name !== name);
   const resource = identifyAccess(inputs).id;
-  // If the driver returns the old account with unusable credentials, it must not be rolled back.
+  // A grant that returns unusable credentials is undone by revoking its account. If the driver has returned the old
+  // account, that would end the working token, so the old account is marked as in use first.
   ctx.accounts.keep(ownedAccount(inputs, old.accountId), resource);
   const lineage = firstAccountOf(inputs) ?? inputs.name;
   let granted: KnownAccount;
@@ -62,7 +64,8 @@ export async function renew(
   const expiry = expiryOf(inputs, granted);
   const isLonger = expiry === null || Date.parse(expiry) > Date.parse(oldExpiry ?? "");
   const fresh = { ...granted, grantedAt: new Date().toISOString() };
-  // A second grant for the same account may have invalidated its first token.
+  // Workloads keep the old token if it lasts longer than the new one. The exception is a new token for the same account,
+  // because issuing it may have invalidated the old token.
   const [current, unused] =
     isLonger || granted.accountId === old.accountId
       ? [fresh, { name: inputs.name, accountId: old.accountId, expiry: oldExpiry }]
@@ -86,7 +89,7 @@ export function needsRenewal(olds: AccessOutputs, inputs: AccessInputs): boolean
   return !isAdopted && expiringToken(olds)?.renews === true;
 }
 
-/** Revokes the waiting tokens that have expired. A failure is a warning, because they give no access. */
+/** Revokes the waiting tokens that have expired. An expired token gives no access, so a failure is only a warning. */
 export async function revokeExpired(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -108,7 +111,10 @@ export async function revokeExpired(
   return { ...account, renewal: { ...account.renewal, superseded } };
 }
 
-/** Revokes all waiting tokens. Call it before the account that lists them leaves the state, unless it becomes a waiting key. */
+/**
+ * Revokes all waiting tokens of an account. Call this before the account leaves the state, because nothing else records
+ * the tokens. An account that becomes a waiting key keeps its tokens until that key is revoked.
+ */
 export async function revokeWaitingTokens(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -119,7 +125,7 @@ export async function revokeWaitingTokens(
     const account = accountId === null ? await recoverAccount(ctx, access) : { accountId };
     if (account === null || account.accountId === current.accountId) continue;
     const shared = isUsedByAnotherResource(ctx, "access", ownedAccount(access, account.accountId), access);
-    // A failed renewal stores no expiry, so a token without one was never handed out.
+    // Only a failed renewal lists a token without an expiry, so no Secret ever had such a token.
     const evidence = { shared, expiry, handedOut: expiry !== null, losesRecord: true };
     await revokeAccount(ctx, access, account, evidence);
   }

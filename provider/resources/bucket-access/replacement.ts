@@ -1,3 +1,4 @@
+// What the replacement of an access needs to know about its old and its new account.
 import { credentialDetector, loginOf, isSameLogin } from "./login";
 import { adopted } from "./existing-account";
 import type { KnownAccount } from "./account";
@@ -6,10 +7,10 @@ import type { AccessInputs, CheckedInputs } from "./inputs";
 import { outputsOf, type AccessOutputs, type WaitingAccount } from "./state";
 import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
-import type { Account } from "../../run/access-records";
-import { issuedAnnotation } from "../../kubernetes/names";
+import type { Account, WorkloadSecret } from "../../run/access-records";
 import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
-import { isWrittenFor, type LiveSecret } from "../../keys/holders";
+import { isWrittenFor, type LiveSecret } from "../../keys/live-secret";
+import { periodOfHiddenKey, periodOfLaterKey, periodOfOverwrittenKey } from "../../keys/periods";
 import { readKeyIn } from "../../keys/observed-secret";
 import { permitReissue } from "../../keys/revoke";
 import { notesIn } from "../../keys/key-notes";
@@ -22,32 +23,13 @@ import { isOtherDriver } from "../driver/driver-reference";
 import { accessLifecycle } from "../model-registry";
 import { identifyAccess } from "../../run/resource-id";
 
-/** Checked inputs or a state entry, for the decision about its keys. */
+/** Converts checked inputs or a state entry to the form that `keys/` uses in both modes. */
 export function accountOf(
   ctx: RunContext,
   access: AccessInputs & Partial<AccessOutputs>,
 ): Account<WaitingAccount> {
-  const {
-    name = "",
-    accountId = null,
-    granted = null,
-    checksum = null,
-    objects,
-    additionalBuckets = [],
-  } = access;
-  const { parameters = {}, policyActions = null, serviceAccount = null, issued = null } = access;
-  const key = {
-    name,
-    accountId: accountId ?? "",
-    since: new Date().toISOString(),
-    checksum,
-    // Pods can hold the earlier tokens of a renewed account.
-    grantedAt: access.renewal === undefined ? (access.grantedAt ?? null) : null,
-    terms: { parameters, policyActions, serviceAccount, issued },
-    additionalBuckets,
-    owners: ownersOf(access),
-    ...(access.renewal?.superseded.length ? { tokens: access.renewal.superseded } : {}),
-  };
+  const { name = "", accountId = null, granted = null, objects } = access;
+  const key = ownKeyOf(access);
   const areIn = (values: readonly string[], except?: readonly string[]) =>
     credentialDetector({ granted }, except)(values);
   return {
@@ -72,11 +54,33 @@ export function accountOf(
   };
 }
 
+/** The account's own key, in the form in which a later account would list it as a waiting key. */
+function ownKeyOf(access: AccessInputs & Partial<AccessOutputs>) {
+  const { name = "", accountId, checksum = null, additionalBuckets = [], renewal } = access;
+  const { parameters = {}, policyActions = null, serviceAccount = null, issued = null } = access;
+  return {
+    name,
+    accountId: accountId ?? "",
+    since: new Date().toISOString(),
+    checksum,
+    // `grantedAt` of a renewed account dates only its latest token. Older Pods can hold its earlier tokens, so the time
+    // is left unknown.
+    grantedAt: renewal === undefined ? (access.grantedAt ?? null) : null,
+    terms: { parameters, policyActions, serviceAccount, issued },
+    additionalBuckets,
+    owners: ownersOf(access),
+    ...(renewal?.superseded.length ? { tokens: renewal.superseded } : {}),
+  };
+}
+
 export function bucketsOf({ bucketId, additionalBuckets = [] }: AccessInputs): string[] {
   return [bucketId, ...additionalBuckets.map((bucket) => bucket.bucketId)];
 }
 
-/** Obtains the account and records the success, which allows its predecessor to be revoked. */
+/**
+ * Runs a grant or an update, and records the account before and after it. If the grant fails, the record stays without
+ * credentials, which stops the delete of the old account from revoking the only working key.
+ */
 export async function activateAccount(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -90,9 +94,11 @@ export async function activateAccount(
 }
 
 /**
- * A grant can end a key that the state does not show: `--replace` hides the state, and an older state repeats a rotation.
+ * Call before a grant. Granting an account again can end its present key, and the state does not always show that the
+ * account exists: `--replace` hides the state entry from the provider, and an imported older state repeats a rotation.
  *
  * @param olds The state entry, if an update grants again.
+ * @throws RejectedError if Pods may hold the key that the grant would end.
  */
 export async function guardReissue(
   ctx: RunContext,
@@ -100,57 +106,54 @@ export async function guardReissue(
   olds?: AccessOutputs,
 ): Promise<void> {
   const account = accountOf(ctx, inputs);
-  const { record } = account;
+  const previous = olds ? accountOf(ctx, olds) : account.record.replaced?.account;
+  // An adopted account is never granted, a role keeps its sessions when it is granted again, and if this run has revoked
+  // the key, that revoke has already dealt with the Pods.
+  if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || account.record.hasRevokedKey())
+    return;
+  if (previous === undefined) return guardFirstGrant(ctx, inputs, account);
+  // If a refresh has listed the accounts of the later state, the Secret has a waiting key, which this grant does not end.
+  const hasNewerKey = previous.waitingKeys.some(({ untracked }) => untracked?.isNewer);
+  const isRejected = olds?.keyRejected === true;
+  if (hasNewerKey && (olds === undefined || isRejected)) return;
+  const grant = { name: account.name, previous, isRejected };
+  await permitReissue(ctx, account, (secret, live) => Promise.resolve(periodOfLaterKey(grant, secret, live)));
+}
+
+/** Guards a grant for which the provider has received no state entry. */
+async function guardFirstGrant(ctx: RunContext, inputs: CheckedInputs, account: Account): Promise<void> {
   const { entry, plan } = ctx.steps.of(identifyAccess(inputs));
-  const previous = olds ? accountOf(ctx, olds) : record.replaced?.account;
-  // Granting a role again keeps its sessions.
-  if (adopted(inputs) !== undefined || inputs.authenticationType === "IAM" || record.hasRevokedKey()) return;
-  // A claim whose bucket is new has no earlier key.
+  // A claim whose bucket this run has created cannot have an earlier key.
   const isNewBucket = ctx.records.bucketByName(inputs.driver, inputs.bucketName).createdBy !== undefined;
-  if (inputs.objects !== undefined && previous === undefined && isNewBucket) return;
-  // A refresh has listed the keys of a later state, so it is known whose key the Secret has.
-  const hasNewerKey = previous?.waitingKeys.some(({ untracked }) => untracked?.isNewer) === true;
-  if (hasNewerKey && (olds === undefined || olds.keyRejected === true)) return;
-  const heldSince = async (secret: LiveSecret) => {
-    if (previous === undefined) {
-      // A state from before the access was added does not have the account, but its Secret is there.
-      const isOwn =
-        isWrittenFor(account, secret) && stackIdOf(secret.object) === stackIdOfSeed(inputs.driver.seed);
-      // An access that `diff` deletes first is only created again after its account was revoked.
-      const mayExist =
-        (isOwn && entry === undefined) ||
-        (plan?.order !== "deleteFirst" && (await mayBeInState(ctx, inputs)));
-      return mayExist ? 0 : undefined;
-    }
-    const { values, writtenAt } = secret;
-    const { credentials } = previous;
-    if (credentials === undefined || credentials.login.length === 0) return undefined;
-    // MinIO keeps the access key ID of a user that gets a new secret.
-    if (credentials.areIn(values, olds?.keyRejected === true ? [credentials.key.accountId] : []))
-      return undefined;
-    // The last key that we wrote is the state's. So someone has edited the Secret, and no Pod has a later account's key.
-    const issuedAt = secret.object.metadata.annotations?.[issuedAnnotation];
-    if (account.name !== previous.name && issuedAt === (previous.times?.issuedAt ?? null)) return undefined;
-    const grantedAt = Date.parse(credentials.key.grantedAt ?? "");
-    if (writtenAt === undefined) return grantedAt || 0;
-    return writtenAt > grantedAt ? writtenAt : undefined;
+  if (inputs.objects !== undefined && isNewBucket) return;
+  const findPeriod = async (secret: WorkloadSecret, live: LiveSecret) => {
+    // After the import of a state from before the access was added, the state lacks the account. The Secret's annotations
+    // still show that this component of this stack wrote a key.
+    const isOwn = isWrittenFor(account, live) && stackIdOf(live.object) === stackIdOfSeed(inputs.driver.seed);
+    // If `diff` has planned to delete the access first, the old account was revoked before this grant.
+    const mayExist =
+      (isOwn && entry === undefined) || (plan?.order !== "deleteFirst" && (await mayBeInState(ctx, inputs)));
+    return mayExist ? periodOfHiddenKey(secret) : undefined;
   };
-  // `--replace` also hides a change of `secretName`, so the Secret with the key has to be searched.
-  const mayBeForced = previous === undefined && record.secret !== undefined && !isNewBucket;
-  const earlier = mayBeForced && (await mayBeInState(ctx, inputs)) ? account : undefined;
-  await permitReissue(ctx, account, heldSince, earlier);
+  // `--replace` also hides a change of `secretName`. Passing the account makes the check search for the Secret with its key.
+  const mayBeForced =
+    account.record.secret !== undefined && !isNewBucket && (await mayBeInState(ctx, inputs));
+  await permitReissue(ctx, account, findPeriod, mayBeForced ? account : undefined);
 }
 
 /**
- * True if the Secret has the key of a later state, over which no older key is written. The account then needs a new one.
+ * True if the Secret has the key of a later state. An update never writes an older key over a newer one, because the older
+ * key may have been rotated out after a leak. The caller gives the account a new secret instead.
  *
- * @throws RejectedError if Pods still hold the older key.
+ * @throws RejectedError if Pods still hold the account's present key, which the new secret would end.
  */
 export async function isOutdatedBySecret(ctx: RunContext, olds: AccessOutputs): Promise<boolean> {
   const account = accountOf(ctx, olds);
   const secret = account.record.secret ?? account.secrets[0];
   if (secret === undefined || (await readKeyIn(ctx, account, secret)).content !== "otherKey") return false;
-  await permitReissue(ctx, account, ({ writtenAt }) => Promise.resolve({ until: writtenAt ?? Infinity }));
+  await permitReissue(ctx, account, (found, live) =>
+    Promise.resolve(periodOfOverwrittenKey(account, found, live)),
+  );
   return true;
 }
 
@@ -158,7 +161,7 @@ async function mayBeInState(ctx: RunContext, inputs: CheckedInputs): Promise<boo
   return (await ctx.state.read())?.hasGrantedAccount(inputs.name) ?? true;
 }
 
-/** True if the new account has the same credentials, which a revoke could invalidate. */
+/** True if the driver gave the new account the same credentials as the old one. Revoking the old account could end them. */
 export function sharesLogin(ctx: RunContext, outputs: AccessOutputs): boolean {
   return isSameLogin(loginOf(outputs.granted), replacementLogin(ctx, outputs));
 }
@@ -179,7 +182,7 @@ export function warnOfSharedLogin(
   );
 }
 
-/** Detects the credentials that the account does not share with its successor. */
+/** Finds the old account's credentials in a Secret. It ignores values that the new account has too, such as a user name. */
 export function oldCredentialDetector(ctx: RunContext, outputs: AccessOutputs): CredentialDetector {
   return credentialDetector(outputs, replacementLogin(ctx, outputs));
 }
@@ -189,20 +192,25 @@ function replacementLogin(ctx: RunContext, outputs: AccessOutputs): readonly str
   return current?.name === outputs.name ? [] : (current?.credentials?.login ?? []);
 }
 
-/** Looks for obstacles to the new grant before the old Secret and key are deleted. */
+/**
+ * Call before a replacement deletes the old Secret and key first. If the new grant is bound to fail, this fails now, while
+ * the workloads still have a working key.
+ */
 export async function requireReplaceable(
   ctx: RunContext,
   olds: AccessOutputs,
   news: AccessInputs,
 ): Promise<void> {
   const { objects, driver, name, bucketId, bucketName, authenticationType } = olds;
-  // The engine also diffs with unknown values, before it replaces a dependency. Then only the grant can check.
+  // Before the engine replaces a dependency, it calls `diff` with unknown inputs. The new Driver is then not known, so this
+  // check is left to the grant.
   if (!containsUnknown(news.driver) && !isOtherDriver(driver, news.driver)) {
     const stored = { name, bucketId, bucketName, ...select(olds, ["objects"]) };
     await requireExtensionSupport(ctx, { authenticationType, ...news, ...stored });
   }
   if (objects === undefined) return;
-  // OS1-006: a running sidecar would stop the grant. The stored setting is that of the access's creation.
+  // OS1-006: a running COSI sidecar would stop the grant. The state has the `allowController` setting from when the access
+  // was created, so the program's present setting takes precedence.
   const current = ctx.controllerChecks.get(`${objects.model}/${objects.access.namespace}`);
   const checked = current === undefined ? objects : { ...objects, conflictingDeployment: current };
   await accessLifecycle(ctx, checked).requireNoController(driver.driverName);

@@ -4,20 +4,23 @@ import type { IssuedCredential } from "../../contracts/contract";
 import { hasCode } from "../../driver/call/outcome";
 import { errorText } from "../../util/error-text";
 
-/** Stores the indices of revoked credentials outside the state, which Pulumi does not update when a delete fails. */
+/**
+ * Records in a Kubernetes object which credentials of an account are revoked. The state cannot record that, because Pulumi
+ * does not update it when a delete fails.
+ */
 export interface RevokeJournal {
   revokedCredentials(): Promise<readonly number[]>;
   recordRevoked(positions: readonly number[]): Promise<void>;
 }
 
-/** Revokes one credential, or the whole account if it is `undefined`. */
+/** Revokes one credential, or the whole account if `credential` is `undefined`. `which` names the credential in errors. */
 export type RevokeOne = (credential: IssuedCredential | undefined, which: string) => Promise<void>;
 
 /** Only some credentials of an account were revoked. */
 export class PartialRevokeError extends Error {
   override readonly name = "PartialRevokeError";
 
-  /** @param revoked Their indices. */
+  /** @param revoked The indices of the revoked credentials. */
   constructor(
     cause: unknown,
     readonly revoked: readonly number[],
@@ -30,8 +33,8 @@ export class PartialRevokeError extends Error {
 }
 
 /**
- * Revokes the remaining credentials in the order of issue. NOT_FOUND may mean that an earlier run revoked one, so it is
- * reported only after the others are revoked.
+ * Revokes the remaining credentials in the order in which they were issued. NOT_FOUND may only mean that an earlier run
+ * revoked that credential, so the loop continues, and reports the error after the other credentials are revoked.
  *
  * @throws PartialRevokeError if some were revoked. Any other error means that none was.
  */

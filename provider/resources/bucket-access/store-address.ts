@@ -6,7 +6,7 @@ import { connect } from "../driver/driver-reference";
 
 export type DriverSettings = Pick<DriverReference, "s3" | "postgres" | "environment">;
 
-/** A setting of the bundled driver, if the program configures it. */
+/** A setting of the bundled S3 driver, which the program can give in `s3` or as a variable in `environment`. */
 export function storeSetting(
   { s3, environment }: DriverSettings,
   name: "backend" | "endpoint" | "clientEndpoint" | "caFile",
@@ -14,13 +14,13 @@ export function storeSetting(
   return s3?.[name] ?? environment?.[s3Variables[name]];
 }
 
-/** Fills in the CA of a server that has it in a Secret. */
+/** If the Driver takes its PostgreSQL server's CA from a Kubernetes Secret, reads that CA into the settings. */
 export async function withSecretCa(ctx: RunContext, driver: DriverReference): Promise<DriverSettings> {
   const caBundle = driver.postgres?.caFromSecret ? await connect(ctx, driver).caBundle() : undefined;
   return caBundle === undefined ? driver : { ...driver, postgres: { ...driver.postgres, caBundle } };
 }
 
-/** Also fills in the endpoint of a store behind a Service. */
+/** Completes the settings with the CA from a Secret, and with the address of the Service that the Driver names. */
 export async function withServiceEndpoint(
   ctx: RunContext,
   reference: DriverReference,
@@ -45,7 +45,8 @@ export function followStoreAddress(
   const endpoint = clientEndpoint(after);
   if ("entries" in granted || endpoint === undefined) return granted;
   const stored = normalize(granted.secrets["endpoint"]);
-  // A driver started with `command` may inherit a client endpoint that the program does not show.
+  // A driver that is started with `command` can inherit a client endpoint from the shell, which the program does not show.
+  // So the stored endpoint is replaced only if the program is known to be its source.
   const isDeclared =
     after.s3 !== undefined ||
     storeSetting(after, "clientEndpoint") !== undefined ||

@@ -1,8 +1,8 @@
-// The waiting keys of an access in direct mode.
+// Stores, narrows and revokes the waiting keys of an access in direct mode. keys/waiting-list.ts chooses the keys.
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../../driver/call/outcome";
 import { notesIn, notesOutput } from "../../keys/key-notes";
-import { storeScope } from "../../driver/call/store-scope";
+import { storeScope, type StoreScope } from "../../driver/call/store-scope";
 import { isOfLineage, isUnchecked } from "../../keys/lineage";
 import {
   inheritWaitingKeys,
@@ -18,6 +18,7 @@ import { firstAccountOf } from "../../run/resource-id";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { plain, secretOutput } from "../../util/values";
+import { tryStore } from "../driver/store-presence";
 import { accessLifecycle } from "../model-registry";
 import { isUsedElsewhere, sendRevoke, setAdditionalBuckets } from "./calls";
 import { nameUntracked, waitingKeyOf, warnOfAccess, warnOfEndedRestrictions } from "./findings";
@@ -44,14 +45,15 @@ export async function inheritingKeys<Result extends { outs?: AccessOutputs }>(
   requireKnownBuckets(inputs, keys, replaced?.buckets ?? []);
   const created = await create().catch(listing({ waitingKeys: keys, notes }));
   if (created.outs === undefined) return created;
-  // Some drivers return the same account or key again.
+  // Some drivers answer a new grant with the old account or the old key. That key is current, and must not be listed.
   const { accountId, granted } = plain(created.outs) as AccessOutputs;
   const isSameKey = isSameLogin(replaced?.credentials?.login ?? [], loginOf(granted));
   const isOther = (old: WaitingAccount) =>
     old.accountId !== accountId && !(isSameKey && old.name === replaced?.name);
   const others = keys.filter(isOther);
   announce(others);
-  // The delete of the old entry takes the buckets away, after the rollout.
+  // The list already omits the additional buckets that the access has lost. The delete of the old entry removes the keys'
+  // rights on those buckets, after the workloads have rolled out.
   const waitingKeys = others.map((key) => limitedTo(key, account.buckets));
   const stored = {
     waitingKeys,
@@ -60,14 +62,14 @@ export async function inheritingKeys<Result extends { outs?: AccessOutputs }>(
   return { ...created, outs: list(account.record, created.outs, stored) };
 }
 
-/** Revokes the waiting keys that need not stay, then runs an update, whose outputs list the others. */
+/** Revokes the waiting keys that are no longer needed, runs the update, and lists the remaining keys in its outputs. */
 export async function revokingDueKeys(
   ctx: RunContext,
   olds: AccessOutputs,
   news: AccessInputs,
   update: () => Promise<{ outs?: AccessOutputs }>,
 ): Promise<{ outs?: AccessOutputs }> {
-  // The driver may have moved, so use its new settings.
+  // The Driver's address or credentials may have changed, so the calls use the program's settings.
   const stored = { ...olds, driver: news.driver };
   const account = { ...accountOf(ctx, olds), rotation: news.rotation };
   const { waitingKeys: kept, notes } = await updateWaitingKeys(ctx, account, revokerOf(ctx, stored));
@@ -77,7 +79,10 @@ export async function revokingDueKeys(
   return outs === undefined ? {} : { outs: list(account.record, outs, remaining) };
 }
 
-/** Gives a removal the accounts of the lineage that no state lists, because no later run would look for them. */
+/**
+ * When an access is removed, adds the accounts of its lineage that the store has and the state lacks to the keys to revoke.
+ * After the removal, no run would look for those accounts again.
+ */
 export async function withUntrackedKeys(
   ctx: RunContext,
   outputs: AccessOutputs,
@@ -106,12 +111,15 @@ export async function withUntrackedKeys(
   return { ...call, account: { ...account, waitingKeys } };
 }
 
-/** A role that an older state or a killed run requests again becomes the current account. A key gets another name. */
+/**
+ * True if the new grant asks for an account that a refresh has listed as untracked. That happens to a role after a killed
+ * run or the import of an older state, and makes the role current again. A new key always gets an unused name.
+ */
 function isRequestedAgain({ name, untracked }: WaitingAccount, requested: string | undefined): boolean {
   return untracked !== undefined && name === requested;
 }
 
-/** Also tells the deletes of this run which keys are listed. */
+/** Adds the keys to the outputs, and to the run's record, where the delete of the old entry looks them up. */
 function list(record: AccessRecord, outputs: AccessOutputs, keys: KeyList<WaitingAccount>): AccessOutputs {
   record.use(record.current && { ...record.current, ...keys });
   return withList(outputs, keys);
@@ -119,36 +127,53 @@ function list(record: AccessRecord, outputs: AccessOutputs, keys: KeyList<Waitin
 
 /** @param stored The state entry that lists the keys. */
 export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<WaitingAccount> {
-  return {
-    observe: (key) => ({ shared: isUsedElsewhere(ctx, accessOf(ctx, stored, key), key.accountId) }),
-    async send(permit, key) {
-      const { name, accountId, terms, untracked } = key;
-      if (untracked !== undefined) {
-        // Another access may have been granted an account of this name since the listing.
-        const lineage = await recordedLineage(ctx, stored, accountId);
-        if (lineage !== undefined && lineage !== untracked.lineage) {
-          warnOfAccess(
-            ctx,
-            stored,
-            "UntrackedKey",
-            `Account ${accountId} has another record now, and was not revoked.`,
-          );
+  return (key) => {
+    const { name, accountId, terms, untracked } = key;
+    const access = accessOf(ctx, stored, key);
+    return {
+      observed: { shared: isUsedElsewhere(ctx, access, accountId) },
+      isGone: () => isAccountGone(ctx, access),
+      async send(permit) {
+        // The refresh that found an untracked account may be days old. Another access can have been granted an account of
+        // the same name since, so the record is read again.
+        const lineage = untracked && (await recordedLineage(ctx, stored, accountId));
+        if (lineage !== undefined && lineage !== untracked?.lineage) {
+          const text = `Account ${accountId} has another record now, and was not revoked.`;
+          warnOfAccess(ctx, stored, "UntrackedKey", text);
           return;
         }
-      }
-      const lifecycle = stored.objects && accessLifecycle(ctx, stored.objects);
-      await revokeWaitingTokens(ctx, accessOf(ctx, stored, key), key);
-      await lifecycle?.markRevokeSent({ name });
-      // An earlier run may have revoked it, so NOT_FOUND counts as success.
-      await sendRevoke(permit, ctx, accessOf(ctx, stored, key), { accountId, issued: terms.issued }, true);
-      await lifecycle?.markRevoked({ name });
-    },
+        const lifecycle = stored.objects && accessLifecycle(ctx, stored.objects);
+        await revokeWaitingTokens(ctx, access, key);
+        await lifecycle?.markRevokeSent({ name });
+        // An earlier run may have revoked the key, so NOT_FOUND counts as success.
+        await sendRevoke(permit, ctx, access, { accountId, issued: terms.issued }, true);
+        await lifecycle?.markRevoked({ name });
+      },
+    };
   };
 }
 
 /**
- * Takes away the additional buckets that the access no longer has. Such a bucket can be deleted next, and a key's
- * policy would then cover whichever bucket gets that name.
+ * True if the store that the state records confirms that it lacks the account. Only the bundled drivers can answer. Any
+ * other result, including a failed call, leaves the key counted as valid.
+ */
+export async function isAccountGone(ctx: RunContext, access: AccessOutputs): Promise<boolean> {
+  const outer = storeScope.getStore();
+  const { bucketId, accountId } = access;
+  if (outer?.expected === undefined || accountId === null || outer.returnedFrom !== undefined) return false;
+  const { owners, ownersAreComplete } = outer;
+  const scope: StoreScope = {
+    expected: { ...outer.expected, bucketId, accountId },
+    owners,
+    ownersAreComplete,
+  };
+  await tryStore(ctx, access, scope, "account");
+  return scope.presence === "missing" && scope.formerStore === undefined;
+}
+
+/**
+ * Removes the waiting keys' rights on additional buckets that the access no longer has. Such a bucket can be deleted next,
+ * and a key's policy would then give access to any later bucket of that name.
  */
 export async function narrowWaitingKeys(
   ctx: RunContext,
@@ -181,7 +206,10 @@ function limitedTo(key: WaitingAccount, buckets: readonly string[]): WaitingAcco
   return additionalBuckets === undefined ? key : { ...key, additionalBuckets };
 }
 
-/** The driver replaces a key's whole list, so guessing a list that release 0.4.0 did not store could widen it. */
+/**
+ * Release 0.4.0 did not store the additional buckets of a waiting key. The driver can only replace a key's whole list, and
+ * a guessed list could give the key new rights. So no bucket can be removed while such a key waits.
+ */
 function requireKnownBuckets(
   inputs: AccessInputs,
   keys: readonly WaitingAccount[],
@@ -211,7 +239,7 @@ function accessOf(
   return access;
 }
 
-/** Keeps the list in the state of a failed resource. */
+/** Returns an error handler that adds the keys to the partial state of a failed operation, so that they stay tracked. */
 function listing(keys: KeyList<WaitingAccount>): (error: unknown) => never {
   return (error) => {
     throw withProperties(error, (properties) => withList(properties, keys));
@@ -232,7 +260,10 @@ function withList<Outputs extends object>(
   });
 }
 
-/** A refresh keeps the stored form, so that it reports no change. */
+/**
+ * Marks the secret fields of the waiting keys as secret again after a read. It keeps the layout of the release that wrote
+ * them, so that a refresh reports no change.
+ */
 export function withSecretTerms(given: AccessOutputs): AccessOutputs {
   const { retiredAccounts, __waitingTerms } = given;
   const outputs = { ...given, ...notesOutput(notesIn(given)) };

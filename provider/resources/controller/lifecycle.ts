@@ -256,7 +256,7 @@ class Lifecycle {
       };
       const key = call.account.credentials?.key;
       await (key
-        ? revokeKey(this.ctx, { ...call, key }, {}, send)
+        ? revokeKey(this.ctx, { ...call, key }, { observed: {}, send })
         : revokeByEvidence({ hasCredentials: false }, send));
       return;
     }
@@ -274,10 +274,16 @@ class Lifecycle {
   }
 
   #revoker(observer: Observer, state: ControlledOutputs): Revoker<WaitingObject> {
-    return {
-      observe: ({ uid }) => ({ shared: this.ctx.objectUsage.isUsed(uid) }),
-      send: (permit, key) => this.#deleteGeneration(permit, observer, state, key),
-    };
+    return (key) => ({
+      observed: { shared: this.ctx.objectUsage.isUsed(key.uid) },
+      send: (permit) => this.#deleteGeneration(permit, observer, state, key),
+      // The controller's finalizer keeps a BucketAccess until its key is revoked.
+      isGone: () =>
+        observer.client.get(this.model.kind, { namespace: state.namespace, name: key.name }).then(
+          (object) => object === undefined,
+          () => false,
+        ),
+    });
   }
 
   /** DATA-011: the state can be stale, so the live objects decide. */

@@ -25,7 +25,7 @@ import { warnOfEditedClass } from "./class-drift";
 import { bucketOf, requireSource, type ControlledKind } from "./kind";
 import { accountOf } from "./account";
 import { announceWaitingKeys } from "../../keys/waiting-list";
-import { warnOfGap } from "../../keys/revoke";
+import { warnOfGap } from "../../keys/messages";
 import { retainIncomplete } from "./object-bucket-conflicts";
 import { inputKeys, type ControlledHistory, type ControlledInputs, type ControlledOutputs } from "./state";
 import { Warnings } from "./warnings";

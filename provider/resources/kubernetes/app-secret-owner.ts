@@ -1,6 +1,7 @@
 // The stack id of an app component's Secret derives from its Driver, so a stack has one for each of its Drivers.
 import { isAdopted } from "../../kubernetes/adoption";
 import type { DataObjectContent } from "../../kubernetes/data-object-format";
+import { formerSecretsAnnotation } from "../../kubernetes/names";
 import { pathOf, type KubernetesObject } from "../../kubernetes/object";
 import {
   belongsToStack,
@@ -23,7 +24,14 @@ interface SecretResource {
 /** The content to write, with the annotations that prove its owner. */
 export function contentOf({ stack, kubernetes, resource, ...content }: AppSecretInputs): DataObjectContent {
   const ownership = componentAnnotations({ owner: stack, kubernetes, resource });
-  return { ...content, annotations: { ...content.annotations, ...ownership } };
+  // A rotation needs the list before Pulumi has passed the Secret's state to the provider, so the Secret carries it too.
+  const { __formerSecrets: former } = content;
+  const annotations = {
+    ...content.annotations,
+    ...ownership,
+    ...(former && { [formerSecretsAnnotation]: former }),
+  };
+  return { ...content, annotations };
 }
 
 /** True if the stack wrote the Secret, with any of its Drivers. @param resources The inputs, the state, or both. */

@@ -69,7 +69,7 @@ export async function continueRestart(
     method === "delete" ? { hasDependents: false, hasOldKey: false } : await laterSteps(ctx, content);
   // A wait here would hold back the dependents, which may bring the fix. The state lacks those of a new resource.
   const mayWait = method !== "create" && !hasDependents && !hasOldKey;
-  const restart = await readPendingRestart(client, content, !mayWait);
+  const restart = await readPendingRestart(client, content, { precedesWorkloads: !mayWait });
   const wait = { rotation: access?.current?.rotation, startedAt: Date.now() };
   if (restart !== undefined) await awaitRestart(ctx, restart, mayWait ? wait : undefined);
   // The delete of the old key waits.

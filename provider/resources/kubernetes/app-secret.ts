@@ -24,7 +24,7 @@ import { processContext } from "../../run/process-context";
 import { identifyChild } from "../../run/resource-id";
 import type { History } from "../../run/steps";
 import { select } from "../../util/select";
-import { sameValue, secretOutput } from "../../util/values";
+import { isUnknown, sameValue, secretOutput } from "../../util/values";
 import { recoverSecretName } from "../restored-secret";
 import { otherClusterError, requireStacksCluster, settingsOf } from "../secret-target";
 import { requireNoAdministratorEntry } from "./administrator-secret";
@@ -63,6 +63,8 @@ export interface AppSecretInputs
   restartWorkloads?: boolean;
   /** Once it is written, the Secret itself records the managed entries. */
   adoptSecret?: boolean;
+  /** The Secrets that the component had before this one. `check` adds it when the Secret moves, and it causes no diff. */
+  __formerSecrets?: string | undefined;
   /** The cluster that the program confirms. */
   clusterUid?: string | null;
 }
@@ -84,6 +86,7 @@ const inputKeys = [
   "name",
   "resource",
   "adoptSecret",
+  "__formerSecrets",
   ...updatedKeys,
   ...checksumKeys,
   ...databaseSecretKeys,
@@ -166,6 +169,7 @@ export function createProvider(ctx: RunContext) {
       const inputs = {
         ...keepResource(olds, keepPriorData(olds, planDatabaseSecret(olds, news, plan))),
         name,
+        ...formerSecretsOf(history.stored, { namespace: news.namespace, name }),
       };
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("secretName", inputs.name, objectNameProblem);
@@ -257,6 +261,23 @@ async function nameOf(ctx: RunContext, news: AppSecretInputs, { stored }: Secret
   return stored.isDefaultName === true ? stored.name : news.name;
 }
 
+/**
+ * Moving the Secret does not update the access, and running Pods keep the key under the old name. So the new Secret lists
+ * all earlier ones, and a later rotation or removal looks for their Pods too.
+ */
+function formerSecretsOf(
+  stored: AppSecretInputs | undefined,
+  next: Pick<AppSecretInputs, "namespace" | "name">,
+): Pick<AppSecretInputs, "__formerSecrets"> {
+  if (stored === undefined) return {};
+  // A saved plan can be applied only if the update computes the value that its preview showed, or the value was unknown.
+  const unknown = [next.namespace, next.name].find(isUnknown);
+  if (unknown !== undefined) return { __formerSecrets: unknown };
+  const paths = new Set([...(stored.__formerSecrets?.split(",") ?? []), pathOf(stored)]);
+  paths.delete(pathOf(next));
+  return paths.size === 0 ? {} : { __formerSecrets: [...paths].join() };
+}
+
 function recordOf(live: KubernetesObject | undefined): Pick<AppSecretOutputs, "uid" | "adopted"> {
   return { uid: live?.metadata.uid ?? null, adopted: live !== undefined && isAdopted(live) };
 }
@@ -272,6 +293,7 @@ function outputsOf(outputs: AppSecretOutputs): AppSecretOutputs & { schemaVersio
       "isDefaultName",
       "restartWorkloads",
       "__nextRotation",
+      "__formerSecrets",
       ...checksumKeys,
       ...databaseSecretKeys,
     ]),

@@ -613,6 +613,22 @@ describe("the Pods that use an old key [DATA-015]", function () {
     assert.deepEqual(driver.liveKeys(), []);
   });
 
+  it("waits in that retry for the Pods of a Secret name that the access has never stored", async () => {
+    const former = written ?? {};
+    await writeSecret("pictures");
+    await secret.delete(former);
+    const pod = await startPod("web", { container: { envFrom: [{ secretRef: { name: "pictures" } }] } });
+    await api.client.delete(podKind, pod);
+    beginRun();
+    await secret.delete(written ?? {});
+    beginRun();
+    const { done } = await waitingRevoke(() => new Lifecycle(bucketAccessProvider).delete(access.outputs));
+    assert.deepEqual(driver.liveKeys(), [first]);
+    await api.client.patchStatus(podKind, pod, { phase: "Succeeded" });
+    await done;
+    assert.deepEqual(driver.liveKeys(), []);
+  });
+
   it("keeps the key and fails if the API server does not respond", async () => {
     await writeKey({ trigger: 2, waitSeconds: 0.5 });
     const client = await ctx.clusters.connect(api.target);

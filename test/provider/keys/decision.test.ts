@@ -33,6 +33,12 @@ describe("the decision to revoke a key [DATA-015]", () => {
     ["overlapHours 0", { holders: leaving, overlap: "cancelled" }, "revoke revoke revoke revoke"],
     ["PULUMI_COSI_POD_WAIT_SECONDS=0", { holders: leaving, forced: true }, "revoke revoke revoke revoke"],
     ["no right to list Pods", { holders: "forbidden" }, "revoke revoke revoke revoke"],
+    ["a key that the store no longer has", { holders: leaving, isGone: true }, "revoke revoke revoke revoke"],
+    [
+      "a prediction without a response",
+      { holders: "unknown", assumeHeld: true },
+      "keep reject reject revoke",
+    ],
     ["a newer key without a Secret", { isNewer: true }, "release release release revoke"],
     ["a newer key without the right", { ...newer, holders: "forbidden" }, "release release release revoke"],
     ["a newer key without a response", { ...newer, holders: "unknown" }, "release release release revoke"],

@@ -2,17 +2,23 @@ import assert from "node:assert/strict";
 import type { Holders, RevokeFacts } from "../../../provider/keys/decision";
 import {
   expectedToMove,
-  formerlyHeldUntil,
-  hasNewerKey,
+  holdersAfterRevert,
+  holdersBeforeReissue,
   holdersOf,
-  isSecretOf,
-  lacksNewKey,
   mayCatchUp,
-  reissueHolders,
-  revertHolders,
   unknownHolders,
-  type LiveSecret,
+  withSecretNotes,
 } from "../../../provider/keys/holders";
+import { hasNewerKey, isSecretOf, lacksNewKey, type LiveSecret } from "../../../provider/keys/live-secret";
+import {
+  mayHold,
+  outdatedKeyOf,
+  periodOfHiddenKey,
+  periodOfKey,
+  periodOfLaterKey,
+  periodOfOverwrittenKey,
+  periodOfRevertedKey,
+} from "../../../provider/keys/periods";
 import type { SecretUser } from "../../../provider/keys/secret-users";
 import type { Entry, Situation } from "../../../provider/keys/situation";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
@@ -39,10 +45,16 @@ function pod(...changes: Partial<SecretUser>[]): SecretUser {
   return changes.reduce<SecretUser>((all, one) => ({ ...all, ...one }), {
     ...plain,
     labels: {},
+    mountsSecret: false,
     ...startedAt(rotatedAt - hour),
   });
 }
-const startedAt = (time: number) => ({ createdAt: time, readAt: time, lastReadAt: time });
+const startedAt = (time: number) => ({
+  createdAt: time,
+  readAt: time,
+  lastStartedAt: time,
+  variables: [{ readAt: time, keys: [] }],
+});
 const workload = (fields: Partial<SecretUser["workload"]>) => ({
   workload: { ...pod().workload, ...fields },
 });
@@ -58,8 +70,25 @@ function groupIn(holders: Holders): string {
   );
 }
 
+const creds = { namespace: "shop", name: "creds" };
+
+/** A Secret with the key of an account. */
+function secretWith(account: string, time?: number, metadata = {}): LiveSecret {
+  const object = { apiVersion: "v1", kind: "Secret", metadata: { ...creds, ...metadata } };
+  return { values: [`${account}-password`], writtenAt: time, object };
+}
+
+/** @param overwrittenAt When the Secret got the new key. Without it, the Secret is deleted. */
+function usageOf(situation: Situation, pods: SecretUser[], overwrittenAt?: number) {
+  const live = overwrittenAt === undefined ? undefined : secretWith("new", overwrittenAt);
+  return {
+    period: periodOfKey(situation, { secret: creds, role: "current", live }, live, now) ?? assert.fail(),
+    pods,
+  };
+}
+
 function groupOf(situation: Situation, user: SecretUser, overwrittenAt?: number): string {
-  return groupIn(holdersOf(situation, [{ name: "creds", overwrittenAt, pods: [user] }], now));
+  return groupIn(holdersOf(situation, [usageOf(situation, [user], overwrittenAt)], now));
 }
 
 describe("the Pods that hold a key [DATA-015]", () => {
@@ -140,10 +169,7 @@ describe("the Pods that hold a key [DATA-015]", () => {
 
   it("include a new Pod of a former Secret, but none of the overwritten one", () => {
     const [former, current] = [pod(startedAt(now), { name: "former" }), pod(startedAt(now))];
-    const secrets = [
-      { name: "former", pods: [former] },
-      { name: "creds", overwrittenAt: writtenAt, pods: [current] },
-    ];
+    const secrets = [usageOf(deleting, [former]), usageOf(deleting, [current], writtenAt)];
     assert.deepEqual(holdersOf(deleting, secrets, now).staying, [former]);
   });
 
@@ -154,6 +180,8 @@ describe("the Pods that hold a key [DATA-015]", () => {
 
 describe("what moves a holder to the new key [DATA-015]", () => {
   const restarts = { declaredSecret: { namespace: "shop", name: "creds", restartWorkloads: true } };
+  const noted = (situation: Situation, annotations = {}) =>
+    withSecretNotes(situation, secretWith("new", now, { annotations }));
   const early = { isUnfinished: true, waitedMs: 119_999 };
   const afterTrigger = { ...updating, key: { ...updating.key, cause: "trigger" as const } };
   const situations = [
@@ -244,53 +272,88 @@ describe("what moves a holder to the new key [DATA-015]", () => {
 
   it("is nothing if our rollout has finished and a later write kept the key", () => {
     const user = pod(annotated, startedAt(rotatedAt + 1000));
-    assert.deepEqual([groupOf(updating, user, now), groupOf(deleting, user, now)], ["-", "-"]);
-    assert.equal(groupOf(deleting, pod(annotated, startedAt(rotatedAt)), now), "staying");
-    assert.equal(groupOf(deleting, user), "staying");
+    assert.deepEqual([groupOf(noted(updating), user, now), groupOf(noted(deleting), user, now)], ["-", "-"]);
+    assert.equal(groupOf(noted(deleting), pod(annotated, startedAt(rotatedAt)), now), "staying");
+    assert.equal(groupOf(noted(deleting), user), "staying");
   });
 
   it("is not taken for finished if the Pod started between the grant and a later change of the data", () => {
     const user = pod(annotated, startedAt(rotatedAt + 1000));
     for (const situation of [updating, deleting])
-      assert.equal(groupOf({ ...situation, dataChangedAt: iso(rotatedAt + 1000) }, user, now), "staying");
+      assert.equal(
+        groupOf(noted(situation, { "pulumi-cosi/written-at": iso(rotatedAt + 1000) }), user, now),
+        "staying",
+      );
   });
 
   it("is expected only of a Pod that podAnnotations or restartWorkloads can roll out", () => {
     const pods = [pod(annotated), pod(), pod(annotated, job), pod(annotated, terminating)];
-    const expected = (fields = {}) => expectedToMove({ ...deleting, ...fields }, [{ name: "creds", pods }]);
+    const expected = (fields = {}) => expectedToMove({ ...deleting, ...fields }, [usageOf(deleting, pods)]);
     assert.deepEqual([expected(), expected(restarts)], [pods.slice(0, 1), pods.slice(0, 2)]);
   });
 
   it("is timed by the successor's grant for an own key, and by the listing for a waiting key", () => {
     const user = pod(annotated, startedAt(rotatedAt + 1000));
     const successor = entry("new", {}, { grantedAt: iso(rotatedAt + 2000) });
-    assert.equal(groupOf({ ...deleting, successor }, user, now), "staying");
-    assert.equal(groupOf({ ...updating, successor }, user, now), "-");
+    assert.equal(groupOf(noted({ ...deleting, successor }), user, now), "staying");
+    assert.equal(groupOf(noted({ ...updating, successor }), user, now), "-");
   });
 });
 
 describe("the holders of a key that is reissued or reverted [DATA-015]", () => {
   const since = rotatedAt;
+  const grant = { name: "new", previous: old, isRejected: false };
   const rows: [string, SecretUser, reissued: string, reverted: string][] = [
     ["started before the key was written", pod(startedAt(since - 1000)), "-", "-"],
-    ["started before that and mounts the Secret", pod({ lastReadAt: Infinity }), "staying", "-"],
+    ["started before that and mounts the Secret", pod({ mountsSecret: true }), "staying", "staying"],
+    [
+      "started before that, and has restarted one container since",
+      pod({ lastStartedAt: since }),
+      "staying",
+      "staying",
+    ],
     ["started with the key", pod(startedAt(since)), "staying", "staying"],
     ["started in the second of the restore", pod(startedAt(writtenAt)), "staying", "staying"],
     ["started after the restore", pod(startedAt(writtenAt + 1000)), "staying", "-"],
     ["has never started", pod(startedAt(Infinity)), "-", "-"],
     ["is in a rollout", pod(startedAt(since), rolling), "staying", "leaving"],
     ["is terminating", pod(startedAt(since), terminating), "staying", "leaving"],
-    ["is overdue", pod(startedAt(since), { terminatesAt: now - 30_000 }), "staying", "-"],
+    ["is overdue", pod(startedAt(since), { terminatesAt: now - 30_000 }), "staying", "staying"],
   ];
   for (const [title, user, reissued, reverted] of rows) {
     it(`place a Pod that ${title}`, () => {
-      assert.equal(groupIn(reissueHolders([user], since)), reissued);
-      assert.equal(groupIn(revertHolders([user], { since, restoredAt: writtenAt }, now)), reverted);
+      const later = periodOfLaterKey(grant, creds, secretWith("new", since)) ?? assert.fail();
+      assert.equal(groupIn(holdersBeforeReissue({ period: later, pods: [user] }, now)), reissued);
+      const period = periodOfRevertedKey(creds, since, secretWith("old", writtenAt), now);
+      assert.equal(groupIn(holdersAfterRevert({ period, pods: [user] }, now)), reverted);
     });
   }
 
-  it("are none if the Secret never had the reissued key", () => {
-    assert.equal(groupIn(reissueHolders([pod()], undefined)), "-");
+  it("are none if the Secret has the key of the state", () => {
+    assert.equal(periodOfLaterKey(grant, creds, secretWith("old", since)), undefined);
+  });
+
+  it("include a Pod that started between a later key and a write that kept that key", () => {
+    const annotations = { "pulumi-cosi/key-issued-at": iso(since + 500) };
+    const period = periodOfLaterKey(grant, creds, secretWith("new", now, { annotations })) ?? assert.fail();
+    assert.deepEqual(
+      [since - 1000, since].map((time) => mayHold(pod(startedAt(time)), period)),
+      [false, true],
+    );
+  });
+
+  it("include a Pod that started in the second in which a later state overwrote the key", () => {
+    const period = periodOfOverwrittenKey(old, creds, secretWith("new", writtenAt));
+    const starting = (time: number) => pod(startedAt(time), { createdAt: writtenAt - 1000 });
+    assert.deepEqual(
+      [writtenAt, writtenAt + 1000].map((time) => mayHold(starting(time), period)),
+      [true, false],
+    );
+  });
+
+  it("include every running Pod if nothing dates the key", () => {
+    const holds = (time: number) => mayHold(pod(startedAt(time)), periodOfHiddenKey(creds));
+    assert.deepEqual([0, now, Infinity].map(holds), [true, true, false]);
   });
 });
 
@@ -385,14 +448,18 @@ describe("the holders after a failed request [DATA-015]", () => {
   ];
   for (const [title, facts, error, neverReached, mayWait] of rows) {
     it(`are unknown and ${mayWait ? "are" : "are not"} waited for after ${title}`, () => {
-      const found = unknownHolders({ cause: "routine", mayWait: true, ...facts }, error, neverReached);
+      const found = unknownHolders({ cause: "routine", mayWait: true, ...facts }, error, {
+        wasNeverReached: neverReached,
+      });
       assert.deepEqual(found, { holders: "unknown", mayWait });
     });
   }
 
   it("are forbidden if RBAC denies the request", () => {
     const error = new KubernetesError({ ...failure, code: 403, reason: "Forbidden" });
-    assert.deepEqual(unknownHolders({ cause: "routine" }, error, false), { holders: "forbidden" });
+    assert.deepEqual(unknownHolders({ cause: "routine" }, error, { wasNeverReached: false }), {
+      holders: "forbidden",
+    });
   });
 });
 
@@ -404,17 +471,80 @@ describe("the Pods of an earlier Secret [DATA-015]", () => {
   });
   const current = secret(9000, { creationTimestamp: new Date(5000).toISOString() });
   const taken = secret(6000, { annotations: { [resourceAnnotation]: "other" } });
-  const rows: [string, LiveSecret | undefined, inRotation?: number, inRemoval?: number][] = [
-    ["always count if it was deleted", undefined, Infinity, Infinity],
-    ["count in a rotation if they started before its values were restored", secret(6000), 6000, Infinity],
-    ["count in a rotation if they are older than the current Secret", secret(1000), 5000, Infinity],
-    ["always count if the time of its last write is unknown", secret(), Infinity, Infinity],
+  const rows: [string, LiveSecret | undefined, inRotation?: number | string, inRemoval?: string][] = [
+    ["always count if it was deleted", undefined, "open", "open"],
+    ["count in a rotation if they started before its values were restored", secret(6000), 6000, "unknown"],
+    ["count in a rotation if they are older than the current Secret", secret(1000), 5000, "unknown"],
+    ["always count if the time of its last write is unknown", secret(), "unknown", "unknown"],
     ["never count if another component has it now", taken],
   ];
   for (const [title, earlier, inRotation, inRemoval] of rows) {
     it(title, () => {
-      assert.equal(formerlyHeldUntil(deleting, earlier, current), inRotation);
-      assert.equal(formerlyHeldUntil({ ...deleting, successor: undefined }, earlier, current), inRemoval);
+      const until = (situation: Situation) =>
+        periodOfKey(situation, { secret: creds, role: "former", live: earlier }, current, now)?.until;
+      assert.deepEqual([until(deleting), until(removing)], [inRotation, inRemoval]);
     });
   }
+});
+
+describe("the Pods that certainly lack the current key [DATA-015]", () => {
+  const at = (time: number) => pod(startedAt(time));
+  const named = (annotations: Record<string, number | string>) =>
+    Object.fromEntries(
+      Object.entries(annotations).map(([name, value]) => [
+        `pulumi-cosi/${name}`,
+        typeof value === "number" ? iso(value) : value,
+      ]),
+    );
+  const adopted = JSON.stringify({ keys: [], labels: {}, annotations: {} });
+  const selecting = (name: string) => ({ variables: [{ readAt: rotatedAt - hour, keys: [name] }] });
+  const rows: [string, SecretUser, string | undefined, annotations?: Record<string, number | string>][] = [
+    ["started before the grant", at(rotatedAt - 1000), "earlierKey"],
+    ["started in the second of the grant", at(rotatedAt), undefined],
+    ["is only older than a write that kept the key", at(writtenAt), undefined, { "written-at": now }],
+    [
+      "started between the grant and the write of its key",
+      at(rotatedAt),
+      "earlierKey",
+      { "key-written-at": writtenAt },
+    ],
+    [
+      "started after the data last changed, if the driver returned the same key",
+      pod(),
+      undefined,
+      { "written-at": grantedAt },
+    ],
+    ["only mounts the Secret", pod({ variables: [], mountsSecret: true }), "file"],
+    ["has the key in one variable", pod(selecting("PASSWORD")), "earlierKey"],
+    ["has only another value in a variable", pod(selecting("BUCKET")), undefined],
+    ["has that variable and mounts the key", pod(selecting("BUCKET"), { mountsSecret: true }), "file"],
+    [
+      "has restarted the one container that reads it",
+      pod({ variables: [{ readAt: now, keys: [] }] }),
+      undefined,
+    ],
+    ["started before an adoption", pod(), "usersKey", { adopted, "own-keys-since": rotatedAt - 1000 }],
+    ["started after an adoption", pod(), "earlierKey", { adopted, "own-keys-since": grantedAt }],
+    ["uses a Secret whose adoption is not dated", pod(), "usersKey", { adopted }],
+  ];
+  for (const [title, user, expected, annotations = {}] of rows) {
+    it(`are judged as ${expected ?? "current"} if one ${title}`, () => {
+      const live = secretWith("new", now, { annotations: named(annotations) });
+      live.object["data"] = { PASSWORD: btoa("new-password"), BUCKET: btoa("photos") };
+      assert.equal(outdatedKeyOf(user, next, { secret: creds, role: "current", live }), expected);
+    });
+  }
+
+  it("are not judged by a clock that is ahead of the API server's", () => {
+    const live = secretWith("new", rotatedAt - 60_000);
+    assert.equal(
+      outdatedKeyOf(at(rotatedAt - 30_000), next, { secret: creds, role: "current", live }),
+      undefined,
+    );
+  });
+
+  it("include those of a deleted former Secret, but not those of a released one", () => {
+    const judge = (live?: LiveSecret) => outdatedKeyOf(pod(), next, { secret: creds, role: "former", live });
+    assert.deepEqual([judge(), judge(secretWith("own", now))], ["earlierKey", undefined]);
+  });
 });

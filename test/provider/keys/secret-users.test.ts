@@ -79,10 +79,23 @@ describe("the times at which a Pod read a Secret [DATA-015]", () => {
   ];
   for (const [title, spec, status, first, last] of rows) {
     it(`are seconds ${first} and ${last} with ${title}`, () => {
-      const { readAt, lastReadAt } = userOf(pod({ containers: [envFrom], ...spec }, status), "creds");
-      assert.deepEqual([readAt / 1000, lastReadAt / 1000], [first, last]);
+      const user = userOf(pod({ containers: [envFrom], ...spec }, status), "creds");
+      assert.deepEqual(
+        [user.readAt / 1000, user.mountsSecret ? Infinity : user.lastStartedAt / 1000],
+        [first, last],
+      );
     });
   }
+
+  it("are kept for each variable of a running container", () => {
+    const containers = [{ name: "app", ...envFrom }, { name: "proxy" }];
+    const containerStatuses = running(30, 20).map((one, index) => ({
+      ...one,
+      name: containers[index]?.name,
+    }));
+    const { variables } = userOf(pod({ containers }, { containerStatuses }), "creds");
+    assert.deepEqual(variables, [{ readAt: 30_000, keys: [] }]);
+  });
 
   it("end with the grace period of a terminating Pod", () => {
     assert.equal(userOf(pod({}), "creds").terminatesAt, undefined);

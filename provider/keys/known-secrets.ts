@@ -1,0 +1,132 @@
+// Finds the Secrets from which Pods may have read the keys of an access, and lists their Pods. It only reads.
+import type { KubernetesClient } from "../kubernetes/client";
+import { KubernetesError } from "../kubernetes/kubernetes-error";
+import { formerSecretsAnnotation } from "../kubernetes/names";
+import { pathOf } from "../kubernetes/object";
+import { resourceAnnotation } from "../kubernetes/ownership";
+import type { Account, WorkloadSecret } from "../run/access-records";
+import type { RunContext } from "../run/context";
+import { annotationOf, awaitsAdoption, isSecretOf, readSecret } from "./live-secret";
+import { periodOfKey, type KeyPeriod, type KnownSecret } from "./periods";
+import { listSecretUsers, listUsedSecrets, type SecretUser } from "./secret-users";
+import type { Situation } from "./situation";
+
+export interface UsedSecret extends KnownSecret {
+  readonly pods: readonly SecretUser[];
+}
+
+/** The Pods that use a Secret, and the period in which that Secret had one key. */
+export interface SecretUsage {
+  readonly period: KeyPeriod;
+  readonly pods: readonly SecretUser[];
+}
+
+/**
+ * Reads the Secret that has or gets the newest key of an access.
+ *
+ * Pulumi checks the access of an app component before its Secret, so at first the run knows only the Secret's name in
+ * the program. After a rename or a change of `secretName`, the component has not written a Secret of that name yet. This
+ * then searches the Secrets that the Pods of the namespace use for the one that belongs to the account.
+ *
+ * @param account Omit it to read only the given Secret.
+ */
+export async function findCurrentSecret(
+  client: KubernetesClient,
+  secret: WorkloadSecret,
+  account: Account | undefined,
+): Promise<KnownSecret> {
+  const declared = { secret, role: "current", live: await readSecret(client, secret) } as const;
+  const isWritten = declared.live !== undefined && !awaitsAdoption(account, declared.live);
+  if (isWritten || secret !== account?.record.secret) return declared;
+  for (const name of await listUsedSecrets(client, secret.namespace)) {
+    const live = await readUnlessForbidden(client, { ...secret, name });
+    if (live !== undefined && isSecretOf(account, live))
+      return { secret: { ...secret, name }, role: "current", live };
+  }
+  return declared;
+}
+
+/**
+ * Lists the Pods of the current Secret, of the outgoing Secrets, and of every Secret that the access had before. A change
+ * of `secretName` keeps the key, so Pods that nothing has restarted still hold it under an earlier name.
+ *
+ * @returns `denied` has the former Secrets whose Pods the user may not see.
+ */
+export async function listUsersOfSecrets(
+  ctx: RunContext,
+  client: KubernetesClient,
+  account: Account,
+  current: KnownSecret,
+  outgoing: readonly WorkloadSecret[],
+): Promise<{ secrets: UsedSecret[]; denied: WorkloadSecret[] }> {
+  const known = [...outgoing.map((secret) => ({ secret, role: "outgoing" }) as const), current];
+  const secrets: UsedSecret[] = [];
+  for (const one of new Map(known.map((each) => [pathOf(each.secret), each])).values())
+    secrets.push({ ...one, pods: await listSecretUsers(client, one.secret) });
+
+  const recorded = annotationOf(current.live, formerSecretsAnnotation);
+  const listed = secrets.map(({ secret }) => secret);
+  const denied: WorkloadSecret[] = [];
+  for (const secret of ctx.accesses.formerSecretsOf(account, listed, recorded)) {
+    const former = await readFormerSecret(client, secret).catch(unlessForbidden);
+    if (former === undefined) denied.push(secret);
+    else if (former.pods.length > 0) secrets.push(former);
+  }
+  return { secrets, denied };
+}
+
+/**
+ * Lists the terminating Pods of a namespace that name a Secret which does not exist.
+ *
+ * A removal deletes the Secret's state entry before that of the access. If it fails in between, the retry knows only the
+ * names in the access's notes, which lack a `secretName` that was set after the access's last update. Any deleted Secret
+ * may then have been the access's. The removal only waits for these Pods, so a false match costs no more than time.
+ */
+export async function listUsersOfDeletedSecrets(
+  client: KubernetesClient,
+  { kubernetes, namespace }: WorkloadSecret,
+  known: readonly UsedSecret[],
+): Promise<UsedSecret[]> {
+  const found: UsedSecret[] = [];
+  for (const name of await listUsedSecrets(client, namespace)) {
+    const secret = { kubernetes, namespace, name };
+    if (known.some((one) => pathOf(one.secret) === pathOf(secret))) continue;
+    const former = await readFormerSecret(client, secret).catch(unlessForbidden);
+    const pods = former?.pods.filter(({ terminatesAt }) => terminatesAt !== undefined) ?? [];
+    if (former?.live === undefined && pods.length > 0) found.push({ secret, role: "former", pods });
+  }
+  return found;
+}
+
+/** Pairs the Pods of each Secret with the period in which that Secret had the situation's key. */
+export function usageOfKey(
+  situation: Situation,
+  secrets: readonly UsedSecret[],
+  readAt: number,
+): SecretUsage[] {
+  const current = secrets.find(({ role }) => role === "current")?.live;
+  return secrets.flatMap((secret) => {
+    const period = periodOfKey(situation, secret, current, readAt);
+    return period === undefined ? [] : [{ period, pods: secret.pods }];
+  });
+}
+
+/** Reads a Secret that the program does not declare. */
+export function readUnlessForbidden(client: KubernetesClient, secret: WorkloadSecret) {
+  return readSecret(client, secret).catch(unlessForbidden);
+}
+
+async function readFormerSecret(client: KubernetesClient, secret: WorkloadSecret): Promise<UsedSecret> {
+  const live = await readSecret(client, secret);
+  const isTaken = annotationOf(live, resourceAnnotation) !== undefined;
+  return { secret, role: "former", live, pods: isTaken ? [] : await listSecretUsers(client, secret) };
+}
+
+/**
+ * A user needs no rights for Secrets that the program does not declare. A denied request for such a Secret must not fail
+ * the whole search, because the Pods of the declared Secret would then count as unknown too.
+ */
+function unlessForbidden(error: unknown): undefined {
+  if (error instanceof KubernetesError && error.forbidden) return undefined;
+  throw error;
+}

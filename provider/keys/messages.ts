@@ -1,0 +1,197 @@
+// The warnings, errors and progress lines about old keys. Each names the workloads, and says what the user can do.
+import { wholeSeconds } from "../driver/progress";
+import { describe, secretKind } from "../kubernetes/object";
+import { rollingKinds } from "../kubernetes/workloads";
+import type { RunContext } from "../run/context";
+import { errorDetail, withCode, type ErrorCode } from "../util/errors";
+import { staysForPods, type Holders, type RevokeDecision } from "./decision";
+import type { GatheredFacts } from "./facts";
+import { workloadName } from "./restart";
+import { isRunning, type SecretUser } from "./secret-users";
+import { waitVariable } from "./situation";
+import type { WaitingKey } from "./waiting-key";
+
+const maxNamedWorkloads = 20;
+export const revokeNow = `To revoke it now, run \`pulumi up\` with ${waitVariable}=0.`;
+const lateAdvice = " If they still use it then, that update keeps it as a waiting key and succeeds.";
+
+/** Warns that an old key stays valid, once per key and run. @param detail The rest of the sentence. */
+export function warnOfValidKey(
+  ctx: RunContext,
+  access: string,
+  { name, accountId }: WaitingKey,
+  detail: string,
+): void {
+  const text = withCode("OldKeyValid", `The old account ${accountId} stays valid${detail}`);
+  ctx.log.warn("access", access, text, `OldKeyValid ${access} ${name}`);
+}
+
+/** The words to add to "stays valid" if the state lists a key that the last update may have revoked. */
+export function maybeRevokedSuffix({ mayBeRevoked }: WaitingKey): string {
+  return mayBeRevoked === true ? ", unless an earlier update has revoked it" : "";
+}
+
+/** Warns that a replacement revokes the old key first. Call this from `diff`, so that previews show the warning. */
+export function warnOfGap(ctx: RunContext, name: string): void {
+  const text =
+    "This change revokes the key before it grants a new one, so workloads have no access until they restart with " +
+    "the new key. To avoid the gap, declare a second access, move the workloads to it, then remove this one.";
+  ctx.log.warn("access", name, withCode("AccessInterrupted", text));
+}
+
+/** Names the workloads of the holders. Empty if there are none. */
+export function workloadsOf({ holders }: GatheredFacts, group?: keyof Holders): string {
+  if (typeof holders !== "object") return "";
+  const pods = group ? holders[group] : [...holders.leaving, ...holders.upcoming, ...holders.staying];
+  const all = [...new Set(pods.map(workloadName))];
+  const others = all.length - maxNamedWorkloads;
+  return all.slice(0, maxNamedWorkloads).join(", ") + (others > 0 ? ` and ${others} more` : "");
+}
+
+/** The progress line of a wait. Terminals cut a long line, so it starts with the workloads. */
+export function waitingLine(
+  reason: Extract<RevokeDecision, { action: "wait" }>["reason"],
+  facts: GatheredFacts,
+  { access, elapsedMs, isFirst }: { access: string; elapsedMs: number; isFirst: boolean },
+): string {
+  const key = `the old key of access ${access} (${wholeSeconds(elapsedMs)})`;
+  return {
+    leaving: `${workloadsOf(facts, "leaving")}: waiting for the old Pods to exit before revoking ${key}${cutOffNotice(facts)}`,
+    catchUp:
+      `${workloadsOf(facts, "staying")}: will lose access within two minutes, unless the Pods restart or reload ` +
+      `the Secret. Waiting before revoking ${key}.${isFirst ? preventionAdvice(facts) : ""}`,
+    unknown: `Waiting for the API server before revoking ${key}`,
+  }[reason];
+}
+
+/**
+ * A Pod with `podAnnotations` counts as leaving for two minutes even if no rollout has started. If another stack deploys
+ * those annotations, none will start, and the key is then revoked. This returns the sentence that warns of that.
+ */
+function cutOffNotice(facts: GatheredFacts): string {
+  const { holders, secret } = facts;
+  if (typeof holders !== "object" || secret?.restartWorkloads === true || staysForPods(facts)) return "";
+  const isIdle = (pod: SecretUser) =>
+    isRunning(pod) && pod.terminatesAt === undefined && !pod.workload.isReplacingPod;
+  return holders.leaving.some(isIdle) ? ". They lose access unless a rollout starts within two minutes." : "";
+}
+
+/** Why a key stays valid, and what to do. */
+export function explain(
+  reason: Extract<RevokeDecision, { action: "reject" }>["reason"] | "upcoming",
+  facts: GatheredFacts,
+  successor = "",
+): [ErrorCode, string] {
+  switch (reason) {
+    case "notGranted":
+      return [
+        "RotationIncomplete",
+        `because its replacement ${successor} was not granted. Run pulumi up to complete the rotation.`,
+      ];
+    case "notInSecret":
+      return [
+        "SecretNotRotated",
+        `because ${secretOf(facts)} does not have the new key yet. Run \`pulumi up --refresh\` without --target ` +
+          "to update the Secret and revoke the key.",
+      ];
+    case "unknown":
+      return [
+        "OldKeyHeld",
+        `because Pods may still use it, and they could not be listed. ${errorDetail(facts.error)} ${revokeNow}`,
+      ];
+    case "upcoming":
+    case "leaving": {
+      const slow = reason === "leaving" ? " If it is only slow, raise rotation.waitSeconds." : "";
+      const postpone =
+        reason === "leaving" && facts.listed === true
+          ? " If this program contains the fix, raise rotation.overlapHours until it is applied."
+          : "";
+      return [
+        "OldKeyHeld",
+        `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}. Fix their ` +
+          `rollout or let it finish, then run \`pulumi up\` again.${slow}${postpone} ${revokeNow}`,
+      ];
+    }
+    case "staying":
+      return [
+        "OldKeyHeld",
+        `${stillInUse(facts)}${facts.listed === true || successor === "" ? "" : lateAdvice}` +
+          `${preventionAdvice(facts)} ${revokeNow}` +
+          (facts.listed === true ? ' If they reload the Secret, set rotation.whenInUse to "revoke".' : ""),
+      ];
+    case "reissue":
+      return [
+        "OldKeyHeld",
+        `because granting the same account again can end the key that these workloads use: ` +
+          `${workloadsOf(facts)}. Instead of --replace, change rotation.trigger. If the state is older than ` +
+          `${secretOf(facts)}, import the newer one. To reissue the key anyway, repeat the command with ` +
+          `${waitVariable}=0, then restart the workloads.`,
+      ];
+  }
+}
+
+export function stillInUse(facts: GatheredFacts): string {
+  return (
+    `because these workloads still use it: ${workloadsOf(facts, "staying")}. Restart them or let them finish, ` +
+    "then run `pulumi up` again."
+  );
+}
+
+/** Advice on how later rotations can restart the Pods that stay. Each sentence starts with a space, to be appended. */
+function preventionAdvice({ holders, secret }: GatheredFacts): string {
+  const workloads = typeof holders === "object" ? holders.staying.map(({ workload }) => workload) : [];
+  const canRollOut = workloads.some(
+    ({ kind, obstacle }) => obstacle === undefined && rollingKinds.some((known) => known.kind === kind),
+  );
+  const restart =
+    canRollOut && secret?.restartWorkloads !== true
+      ? " To restart them in later rotations, put podAnnotations in their Pod template, or set restartWorkloads on " +
+        "the AppBucket or AppDatabase."
+      : "";
+  const hasJob = workloads.some(({ obstacle }) => obstacle === "Job");
+  return restart + (hasJob ? " To let Jobs finish during later rotations, set rotation.overlapHours." : "");
+}
+
+/** Names the workloads that lose access by a revoke, and says if any Pods could not be checked. */
+export function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFacts): void {
+  const { holders, cause, error, secret } = facts;
+  if (workloadsOf(facts) !== "") {
+    const advice =
+      cause === "removal"
+        ? "They have no access until they restart with another key."
+        : `Restart them, unless they reload the Secret.${preventionAdvice(facts)}`;
+    const text = `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}. ${advice}`;
+    ctx.log.warn("access", access, withCode("OldKeyInUse", text));
+  }
+  for (const former of facts.deniedSecrets ?? []) {
+    const text =
+      `Could not check whether Pods still use the old key in the former ${describe(secretKind, former)}. ` +
+      `If any may, allow getting that Secret and listing Pods in ${former.namespace}.`;
+    ctx.log.warn("access", access, withCode("PodsUnchecked", text));
+  }
+  if (error === undefined || (holders === "forbidden" && cause === "removal")) return;
+  const advice =
+    holders === "forbidden"
+      ? ` To wait for them, allow listing Pods in ${secret?.namespace ?? ""}, or set rotation.overlapHours.`
+      : "";
+  const text = `Could not check whether Pods still use the old key in ${secretOf(facts)}.${advice}`;
+  ctx.log.warn("access", access, withCode("PodsUnchecked", `${text} ${errorDetail(error)}`));
+}
+
+/** Names the workloads that still have a dead key, after an update has given their account a new one. */
+export function warnOfDeadKeyHolders(ctx: RunContext, access: string, facts: GatheredFacts): void {
+  const workloads = workloadsOf(facts);
+  if (workloads !== "") {
+    const text =
+      `These workloads started with the old key, which this update has replaced: ${workloads}. They have no ` +
+      "access until you restart them, unless they reload the Secret.";
+    ctx.log.warn("access", access, withCode("OldKeyInUse", text));
+  }
+  if (facts.error === undefined) return;
+  const text = `The key has changed, so restart the workloads that use ${secretOf(facts)}. Their Pods could not be listed.`;
+  ctx.log.warn("access", access, withCode("PodsUnchecked", `${text} ${errorDetail(facts.error)}`));
+}
+
+function secretOf({ secret }: GatheredFacts): string {
+  return secret === undefined ? "its Secret" : describe(secretKind, secret);
+}
