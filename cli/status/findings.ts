@@ -5,12 +5,13 @@ import { typeName } from "../../provider/models/descriptors";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { modelNamed } from "../../provider/resources/model-registry";
 import type { Observation } from "./observer";
+import { findingsOfPods } from "./outdated-pods";
 import type { AccessStatus, Finding, KeyStatus } from "./report";
 import type { Entry, StoredAccess } from "./stored-access";
 import { count, dayOf, listed, timeOf } from "./text";
 import type { EditedObject } from "./written-entries";
 
-type Described = Omit<AccessStatus, "findings" | "unchecked">;
+type Described = Omit<AccessStatus, "findings" | "notes" | "unchecked">;
 
 /** The most urgent come first. */
 export function findingsOf(
@@ -22,7 +23,9 @@ export function findingsOf(
   return [
     ...(observed ? [...ofBuckets(status, access, observed), ...ofKey(access, observed)] : []),
     ...ofSecret(status, access, observed),
-    ...(observed ? [...ofUntracked(observed), ...ofRights(observed)] : []),
+    ...(observed
+      ? [...findingsOfPods(access, observed), ...ofUntracked(observed), ...ofRights(observed)]
+      : []),
     ...ofUpdate(access),
     ...ofSchedule(status, now),
     ...ofOldKeys(status.keys, Array.isArray(observed?.revoked), now),

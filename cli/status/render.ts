@@ -48,6 +48,7 @@ export function renderTable(all: readonly AccessStatus[], view: View): string {
   return paragraphs(
     screen ? fittedTable(rows, layout, screen, (row) => colours[row]) : wholeTable(rows, screen),
     sentences(findingLines(accesses, nameOf, screen ? 5 : Infinity)),
+    sentences(accesses.flatMap((access) => access.notes.map((note) => `${nameOf(access)}: Note: ${note}`))),
     sentences(uncheckedLines(accesses, nameOf)),
     sentences([totalsOf(accesses, view)]).map((line) => coloured(line, colours[0], screen)),
   );
@@ -114,6 +115,7 @@ export function renderDetails(access: AccessStatus, view: View): string {
     alignedLines(rows),
     wholeTable(keyRows, view.screen),
     findings.flatMap(({ message }) => wrapped(message, view.screen)),
+    access.notes.flatMap((note) => wrapped(`Note: ${note}`, view.screen)),
     uncheckedLines([access]).flatMap((line) => wrapped(line, view.screen)),
   );
 }

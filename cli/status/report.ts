@@ -16,6 +16,8 @@ export interface AccessStatus {
   /** The current key comes first. */
   readonly keys: readonly KeyStatus[];
   readonly findings: readonly Finding[];
+  /** What may need attention, but does not change the exit code. */
+  readonly notes: readonly string[];
   readonly unchecked: readonly Unchecked[];
 }
 
@@ -50,6 +52,7 @@ export interface Finding {
     | "changed-secret"
     | "missing-bucket"
     | "old-key"
+    | "revoked-key-in-use"
     | "incomplete";
   /** For the column `STATUS`. */
   readonly summary: string;

@@ -10,6 +10,7 @@ import { hiddenOrValue, isHidden } from "../review/values";
 import { findingsOf } from "./findings";
 import { holdersOf, keysOf } from "./keys";
 import { Observer, type Observation } from "./observer";
+import { notesOfPods } from "./outdated-pods";
 import type { AccessStatus, Unchecked } from "./report";
 import { declaredRights, shownText, storedAccesses, type StoredAccess } from "./stored-access";
 
@@ -81,6 +82,7 @@ function accessStatus(
   return {
     ...status,
     findings: findingsOf(status, access, observed, now),
+    notes: observed === undefined ? [] : notesOfPods(access, observed),
     unchecked: uncheckedOf(access, observed).map((one) => ({
       ...one,
       reason: withoutRequest(mask(one.reason)),
@@ -97,10 +99,10 @@ function withoutRequest(reason: string): string {
 
 function usersOf(access: StoredAccess, { secret }: Observation): string[] | null {
   if (secret === undefined) return access.secret === undefined && !access.lacksSecret ? [] : null;
-  const { holders, declaredUsers } = secret;
+  const { holders, outdated = [], declaredUsers } = secret;
   if (isUnchecked(holders)) return null;
   const declared = isUnchecked(declaredUsers) ? [] : declaredUsers;
-  const running = holdersOf([...holders.values()].flat())
+  const running = holdersOf([...[...holders.values()].flat(), ...outdated.map(({ pod }) => pod)])
     .map(({ workload }) => workload)
     // A CronJob names its Jobs after itself and the time.
     .filter((workload) => !declared.includes(`Cron${workload.replace(/-\d+$/, "")}`));
