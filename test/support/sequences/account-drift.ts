@@ -1,4 +1,4 @@
-// The operations after which the store and the state disagree about an account. Each ends with `up --refresh`.
+// The operations after which the store and the state disagree about an account. Each ends with the update that repairs it.
 import { bucketIn, type AccessSpec, type Program, type Slot } from "./model/program";
 import type { Session } from "./session";
 
@@ -33,6 +33,20 @@ export async function changeAccount(
   await accounts.setStatus(key.accessKeyId, "enabled");
   Object.assign(key, { isDeleted: false, isDisabled: false });
   return session.administered();
+}
+
+/** The administrator overwrites an account's policy with one that has no record. The steps for a leak follow. */
+export async function removeRecord(session: Session, slot: Slot): Promise<boolean> {
+  const { key, accounts } = (await session.deployedKey(slot)) ?? {};
+  if (key === undefined || accounts === undefined) return session.hasRun;
+  await accounts.removeRecord(key.accessKeyId);
+  await session.administered();
+  editMain(session, slot, (access) => {
+    access.rotations += 1;
+    access.rotation = { ...access.rotation, overlapHours: 0, whenInUse: "revoke" };
+  });
+  await session.deploy();
+  return true;
 }
 
 /** Replaces a key, and then restores the store's accounts from a backup that was made before. */

@@ -67,6 +67,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging add-claim slot=b access=ro; staging up
     staging change-account slot=a what=secret; staging change-account slot=b what=rights
     staging change-account slot=b what=secret; staging change-account slot=a what=status`,
+  "policies that were overwritten without their record": `minio minio
+    staging add slot=a app; staging add-claim slot=b access=ro; staging up
+    staging change-account slot=a what=record; staging change-account slot=b what=record`,
   "restores of the store that revive a rotated key and a wider one": `minio minio
     staging add slot=a app; staging add-claim slot=b access=rw; staging up
     staging restore-store slot=a by=trigger; staging restore-store slot=a by=rights; staging restore-store slot=b by=trigger`,

@@ -1,4 +1,4 @@
-import { changeAccount, restoreStore, reuseName } from "./account-drift";
+import { changeAccount, removeRecord, restoreStore, reuseName } from "./account-drift";
 import { applicationKinds } from "./holders/fake-application";
 import { existingPrefix, outsideEdits } from "./model/adopted-secrets";
 import { originalValues } from "./model/invariants";
@@ -683,8 +683,11 @@ export const operations = {
   "change-account": operation(
     "command",
     { drift: 12 },
-    { slot, what: ["secret", "rights", "status"] },
-    (session, args) => changeAccount(session, args.slot, args.what),
+    { slot, what: ["secret", "rights", "status", "record"] },
+    (session, args) =>
+      args.what === "record"
+        ? removeRecord(session, args.slot)
+        : changeAccount(session, args.slot, args.what),
   ),
   "reuse-name": operation("command", { drift: 6 }, { slot }, (session, args) =>
     reuseName(session, args.slot),

@@ -32,6 +32,13 @@ export class MinioAccounts {
     await this.#putPolicy(name, { ...policy, Statement: [...Statement, everything] });
   }
 
+  /** The account keeps its rights. */
+  async removeRecord(name: string): Promise<void> {
+    const { Statement, ...policy } = await this.#policyOf(name);
+    const kept = Statement.filter((statement) => !JSON.stringify(statement).includes("cosi_record"));
+    await this.#putPolicy(name, { ...policy, Statement: kept });
+  }
+
   /** @returns A function that brings the account back as it is now. */
   async backUp(key: AccessKey): Promise<() => Promise<void>> {
     const name = key.accessKeyId;
